@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.ts'
 
 const controller = 'packages/metadata/src/controller'
 
-/** Bugs in elections, and in changes of ISR and ELR. */
+/** Bugs in leader elections and in ISR and ELR changes. */
 export const controllerMutants: readonly Mutant[] = [
   {
     name: 'new-leader-in-the-same-epoch',
@@ -18,27 +18,27 @@ export const controllerMutants: readonly Mutant[] = [
   },
   {
     name: 'unclean-election-is-always-allowed',
-    likeliestSuite: 'transcripts of the controller',
+    likeliestSuite: 'controller transcripts',
     file: `${controller}/partition-election.ts`,
     find: 'if (!context.allowsUncleanElection) return undefined',
     replace: '',
   },
   {
     name: 'unclean-leader-is-outside-the-isr',
-    likeliestSuite: 'transcripts of the controller',
+    likeliestSuite: 'controller transcripts',
     file: `${controller}/partition-change.ts`,
     find: 'record.isr = [leader]',
     replace: '',
   },
   {
     name: 'eligible-after-an-unclean-stop',
-    likeliestSuite: 'transcripts of the controller',
+    likeliestSuite: 'controller transcripts',
     file: `${controller}/partition-change.ts`,
     find: ' && id !== uncleanReplica',
     replace: '',
   },
   {
-    name: 'eligible-although-the-isr-commits',
+    name: 'elr-is-kept-at-min-isr',
     file: `${controller}/partition-change.ts`,
     find: 'if (isr.length >= change.minInsyncReplicas) return { ...targets, eligible: [] }',
     replace: '',

@@ -1,4 +1,7 @@
-/** `node --import …/load-hook.ts` with SAMSA_MUTANT=NAME: that bug is in what is loaded, and in no file. */
+/**
+ * Module load hook: `node --import …/load-hook.ts` with SAMSA_MUTANT=NAME injects that bug into the loaded source,
+ * without changing any file.
+ */
 import { registerHooks } from 'node:module'
 import process from 'node:process'
 import { planted, urlOf } from './mutant.ts'

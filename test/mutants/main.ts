@@ -1,7 +1,7 @@
 /**
- * `pnpm mutants [NAME…]`: plants one bug after the other and runs the general suites on it, until one of
- * them fails. Prints a row a mutant; exits 1 when one lives. The names `controller`, `replication`,
- * `operations` and `recovery` stand for all bugs of that part.
+ * `pnpm mutants [NAME…]`: injects one bug at a time and runs the general-purpose suites until one of them fails.
+ * Prints one row per mutant, and exits with 1 if a mutant survives. The names `controller`, `replication`,
+ * `operations` and `recovery` select all mutants of that area.
  */
 import { spawnSync } from 'node:child_process'
 import process from 'node:process'
@@ -29,13 +29,13 @@ const vitest = (file: string): readonly string[] => [
   file,
 ]
 
-/** What follows the first `FAIL` of a suite. */
+/** Captures the line after the first `FAIL` in a suite's output. */
 const COMPLAINT = /FAIL [^\n]*\n\s*([^\n]{1,110})/
 
-/** What the simulation of clusters says instead. */
+/** Matches the line that test/sim/cluster/main.ts prints for a failed seed. */
 const FAILED_SEED = /FAIL (seed \d+), after [\d.]+ s(: [^\n]{1,110})/
 
-/** The quickest first. */
+/** Suites for storage mutants, fastest first. */
 const storageSuites: readonly Suite[] = [
   {
     name: 'crash at every disk operation',
@@ -46,41 +46,41 @@ const storageSuites: readonly Suite[] = [
     words: ['test/sim/storage/sweep-corruption.ts', '--cases', '500', '--bail'],
   },
   {
-    name: 'more of those crashes',
+    name: 'more storage crashes',
     words: ['test/sim/storage/crash-log.ts', '--stride', '7', '--seed', '2', '--bail'],
   },
-  { name: 'model of a log', words: vitest('packages/log/test/model.test.ts') },
-  { name: 'model of transactions', words: vitest('packages/log/test/transactions.test.ts') },
+  { name: 'log model', words: vitest('packages/log/test/model.test.ts') },
+  { name: 'transaction model', words: vitest('packages/log/test/transactions.test.ts') },
 ]
 
 const quorumSuites: readonly Suite[] = [
   {
-    name: 'quorum among faults',
+    name: 'Raft core under faults',
     words: ['packages/raft/test/core/campaign.ts', '--seeds', '150', '--bail'],
   },
   {
-    name: 'more of those faults',
+    name: 'Raft core, more seeds',
     words: ['packages/raft/test/core/campaign.ts', '--seed', '151', '--seeds', '2000', '--bail'],
   },
 ]
 
 const simulatedQuorum: Suite = {
-  name: 'quorum of simulated nodes',
+  name: 'quorum simulation',
   words: ['test/sim/quorum/main.ts', '--seeds', '8', '--bail'],
 }
 
 const powerCuts: Suite = {
-  name: 'power cuts of simulated nodes',
+  name: 'quorum simulation, power loss',
   words: ['test/sim/quorum/main.ts', '--scenario', 'power-cuts', '--seed', '9', '--seeds', '150'],
 }
 
 const simulatedCluster: Suite = {
-  name: 'cluster of simulated nodes',
+  name: 'cluster simulation',
   words: ['test/sim/cluster/main.ts', '--nodes', '3', '--seeds', '8', '--bail'],
 }
 
 const movingCluster: Suite = {
-  name: 'simulated cluster with moves',
+  name: 'simulated reassignments',
   words: ['test/sim/cluster/main.ts', '--moves', '--seeds', '100', '--bail'],
 }
 
@@ -90,7 +90,7 @@ const recoverySuites: readonly Suite[] = [
     words: ['test/sim/cluster/main.ts', '--disasters', '--seeds', '99', '--bail'],
   },
   {
-    name: 'recovery in the controller',
+    name: 'controller unclean recovery',
     words: vitest('packages/metadata/test/controller/unclean-recovery.test.ts'),
   },
   { name: 'simulated outages', words: vitest('test/sim/outage.test.ts') },
@@ -98,34 +98,29 @@ const recoverySuites: readonly Suite[] = [
 
 const rates: Suite = { name: RATES_SUITE, words: vitest('test/sim/throttles.test.ts') }
 
-/** By the folder that they look at. They reach orders of events that one fault at a time seldom brings. */
+/**
+ * Model-based suites, selected by the path of the mutated file. They reach event orders that the cluster
+ * simulation, with one fault at a time, rarely produces.
+ */
 const models: readonly (readonly [folder: RegExp, name: string, file: string])[] = [
-  [
-    /metadata/,
-    'invariants of the controller',
-    'packages/metadata/test/controller/invariants.test.ts',
-  ],
-  [
-    /metadata/,
-    'transcripts of the controller',
-    'packages/metadata/test/controller/transcripts.test.ts',
-  ],
+  [/metadata/, 'controller invariants', 'packages/metadata/test/controller/invariants.test.ts'],
+  [/metadata/, 'controller transcripts', 'packages/metadata/test/controller/transcripts.test.ts'],
   [
     /role|in-sync|partition-replicas/,
-    'model of a leader',
+    'leader model',
     'packages/replica/test/partition/committed.property.test.ts',
   ],
   [
     /follower|stamp-batches/,
-    'histories of followers',
+    'follower histories',
     'packages/replica/test/follower/histories.test.ts',
   ],
-  [/fetch/, 'model of fetches', 'packages/broker/test/replica/fetch-model.test.ts'],
-  [/coordinator/, 'histories of offsets', 'packages/coordinator/test/offset-history.test.ts'],
+  [/fetch/, 'fetch model', 'packages/broker/test/replica/fetch-model.test.ts'],
+  [/coordinator/, 'offset histories', 'packages/coordinator/test/offset-history.test.ts'],
 ]
 const modelSuites = models.map(([folder, name, file]) => ({ folder, name, words: vitest(file) }))
 
-/** Those that are general about what the bug is in. */
+/** Returns the general-purpose suites that cover the mutated code, in the order to run them. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (recoveryMutants.includes(mutant)) return recoverySuites
@@ -142,7 +137,7 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
     : [...storageSuites, powerCuts]
 }
 
-/** What the suite says when it fails with the mutant in what it loads; undefined when it passes. */
+/** Runs a suite with the mutant injected. Returns its failure message, or undefined if it passes. */
 function complaintOf({ words }: Suite, mutant: string): string | undefined {
   const { NODE_OPTIONS: options = '' } = process.env
   const { status, stdout, stderr } = spawnSync(process.execPath, words, {
@@ -150,7 +145,8 @@ function complaintOf({ words }: Suite, mutant: string): string | undefined {
     encoding: 'utf8',
     timeout: SUITE_MS_MAX,
     env: {
-      // Each run loads the same hundreds of files; the cache goes by their text, so it sees the planted one.
+      // Each run loads the same hundreds of files. The cache is keyed by source text, so it does not hide the
+      // mutation.
       NODE_COMPILE_CACHE: `${root}node_modules/.cache/mutants`,
       ...process.env,
       NODE_OPTIONS: `${options} --import ${hook}`.trim(),
@@ -159,11 +155,11 @@ function complaintOf({ words }: Suite, mutant: string): string | undefined {
   })
   if (status === 0) return undefined
   if (/SyntaxError|ReferenceError/.test(stderr))
-    throw new Error(`${mutant} does not run: ${stderr}`)
+    throw new Error(`mutant ${mutant} is not valid code: ${stderr}`)
   const failedSeed = FAILED_SEED.exec(stdout)
   if (failedSeed !== null) return failedSeed.slice(1).join('')
   return (
-    COMPLAINT.exec(stdout + stderr)?.[1] ?? (status === null ? 'it does not end' : `exit ${status}`)
+    COMPLAINT.exec(stdout + stderr)?.[1] ?? (status === null ? 'timed out' : `exit code ${status}`)
   )
 }
 
@@ -183,16 +179,22 @@ const wanted = process.argv
   .flatMap((word) => parts.get(word)?.map(({ name }) => name) ?? [word])
 const chosen = mutants.filter(({ name }) => wanted.length === 0 || wanted.includes(name))
 if (chosen.length < new Set(wanted).size) {
-  process.stderr.write(`Mutants are ${mutants.map(({ name }) => name).join(', ')}.\n`)
+  process.stderr.write(
+    `Unknown mutant. Available mutants: ${mutants.map(({ name }) => name).join(', ')}.\n`,
+  )
   process.exit(2)
 }
-// Else it would be the missing text that fails.
+// Check first that every mutation applies. Otherwise a suite would fail on the missing text and seem to catch the
+// mutant.
 for (const mutant of chosen) planted(mutant)
 
-/** A suite that fails on what it should pass catches nothing; asked when it has failed. */
+/**
+ * Whether each suite passes without a mutant; checked only after the suite has failed. A suite that always fails
+ * does not count as catching anything.
+ */
 const soundness = new Map<string, boolean>()
 
-/** Of a suite that names the seed that failed, only that one is run. */
+/** Whether the suite passes without a mutant. If the failure names a seed, only that seed is run. */
 function isSound({ name, words }: Suite, failure: string): boolean {
   const seed = /^seed (\d+)/.exec(failure)?.[1]
   const suite = {
@@ -220,8 +222,8 @@ for (const mutant of chosen) {
   if (suite === undefined) alive += 1
   const seconds = ((performance.now() - startMs) / 1000).toFixed(0)
   say(
-    `${name.padEnd(40)} ${(suite?.name ?? 'LIVES').padEnd(30)} ${seconds.padStart(4)} s  ${complaint ?? ''}`,
+    `${name.padEnd(40)} ${(suite?.name ?? 'SURVIVED').padEnd(30)} ${seconds.padStart(4)} s  ${complaint ?? ''}`,
   )
 }
-say(`${chosen.length} mutants, ${chosen.length - alive} caught, ${alive} alive`)
+say(`${chosen.length} mutants, ${chosen.length - alive} caught, ${alive} survived`)
 process.exitCode = alive === 0 ? 0 : 1

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
-/** A bug, as one change of one file's text. */
+/** An injected bug: one text replacement in one source file. */
 export interface Mutant {
   readonly name: string
-  /** From the root of the workspace. */
+  /** Path of the file to mutate, relative to the workspace root. */
   readonly file: string
-  /** Occurs exactly once. */
+  /** The text to replace. Must occur exactly once in the file. */
   readonly find: string
   readonly replace: string
-  /** The name of the suite to run first, where the usual first one does not catch it. */
+  /** Name of the suite to run first, if the default first suite does not catch this mutant. */
   readonly likeliestSuite?: string
 }
 
@@ -19,14 +19,14 @@ export function urlOf({ file }: Mutant): string {
   return new URL(file, root).href
 }
 
-/** The file with the bug in it. Throws when its text has changed too much to plant it. */
+/** Returns the file's source with the mutation applied. Throws unless the `find` text occurs exactly once. */
 export function planted(mutant: Mutant): string {
   const text = readFileSync(fileURLToPath(urlOf(mutant)), 'utf8')
   const places = text.split(mutant.find).length - 1
   if (places !== 1) {
     throw new Error(
-      `the text that ${mutant.name} replaces is found ${places} times in ${mutant.file}, not once: ` +
-        'give it the text of today in test/mutants',
+      `the text that mutant ${mutant.name} replaces occurs ${places} times in ${mutant.file}, expected ` +
+        'once: update the mutant in test/mutants',
     )
   }
   return text.replace(mutant.find, () => mutant.replace)

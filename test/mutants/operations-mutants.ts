@@ -5,13 +5,13 @@ const replica = 'packages/replica/src'
 const log = 'packages/log/src'
 const changeVoters = 'packages/raft/src/core/change-voters.ts'
 
-/** For bugs that only miss a rate, and neither lose anything nor stop it. */
-export const RATES_SUITE = 'rates of throttles'
+/** The suite for bugs that only violate a throttle rate, without losing data or blocking progress. */
+export const RATES_SUITE = 'throttle rates'
 
-/** Bugs in moves between brokers and log directories, in throttles, and in changes of the voters. */
+/** Bugs in reassignments, moves between log directories, throttles and voter changes. */
 export const operationsMutants: readonly Mutant[] = [
   {
-    name: 'move-ends-before-it-has-copied',
+    name: 'reassignment-completes-before-the-copy',
     file: `${controller}/reassignment.ts`,
     find: 'return isComplete ? { replicas, isr,',
     replace: 'return isComplete || adding.length > 0 ? { replicas, isr,',
@@ -29,13 +29,13 @@ export const operationsMutants: readonly Mutant[] = [
     replace: 'const replicas = without(partition.replicas, partition.removingReplicas)',
   },
   {
-    name: 'new-replicas-begin-in-sync',
+    name: 'new-replicas-start-in-the-isr',
     file: `${controller}/operations/alter-partition-reassignments.ts`,
     find: 'partitionIndex), targetAssignment }))',
     replace: 'partitionIndex), targetAssignment, targetIsr: targetAssignment.replicas }))',
   },
   {
-    name: 'order-of-replicas-is-no-change',
+    name: 'replica-reordering-is-ignored',
     file: `${controller}/partition-change.ts`,
     find: 'if (!sameNodes(replicas, partition.replicas)) {',
     replace: 'if (!sameNodes(replicas.toSorted(), partition.replicas.toSorted())) {',
@@ -47,7 +47,7 @@ export const operationsMutants: readonly Mutant[] = [
     replace: 'followers: led?.followers ?? replicas.filter((id) => id !== self).map(progressOf),',
   },
   {
-    name: 'log-that-moved-away-is-kept',
+    name: 'reassigned-log-is-not-deleted',
     file: `${replica}/partition/local-replica-manager.ts`,
     find: 'await logs.delete(partition.topic, partition.partition)',
     replace:
@@ -60,7 +60,7 @@ export const operationsMutants: readonly Mutant[] = [
     replace: 'records: !isSame(latest) ? [',
   },
   {
-    name: 'copy-is-swapped-in-without-the-rest',
+    name: 'incomplete-copy-is-swapped-in',
     file: `${log}/move/replica-move.ts`,
     find: 'while (!this.#copier.isComplete) {',
     replace: 'while (this.#isCalledOff && !this.#copier.isComplete) {',
@@ -78,26 +78,26 @@ export const operationsMutants: readonly Mutant[] = [
     replace: 'Promise.resolve().then(',
   },
   {
-    name: 'held-partition-gets-no-turn',
+    name: 'throttled-partition-is-never-resumed',
     file: `${replica}/follower/throttled-turns.ts`,
     find: 'if (isFetching) this.#held.add(replication)',
     replace: 'if (isFetching) return',
   },
   {
-    name: 'rate-of-zero-is-for-good',
+    name: 'zero-rate-is-permanent',
     file: `${replica}/throttle/pace.ts`,
     find: 'this.#bytesPerMs = bytesPerMs',
     replace: 'this.#bytesPerMs = before === 0 && this.#balancedAtMs > 0 ? 0 : bytesPerMs',
   },
   {
-    name: 'leader-does-not-pay-for-a-turn',
+    name: 'leader-throttle-is-not-charged',
     file: `${replica}/fetch/fetch-sweep.ts`,
     find: 'pace.spend(sizeBytes)',
     replace: 'pace.spend(0)',
     likeliestSuite: RATES_SUITE,
   },
   {
-    name: 'follower-does-not-pay-for-a-turn',
+    name: 'follower-throttle-is-not-charged',
     file: `${replica}/follower/throttled-turns.ts`,
     find: 'pace.spend(bytes)',
     replace: 'pace.spend(0)',
@@ -122,13 +122,13 @@ export const operationsMutants: readonly Mutant[] = [
     replace: 'withoutVoter(voters, config.self.id)',
   },
   {
-    name: 'committed-change-bars-the-next',
+    name: 'committed-voter-change-blocks-the-next',
     file: changeVoters,
     find: 'return endChange(turn, accepted)',
     replace: 'return answerChange(turn, accepted)',
   },
   {
-    name: 'silent-new-voter-bars-all-changes',
+    name: 'unreachable-new-voter-blocks-changes',
     file: changeVoters,
     find: 'its supported kraft.version range.`\n    return endChange(',
     replace:

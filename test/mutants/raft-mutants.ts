@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts'
 const core = 'packages/raft/src/core'
 const driver = 'packages/raft/src/driver'
 
-/** Bugs that quorums have had, or nearly: first in what is done, then in what is decided. */
+/** Typical Raft bugs: first those in the driver (I/O), then those in the core state machine. */
 export const raftMutants: readonly Mutant[] = [
   {
     name: 'nothing-waits-for-the-quorum-state',
@@ -12,7 +12,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'flushed-is-told-when-written',
+    name: 'flush-is-reported-on-write',
     file: `${driver}/append-queue.ts`,
     find: 'this.#guarded(() => onWritten(batches))',
     replace:
@@ -37,13 +37,13 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'this.#settled({ isReplaced: true, voters: [] })',
   },
   {
-    name: 'append-answers-the-offset-before',
+    name: 'append-returns-the-previous-offset',
     file: `${driver}/effect-runner.ts`,
     find: 'return lastOffset\n',
     replace: 'return offset(lastOffset - 1)\n',
   },
   {
-    name: 'who-led-is-not-stored',
+    name: 'own-leadership-is-not-stored',
     file: `${driver}/effect-runner.ts`,
     find: 'leaderId: election.leaderId,',
     replace:
@@ -74,7 +74,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'if (silenceEndsMs(',
   },
   {
-    name: 'change-of-voters-is-answered-before-it-is-committed',
+    name: 'voter-change-is-acknowledged-uncommitted',
     file: `${core}/change-voters.ts`,
     find: 'if (!role.change.isAnsweredWhenCommitted) answerChange(turn, accepted)',
     replace: 'answerChange(turn, accepted)',
@@ -86,7 +86,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'return nowMs + config.fetchTimeoutMs > 0',
   },
   {
-    name: 'fetch-is-never-held-back',
+    name: 'fetch-is-never-parked',
     file: `${core}/lead.ts`,
     find: 'if (hasNews(turn, fetch) || waitMsMax === 0) return answerFetch(turn, fetch)',
     replace: 'if (waitMsMax >= 0) return answerFetch(turn, fetch)',
@@ -104,7 +104,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'return false',
   },
   {
-    name: 'answer-before-the-vote-is-stored',
+    name: 'response-before-the-vote-is-stored',
     file: `${core}/turn.ts`,
     find: "effects.unshift({ kind: 'persist'",
     replace: "effects.push({ kind: 'persist'",
@@ -122,7 +122,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: '    voted: null,\n',
   },
   {
-    name: 'vote-without-looking-at-the-log',
+    name: 'vote-without-comparing-logs',
     file: `${core}/vote.ts`,
     find: 'const isUpToDate = isAtLeast(logEnd, endOf(turn.state.log))',
     replace: 'const isUpToDate = true',
@@ -165,7 +165,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'if (shared > highWatermark) {',
   },
   {
-    name: 'high-watermark-before-the-own-epoch-has-one',
+    name: 'high-watermark-before-commit-in-epoch',
     file: `${core}/lead.ts`,
     find: "role.name === 'leader' && hasCommitted(role, highWatermark)",
     replace: "role.name === 'leader'",
@@ -183,19 +183,19 @@ export const raftMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'log-is-cut-at-the-high-watermark',
+    name: 'log-is-truncated-to-the-high-watermark',
     file: `${core}/follow.ts`,
     find: 'const endOffset = truncationOffset(log, end)',
     replace: 'const endOffset = offset(Math.max(highWatermark, 0))',
   },
   {
-    name: 'log-is-cut-where-the-leader-says',
+    name: 'truncation-ignores-the-local-epoch-end',
     file: `${core}/log-view.ts`,
     find: 'const shared = own.epoch === end.epoch ? Math.min(own.offset, end.offset) : own.offset',
     replace: 'const shared = end.offset',
   },
   {
-    name: 'diverging-logs-go-on',
+    name: 'divergence-is-ignored',
     file: `${core}/lead.ts`,
     find: "if (position.kind === 'diverging') {",
     replace: 'if (turn.nowMs < 0) {',
@@ -215,7 +215,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'const known = role.leaderHighWatermark',
   },
   {
-    name: 'epoch-of-the-leader-begins-nowhere',
+    name: 'leader-epoch-start-is-not-recorded',
     file: `${core}/transitions.ts`,
     find: 'log: { ...log, epochs: [...log.epochs, { epoch, startOffset }] },',
     replace: '',
@@ -227,14 +227,14 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'return log.epochs.at(-1)?.epoch ?? leaderEpoch(0)',
   },
   {
-    name: 'leader-is-deaf-to-votes-of-later-epochs',
+    name: 'leader-ignores-votes-of-later-epochs',
     file: `${core}/vote.ts`,
     find: 'if (epoch > turn.state.epoch) toUnattached(turn, epoch)',
     replace:
       "if (epoch > turn.state.epoch && turn.state.role.name !== 'leader') toUnattached(turn, epoch)",
   },
   {
-    name: 'leader-is-deaf-to-later-leaders',
+    name: 'leader-ignores-later-leaders',
     file: `${core}/hear.ts`,
     find: 'if (epoch < state.epoch) return\n',
     replace: "if (epoch < state.epoch || state.role.name === 'leader') return\n",
@@ -246,7 +246,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'turn.nowMs < 0',
   },
   {
-    name: 'pre-vote-by-who-hears-the-leader',
+    name: 'pre-vote-granted-despite-a-live-leader',
     file: `${core}/vote.ts`,
     find: 'return !role.isLeaderHeard || role.fetchDeadlineMs <= nowMs',
     replace: 'return nowMs >= 0',
@@ -258,7 +258,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'return !role.isLeaderHeard && nowMs >= 0',
   },
   {
-    name: 'silence-while-standing-still-counts',
+    name: 'own-stall-counts-toward-timeouts',
     file: `${core}/step.ts`,
     find: 'return onStalled(turn, event.forMs)',
     replace: 'return',
@@ -294,7 +294,7 @@ export const raftMutants: readonly Mutant[] = [
     replace: 'return history.slice(Math.min(committed, -1)).some(',
   },
   {
-    name: 'cut-log-keeps-its-voters',
+    name: 'truncated-log-keeps-its-voters',
     file: `${core}/voter-history.ts`,
     find: 'const kept = others.filter((entry) => entry.offset < endOffset)',
     replace: 'const kept = others.filter((entry) => entry.offset < endOffset || endOffset > 0)',

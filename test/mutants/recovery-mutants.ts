@@ -5,7 +5,7 @@ const replica = 'packages/replica/src'
 const brokerPart = 'packages/broker/src/node/broker-part.ts'
 const logEnd = 'packages/protocol/src/replica-log-end.ts'
 
-/** Bugs in unclean recovery, in how brokers notice lost records, and in how followers catch up afterwards. */
+/** Bugs in unclean recovery, in how brokers detect lost records, and in how followers catch up afterwards. */
 export const recoveryMutants: readonly Mutant[] = [
   {
     name: 'recovery-elects-the-shortest-log',
@@ -56,7 +56,7 @@ export const recoveryMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'election-by-hand-takes-the-first-replica',
+    name: 'manual-election-takes-the-first-replica',
     file: `${controller}/operations/elect-leaders.ts`,
     find: 'mostCompleteReplicas(candidates)[0] ?? candidates[0]',
     replace: 'candidates[0]',

@@ -4,7 +4,7 @@ const replica = 'packages/replica/src'
 const coordinator = 'packages/coordinator/src'
 const role = `${replica}/partition/role`
 
-/** Bugs that replication has had somewhere, or nearly: on the leader, the follower, and the coordinator. */
+/** Typical replication bugs in the leader, the follower and the group coordinator. */
 export const replicationMutants: readonly Mutant[] = [
   {
     name: 'high-watermark-is-the-leaders-end',
@@ -43,7 +43,7 @@ export const replicationMutants: readonly Mutant[] = [
     replace: 'return replica.log.logEndOffset',
   },
   {
-    name: 'logs-that-diverge-are-not-told',
+    name: 'diverging-epoch-is-not-reported',
     file: `${replica}/fetch/look.ts`,
     find: 'partition.divergingEpoch = end',
     replace: 'void end',
@@ -55,7 +55,7 @@ export const replicationMutants: readonly Mutant[] = [
     replace: 'return offset(Math.min(ownEnd, endOffset + 1, log.logEndOffset))',
   },
   {
-    name: 'replicated-batches-get-the-epoch-of-now',
+    name: 'replicated-batches-get-the-current-epoch',
     file: 'packages/log/src/partition/stamp-batches.ts',
     find: "if (entry.origin === 'replication') continue",
     replace: '',
@@ -103,7 +103,7 @@ export const replicationMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'follower-cuts-at-its-high-watermark',
+    name: 'follower-truncates-to-its-high-watermark',
     file: `${replica}/follower/replication.ts`,
     find: 'if (isOffline) return this.end()',
     replace:

@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.ts'
 
 const log = 'packages/log/src'
 
-/** Bugs that storage engines have had. */
+/** Typical storage engine bugs. */
 export const storageMutants: readonly Mutant[] = [
   {
     name: 'look-up-off-by-one',
@@ -24,7 +24,7 @@ export const storageMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'recovery-looks-at-no-crc',
+    name: 'recovery-skips-the-crc-check',
     file: `${log}/recovery/recover-segment.ts`,
     find: "if (!batch.isValid(this.#environment.checksum)) return 'the CRC is wrong'",
     replace: '',
@@ -61,7 +61,7 @@ export const storageMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'new-segments-are-not-synced-by-name',
+    name: 'no-directory-sync-for-new-segments',
     file: `${log}/partition/flusher.ts`,
     find: 'environment.disk.syncDirectory(path)',
     replace: 'Promise.resolve()',
@@ -97,7 +97,7 @@ export const storageMutants: readonly Mutant[] = [
     replace: 'await rewindProducers',
   },
   {
-    name: 'truncation-from-the-inside-out',
+    name: 'truncation-deletes-oldest-segment-first',
     file: `${log}/partition/truncate.ts`,
     find: 'segments.remove(index + 1, segments.length).toReversed()',
     replace: 'segments.remove(index + 1, segments.length)',
@@ -115,7 +115,7 @@ export const storageMutants: readonly Mutant[] = [
     replace: 'await disk.rename(path, aside)',
   },
   {
-    name: 'names-from-before-a-crash-are-not-synced',
+    name: 'no-directory-sync-after-a-crash',
     file: `${log}/manager/open-directory.ts`,
     find: 'this.state.isDirty = cleanShutdown === null',
     replace: '',
@@ -152,7 +152,7 @@ export const storageMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'move-ends-before-the-copy-has-its-name',
+    name: 'move-ends-before-the-rename-is-synced',
     file: `${log}/manager/log-folders.ts`,
     find: 'await disk.rename(path, place)\n      await disk.syncDirectory(directory.path)',
     replace: 'await disk.rename(path, place)',

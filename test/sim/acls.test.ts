@@ -33,7 +33,7 @@ import { connectFrom, formatHost, startSimulatedNode } from './support/simulated
 
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = ErrorCode
 const AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
-/** Open until there are ACLs, and without super users: clients and nodes differ by their addresses alone. */
+/** Allows everything until ACLs exist, and has no super users. Clients and nodes differ only by address. */
 const OPEN = [AUTHORIZER, 'allow.everyone.if.no.acl.found=true']
 const VOTER = 'controller.quorum.voters=1@c1:9093'
 const cluster = { resourceType: 'cluster', resourceName: 'kafka-cluster' } as const
@@ -58,7 +58,7 @@ function adminOf({ simulation }: RoleCluster, host: string): Admin {
 }
 
 test(
-  'no prefix hides another, in any order and after a restart (KAFKA-14265)',
+  'one prefixed ACL does not hide another, in any order and after a restart (KAFKA-14265)',
   inCluster(async (world) => {
     const host = world.simulation.host('node')
     await formatHost(host.doors)
@@ -120,7 +120,7 @@ test(
 )
 
 test(
-  'a fetch session reports a withdrawn right, although its partition has no news',
+  'a fetch session reports a revoked permission even if the partition has no new records',
   inCluster(async (world) => {
     const host = world.simulation.host('node')
     await formatHost(host.doors)
@@ -145,7 +145,7 @@ test(
 )
 
 test(
-  'the controller checks the rights of the client, not those of the broker that asks for it',
+  'the controller authorizes the client, not the broker that forwards its request',
   inCluster(async (world) => {
     const settings = [VOTER, ...OPEN].join('\n')
     await world.start('c1', settings)
@@ -190,7 +190,7 @@ test(
 )
 
 test(
-  'a node whose principal lacks ClusterAction says what to do, and joins once that is done',
+  'a node whose principal lacks ClusterAction logs the fix, and joins once it is applied',
   inCluster(async (world) => {
     const settings = `${VOTER}\n${AUTHORIZER}`
     const controller = await world.start('c1', settings)
@@ -232,7 +232,7 @@ test(
 )
 
 test(
-  'a denied producer cannot find out which topics exist by naming a partition twice',
+  'an unauthorized producer cannot discover which topics exist by listing a partition twice',
   inCluster(async (world) => {
     const host = world.simulation.host('node')
     await formatHost(host.doors)
@@ -255,7 +255,7 @@ test(
 )
 
 test(
-  'a flood of denials is counted in full and logged in part',
+  'a flood of denials is fully counted but only partly logged',
   inCluster(async (world) => {
     const host = world.simulation.host('node')
     const lines: string[] = []
@@ -305,7 +305,7 @@ test(
   inCluster(async (world) => {
     await world.start('c1', VOTER)
     await world.start('b4', VOTER)
-    // Each byte that is not UTF-8 takes three in the answer, which repeats the name.
+    // Each invalid UTF-8 byte becomes three bytes in the response, which repeats the name.
     const name = 'x'.repeat(20_000)
     const encode: typeof createTopicsApi.request.encode = (writer, request, version) => {
       const valid = new Writer()
@@ -326,7 +326,7 @@ test(
 )
 
 test(
-  'a forwarded request whose error message is too long to write is not sent again and again',
+  'a forwarded request whose error message is too long to encode is not retried endlessly',
   inCluster(async (world) => {
     await world.start('c1', VOTER)
     await world.start('b4', VOTER)

@@ -1,4 +1,4 @@
-/** Our admin client against a node, in simulation. */
+/** Tests Samsa's admin client against a simulated node. */
 import type { TopicPartition } from '@samsa/base'
 import {
   Admin,
@@ -17,7 +17,7 @@ import { formatHost, simulatedTools, startSimulatedNode } from './support/simula
 interface World {
   readonly admin: Admin
   readonly options: ClusterOptions
-  /** The node, and starts it again. */
+  /** `stop` stops the node, and `start` starts it again. */
   readonly stop: () => Promise<void>
   readonly start: () => Promise<void>
   /** Writes a record for each of these timestamps. */
@@ -26,7 +26,7 @@ interface World {
 
 const overrides = ['advertised.listeners=PLAINTEXT://node:9092']
 
-/** What `story` comes to, with an admin client and a node with the topic `orders` of 3 partitions. */
+/** Runs `story` with an admin client and a node that has the topic `orders` with 3 partitions. */
 function told<Value>(story: (world: World) => Promise<Value>): Promise<Value> {
   const simulation = new Simulation({ seed: 13 })
   const host = simulation.host('node')
@@ -60,7 +60,7 @@ function told<Value>(story: (world: World) => Promise<Value>): Promise<Value> {
   })
 }
 
-/** `ok`, or Kafka's name of the error. */
+/** Returns `ok`, or the name of the Kafka error code. */
 function nameOf(outcome: Outcome<unknown> | undefined): string {
   if (outcome === undefined) return 'nothing'
   return outcome.ok ? 'ok' : errorName(outcome.failure.errorCode)
@@ -70,7 +70,7 @@ function namesOf(outcomes: ReadonlyMap<string, Outcome<unknown>>): Record<string
   return Object.fromEntries([...outcomes].map(([name, outcome]) => [name, nameOf(outcome)]))
 }
 
-test('a topic that is refused spoils none of those that are made, grown or deleted with it', async () => {
+test('one rejected topic does not affect the others in a request to create, grow or delete topics', async () => {
   await told(async ({ admin }) => {
     const made = await admin.createTopics([
       { name: 'orders' },
@@ -106,7 +106,7 @@ test('a topic that is refused spoils none of those that are made, grown or delet
   })
 })
 
-test('what is only validated is not done', async () => {
+test('validateOnly changes nothing', async () => {
   await told(async ({ admin }) => {
     const options = { validateOnly: true }
     const made = await admin.createTopics([{ name: 'new', partitions: 4 }], options)
@@ -125,7 +125,7 @@ test('what is only validated is not done', async () => {
   })
 })
 
-test('offsets are found by end, age and time, and records deleted up to one', async () => {
+test('offsets are listed by position and timestamp, and records are deleted up to an offset', async () => {
   await told(async ({ admin, produce }) => {
     const partition = { topic: 'orders', partition: 1 }
     await produce(partition, [1000, 3000, 2000])
@@ -158,7 +158,7 @@ test('offsets are found by end, age and time, and records deleted up to one', as
   })
 })
 
-test('configs are set, extended and taken back, of topics, one broker, all brokers and groups', async () => {
+test('configs of topics, one broker, all brokers and groups can be set, appended to and deleted', async () => {
   await told(async ({ admin }) => {
     const changes = await admin.alterConfigs([
       { type: 'topic', name: 'orders', append: { 'cleanup.policy': 'compact' } },
@@ -186,7 +186,7 @@ test('configs are set, extended and taken back, of topics, one broker, all broke
   })
 })
 
-test('a group is shown with members, assignment and lag, and changed only once it is empty', async () => {
+test('a group is described with members, assignment and lag, and can be changed only when empty', async () => {
   await told(async ({ admin, options, produce }) => {
     await produce({ topic: 'orders', partition: 0 }, [1000, 2000, 3000])
     const consumer = new Consumer({
@@ -235,7 +235,7 @@ test('a group is shown with members, assignment and lag, and changed only once i
   })
 })
 
-test('offsets are reset to ends, offsets, times and by steps, within what a partition holds', async () => {
+test("offsets are reset to either end, an offset, a timestamp or by a shift, within the partition's range", async () => {
   await told(async ({ admin, produce }) => {
     const partition = { topic: 'orders', partition: 0 }
     await produce(partition, [1000, 2000, 3000, 4000])
@@ -274,7 +274,7 @@ test('offsets are reset to ends, offsets, times and by steps, within what a part
   })
 })
 
-test('what is asked while the node is away is answered once it is back, and given up in time', async () => {
+test('a request sent while the node is down succeeds once it is back, or times out', async () => {
   await told(async ({ admin, options, produce, stop, start }) => {
     await produce({ topic: 'orders', partition: 0 }, [1000])
     await stop()
@@ -294,7 +294,7 @@ test('what is asked while the node is away is answered once it is back, and give
   })
 })
 
-test('the cluster tells its brokers, quorum, features and disks', async () => {
+test('the cluster describes its brokers, quorum, features and log directories', async () => {
   await told(async ({ admin, produce }) => {
     await produce({ topic: 'orders', partition: 2 }, [1000])
     expect(await admin.describeCluster()).toMatchObject({
@@ -310,7 +310,7 @@ test('the cluster tells its brokers, quorum, features and disks', async () => {
   })
 })
 
-test('a feature level is kept where it is asked for, and refused with a reason where it is unknown', async () => {
+test('updating a feature to its current level succeeds, and an unknown level is rejected with a reason', async () => {
   await told(async ({ admin }) => {
     const name = 'metadata.version'
     const { level } = (await admin.describeFeatures()).find((one) => one.name === name)!
@@ -324,7 +324,7 @@ test('a feature level is kept where it is asked for, and refused with a reason w
   })
 })
 
-test('a leader that is preferred already, and a broker that is not registered, are no errors', async () => {
+test('electing a leader that is already preferred and unregistering an unknown broker are not errors', async () => {
   await told(async ({ admin }) => {
     const partitions = ['orders', 'missing'].map((topic) => ({ topic, partition: 0 }))
     const outcomes = await admin.electPreferredLeaders(partitions)

@@ -1,4 +1,4 @@
-/** What clients do, and tell, while brokers are away, slow, or refuse. */
+/** Tests how clients behave, and what they report, while brokers are down, slow or returning errors. */
 import { Consumer, DeliveryError, Producer, type Trouble } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
@@ -15,10 +15,10 @@ const TOPIC = 'story'
 const one = { name: TOPIC, partitions: 1, replicationFactor: 1 }
 
 test.each([
-  ['is gone', 'process', /^node:9092: .*nobody listens/],
-  ['does not answer', 'dropUnsynced', undefined],
+  ['is killed', 'process', /^node:9092: .*nobody listens/],
+  ['does not respond', 'dropUnsynced', undefined],
 ] as const)(
-  'a producer whose broker %s says so after a second, and in the end which records were not written',
+  'a producer whose broker %s reports the stall after a second, and finally the records that were not written',
   async (_what, mode, reason) => {
     await inClientWorld(1, async (world) => {
       await world.admin.createTopic(one)
@@ -55,7 +55,7 @@ test.each([
   },
 )
 
-test('a record that expires because its topic is gone says so', async () => {
+test('a record that expires because its topic was deleted reports that cause', async () => {
   const tellStory = async (world: ClientWorld): Promise<void> => {
     await world.admin.createTopic(one)
     await world.admin.createTopic({ ...one, name: 'other' })
@@ -64,7 +64,8 @@ test('a record that expires because its topic is gone says so', async () => {
     await producer.send({ topic: TOPIC, value: 'a' })
     const sending = producer.send({ topic: TOPIC, value: 'b' }).catch((error: unknown) => error)
     await world.admin.deleteTopic(TOPIC)
-    // Its first record asks for metadata: that the topic is gone is known before anything is sent there.
+    // The first record for another topic refreshes the metadata, so the deletion is known before anything is sent
+    // to the deleted topic.
     await producer.send({ topic: 'other', value: 'c' })
     expect(((await sending) as Error).message).toMatch(
       /timed out after 20000 ms; .*UNKNOWN_TOPIC_OR_PARTITION/,
@@ -74,7 +75,7 @@ test('a record that expires because its topic is gone says so', async () => {
   await inClientWorld(1, tellStory, ['auto.create.topics.enable=false'])
 })
 
-test('a consumer whose broker is gone says so, and reads on when it is back', async () => {
+test('a consumer whose broker is down reports the stall, and resumes when the broker is back', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic(one)
     const troubles: Trouble[] = []
@@ -101,14 +102,14 @@ test('a consumer whose broker is gone says so, and reads on when it is back', as
   })
 })
 
-test('a consumer that is closed tries nothing any more, also where a partition is gone', async () => {
+test('a closed consumer stops retrying, even for a partition that no longer exists', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic({ ...one, partitions: 2 })
     const troubles: Trouble[] = []
     const consumer = new Consumer({
       ...world.options(),
       offsetReset: 'earliest',
-      // It could make the topic anew before the test does.
+      // Otherwise the consumer could recreate the topic before the test does.
       allowsTopicCreation: false,
       onStall: (trouble) => void troubles.push(trouble),
     })
@@ -124,7 +125,7 @@ test('a consumer that is closed tries nothing any more, also where a partition i
   })
 })
 
-test('one of several bootstrap addresses is enough, whatever the others do', async () => {
+test('one reachable bootstrap server is enough, however the others fail', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic(one)
     world.simulation.host('silent')
@@ -138,7 +139,7 @@ test('one of several bootstrap addresses is enough, whatever the others do', asy
   })
 })
 
-test('a broker that is away is not dialled more than once a second in the long run', async () => {
+test('reconnects to a broker that is down back off to at most one per second', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic(one)
     const net = new TamperingNet(world.options(), {})
@@ -151,7 +152,7 @@ test('a broker that is away is not dialled more than once a second in the long r
     const dialled = net.connects.length
     const sending = producer.send({ topic: TOPIC, value: 'b' }).catch(() => {})
     await consumer.poll(60_000)
-    // Four ways to it: metadata and data, of each client.
+    // There are four connections: one for metadata and one for data, for each client.
     expect(net.connects.length - dialled).toBeLessThan(4 * 75)
     producer.abort()
     consumer.abort()
@@ -159,7 +160,7 @@ test('a broker that is away is not dialled more than once a second in the long r
   })
 })
 
-test('records that are small enough are written although their batch was not', async () => {
+test('records within the size limit are written even if their batch was too large', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic({ ...one, configs: { 'max.message.bytes': '1000' } })
     const producer = new Producer(world.options())
@@ -181,7 +182,7 @@ test('records that are small enough are written although their batch was not', a
   })
 })
 
-test('timestamps of any size are written and read as they are', async () => {
+test('timestamps of any size are written and read unchanged', async () => {
   await inClientWorld(1, async (world) => {
     const configs = { 'message.timestamp.after.max.ms': `${2n ** 63n - 1n}` }
     await world.admin.createTopic({ ...one, configs })
@@ -196,7 +197,7 @@ test('timestamps of any size are written and read as they are', async () => {
   })
 })
 
-test('who counts nanoseconds finds each record by its own time, up to the largest long', async () => {
+test('nanosecond timestamps are looked up exactly, up to the largest long', async () => {
   await inClientWorld(1, async (world) => {
     const configs = { 'message.timestamp.after.max.ms': `${2n ** 63n - 1n}` }
     await world.admin.createTopic({ ...one, configs })

@@ -8,16 +8,16 @@ const TOPIC = 'story'
 const PARTITIONS = 4
 const RECORDS = 400
 
-/** In virtual time a test that waits for what never comes still ends. */
+/** A deadline in simulated time, so that a test ends even if the records never arrive. */
 const POLL_DEADLINE_MS = 120_000
 
 interface Story {
   readonly hash: string
   readonly entries: number
-  /** What the members of the group read, sorted. */
+  /** The values that the group's members read, sorted. */
   readonly values: readonly number[]
   readonly committed: readonly number[]
-  /** When the last record was read, virtual. */
+  /** Simulated time at which the last record was read. */
   readonly endedAtMs: number
 }
 
@@ -40,7 +40,7 @@ function optionsOf(host: SimHost, node: SimHost): ClusterOptions {
   return { net, clock, random, bootstrap: [{ host: node.name, port: 9092 }], clientId: host.name }
 }
 
-/** A group of two reads while a producer writes and the node is stopped and started again. */
+/** Runs a group of two consumers and a producer while the node is restarted. */
 async function tell(seed: number): Promise<Story> {
   const simulation = new Simulation({ seed, keepsTrace: true })
   const host = simulation.host('node')
@@ -92,7 +92,7 @@ async function tell(seed: number): Promise<Story> {
   return { ...told, hash: simulation.trace.hash, entries: simulation.trace.count }
 }
 
-test('a group reads each record once over a restart of the node, in virtual time, and a seed replays it', async () => {
+test('a group reads each record once across a node restart, and the same seed replays the run', async () => {
   const once = await tell(3)
   expect(once.values).toEqual(Array.from({ length: RECORDS }, (_, index) => index))
   expect(once.committed).toEqual([100, 100, 100, 100])

@@ -3,17 +3,19 @@ import { carryOut, type Order, replayOf } from './cluster/campaign.ts'
 
 const orders: readonly Order[] = [
   ...[1, 2, 3, 4, 5, 6].map((seed) => ({ nodes: 1, seed })),
-  // Restarts in turn; a bad disk; a power cut, and a controller that is stopped while it still starts.
+  // These seeds cover a rolling restart, a failing disk, and a power loss with a controller that is stopped during
+  // startup.
   ...[3, 6, 2013].map((seed) => ({ nodes: 3, seed })),
-  // A member is given a partition while it still believes in a deposed leader, which lacks the committed offset.
+  // A group member is assigned a partition while its metadata still has a deposed leader, which lacks the committed
+  // offset.
   { nodes: 3, seed: 190 },
   { nodes: 4, seed: 8, hasMoves: true },
-  // A consumer's dial outlasts the leader, which comes back as a follower with an empty log.
+  // A consumer's connection attempt outlasts the leader, which returns as a follower with an empty log.
   { nodes: 4, seed: 638, hasMoves: true },
 ]
 
 test.for(orders.map((order): [number, number, Order] => [order.nodes, order.seed, order]))(
-  'a cluster of %i keeps its word to clients whatever happens to its nodes, and comes back: seed %i',
+  'a cluster of %i keeps its guarantees to clients under node faults, and recovers: seed %i',
   async ([, , order]) => {
     const { failure } = await carryOut(order)
     expect(failure, replayOf(order)).toBeUndefined()
@@ -29,7 +31,7 @@ test.for([2, 5, 19])(
   },
 )
 
-test('the same seed is the same life of a cluster to the last call', async () => {
+test('the same seed gives an identical cluster run, down to each door call', async () => {
   const [order] = orders
   const [one, other] = [await carryOut(order!), await carryOut(order!)]
   expect(one.hash).toBe(other.hash)

@@ -31,7 +31,7 @@ test('a replica that lost cleaned segments is copied again, also after a second 
     await disk.truncate(file, (await disk.sizeOf(file)) - 1)
     await disk.close(file)
 
-    // The first start resets the cleaner checkpoint, and ends before the partition has a leader.
+    // The first start resets the cleaner checkpoint, and is killed before the partition has a leader.
     let isListed = false
     node.host.volume.watch((operation, path) => {
       isListed ||= operation === 'rename' && path.includes('incomplete-replicas')
@@ -43,7 +43,7 @@ test('a replica that lost cleaned segments is copied again, also after a second 
     let wasKilled = false
     for (const each of nodes) each.start()
     await it.world.eventually('node 3 is killed', WHOLE_MS_MAX, () =>
-      wasKilled ? undefined : 'it runs',
+      wasKilled ? undefined : 'it is still running',
     )
     const copies = () =>
       it.logged.filter((line) => line.includes('copying a compacted partition again'))

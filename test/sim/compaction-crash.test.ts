@@ -3,11 +3,11 @@ import { expect, test } from 'vitest'
 import { CompactionWorld } from './support/compaction-world.ts'
 
 const STEPS = 16
-/** Events from one crash to the next; a campaign over all of them and ten seeds was clean. */
+/** Number of events between crash points. A campaign over every event and ten seeds passed. */
 const STRIDE = 3
 const modes = ['process', ...crashModes] as const
 
-/** The script up to an event, the crash, the check; then a crash right after it. */
+/** Runs the script up to an event, crashes and verifies. Then crashes again and verifies once more. */
 async function crashAt(seed: number, event: number, mode: (typeof modes)[number]): Promise<void> {
   const world = new CompactionWorld(seed, STEPS)
   await world.prepare()
@@ -18,7 +18,7 @@ async function crashAt(seed: number, event: number, mode: (typeof modes)[number]
   await world.verify()
 }
 
-test('a compacted log keeps the newest of each key, whatever stops it and when', async () => {
+test('a compacted log keeps the latest record of each key after any kind of crash at any time', async () => {
   const whole = new CompactionWorld(5, STEPS)
   await whole.prepare()
   const events = await whole.runScript(1_000_000)

@@ -13,7 +13,7 @@ import { DATA } from './support/simulated-node.ts'
 const SETTINGS = 'controller.quorum.voters=1@c1:9093\nsamsa.http.address=9404'
 
 test(
-  'a cordon is set through a broker alone, shows in its metrics, and may be lifted at a controller',
+  'a log directory is cordoned only through its broker, shows in the metrics, and can be uncordoned at a controller',
   inCluster(async (cluster) => {
     for (const host of ['c1', 'b4']) await cluster.start(host, SETTINGS)
     const cordon = async (host: string, value: string): Promise<number> => {

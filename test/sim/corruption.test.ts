@@ -3,14 +3,14 @@ import { kitSamples, ownSample } from './storage/samples.ts'
 import { Sweep } from './storage/sweep.ts'
 import { runSweep, told } from './storage/sweep-report.ts'
 
-/** `pnpm sweep:corruption` tries thousands. */
+/** Number of cases to run here. `pnpm sweep:corruption` runs thousands. */
 const CASES = 1000
 const SLOWEST_MS = 5000
-/** On a machine that is busy; it takes some seconds. */
+/** Allows for a busy machine; the test normally takes a few seconds. */
 const TIMEOUT_MS = 120_000
 
 test(
-  'damage to a file is detected or harms nobody, or is none that Apache Kafka would see',
+  'file corruption is detected, harmless, or also undetected by Apache Kafka',
   async () => {
     const samples = [await ownSample(1), ...(await kitSamples())]
     const report = await runSweep(new Sweep(samples, 1), 0, CASES)

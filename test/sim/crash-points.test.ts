@@ -4,12 +4,12 @@ import { crashEverywhere } from './storage/crash-campaign.ts'
 import { record } from './storage/crash-points.ts'
 import { crashScripts } from './storage/scripts.ts'
 
-/** One crash of so many is tried here; `pnpm crash:log` tries them all. */
+/** This test tries about one in 83 crashes. `pnpm crash:log` tries them all. */
 const STRIDE = 83
 const OPERATIONS_MIN = 100
 
 test.each(crashScripts)(
-  'whatever disk operation a crash comes before, nothing promised is lost: $name',
+  'a crash before any disk operation loses no guaranteed data: $name',
   async (script) => {
     const { operations, tried, failures } = await crashEverywhere(script, {
       seed: 1,

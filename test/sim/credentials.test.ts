@@ -1,4 +1,4 @@
-/** SCRAM users and delegation tokens through their APIs. */
+/** Tests the APIs for SCRAM users and delegation tokens. */
 import { Admin, allOf, type ClientConnection } from '@samsa/client'
 import {
   createDelegationTokenApi,
@@ -53,7 +53,7 @@ const as = async (world: SaslWorld, user: string) =>
   tokenRequests(await world.connect(world.login('PLAIN', user, `${user}-secret`)))
 
 test(
-  'a user logs in with the password that was set last, and not once removed',
+  'a user can authenticate with the latest password, and not after being removed',
   withSasl(async (world) => {
     const admin = new Admin(world.options(world.login('PLAIN')))
     const set = async (password: string | null) =>
@@ -109,7 +109,7 @@ test(
 )
 
 test(
-  'only its owner and renewers see and change a token',
+  'only its owner and renewers can see and change a token',
   withSasl(
     async (world) => {
       const [alice, bob] = [await as(world, 'alice'), await as(world, 'bob')]
@@ -137,7 +137,7 @@ test(
 )
 
 test(
-  'a token takes a login, and renewers that are users and fit its record',
+  'creating a token requires authentication, and renewers that are users and fit in its record',
   withSasl(async (world) => {
     const alice = await as(world, 'alice')
     const answers = [
@@ -156,7 +156,7 @@ test(
 )
 
 test(
-  'without a secret key there are no tokens',
+  'delegation tokens are disabled without a secret key',
   withSasl(
     async (world) => {
       const { errorCode } = await (await as(world, 'alice')).create()

@@ -16,7 +16,7 @@ import { connectFrom, DATA, formatHost, startSimulatedNode } from './support/sim
 
 const PARTITIONS = 3
 
-/** Deleted a second after it was made: its logs are open by then. */
+/** Creates a topic and deletes it a second later, when its logs are open. */
 async function createAndDelete(
   connection: ClientConnection,
   clock: Clock,
@@ -49,7 +49,7 @@ async function foldersOf(disk: Disk, topic: string): Promise<number> {
   return (await disk.list(DATA)).filter((name) => name.startsWith(`${topic}-`)).length
 }
 
-/** How many folders of a deleted topic are left so long after the deletion was answered. */
+/** Returns how many directories of a deleted topic remain at each of these times after the deletion. */
 async function leftAfter(
   timesMs: readonly number[],
   configs: Readonly<Record<string, string>>,
@@ -75,13 +75,13 @@ async function leftAfter(
   })
 }
 
-test('folders of a deleted topic stay as long as its own file.delete.delay.ms says, and no longer', async () => {
+test('the directories of a deleted topic remain for exactly its file.delete.delay.ms', async () => {
   expect(await leftAfter([1000], { 'file.delete.delay.ms': '0' })).toEqual([0])
   const left = await leftAfter([4000, 6000], { 'file.delete.delay.ms': '5000' })
   expect(left).toEqual([PARTITIONS, 0])
 })
 
-test('a topic without one goes by log.segment.delete.delay.ms', async () => {
+test('a topic without file.delete.delay.ms uses log.segment.delete.delay.ms', async () => {
   const left = await leftAfter([4000, 6000], {}, ['log.segment.delete.delay.ms=5000'])
   expect(left).toEqual([PARTITIONS, 0])
   expect(await leftAfter([59_000, 61_000], {})).toEqual([PARTITIONS, 0])

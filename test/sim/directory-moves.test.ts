@@ -1,11 +1,11 @@
-/** The leader's replica moves between two of its disks, and one of them fails. */
+/** Tests moving the leader's replica between two log directories when one of them fails. */
 import { valueOf } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { DATA } from './support/simulated-node.ts'
 import { T0, WHOLE_MS_MAX, WrittenTopic } from './support/written-topic.ts'
 
 const DISKS = ['/first', '/second']
-/** A copy of 40 records takes five seconds. */
+/** With this throttle, copying 40 records takes five seconds. */
 const PROPERTIES = [
   `metadata.log.dir=${DATA}`,
   `log.dirs=${DISKS.join()}`,
@@ -14,7 +14,7 @@ const PROPERTIES = [
   'auto.leader.rebalance.enable=false',
 ]
 
-/** Where node 1 has the partition, and a copy of it. */
+/** Returns the log directories in which node 1 has the partition and its future replica. */
 async function placesOf({ world }: WrittenTopic): Promise<{ log?: string; copy?: string }> {
   const described = await world.admin.describeLogDirs({ brokerIds: [1], partitions: [T0] })
   const found = valueOf(described.get(1)!).flatMap(({ path, replicas }) =>
@@ -29,7 +29,7 @@ test.for([
   { fails: 'source', when: 'after', leaderId: 1 },
   { fails: 'target', when: 'after', leaderId: 2 },
 ] as const)(
-  'the $fails fails $when the move: node $leaderId leads, nothing is lost, and the mended node is in sync again',
+  'the $fails fails $when the move: node $leaderId leads, nothing is lost, and the repaired node rejoins the ISR',
   ({ fails, leaderId, when }) => {
     const topic = new WrittenTopic(PROPERTIES)
     const { world } = topic
@@ -43,14 +43,16 @@ test.for([
       if (when === 'during') expect(await placesOf(topic)).toEqual({ log: source, copy: target })
       else {
         await world.eventually('the move ends', WHOLE_MS_MAX, async () =>
-          (await placesOf(topic)).log === target ? undefined : 'it is where it was',
+          (await placesOf(topic)).log === target
+            ? undefined
+            : 'the replica is still in the source directory',
         )
       }
       const path = fails === 'source' ? source : target
       const faults = (['write', 'read', 'open'] as const).map((operation) =>
         node.host.volume.inject({ operation, code: 'DISK_IO', path, times: Infinity }),
       )
-      // An empty directory is not touched, so its failure shows only when it gets the next partition.
+      // An empty log directory is not accessed, so its failure is detected only when it gets another partition.
       if (fails === 'source' && when === 'after') {
         await world.admin.createTopic({ name: 'next', assignment: [[2, 1]] })
       }
@@ -66,7 +68,7 @@ test.for([
       await node.stop()
       for (const fault of faults) fault.remove()
       node.start()
-      await world.whole('with the mended disk', WHOLE_MS_MAX)
+      await world.whole('with the repaired disk', WHOLE_MS_MAX)
       valueOf((await world.admin.electPreferredLeaders([T0]))[0]!)
       await world.operator.pass(500)
       expect(await topic.read()).toEqual(topic.acknowledged)

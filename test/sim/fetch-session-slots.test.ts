@@ -9,7 +9,7 @@ import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { connectFrom, formatHost, startSimulatedNode } from './support/simulated-node.ts'
 
-test('a node keeps as many fetch sessions as max.incremental.fetch.session.cache.slots says', async () => {
+test('max.incremental.fetch.session.cache.slots limits the number of fetch sessions', async () => {
   const simulation = new Simulation({ seed: 1 })
   const [host, client] = [simulation.host('node'), simulation.host('client')]
   const partitions = [fetchRequestTopicPartition({ partition: 0, partitionMaxBytes: 1 })]

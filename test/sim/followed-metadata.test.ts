@@ -43,7 +43,7 @@ async function createTopic(connection: ClientConnection, name: string): Promise<
   await connection.send(createTopicsApi, 7, createTopicsRequest({ topics: [topic] }))
 }
 
-/** What a replica with an empty log is told to begin from; −1 while there is no snapshot. */
+/** Returns the snapshot that a replica with an empty log is directed to; −1 while there is none. */
 async function snapshotOf(controller: ClientConnection): Promise<SnapshotId> {
   const partition = fetchRequestTopicPartition({ currentLeaderEpoch: 1, lastFetchedEpoch: 0 })
   const topic = fetchRequestTopic({ topicId: METADATA_TOPIC_ID, partitions: [partition] })
@@ -67,7 +67,7 @@ async function pieceOf(
   return answer.topics[0]!.partitions[0]!
 }
 
-test('whoever follows the metadata gets its snapshot piece by piece, and no other', async () => {
+test('a metadata observer can fetch the current snapshot in chunks, and no other snapshot', async () => {
   const simulation = new Simulation({ seed: 1 })
   const [host, follower] = [simulation.host('node'), simulation.host('follower')]
   await simulation.complete(() => formatHost(host.doors))
@@ -101,7 +101,7 @@ test('whoever follows the metadata gets its snapshot piece by piece, and no othe
     expect(await errorOf(id, 1_000_000)).toBe('POSITION_OUT_OF_RANGE')
     expect(await errorOf(id, -1)).toBe('POSITION_OUT_OF_RANGE')
     expect(await errorOf({ ...id, epoch: 7 }, 0)).toBe('SNAPSHOT_NOT_FOUND')
-    // That of formatting is the node's own: what it says is in the log.
+    // The bootstrap snapshot from formatting is not served, because its contents are also in the log.
     expect(await errorOf({ endOffset: 0, epoch: 0 }, 0)).toBe('SNAPSHOT_NOT_FOUND')
     client.close()
     controller.close()

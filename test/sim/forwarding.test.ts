@@ -94,7 +94,7 @@ async function envelopeError(cluster: RoleCluster, host: string, frame: Buffer):
 }
 
 test(
-  'an Envelope around a request that brokers do not forward is INVALID_REQUEST',
+  'an Envelope with a request that brokers do not forward returns INVALID_REQUEST',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     const apiVersions = Buffer.from('0012000000000001ffff', 'hex')
@@ -104,7 +104,7 @@ test(
 )
 
 test(
-  'a controller that is not active refuses an Envelope around DescribeQuorum, so that a broker looks for another',
+  'a standby controller rejects an Envelope with DescribeQuorum, so that the broker tries another controller',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     const active = await cluster.activeController('b4')
@@ -118,7 +118,7 @@ test(
 )
 
 test(
-  'kraft.version does not rise while a voter is away, and does when it is back',
+  'kraft.version cannot be upgraded while a voter is down, and can once it is back',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     const away = await cluster.activeController('b4')
@@ -137,7 +137,7 @@ async function listMoves(cluster: RoleCluster, host: string): Promise<number> {
 }
 
 test(
-  'a forwarded request that no controller answers is REQUEST_TIMED_OUT',
+  'a forwarded request that no controller responds to returns REQUEST_TIMED_OUT',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     for (const name of CONTROLLERS) cluster.simulation.host(name).freeze(60_000)
@@ -152,7 +152,7 @@ test(
 )
 
 test(
-  'a controller that is not active answers NOT_CONTROLLER, and to DescribeQuorum NOT_LEADER_OR_FOLLOWER',
+  'a standby controller returns NOT_CONTROLLER, and NOT_LEADER_OR_FOLLOWER for DescribeQuorum',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     const active = await cluster.activeController('b4')
@@ -186,7 +186,7 @@ test(
 )
 
 test(
-  'a request that would not fit its Envelope does not cost other clients the way to the controller',
+  'a request that is too large for its Envelope does not disrupt forwarding for other clients',
   inCluster(async (cluster) => {
     const settings = `${STATIC_VOTERS}\nsocket.request.max.bytes=20000`
     await Promise.all([...CONTROLLERS, 'b4'].map((name) => cluster.start(name, settings)))

@@ -9,10 +9,10 @@ const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 const STARTS = 60
 
 test.each<[string, StaticConfig, boolean]>([
-  ['that is a cluster by itself', simulatedConfig(), true],
+  ['that is standalone', simulatedConfig(), true],
   ['that waits for two others', configOf(1, 3), false],
 ])(
-  'a node %s can be stopped at any moment of its start, and starts again',
+  'a node %s can be stopped at any moment during startup, and starts again',
   async (_, config, isAlone) => {
     const simulation = new Simulation({ seed: 1 })
     const { doors } = simulation.host(nameOf(1))
@@ -23,7 +23,7 @@ test.each<[string, StaticConfig, boolean]>([
       for (let afterMs = 0; afterMs < STARTS; afterMs++) {
         const abort = new AbortController()
         const { signal } = abort
-        doors.clock.setTimer(afterMs, () => abort.abort(new Error('given up')))
+        doors.clock.setTimer(afterMs, () => abort.abort(new Error('aborted')))
         try {
           const node = await startNode({ config, doors, logger: silentLogger, tools, signal })
           count++

@@ -1,4 +1,4 @@
-/** A group reads on whatever becomes of its members' requests. */
+/** Tests that a group keeps consuming when its members' requests are lost or delayed. */
 import { Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { type ClientWorld, inClientWorld, pass, textOf } from './support/client-world.ts'
@@ -6,10 +6,10 @@ import { type Tampering, TamperingNet } from './support/tampering-net.ts'
 
 const TOPIC = 'work'
 const RECORDS = 200
-const HARMS: readonly Tampering[] = ['loseRequest', 'loseAnswer', 'delayAnswer', 'goSilent']
+const HARMS: readonly Tampering[] = ['loseRequest', 'loseResponse', 'delayResponse', 'goSilent']
 const HARMED_MS = 60_000
 
-/** One member: reads, works for a while, commits; comes back after whatever poll rejects with. */
+/** Runs one member: polls, works for a while and commits. Retries after any error. */
 async function take(
   world: ClientWorld,
   member: Consumer,
@@ -30,7 +30,7 @@ async function take(
   }
 }
 
-test('each record is read by somebody, and after the faults by nobody twice', async () => {
+test('every record is consumed, and none twice once the faults have ended', async () => {
   for (let seed = 1; seed <= 2; seed++) {
     await inClientWorld(seed, async (world) => {
       const random = world.simulation.random(`faults/${seed}`)
@@ -75,7 +75,7 @@ test('each record is read by somebody, and after the faults by nobody twice', as
         }
       }
       await send(0)
-      // Members that were thrown out meanwhile have come back by then.
+      // By then, members that were removed from the group have rejoined.
       await pass(clock, Math.max(0, healsAtMs - clock.monotonicMs()) + 60_000)
       expect(seen.size, `seed ${seed}: records while there were faults`).toBe(RECORDS)
       seen.clear()

@@ -1,4 +1,4 @@
-/** What members of a group may rely on while others come and go and partitions are added. */
+/** Tests the guarantees for group members while others join and leave and partitions are added. */
 import type { ClientConnection, ConsumerOptions } from '@samsa/client'
 import { Consumer, Producer } from '@samsa/client'
 import {
@@ -38,7 +38,7 @@ async function addPartitions(connection: ClientConnection, count: number): Promi
   expect(results[0]?.errorCode).toBe(ErrorCode.NONE)
 }
 
-test('a member that works while the group rebalances stays in it, and its work is not done twice', async () => {
+test('a member that is busy during a rebalance stays in the group, and its records are not processed twice', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 2, ['a', 'b', 'c', 'd'])
     const times = { sessionTimeoutMs: 6000, heartbeatIntervalMs: 2000, rebalanceTimeoutMs: 40_000 }
@@ -50,7 +50,7 @@ test('a member that works while the group rebalances stays in it, and its work i
 
     const joining = second.poll(60_000)
     await pass(world.clock, 30_000)
-    // Still a member: it may commit in the middle of its work, and again when it gives partitions up.
+    // The consumer is still a member: it can commit during its work, and again when its partitions are revoked.
     await first.commit()
     while (first.assignment.length !== 1) await first.poll(500)
     const producer = new Producer(world.options())
@@ -61,7 +61,7 @@ test('a member that works while the group rebalances stays in it, and its work i
   })
 })
 
-test('who does not come back within the rebalance timeout loses its partitions to the others', async () => {
+test('a member that does not rejoin within the rebalance timeout loses its partitions', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 2, ['a', 'b'])
     const [first, second] = [0, 1].map(() => member(world, { rebalanceTimeoutMs: 20_000 }))
@@ -79,7 +79,7 @@ test('who does not come back within the rebalance timeout loses its partitions t
   })
 })
 
-test('poll comes back in time although the rest of the group is still at work', async () => {
+test('poll returns on time even while the rebalance waits for other members', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 2)
     const [first, second] = [member(world), member(world)]
@@ -95,7 +95,7 @@ test('poll comes back in time although the rest of the group is still at work', 
   })
 })
 
-test('a commit is answered at once while the group waits for others', async () => {
+test('a commit gets an immediate response while the rebalance waits for other members', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 2)
     const [first, second] = [member(world), member(world)]
@@ -113,7 +113,7 @@ test('a commit is answered at once while the group waits for others', async () =
   })
 })
 
-test('a member whose heartbeats get no answer reads no longer than its session lasts', async () => {
+test('a member whose heartbeats get no response stops reading when its session expires', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1)
     let isSilent = false
@@ -137,7 +137,7 @@ test('a member whose heartbeats get no answer reads no longer than its session l
   })
 })
 
-test('a topic that is deleted while it is given out keeps nobody from the others', async () => {
+test('deleting a topic during assignment does not block consumption of the other topics', async () => {
   const tellStory = async (world: ClientWorld): Promise<void> => {
     const { admin } = world
     await withTopic(world, 2, ['a', 'b'])
@@ -147,10 +147,10 @@ test('a topic that is deleted while it is given out keeps nobody from the others
       onRequest({ api }) {
         if (api.key !== syncGroupApi.key || deleting !== undefined) return 'pass'
         deleting = admin.deleteTopic('gone')
-        return 'delayAnswer'
+        return 'delayResponse'
       },
     })
-    // The second one does not divide, and hears of the topics with what it is given.
+    // The second member is not the group leader, and learns of the topics from its assignment.
     const members = [member(world), member(world, { net })]
     const seen: string[] = []
     for (const one of members) {
@@ -169,7 +169,7 @@ test('a topic that is deleted while it is given out keeps nobody from the others
   await inClientWorld(1, tellStory, ['auto.create.topics.enable=false'])
 })
 
-test('partitions that are added are read by the group and by nobody twice', async () => {
+test('a group consumes added partitions, each record exactly once', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1, ['old'])
     const members = [0, 1].map(() => member(world, { metadataMsMax: 10_000 }))
@@ -197,7 +197,7 @@ test('partitions that are added are read by the group and by nobody twice', asyn
   })
 })
 
-test('who reads whole topics without a group reads partitions that are added from their beginning', async () => {
+test('a consumer that is assigned whole topics reads added partitions from the beginning', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1, ['old'])
     await using consumer = new Consumer({ ...world.options(), metadataMsMax: 10_000 })
@@ -216,7 +216,7 @@ test('who reads whole topics without a group reads partitions that are added fro
   })
 })
 
-test('a producer that lives on sends to partitions that were added', async () => {
+test('a running producer sends to partitions that were added', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1)
     const producer = new Producer({ ...world.options(), metadataMsMax: 10_000 })
@@ -234,7 +234,7 @@ test('a producer that lives on sends to partitions that were added', async () =>
   })
 })
 
-test('offsets that a transaction is about to replace are waited for', async () => {
+test('a consumer waits for offsets with a pending transactional commit', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1, ['a', 'b', 'c'])
     const earlier = member(world)
@@ -260,7 +260,7 @@ test('offsets that a transaction is about to replace are waited for', async () =
   })
 })
 
-test('without a committed offset and without a rule poll says so, until somebody seeks', async () => {
+test('without a committed offset or a reset policy, poll fails until the consumer seeks', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1, ['a'])
     const consumer = member(world, { offsetReset: 'none' })
@@ -279,7 +279,7 @@ test('without a committed offset and without a rule poll says so, until somebody
   })
 })
 
-test('an offset beyond 2^53, whoever has committed it, is one that is gone', async () => {
+test('a committed offset above 2^53 is treated as out of range', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1, ['a'])
     const net = new TamperingNet(world.options(), {
@@ -299,7 +299,7 @@ test('an offset beyond 2^53, whoever has committed it, is one that is gone', asy
   })
 })
 
-test('a member that nobody reaches any more is told so, and joins anew', async () => {
+test('a member that the coordinator no longer knows gets onLost, and rejoins', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1, ['a'])
     let isForgotten = false

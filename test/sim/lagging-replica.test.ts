@@ -30,7 +30,7 @@ const configsByTopic: Readonly<Record<string, Record<string, string>>> = {
 }
 const topics = Object.keys(configsByTopic)
 
-/** Keeps a node from replicating; the function that it returns ends that. */
+/** Faults that stop a node from replicating. Each returns a function that ends the fault. */
 const hindrances: Readonly<Record<string, (node: ClusterNode) => () => void>> = {
   'was down'(node) {
     node.kill('process')
@@ -49,7 +49,7 @@ async function create({ admin }: ClusterWorld, name: string): Promise<void> {
   await admin.createTopic({ name, assignment: [[1, 2, 3]], configs: configsByTopic[name]! })
 }
 
-/** Four segments for each topic, each with one batch of three records. */
+/** Writes four segments to each topic, each with one batch of three records. */
 async function write({ operator }: ClusterWorld, word: string): Promise<void> {
   const producer = new Producer({ ...operator.options, lingerMs: 2 })
   for (let round = 0; round < 4; round++) {
@@ -63,7 +63,7 @@ async function write({ operator }: ClusterWorld, word: string): Promise<void> {
   await producer.close()
 }
 
-/** What each replica must have; retention and compaction go their own pace on each. */
+/** Returns the records that every replica must have. Retention and compaction run independently on each. */
 async function read({ operator }: ClusterWorld): Promise<Record<string, string>> {
   const consumer = new Consumer({ ...operator.options, offsetReset: 'earliest' })
   await consumer.assign(topics.map((topic) => ({ topic, partition: 0 })))
@@ -80,21 +80,21 @@ async function read({ operator }: ClusterWorld): Promise<Record<string, string>>
 }
 
 test.for(Object.entries(hindrances))(
-  'a follower that %s while topics were compacted, trimmed and made anew can lead them afterwards',
+  'a follower that %s while topics were compacted, trimmed and recreated can lead them afterwards',
   async ([, hinder]) => {
     const world = new ClusterWorld({ seed: 1, nodes: 3, properties })
     const { admin, nodes, operator, simulation } = world
     await simulation.complete(async () => {
       for (const node of nodes) await node.format()
       for (const node of nodes) node.start()
-      await world.whole('after its start', WHOLE_MS_MAX)
+      await world.whole('after startup', WHOLE_MS_MAX)
       for (const topic of topics) await create(world, topic)
       await write(world, 'old')
       const release = hinder(nodes[1]!)
       await admin.deleteTopic('renewed')
       await create(world, 'renewed')
       await write(world, 'new')
-      // In the middle of a batch. The answer waits for a follower that lives.
+      // Delete up to the middle of a batch. The response waits for any follower that is alive.
       const trimming = admin.deleteRecords([{ topic: 'trimmed', partition: 0, beforeOffset: 16 }])
       await operator.pass(2000)
       release()
@@ -108,7 +108,7 @@ test.for(Object.entries(hindrances))(
   },
 )
 
-test('/metrics of a follower tell how far it lags and how many bytes it has replicated', async () => {
+test("a follower's /metrics report its lag and the bytes that it has replicated", async () => {
   const world = new ClusterWorld({ seed: 1, nodes: 3, properties: ['samsa.http.address=9404'] })
   const { nodes, operator, simulation } = world
   const metric = async (host: string, series: string): Promise<number> => {
@@ -120,7 +120,7 @@ test('/metrics of a follower tell how far it lags and how many bytes it has repl
   await simulation.complete(async () => {
     for (const node of nodes) await node.format()
     for (const node of nodes) node.start()
-    await world.whole('after its start', WHOLE_MS_MAX)
+    await world.whole('after startup', WHOLE_MS_MAX)
     await create(world, 'large')
     const producer = new Producer(operator.options)
     await producer.send({ topic: 'large', value: 'first' })

@@ -10,13 +10,13 @@ import {
   simulatedTools,
 } from './support/simulated-node.ts'
 
-/** What people write for "no limit". */
+/** The value that users set to mean "no limit". */
 const LARGEST = String(2n ** 63n - 1n)
 
 const isInternal = ({ name }: KeyDescription): boolean => name.startsWith('internal.')
 const longs = describedKeys().filter((key) => key.type === 'long' && !isInternal(key))
 
-/** Those of a node that may be so large by themselves. */
+/** Returns overrides for the static configs that accept the largest long on their own. */
 function staticOverrides(): string[] {
   const propertiesText = 'process.roles=broker,controller\nnode.id=1'
   return longs
@@ -29,7 +29,7 @@ function staticOverrides(): string[] {
     })
 }
 
-test('the largest long is no limit in any config, and a node works with all of them', async () => {
+test('the largest long means no limit in every config, and a node works with all of them set to it', async () => {
   const simulation = new Simulation({ seed: 1 })
   const [host, client] = [simulation.host('node'), simulation.host('client')]
   const { clock } = host.doors

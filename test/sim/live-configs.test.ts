@@ -19,14 +19,14 @@ const TOPIC = 2
 const BROKER = 4
 const BROKER_LOGGER = 8
 
-/** What is periodic is so every second, so that a few of them show it. */
+/** Runs periodic tasks at least once a second, so that their effects show within a few seconds. */
 const overrides = [
   'log.cleaner.backoff.ms=500',
   'log.retention.check.interval.ms=1000',
   'producer.id.expiration.check.interval.ms=1000',
 ]
 
-/** Where the config of an effect can be set: type and name of the resource, and the key. */
+/** Returns the resources on which an effect's config can be set: resource type, resource name and key. */
 function placesOf(
   { topic, broker, isPerBroker }: Effect,
   name: string,
@@ -38,7 +38,7 @@ function placesOf(
   return places
 }
 
-/** What was seen of one topic with a config in some place, and after it was taken back. */
+/** The observations of one topic with a config set on one resource, and after the config was removed. */
 interface Sight {
   readonly where: string
   readonly changed: unknown
@@ -59,7 +59,7 @@ async function see(node: LiveNode, effect: Effect): Promise<[first: unknown, ...
   return [first, ...sights]
 }
 
-test('a dynamic config takes effect at once, for a topic, a broker and all brokers, and so does taking it back', async () => {
+test('setting and removing a dynamic config takes effect at once, for a topic, a broker and all brokers', async () => {
   const simulation = new Simulation({ seed: 1 })
   const [host, client] = [simulation.host('node'), simulation.host('client')]
   const tools = createBatchTools(loadNodeAccelerators())
@@ -81,12 +81,12 @@ test('a dynamic config takes effect at once, for a topic, a broker and all broke
     for (const { where, changed, takenBack } of sights) {
       expect.soft(changed, where).toEqual(withIt)
       expect.soft(changed, where).not.toEqual(first)
-      expect.soft(takenBack, `${where}, taken back`).toEqual(first)
+      expect.soft(takenBack, `${where}, after removal`).toEqual(first)
     }
   }
 })
 
-test('every dynamic key in use has a test that changes it and sees the effect', () => {
+test('every supported dynamic config has a test that changes it and observes the effect', () => {
   const seen = new Set(
     effects.flatMap(({ topic, broker }) => [`topic ${topic}`, `broker ${broker}`]),
   )
@@ -102,18 +102,18 @@ test('every dynamic key in use has a test that changes it and sees the effect', 
   }
 })
 
-test('a restart keeps dynamic configs, and forgets the levels of loggers, which change at once', async () => {
+test('a restart keeps dynamic configs but resets logger levels, which take effect at once', async () => {
   const simulation = new Simulation({ seed: 1 })
   const [host, client] = [simulation.host('node'), simulation.host('client')]
   const tools = simulatedTools()
   const lines: string[] = []
-  /** A batch of 2,000 bytes, and how many requests were logged since the last one. */
+  /** Produces a batch of 2,000 bytes. Returns the error code and the number of requests logged since the last call. */
   const produce = async (
     node: LiveNode,
     topic: TopicName,
   ): Promise<[code: number, logged: number]> => {
     const code = await node.produce(topic, { value: Buffer.alloc(2000) })
-    return [code, lines.splice(0).filter((line) => line.includes('answered')).length]
+    return [code, lines.splice(0).filter((line) => line.includes('completed ')).length]
   }
   const inOneLife = async <Seen>(work: (node: LiveNode) => Promise<Seen>): Promise<Seen> => {
     const { doors } = host
@@ -139,7 +139,7 @@ test('a restart keeps dynamic configs, and forgets the levels of loggers, which 
   })
   expect(seen).toEqual([
     [ErrorCode.NONE, 0],
-    // The change of the level, that of the broker, and the batch.
+    // Three requests are logged: the logger level change, the broker config change, and the produce request.
     [ErrorCode.MESSAGE_TOO_LARGE, 3],
     [ErrorCode.MESSAGE_TOO_LARGE, 0],
   ])

@@ -11,17 +11,20 @@ import {
 const BROKER = 4
 const CORRUPT_MESSAGE = 2
 const VALUE_BYTES = 200_000
-/** The checker looks for what is due every ten minutes, and is quick by default. */
+/**
+ * Longer than one checker interval. The checker looks for due segments every ten minutes, and reads them quickly by
+ * default.
+ */
 const PASS_MS = 601_000
 
 interface World {
   readonly node: LiveNode
-  /** What a reader of the damaged batch is answered. */
+  /** Returns the error code of a fetch of the corrupt batch. */
   readonly read: () => Promise<number>
   readonly set: (key: string, value: string | null) => Promise<void>
 }
 
-/** A node with three segments of a batch each, of which the disk has changed a byte of the second. */
+/** Runs `work` on a node with three segments of one batch each. One byte of the second segment is corrupt. */
 function inWorld<Seen>(work: (world: World) => Promise<Seen>): Promise<Seen> {
   const simulation = new Simulation({ seed: 1 })
   const [host, client] = [simulation.host('node'), simulation.host('client')]
@@ -50,7 +53,7 @@ function inWorld<Seen>(work: (world: World) => Promise<Seen>): Promise<Seen> {
   }, 7_200_000)
 }
 
-test('old segments are checked when samsa.log.check.interval.ms says so', async () => {
+test('old segments are checked every samsa.log.check.interval.ms', async () => {
   const seen = await inWorld(async ({ node, read, set }) => {
     await node.pass(2 * PASS_MS)
     const young = await read()
@@ -73,7 +76,7 @@ test('checks read no more than samsa.log.check.bytes.per.second.max', async () =
   expect(seen).toEqual([0, CORRUPT_MESSAGE])
 })
 
-test('samsa.log.check.on.read decides whether readers are kept from a corrupt batch', async () => {
+test('samsa.log.check.on.read controls whether a corrupt batch is withheld from consumers', async () => {
   const seen = await inWorld(async ({ node, read, set }) => {
     await set('samsa.log.check.interval.ms', '60000')
     await node.pass(PASS_MS)

@@ -2,11 +2,11 @@ import { crashModes } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { crashAt, eventsOf } from './support/log-crash.ts'
 
-/** Scripts of the last test. A campaign of 18,000 was clean when this was written. */
+/** Number of random scripts in the last test. A campaign of 18,000 passed when this was written. */
 const SEEDS = 60
 
 for (const mode of ['process', ...crashModes] as const) {
-  test(`a log keeps its promises through a crash at any event (${mode})`, async () => {
+  test(`a log keeps its guarantees after a crash at any event (${mode})`, async () => {
     const options = { seed: 11, steps: 24 }
     const events = await eventsOf(options)
     expect(events).toBeGreaterThan(80)
@@ -19,7 +19,7 @@ for (const mode of ['process', ...crashModes] as const) {
   })
 }
 
-test('a log keeps its promises whatever the script, the crash and its moment', async () => {
+test('a log keeps its guarantees for random scripts, crash modes and crash times', async () => {
   const modes = ['process', ...crashModes] as const
   let crashes = 0
   for (let seed = 1; seed <= SEEDS; seed += 1) {

@@ -18,7 +18,7 @@ async function linesOfStart(loggerLevels: ReadonlyMap<string, LogLevel>): Promis
   return lines
 }
 
-test('a logger can begin at another level than the root', async () => {
+test('a logger can start at a different level than the root logger', async () => {
   expect(await linesOfStart(new Map())).toEqual([])
   expect(await linesOfStart(new Map([['kafka', 'debug']]))).not.toEqual([])
 })

@@ -6,7 +6,7 @@ import { CONTROLLERS, STATIC_VOTERS } from './support/role-cluster.ts'
 import { DATA } from './support/simulated-node.ts'
 import { BOOTSTRAP, inVotingCluster, type VotingCluster } from './support/voting-cluster.ts'
 
-/** Kills the node and deletes its copy of the metadata log, with `quorum-state`. */
+/** Kills the node and deletes its copy of the metadata log, including `quorum-state`. */
 async function deleteMetadata(cluster: VotingCluster, name: string): Promise<void> {
   cluster.kill(name)
   await remove(cluster.simulation.host(name).restart().disk, `${DATA}/__cluster_metadata-0`)
@@ -58,7 +58,7 @@ test.for([
       expect(await Promise.race([...starts, waited])).toBe('no leader')
       await Promise.all([...starts, cluster.start(leader, settings)])
 
-      // It votes again: the quorum goes on without the node that had the only copy.
+      // The emptied voter votes again: the quorum continues without the node that had the only copy.
       cluster.kill(leader)
       await cluster.pass(10_000)
       expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
@@ -78,7 +78,7 @@ test.for(['controller.quorum.voters=1@c1:9093', 'controller.quorum.bootstrap.ser
 )
 
 test(
-  'voters that have partitions and have all lost the metadata log start no empty cluster',
+  'voters that have partitions but have all lost the metadata log do not start an empty cluster',
   inVotingCluster(async (cluster) => {
     const start = () =>
       CONTROLLERS.map((name) => cluster.start(name, withBroker(name, STATIC_VOTERS)))
@@ -88,9 +88,7 @@ test(
     for (const name of CONTROLLERS) await deleteMetadata(cluster, name)
     const waited = cluster.pass(15_000).then(() => 'no leader')
     expect(await Promise.race([...start(), waited])).toBe('no leader')
-    expect(cluster.logged).toContainEqual(
-      expect.stringContaining('no known voter has a copy'),
-    )
+    expect(cluster.logged).toContainEqual(expect.stringContaining('no known voter has a copy'))
   }),
 )
 
@@ -103,7 +101,7 @@ test(
     for (const name of ['c2', 'c3']) expect(await cluster.add(name)).toBe('NONE')
     await cluster.pass(10_000)
     for (const name of CONTROLLERS) cluster.kill(name)
-    // The snapshot of formatting stays, and names c1 as the only voter.
+    // The bootstrap snapshot from formatting remains, and lists c1 as the only voter.
     const { disk } = cluster.simulation.host('c1').restart()
     await remove(disk, `${DATA}/__cluster_metadata-0/00000000000000000000.log`)
 
@@ -118,7 +116,7 @@ test(
 )
 
 test(
-  'the only voter whose log was restored beside the file new-log says which file to remove',
+  'a sole voter whose log was restored next to a new-log file logs which file to remove',
   inVotingCluster(async (cluster) => {
     await cluster.start('c1', BOOTSTRAP, 'standalone')
     cluster.kill('c1')
@@ -135,7 +133,7 @@ test(
 )
 
 test(
-  'voters that all have new addresses find each other by the configuration, and the log says what to set',
+  'voters that all have new addresses find each other through the config, and log what to set',
   inVotingCluster(async (cluster) => {
     await cluster.found('b8')
     await cluster.create('b8', 't')

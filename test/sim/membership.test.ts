@@ -12,23 +12,23 @@ import { remove } from './cluster/cluster-node.ts'
 import { DATA } from './support/simulated-node.ts'
 
 test(
-  'a controller that is given several bootstrap servers does not format a quorum of its own',
+  'a controller with several bootstrap servers does not format a quorum of its own',
   inCluster(async (cluster) => {
     const quorum = 'controller.quorum.bootstrap.servers=c1:9093,c2:9093,c3:9093'
     await expect(cluster.start('c2', quorum)).rejects.toThrow('--initial-controllers')
-    // Once it is formatted, the list no longer matters.
+    // Once the node is formatted, the list of bootstrap servers no longer matters.
     await (await cluster.start('c2', 'controller.quorum.bootstrap.servers=c2:9093')).stop()
     await cluster.start('c2', quorum)
   }),
 )
 
 test(
-  'at the first start a majority of the controllers says whom it still needs',
+  'at the first start, a majority of the controllers logs which voter it is still waiting for',
   inCluster(async (cluster) => {
     const starting = [cluster.start('c1'), cluster.start('c2')]
     await cluster.pass(11_000)
     expect(cluster.logged).toContainEqual(
-      expect.stringMatching(/^c1: .* is new.* heard from node 3 at c3:9093$/),
+      expect.stringMatching(/^c1: .* is new.* had contact with node 3 at c3:9093$/),
     )
     await Promise.all([...starting, cluster.start('c3')])
   }),
@@ -61,14 +61,14 @@ test(
     await cluster.pass(1000)
     const active = await cluster.activeController('b4')
     cluster.simulation.host('b4').kill('process')
-    // The controller notices the death only when the new process is already there.
+    // The controller detects the dead broker only after the new process has started.
     cluster.simulation.host(active).freeze(300)
     expect(await cluster.timeOf(cluster.start('b4'))).toBeLessThan(2000)
   }),
 )
 
 test(
-  'a broker lets no client in before it has registered',
+  'a broker accepts no clients before it has registered',
   inCluster(async (cluster) => {
     const [first] = await cluster.startWith('b4')
     const starting = cluster.start('b4-twin')
@@ -81,7 +81,7 @@ test(
 )
 
 test(
-  'a broker whose id another process took while it stood still fails, and leads nothing in its name',
+  'a broker whose ID another process took while it was frozen fails, and leads nothing under that ID',
   inCluster(async (cluster) => {
     const [first] = await cluster.startWith('b4')
     cluster.simulation.host('b4').freeze(15_000)
@@ -94,7 +94,7 @@ test(
 )
 
 test(
-  'of two brokers that start together with one id, one serves and the other is refused',
+  'of two brokers that start together with the same ID, one serves and the other is rejected',
   inCluster(async (cluster) => {
     await cluster.startWith()
     const starts = Promise.allSettled([cluster.start('b4'), cluster.start('b4-twin')])
@@ -113,7 +113,7 @@ test(
 )
 
 test(
-  'a live broker whose port refuses is back before the controller misses its broken connection',
+  'a live broker that refuses connections is unfenced promptly after its controller connection is reset',
   inCluster(async (cluster) => {
     await cluster.startWith('b4', 'b5')
     await cluster.pass(500)
@@ -126,7 +126,7 @@ test(
 )
 
 test(
-  'a voter that is formatted anew and one that lacks a committed topic elect nobody',
+  'a reformatted voter and a voter that lacks a committed topic do not elect a leader',
   inCluster(async (cluster) => {
     const create = async (): Promise<number> => {
       const topics = [

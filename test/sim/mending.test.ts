@@ -25,7 +25,7 @@ import { simulatedTools } from './support/simulated-node.ts'
 const WITHIN_MS = 60_000
 const tools = simulatedTools()
 
-/** Changes a byte of the first record of a segment of `t-0`. */
+/** Corrupts one byte of the first record of a segment of `t-0`. */
 async function damage({ doors: { disk }, volume }: SimHost, baseOffset: number): Promise<void> {
   const name = `/t-0/${String(baseOffset).padStart(20, '0')}.log`
   const file = await disk.open(
@@ -44,7 +44,7 @@ function batchesWith(value: string): Buffer[] {
   })
 }
 
-/** They differ as those of replicas do that have compacted more or less. */
+/** The two replicas' batches differ, as they do when one replica has compacted more than the other. */
 const [own, others] = [batchesWith('own'), batchesWith('other')]
 const copy: SoundCopy = (from) => Promise.resolve(others[from]!)
 
@@ -62,7 +62,7 @@ function open({ doors }: SimHost): Promise<PartitionLog> {
   })
 }
 
-/** Undefined where the batch at that offset is corrupt. */
+/** Reads the batch at an offset; undefined if it is corrupt. */
 function batchAt(log: PartitionLog, at: number): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     log.read(offset(at), { maxBytes: 1, upTo: log.logEndOffset, minOneBatch: true }, (read) => {
@@ -72,7 +72,7 @@ function batchAt(log: PartitionLog, at: number): Promise<Buffer | undefined> {
   })
 }
 
-/** Three closed segments, the first with a corrupt batch that a read has found. */
+/** Creates a log with three closed segments. The first has a corrupt batch, which a read has detected. */
 async function damagedLog(simulation: Simulation, host: SimHost): Promise<PartitionLog> {
   await simulation.complete(async () => {
     const log = await open(host)
@@ -91,7 +91,7 @@ async function damagedLog(simulation: Simulation, host: SimHost): Promise<Partit
   return log
 }
 
-test('crashes during a mending and the next start leave the old segments or the new ones, never some of each', async () => {
+test('crashes during a repair and the next start leave either the old or the new segments, never a mix', async () => {
   for (let events = 1, isDone = false; !isDone; events += 2) {
     const simulation = new Simulation({ seed: events })
     const host = simulation.host('node')
@@ -113,7 +113,7 @@ test('crashes during a mending and the next start leave the old segments or the 
   }
 })
 
-test('a mending that finds no descriptor leaves no file behind', async () => {
+test('a repair that runs out of file descriptors leaves no file behind', async () => {
   const simulation = new Simulation({ seed: 1 })
   const host = simulation.host('node')
   const log = await damagedLog(simulation, host)
@@ -133,7 +133,7 @@ test.for([
     const host = simulation.host('node')
     const log = await damagedLog(simulation, host)
     let isFirst = true
-    // The value at offset 0 is copied; then the leader drops it, and later its tombstone at offset 1.
+    // The value at offset 0 is copied. Then the leader compacts it away, and later its tombstone at offset 1.
     const slowCopy: SoundCopy = async (from) => {
       if (from === 1 && isFirst) {
         isFirst = false
@@ -152,19 +152,19 @@ test.for([
   },
 )
 
-test('a follower keeps its copy while its leader is damaged too, and is mended by the next leader within its quota', async () => {
+test('a follower keeps its copy while the leader is also corrupt, and is repaired from the next leader within its quota', async () => {
   const lines: string[] = []
   const properties = ['log.cleaner.backoff.ms=1000', 'log.roll.ms=100', 'samsa.tail.cache.bytes=0']
   const world = new ClusterWorld({ seed: 1, nodes: 3, properties, say: (line) => lines.push(line) })
   const { admin, nodes, operator, simulation } = world
   const told = (pattern: RegExp): Promise<void> =>
-    world.eventually(String(pattern), WITHIN_MS, () =>
-      lines.some((line) => pattern.test(line)) ? undefined : 'it was not logged',
+    world.eventually(`${String(pattern)} is logged`, WITHIN_MS, () =>
+      lines.some((line) => pattern.test(line)) ? undefined : 'no line matches',
     )
   await simulation.complete(async () => {
     for (const node of nodes) await node.format()
     for (const node of nodes) node.start()
-    await world.whole('after its start', WITHIN_MS)
+    await world.whole('after startup', WITHIN_MS)
     const configs = {
       'cleanup.policy': 'compact',
       'min.compaction.lag.ms': '3000',
@@ -181,13 +181,13 @@ test('a follower keeps its copy while its leader is damaged too, and is mended b
     await admin.alterClientQuotas([quota])
     await damage(nodes[0]!.host, 1)
     await damage(nodes[2]!.host, 0)
-    await told(/n3 warn: .* cannot be mended/)
+    await told(/n3 warn: failed to repair a corrupt batch/)
     await nodes[0]!.stop()
-    await told(/n3 info: .* was mended/)
+    await told(/n3 info: repaired a corrupt batch/)
     nodes[0]!.start()
-    await told(/n1 info: .* was mended/)
+    await told(/n1 info: repaired a corrupt batch/)
     await admin.alterClientQuotas([{ entity: quota.entity, remove: ['consumer_byte_rate'] }])
-    await world.whole('after the mending', WITHIN_MS)
+    await world.whole('after the repair', WITHIN_MS)
     await nodes[1]!.stop()
     const consumer = new Consumer({ ...operator.options, offsetReset: 'earliest' })
     await consumer.assign([{ topic: 't', partition: 0 }])

@@ -2,10 +2,13 @@ import { crashModes, type KillMode } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { MetadataWorld, type MetadataWorldOptions } from './support/metadata-world.ts'
 
-/** Stories of the last test. A campaign of 1,500 was clean when this was written. */
+/** Number of random scripts in the last tests. A campaign of 1,500 passed when this was written. */
 const SEEDS = 40
 
-/** The power fails while a directory is formatted; it is one or it is none, and can be made one. */
+/**
+ * Crashes while a directory is being formatted. It must end up either fully formatted, or unformatted and ready to
+ * be formatted again.
+ */
 async function formatUntil(event: number, mode: KillMode): Promise<boolean> {
   const world = new MetadataWorld({ seed: event, rounds: 1 })
   const isDone = await world.formatFor(event)
@@ -19,7 +22,7 @@ async function formatUntil(event: number, mode: KillMode): Promise<boolean> {
 
 const modes: readonly KillMode[] = ['process', ...crashModes]
 
-/** A life up to an event, another one up to another, then one to its clean end, and a look. */
+/** Kills the node at each of `events`, then runs it twice to a clean shutdown, checking its metadata at each start. */
 async function tell(
   options: MetadataWorldOptions,
   events: number[],
@@ -37,14 +40,14 @@ async function tell(
 }
 
 for (const mode of modes) {
-  test(`a directory is formatted, or is not, whatever stops it at any event (${mode})`, async () => {
+  test(`formatting is atomic under a crash at any event (${mode})`, async () => {
     let event = 1
     while (!(await formatUntil(event, mode))) event++
     expect(event).toBeGreaterThan(20)
   })
 }
 
-test('a node keeps what it told of topics and producer ids, whatever kills it and when', async () => {
+test('a node keeps acknowledged topics and producer IDs after any kind of crash at any time', async () => {
   let crashes = 0
   for (let seed = 1; seed <= SEEDS; seed++) {
     const first = 1 + ((seed * 7919) % 450)
@@ -55,7 +58,7 @@ test('a node keeps what it told of topics and producer ids, whatever kills it an
   expect(crashes).toBe(2 * SEEDS)
 })
 
-/** A snapshot every few changes, segments of a few more, and hardly anything kept. */
+/** Settings for a snapshot every few changes, small segments, and almost no retention. */
 const SNAPSHOTS_ALL_THE_TIME = [
   'metadata.log.max.record.bytes.between.snapshots=1500',
   'internal.metadata.log.segment.bytes=2000',
@@ -63,7 +66,7 @@ const SNAPSHOTS_ALL_THE_TIME = [
   'metadata.max.retention.bytes=5000',
 ]
 
-test('it keeps it as well while snapshots take the place of the log', async () => {
+test('a node also keeps acknowledged metadata while snapshots replace the log', async () => {
   let begunLater = 0
   for (let seed = 1; seed <= SEEDS; seed++) {
     const options = { seed, rounds: 8, overrides: SNAPSHOTS_ALL_THE_TIME }

@@ -1,11 +1,11 @@
-/** Common mistakes in a cluster's setup, and whether the log names their cause. */
+/** Tests that the log explains common mistakes in a cluster's setup. */
 import { replaceFile } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { inCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 import { DATA } from './support/simulated-node.ts'
 
 test(
-  'a cloned broker with an edited node.id names the copied directory.id, and starts on an empty directory',
+  'a cloned broker with an edited node.id reports the copied directory.id, and starts on an empty directory',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     const path = `${DATA}/meta.properties`
@@ -24,7 +24,7 @@ test(
 )
 
 test(
-  'two brokers that advertise one address say so at start and when replication fails',
+  'two brokers that advertise the same address log it at startup and when replication fails',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     await cluster.start('b5', `${STATIC_VOTERS}\nadvertised.listeners=PLAINTEXT://b4:9092`)
@@ -33,7 +33,7 @@ test(
     for (const name of ['a', 'b', 'c', 'd']) await cluster.create('b4', name, 2)
     await cluster.pass(20_000)
     expect(cluster.logged).toContainEqual(
-      expect.stringContaining(`b4: a partition is not replicated: ${conflict}`),
+      expect.stringContaining(`b4: cannot replicate partition: ${conflict}`),
     )
   }),
 )

@@ -2,13 +2,13 @@ import { crashModes } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { crashAt, eventsOf } from './support/log-crash.ts'
 
-/** Scripts of the last test. A campaign of 4,000 was clean when this was written. */
+/** Number of random scripts in the last test. A campaign of 4,000 passed when this was written. */
 const SEEDS = 40
 
 const modes = ['process', ...crashModes] as const
 
-test('a partition on its way to another directory is whole in one of the two, whenever the node crashes', async () => {
-  // From the first append to the last the partition moves once: all steps of that are among the events.
+test('a partition that is moving between log directories is complete in one of them after a crash at any time', async () => {
+  // The partition moves once between the first and the last append, so the events include every step of a move.
   const plan = ['append', 'append', 'flush', 'move', 'append'] as const
   const options = { seed: 10, steps: plan.length, plan, moves: true }
   const events = await eventsOf(options)
@@ -18,7 +18,7 @@ test('a partition on its way to another directory is whole in one of the two, wh
   }
 })
 
-test('a log keeps its promises wherever it is moved, whatever the crash and its moment', async () => {
+test('a log that moves between directories keeps its guarantees for random crash modes and crash times', async () => {
   let crashes = 0
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const writeNowBytesMax = seed % 2 === 0 ? 0 : 65_536

@@ -20,7 +20,7 @@ const SETTINGS = [
 ].join('\n')
 const T0 = { topic: 't', partition: 0 }
 
-/** Brokers 4 to 6 with the topic `t` on 4 and 5, and somebody who works with them. */
+/** Brokers 4 to 6 with the topic `t` on 4 and 5, and an admin client for them. */
 class Story {
   readonly admin: Admin
   readonly brokers: Map<number, RunningNode> = new Map()
@@ -52,7 +52,7 @@ class Story {
     for (const outcome of await this.admin.alterPartitionReassignments(moves)) valueOf(outcome)
   }
 
-  /** Resolves when the moves have ended, and all brokers have heard of it. */
+  /** Reassigns partitions. Resolves when the reassignments have completed and all brokers have the new metadata. */
   async move(...moves: readonly NewReassignment[]): Promise<void> {
     await this.order(moves)
     while ((await this.admin.listPartitionReassignments()).length > 0) await this.#cluster.pass(100)
@@ -76,7 +76,7 @@ class Story {
     return values
   }
 
-  /** Of partitions, without the random part of a name. */
+  /** Returns a broker's partition directory names, without their random part. */
   foldersOn(id: number): string[] {
     const paths = [...this.#cluster.simulation.host(`b${id}`).volume.filePaths()]
     return paths
@@ -107,7 +107,7 @@ function story(play: (story: Story, cluster: RoleCluster) => Promise<void>): () 
 }
 
 test(
-  'brokers that are emptied onto new ones and unregistered take no record and no committed offset with them',
+  'draining brokers onto new ones and unregistering them loses no record and no committed offset',
   story(async (it) => {
     const { admin } = it
     await it.write('a', 'b')
@@ -131,7 +131,7 @@ test(
 )
 
 test(
-  'no replica is deleted before its move has ended, and a cancel takes the new ones away again',
+  'no replica is deleted before its reassignment completes, and cancelling removes the new replicas',
   story(async (it, cluster) => {
     await it.write('a')
     await it.start(7)
@@ -148,7 +148,7 @@ test(
 )
 
 test(
-  'the replication factor goes up and down, unless the request forbids that',
+  'the replication factor can be raised and lowered, unless the request forbids it',
   story(async (it) => {
     await it.write('a')
     const [refused] = await it.admin.alterPartitionReassignments([{ ...T0, replicas: [4] }], {
@@ -164,7 +164,7 @@ test(
 )
 
 test(
-  'a write that waits at a leader which is moved away is told NOT_LEADER_OR_FOLLOWER',
+  'a pending write on a leader that a reassignment removes returns NOT_LEADER_OR_FOLLOWER',
   story(async (it, cluster) => {
     await it.write('a')
     const { topicId } = await it.admin.describeTopic('t')
@@ -178,7 +178,7 @@ test(
 )
 
 test(
-  'a replica that is moved away while its broker waits to be registered is deleted',
+  'a replica that is reassigned while its broker is waiting to register is deleted',
   story(async (it, cluster) => {
     await it.write('a')
     await it.brokers.get(4)!.stop()
@@ -194,7 +194,7 @@ test(
 )
 
 test(
-  'replicas that were moved away while their broker was down are kept as strays, and hinder no move back even where they differ',
+  'replicas reassigned while their broker was down are kept as strays, and do not block a reassignment back even if they diverge',
   story(async (it, cluster) => {
     const lone = new Producer({ ...it.options, acks: 1 })
     for (const round of ['a', 'b']) {

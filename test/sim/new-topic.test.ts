@@ -42,7 +42,7 @@ function produceOf(topic: string, partitions: readonly number[], acks: number): 
   return produceRequest({ acks, timeoutMs: 10_000, topicData })
 }
 
-/** Sends a record to each partition unacknowledged, then one more; answers where the latter went. */
+/** Sends a record to each partition with acks=0, then one with acks=all. Returns the offsets of the second records. */
 async function produceTwice(
   connection: ClientConnection,
   topic: string,
@@ -75,7 +75,7 @@ async function grown(connection: ClientConnection): Promise<void> {
   expect(results[0]?.errorCode).toBe(ErrorCode.NONE)
 }
 
-/** Asks until Metadata names the leader of a topic that it makes. */
+/** Repeats a Metadata request that auto-creates a topic until the topic has a leader. */
 async function asked(connection: ClientConnection): Promise<void> {
   const topics = [metadataRequestTopic({ name: 'asked' })]
   const request = metadataRequest({ topics, allowAutoTopicCreation: true })
@@ -83,10 +83,10 @@ async function asked(connection: ClientConnection): Promise<void> {
     const [topic] = (await connection.send(metadataApi, 12, request)).topics
     if (topic!.partitions[0]?.errorCode === ErrorCode.NONE) return
   }
-  throw new Error('nobody leads the topic')
+  throw new Error('the topic has no leader')
 }
 
-test('no unacknowledged record is lost to a topic that is there according to the node', async () => {
+test('no acks=0 record is lost on a topic that the node has reported as existing', async () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const simulation = new Simulation({ seed })
     const host = simulation.host('node')
@@ -109,7 +109,7 @@ test('no unacknowledged record is lost to a topic that is there according to the
   }
 })
 
-test('clients that start together ask for the same topic, and nobody is warned of it', async () => {
+test('clients that auto-create the same topic concurrently cause no warning', async () => {
   const simulation = new Simulation({ seed: 1 })
   const host = simulation.host('node')
   const lines: string[] = []
@@ -133,7 +133,7 @@ test('clients that start together ask for the same topic, and nobody is warned o
   expect(lines.filter((line) => line.includes(' WARN '))).toEqual([])
 })
 
-test('why a topic cannot be made is told once a minute, however often clients ask for it', async () => {
+test('a failed auto-creation is logged once a minute, however often clients request the topic', async () => {
   const simulation = new Simulation({ seed: 1 })
   const host = simulation.host('node')
   const lines: string[] = []
@@ -144,7 +144,7 @@ test('why a topic cannot be made is told once a minute, however often clients as
     const logger = plainLogger({ clock, level: 'warn', writeLine })
     const node = await startSimulatedNode(host, ['default.replication.factor=3'], logger)
     const connection = await connectFrom(simulation.host('client'), host)
-    await expect(asked(connection)).rejects.toThrow('nobody leads the topic')
+    await expect(asked(connection)).rejects.toThrow('the topic has no leader')
     connection.close()
     await node.stop()
   })
@@ -152,7 +152,7 @@ test('why a topic cannot be made is told once a minute, however often clients as
 })
 
 test(
-  'with samsa.auto.create.topics.wait.ms the first Metadata response has leaders, on a broker that is no controller',
+  'with samsa.auto.create.topics.wait.ms the first Metadata response has leaders, on a broker-only node',
   inCluster(async (cluster) => {
     await cluster.startWith()
     const settings = `${STATIC_VOTERS}\nsamsa.auto.create.topics.wait.ms=3000\nnum.partitions=3`
@@ -170,7 +170,7 @@ test(
       [0, 0, 0, 0],
       [0, 0, 0, 0],
     ])
-    // A topic that the controller rejects is not waited for.
+    // The response does not wait for a topic that the controller rejects.
     const rejected = ask('b5', 'too-many-replicas')
     expect(await cluster.timeOf(rejected)).toBeLessThan(1000)
     expect(await rejected).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION])

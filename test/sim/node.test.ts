@@ -37,7 +37,7 @@ async function createTopic(connection: ClientConnection): Promise<void> {
   expect(metadata.topics.map(({ name }) => name)).toEqual([TOPIC])
 }
 
-/** Records `turn:0 … turn:n` to a partition. */
+/** Produces the records `turn:0 … turn:n` to a partition. */
 async function produce(
   connection: ClientConnection,
   partition: number,
@@ -65,7 +65,7 @@ async function produce(
   expect(response.responses[0]?.partitionResponses[0]?.errorCode).toBe(ErrorCode.NONE)
 }
 
-/** How many records a partition holds, as fetched from its beginning. */
+/** Counts a partition's records by fetching from its beginning. */
 async function count(connection: ClientConnection, partition: number): Promise<number> {
   let next = 0
   for (;;) {
@@ -110,7 +110,7 @@ function partitionOf(partition: number, fetchOffset: number) {
   }
 }
 
-/** A node, two clients, a crash in the middle: the same story from each seed. */
+/** Runs a node and two clients, with a crash in the middle. Every seed runs the same scenario. */
 async function tell(seed: number): Promise<{ hash: string; entries: number; counts: number[] }> {
   const simulation = new Simulation({ seed, keepsTrace: true })
   const host = simulation.host('node')
@@ -141,7 +141,7 @@ async function tell(seed: number): Promise<{ hash: string; entries: number; coun
   return { hash: simulation.trace.hash, entries: simulation.trace.count, counts }
 }
 
-test('a whole node with clients runs in virtual time, and a seed replays it to the last door call', async () => {
+test('a complete node with clients runs in simulated time, and a seed replays it down to each door call', async () => {
   const once = await tell(1)
   expect(once.counts.reduce((sum, value) => sum + value, 0)).toBe(BATCHES * RECORDS_PER_BATCH)
   expect(once.entries).toBeGreaterThanOrEqual(10_000)
@@ -151,7 +151,7 @@ test('a whole node with clients runs in virtual time, and a seed replays it to t
   expect(other.hash).not.toBe(once.hash)
 })
 
-test('code that goes round the doors fails the run', async () => {
+test('code that bypasses the doors fails the run', async () => {
   const simulation = new Simulation({ seed: 1 })
   const host = simulation.host('node')
   await expect(

@@ -12,15 +12,15 @@ import { LogWorld } from './support/log-world.ts'
 
 const WHOLE_MS_MAX = 60_000
 const code = 'DISK_TOO_MANY_FILES'
-/** Each of these takes a descriptor. */
+/** The disk operations that need a file descriptor. */
 const operations: readonly DiskOperation[] = ['open', 'list', 'syncDirectory']
 
-/** Each call fails once where the metadata log is, and elsewhere now and then. Answers the paths that it hit. */
+/** Fails each call once in the metadata log directory, and occasionally elsewhere. Returns the paths that were hit. */
 function runShortOfFiles({ volume }: SimHost, random: Prng): ReadonlySet<string> {
   const hit = new Set<string>()
   const failed = new Set<string>()
   volume.watch((operation, path) => {
-    // What a start looks at before it opens the quorum is not waited for.
+    // Skip the reads that happen at startup before the quorum opens, because they are not retried.
     if (!operations.includes(operation) || (hit.size === 0 && !path.endsWith('.part'))) return
     if (failed.delete(operation + path)) return
     if (!path.includes('__cluster_metadata') && random.chance(0.7)) return
@@ -45,13 +45,16 @@ async function liveWithShortage(operation: DiskOperation, skip: number): Promise
   return fault
 }
 
-test.for(operations)('a log keeps its promises whichever %s finds no descriptor', async (kind) => {
-  let skip = 0
-  while ((await liveWithShortage(kind, skip)).hits > 0) skip++
-  expect(skip).toBeGreaterThan(1)
-})
+test.for(operations)(
+  'a log keeps its guarantees when any %s runs out of file descriptors',
+  async (kind) => {
+    let skip = 0
+    while ((await liveWithShortage(kind, skip)).hits > 0) skip++
+    expect(skip).toBeGreaterThan(1)
+  },
+)
 
-test('a node that is short of files fetches a snapshot, and gives no vote that it cannot write down', async () => {
+test('a node that is short of file descriptors fetches a snapshot, and grants no vote that it cannot persist', async () => {
   const lines: string[] = []
   const properties = ['internal.metadata.log.segment.bytes=3000', 'metadata.max.retention.bytes=1']
   const world = new ClusterWorld({ seed: 1, nodes: 3, properties, say: (line) => lines.push(line) })
@@ -60,7 +63,7 @@ test('a node that is short of files fetches a snapshot, and gives no vote that i
     for (const node of nodes) await node.format()
     const late = nodes[2]!
     for (const node of nodes) node.start()
-    await world.whole('after its start', WHOLE_MS_MAX)
+    await world.whole('after startup', WHOLE_MS_MAX)
     await admin.createTopic({ name: 't', assignment: [[1, 2, 3]] })
     await late.stop()
     const configs = { 'leader.replication.throttled.replicas': '0:1,'.repeat(500) + '0:1' }
@@ -89,11 +92,13 @@ test('a node that is short of files fetches a snapshot, and gives no vote that i
     await world.eventually('a leader is elected', WHOLE_MS_MAX, () =>
       written.length > 0 ? undefined : 'nothing is written',
     )
-    expect(lines.filter((line) => /offline|cannot write/.test(line))).toEqual([])
+    expect(
+      lines.filter((line) => /offline|failed to write a metadata snapshot/.test(line)),
+    ).toEqual([])
   })
 })
 
-test('a shortage is told once a minute, and attempts grow rare', async () => {
+test('a file descriptor shortage is logged once a minute, and retries back off', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { doors, volume } = simulation.host('node')
   const toldMs: number[] = []

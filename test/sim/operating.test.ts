@@ -27,13 +27,13 @@ function voters(ids: readonly number[], port = 9093): string {
   return `controller.quorum.voters=${ids.map((id) => `${id}@n${id}:${port}`).join()}`
 }
 
-/** Three hosts, and what their operator sees of them. */
+/** Three hosts, and an administrator's view of them. */
 class Site {
   readonly simulation = new Simulation({ seed: 1 })
   readonly hosts: readonly SimHost[] = places.map(({ host }) => this.simulation.host(host))
   readonly doors = this.simulation.host('operator').doors
   readonly nodes = new Map<number, RunningNode>()
-  /** `id: message` each. */
+  /** Logged warnings, each as `id: message`. */
   readonly warnings: string[] = []
 
   async format(id: number, overrides: readonly string[] = []) {
@@ -82,7 +82,7 @@ async function operate(story: (site: Site) => Promise<void>): Promise<void> {
 
 const WITHOUT_VOTERS = ['controller.quorum.voters=', 'controller.quorum.bootstrap.servers=n1:9093']
 
-test('a voter of three that names only itself is refused, and joins with the right list', () =>
+test('one of three voters that lists only itself fails to start, and joins with the correct list', () =>
   operate(async (site) => {
     await site.start(IDS)
     await site.stop([3])
@@ -90,7 +90,7 @@ test('a voter of three that names only itself is refused, and joins with the rig
     await site.start([3])
   }))
 
-test('the only static voter starts without controller.quorum.voters, too', () =>
+test('a sole static voter also starts without controller.quorum.voters', () =>
   operate(async (site) => {
     await site.start([1], voters([1]))
     await site.stop([1])
@@ -98,7 +98,7 @@ test('the only static voter starts without controller.quorum.voters, too', () =>
     expect(await site.readiness(1)).toMatchObject({ status: 'ready' })
   }))
 
-test('two new nodes of three name the one that they wait for', () =>
+test('two of three new nodes log which node they are waiting for', () =>
   operate(async (site) => {
     const starting = site.start([1, 3])
     await site.pass(21_000)
@@ -106,7 +106,7 @@ test('two new nodes of three name the one that they wait for', () =>
     await Promise.all([starting, site.start([2])])
   }))
 
-test('controllers that all move to another port complain of nothing', () =>
+test('controllers that all change their port log no warning about the voters', () =>
   operate(async (site) => {
     await site.start(IDS)
     await site.stop(IDS)
@@ -123,7 +123,7 @@ test('controllers that all move to another port complain of nothing', () =>
     expect(site.said('controller.quorum.voters')).toEqual([])
   }))
 
-test('a node with a voter too many says so', () =>
+test('a node whose config lists an extra voter logs a warning', () =>
   operate(async (site) => {
     await site.start(IDS)
     await site.stop([3])
@@ -132,7 +132,7 @@ test('a node with a voter too many says so', () =>
     expect(site.said('3: controller.quorum.voters lists 1, 2, 3, 4')).toHaveLength(1)
   }))
 
-test('nodes that join a standalone controller say that they have no vote', () =>
+test('nodes that join a standalone controller log that they are not voters', () =>
   operate(async (site) => {
     await site.start([1], ...WITHOUT_VOTERS)
     await site.start([2, 3])
@@ -140,7 +140,7 @@ test('nodes that join a standalone controller say that they have no vote', () =>
     expect(site.said('the metadata log defines the voters as 1,')).toHaveLength(2)
   }))
 
-test('a node that lacks a finalized feature level names it', () =>
+test('a node that does not support a finalized feature level reports it', () =>
   operate(async (site) => {
     const { doors } = await site.format(1, [voters([1])])
     const records = featureRecords(METADATA_VERSION_MAX, new Map([['future.version', 1]]))
@@ -158,36 +158,38 @@ test('a node that lacks a finalized feature level names it', () =>
 test.each([
   ['bootstrap.checkpoint', 0],
   ['its last snapshot', 1000],
-])('a node starts once a level that it lacks is lowered, though %s has it', (_, snapshotMs) =>
-  operate(async (site) => {
-    const records = featureRecords(METADATA_VERSION_MAX, new Map([['group.version', 1]]))
-    for (const id of IDS) {
-      await writeBootstrap((await site.format(id)).doors.disk, DATA, records, tools, 0)
-    }
-    const tolerant = 'samsa.features.tolerate=true'
-    await site.start(IDS, tolerant, `metadata.log.max.snapshot.interval.ms=${snapshotMs}`)
-    await site.pass(3000)
-    await site.stop([3])
-    await expect(site.start([3])).rejects.toThrow('group.version finalized at level 1')
-    await site.start([3], tolerant)
-    const admin = new Admin({
-      ...site.doors,
-      bootstrap: [{ host: 'n1', port: 9092 }],
-      clientId: 'test',
-    })
-    await admin.updateFeatures([{ name: 'group.version', level: 0, isDowngrade: true }])
-    admin.close()
-    await site.stop([3])
-    await site.start([3])
-    expect(await site.readiness(3)).toMatchObject({ status: 'ready' })
-  }),
+])(
+  'a node starts once an unsupported feature level is lowered, although %s still has it',
+  (_, snapshotMs) =>
+    operate(async (site) => {
+      const records = featureRecords(METADATA_VERSION_MAX, new Map([['group.version', 1]]))
+      for (const id of IDS) {
+        await writeBootstrap((await site.format(id)).doors.disk, DATA, records, tools, 0)
+      }
+      const tolerant = 'samsa.features.tolerate=true'
+      await site.start(IDS, tolerant, `metadata.log.max.snapshot.interval.ms=${snapshotMs}`)
+      await site.pass(3000)
+      await site.stop([3])
+      await expect(site.start([3])).rejects.toThrow('group.version finalized at level 1')
+      await site.start([3], tolerant)
+      const admin = new Admin({
+        ...site.doors,
+        bootstrap: [{ host: 'n1', port: 9092 }],
+        clientId: 'test',
+      })
+      await admin.updateFeatures([{ name: 'group.version', level: 0, isDowngrade: true }])
+      admin.close()
+      await site.stop([3])
+      await site.start([3])
+      expect(await site.readiness(3)).toMatchObject({ status: 'ready' })
+    }),
 )
 
 test.each([
   [1, 2],
   [2, 1],
 ])(
-  'node %i tells of a replica that is away, and of the majority when node %i dies',
+  'node %i reports an offline replica, and the lost majority when node %i is killed',
   (last, dying) =>
     operate(async (site) => {
       await site.start(IDS)

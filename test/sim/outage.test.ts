@@ -1,4 +1,4 @@
-/** All three nodes go down, and come back with what an administrator has done to their disks. */
+/** Tests outages in which all three nodes go down, and restart after an administrator has changed their disks. */
 import type { Disk } from '@samsa/base'
 import { Producer, valueOf } from '@samsa/client'
 import { writeFully } from '@samsa/log'
@@ -22,7 +22,7 @@ class Outage extends WrittenTopic {
     return this.world.nodeOf(id)!
   }
 
-  /** The disk of a node that is down. */
+  /** Returns a node's disk, powering its host on if it is down. */
   disk(id: number): Disk {
     const { host } = this.node(id)
     return host.state === 'running' ? host.doors.disk : host.restart().disk
@@ -37,7 +37,7 @@ class Outage extends WrittenTopic {
     await this.node(id).format()
   }
 
-  /** With controlled shutdowns, so that the last node is the last leader. */
+  /** Stops the nodes with controlled shutdowns, so that the last node is the last leader. */
   async stop(...ids: number[]): Promise<void> {
     for (const id of ids) await this.node(id).stop()
   }
@@ -45,7 +45,7 @@ class Outage extends WrittenTopic {
   async start(...ids: number[]): Promise<void> {
     for (const id of ids) this.node(id).start()
     await this.world.eventually('the nodes serve', WHOLE_MS_MAX, () =>
-      ids.every((id) => this.node(id).isServing) ? undefined : 'not all do',
+      ids.every((id) => this.node(id).isServing) ? undefined : 'some are not serving',
     )
   }
 
@@ -53,12 +53,12 @@ class Outage extends WrittenTopic {
     return valueOf((await this.world.admin.describeTopics(['t'])).get('t')!).partitions[0]!.leaderId
   }
 
-  /** Longer than the controller takes to fence a dead broker and then to give up waiting for it. */
+  /** Waits longer than the controller takes to fence a dead broker and then to time out waiting for it. */
   waitOutTimeout(): Promise<void> {
     return this.world.operator.pass(3 * TIMEOUT_MS)
   }
 
-  /** The records once all replicas are in sync again, and any truncation that was reported as a loss. */
+  /** Waits for a full ISR. Returns the records, followed by any log lines that report a truncation as a loss. */
   async recovered(): Promise<string[]> {
     await this.world.whole('after the outage', WHOLE_MS_MAX)
     return [...(await this.read()), ...this.linesWith('may have removed acknowledged')]
@@ -85,7 +85,7 @@ function outage(play: (it: Outage) => Promise<void>, ...more: string[]): () => P
   }
 }
 
-/** Like `cp -a`, it leaves files in place that only the target has. */
+/** Copies a directory like `cp -a`: files that only the target has stay in place. */
 async function copy(disk: Disk, from: string, to: string): Promise<void> {
   if ((await disk.status(from))!.isDirectory) {
     if ((await disk.status(to)) === undefined) await disk.makeDirectory(to)
@@ -142,7 +142,9 @@ describe('after all nodes were killed', () => {
       await cutInHalf(it.disk(1), SEGMENT)
       await it.start(1, 2, 3)
       expect(await it.recovered()).toEqual(it.acknowledged)
-      expect(it.linesWith('the next segment begins at 10, this one ends at 5')).toHaveLength(1)
+      expect(
+        it.linesWith('the next segment starts at offset 10, but this one ends at 5'),
+      ).toHaveLength(1)
     }, 'log.roll.ms=2000'),
   )
 
@@ -183,7 +185,7 @@ describe('after all nodes were killed', () => {
   )
 
   test(
-    'a replica that lost its folder is not intact, even after another restart',
+    'a replica that lost its directory is not intact, even after another restart',
     outage(async (it) => {
       // Only nodes 1 and 3 have the last records.
       await it.stop(2)
@@ -203,13 +205,13 @@ describe('after all nodes were killed', () => {
   )
 
   test(
-    'a replica that was given up with samsa.lost.log.dirs=* is not intact',
+    'a replica that was declared lost with samsa.lost.log.dirs=* is not intact',
     outage(
       async (it) => {
         await it.stop(2)
         await it.write(10)
         it.kill(1, 3)
-        // A new volume for the partitions; the metadata log stays.
+        // The partitions get a new volume; the metadata log is kept.
         await remove(it.disk(3), '/second')
         it.node(3).start(true)
         await it.start(2)
@@ -228,8 +230,8 @@ describe('after all nodes were killed', () => {
 describe('after a clean stop, the last leader does not lead', () => {
   const damages: Record<string, (it: Outage) => Promise<void>> = {
     'on a new disk': (it) => it.wipe(3),
-    'without its folder': (it) => remove(it.disk(3), FOLDER),
-    'with only a stray folder': (it) =>
+    'without its partition directory': (it) => remove(it.disk(3), FOLDER),
+    'with only a stray directory': (it) =>
       it.disk(3).rename(FOLDER, `${FOLDER}.${'0'.repeat(32)}-stray`),
     'with a damaged segment and no checkpoints': async (it) => {
       await cutInHalf(it.disk(3), SEGMENT)
@@ -273,7 +275,7 @@ describe('after a clean stop, the last leader does not lead', () => {
   )
 
   test(
-    'after its disk was given up with samsa.lost.log.dirs',
+    'after its disk was declared lost with samsa.lost.log.dirs',
     outage(
       async (it) => {
         await it.stop(1, 2, 3)

@@ -27,7 +27,7 @@ import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { connectFrom, formatHost, startSimulatedNode } from './support/simulated-node.ts'
 
-/** No append is written at once: each takes the disk its time. */
+/** Makes every append asynchronous, so that each one incurs the disk's latency. */
 const SLOW_DISK = ['samsa.append.sync.bytes.max=0']
 const groupId = 'g'
 
@@ -44,7 +44,7 @@ async function createTopics(connection: ClientConnection): Promise<void> {
   )
   const request = createTopicsRequest({ topics, timeoutMs: 10_000 })
   await connection.send(createTopicsApi, 7, request)
-  // Its log is opened, and loaded, behind the metadata.
+  // The offsets log is opened and loaded only after the topic appears in the metadata.
   while ((await commit(connection, 1n)) !== ErrorCode.NONE) continue
 }
 
@@ -96,7 +96,7 @@ const join = (connection: ClientConnection) =>
     }),
   )
 
-test('on a disk that takes its time, whatever a connection asks behind a write about groups finds it', async () => {
+test('on a slow disk, a pipelined group request sees the effect of the write before it', async () => {
   const simulation = new Simulation({ seed: 1 })
   const host = simulation.host('node')
   await simulation.complete(async () => {

@@ -1,4 +1,4 @@
-/** What a producer is told of its records is true, whatever becomes of its requests. */
+/** Tests that a producer's acknowledgements are accurate when its requests are lost, delayed or fail. */
 import { ClientError, Producer, type RecordPosition } from '@samsa/client'
 import { ErrorCode, produceApi, type ProduceResponse } from '@samsa/protocol'
 import { expect, test } from 'vitest'
@@ -15,14 +15,14 @@ const TOPIC = 'story'
 const PARTITIONS = 3
 const HARMS: readonly Tampering[] = [
   'loseRequest',
-  'loseAnswer',
-  'delayAnswer',
+  'loseResponse',
+  'delayResponse',
   'goSilent',
   'pass',
   'pass',
 ]
 
-/** Errors that a leader may answer with although it has written the batch. */
+/** Errors that a leader may return even though it has written the batch. */
 const AFTER_WRITING = [
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.REQUEST_TIMED_OUT,
@@ -36,10 +36,10 @@ function refuse(response: unknown, errorCode: number): void {
   }
 }
 
-/** What `send` said of the record of that number; undefined where it was not delivered. */
+/** The result of `send` for each record, by number; undefined if the send failed. */
 type Told = readonly (RecordPosition | undefined)[]
 
-/** Sends numbered records while most requests come to harm; then the world heals. */
+/** Sends numbered records while most requests are tampered with, and the last ones without faults. */
 async function sendThroughFaults(world: ClientWorld, seed: number): Promise<Told> {
   const random = world.simulation.random(`faults/${seed}`)
   let isHealed = false
@@ -52,9 +52,9 @@ async function sendThroughFaults(world: ClientWorld, seed: number): Promise<Told
       refuse(response, AFTER_WRITING[random.integer(AFTER_WRITING.length)]!)
     },
   })
-  // Time runs out between two tries, or while one is under way.
+  // Depending on the seed, the delivery timeout expires between two attempts or during one.
   const requestMsMax = seed % 2 === 0 ? 300 : 2000
-  // With a record each, batches are easily taken for one another.
+  // Batches of one record each are the easiest to confuse with each other.
   const batchBytesMax = seed % 3 === 0 ? 300 : 110
   const impatient = { deliveryMsMax: 400, requestMsMax, lingerMs: 1, batchBytesMax }
   const producer = new Producer({ ...world.options(net), ...impatient })
@@ -75,7 +75,7 @@ async function sendThroughFaults(world: ClientWorld, seed: number): Promise<Told
   return positions
 }
 
-test('a record that was acknowledged is there, once, where it was said to be, and in its order', async () => {
+test('an acknowledged record is stored exactly once, at the reported offset and in order', async () => {
   let lost = 0
   for (let seed = 1; seed <= 12; seed++) {
     await inClientWorld(seed, async (world) => {
@@ -106,11 +106,11 @@ test('a record that was acknowledged is there, once, where it was said to be, an
       }
     })
   }
-  // Without any the faults were none.
+  // If no send had failed, the faults would have been ineffective.
   expect(lost).toBeGreaterThan(50)
 })
 
-test('a batch that a deposed leader had written and that ran out of time does not cost the next one', async () => {
+test('a batch that a deposed leader wrote and that then timed out does not cause the next one to be lost', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic({ name: TOPIC, partitions: 1, replicationFactor: 1 })
     let isDeposed = true

@@ -7,14 +7,14 @@ import { type Scenario, scenarios } from './quorum/scenarios.ts'
 const SEEDS = 4
 
 test.for(scenarios.map((scenario): [string, Scenario] => [scenario.name, scenario]))(
-  'the quorum keeps what it committed and comes back: %s',
+  'the quorum keeps committed records and recovers: %s',
   async ([, scenario]) => {
     const { failures } = await campaign(scenario, seedsFrom(1, SEEDS))
     expect(failures.map((failure) => `${failure.what}: ${replayOf(failure)}`)).toEqual([])
   },
 )
 
-test('the same seed is the same run to the last call', async () => {
+test('the same seed gives an identical run, down to each door call', async () => {
   const [scenario] = scenarios
   const one = await playScenario(scenario!, 7)
   const other = await playScenario(scenario!, 7)
@@ -23,7 +23,7 @@ test('the same seed is the same run to the last call', async () => {
   expect(third.simulation.trace.hash).not.toBe(one.simulation.trace.hash)
 })
 
-test('a first start has a leader 300 ms after its last voter was started, however late that is', async () => {
+test('a new quorum has a leader 300 ms after its last voter starts, however late that is', async () => {
   for (let seed = 1; seed <= 10; seed++) {
     const kraftVersion = (seed % 2) as 0 | 1
     const world = new QuorumWorld({ seed, voters: 3 + 2 * (seed % 2), kraftVersion })

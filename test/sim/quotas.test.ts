@@ -46,7 +46,10 @@ import { inCluster, type RoleCluster } from './support/role-cluster.ts'
 import { simulatedConfig, simulatedTools, startSimulatedNode } from './support/simulated-node.ts'
 
 const { NONE, THROTTLING_QUOTA_EXCEEDED } = ErrorCode
-/** Many batches in a window: Kafka's arithmetic costs a consumer about one of them. */
+/**
+ * A rate that fits many batches in a quota window, because Kafka's quota formula costs a consumer about one batch
+ * per window.
+ */
 const BYTE_RATE = 50_000
 const RECORD_BYTES = 10_000
 const ANY_USER: QuotaEntity = { user: null }
@@ -77,13 +80,13 @@ function produceOf(valueBytes: number, acks: number, name = 't'): ProduceRequest
   })
 }
 
-/** Sends all requests at once, before any answer could ask for a pause. */
+/** Sends all requests at once, before any response can request throttling. */
 function produceAhead(connection: ClientConnection, count: number, valueBytes = RECORD_BYTES) {
   const request = produceOf(valueBytes, 1)
   return Promise.all(Array.from({ length: count }, () => connection.send(produceApi, 9, request)))
 }
 
-/** A node with the topic `t`, whose records never expire. */
+/** Runs a test body on a node with the topic `t`, whose records never expire. */
 function withTopic(tell: (world: ClientWorld) => Promise<void>, ...overrides: string[]) {
   const story = async (world: ClientWorld): Promise<void> => {
     await world.admin.createTopic({ name: 't' })
@@ -103,7 +106,7 @@ async function metric({ simulation }: ClientWorld, series: string): Promise<numb
   )
 }
 
-/** So many seconds' worth may come at once, so a run may end that much early. */
+/** A client may burst this many seconds' worth of its quota, so a run may end that much early. */
 const BURST_SECONDS = 10
 const RUN_SECONDS = 160
 const RUN_RECORDS = (RUN_SECONDS * BYTE_RATE) / RECORD_BYTES
@@ -116,7 +119,7 @@ async function expectRunTime(clock: Clock, run: () => Promise<unknown>): Promise
   expect(seconds).toBeLessThan(RUN_SECONDS * 1.03)
 }
 
-test('our producer and consumer keep to their byte rates without timeouts or trouble', () =>
+test("Samsa's producer and consumer keep to their byte rates without timeouts or stalls", () =>
   withTopic(async (world) => {
     const { admin, clock } = world
     await limit(admin, ANY_USER, { producer_byte_rate: BYTE_RATE, consumer_byte_rate: BYTE_RATE })
@@ -139,7 +142,7 @@ test('our producer and consumer keep to their byte rates without timeouts or tro
   }))
 
 test.each([0, 1])(
-  'two connections that send everything ahead with acks=%i share one rate',
+  'two connections that pipeline all their requests with acks=%i share one quota',
   (acks) =>
     withTopic(async ({ admin, clock, simulation }) => {
       await limit(admin, { 'client-id': 'plain' }, { producer_byte_rate: BYTE_RATE })
@@ -158,7 +161,7 @@ test.each([0, 1])(
     }),
 )
 
-test('a throttled connection outlives the idle limit, and goes on when its quota is removed', () =>
+test('a throttled connection outlives the idle timeout, and resumes when its quota is removed', () =>
   withTopic(async ({ admin, clock, simulation }) => {
     await limit(admin, ANY_USER, { producer_byte_rate: 100 })
     const answers = produceAhead(await connect(simulation), 3)
@@ -167,11 +170,11 @@ test('a throttled connection outlives the idle limit, and goes on when its quota
     await admin.alterClientQuotas([{ entity: ANY_USER, remove: ['producer_byte_rate'] }])
     await pass(clock, 100)
     expect(await admin.endOffset(partition)).toBe(3)
-    // 101 seconds' worth with its headers, of which ten are free.
+    // The batch with its headers is 101 seconds' worth of quota, of which the burst allowance covers ten.
     expect((await answers).map((it) => Math.round(it.throttleTimeMs / 1000))).toEqual([91, 0, 0])
   }, 'connections.max.idle.ms=10000'))
 
-test('quotas hold after a restart, and a throttled connection that closes is freed at once', () =>
+test('quotas survive a restart, and a throttled connection that closes is freed at once', () =>
   withTopic(async (world) => {
     const { admin, clock, host, node, simulation } = world
     await limit(admin, ANY_USER, { producer_byte_rate: 100 })
@@ -197,14 +200,14 @@ test('quotas hold after a restart, and a throttled connection that closes is fre
     await restarted.stop()
   }))
 
-test('a throttled fetch is empty and free, and its session delivers the records later', () =>
+test('a throttled fetch is empty and not charged, and its session delivers the records later', () =>
   withTopic(async ({ admin, simulation }) => {
     const connection = await connect(simulation)
     await produceAhead(connection, 2, 6000)
     await produceAhead(connection, 1, 50_000)
     await limit(admin, ANY_USER, { consumer_byte_rate: 1000 })
     let [sessionId, sessionEpoch] = [0, 0]
-    /** Names the partition only where its offset has changed. */
+    /** An incremental fetch, which lists the partition only if its offset has changed. */
     const poll = async (...offsets: number[]) => {
       const partitions = offsets.map((fetchOffset) =>
         fetchRequestTopicPartition({ fetchOffset, partitionMaxBytes: 1e6 }),
@@ -230,13 +233,13 @@ test('a throttled fetch is empty and free, and its session delivers the records 
     expect(polled).toEqual({ kilobytes: 0, seconds: 2 })
     for (let tries = 0; tries < 10 && polled.kilobytes === 0; tries++) polled = await poll()
     expect(polled).toEqual({ kilobytes: 6, seconds: 0 })
-    // A batch beyond the whole window does not block its consumer.
+    // A batch larger than the whole quota window does not block its consumer.
     polled = await poll(2)
     expect(polled.kilobytes).toBe(50)
     expect(polled.seconds).toBeGreaterThan(40)
   }))
 
-/** ApiVersions of a version that no node knows, which is answered in version 0. */
+/** An ApiVersions request with a version that no node supports. The response has version 0. */
 const futureApiVersions: typeof apiVersionsApi = {
   ...apiVersionsApi,
   requestHeaderVersion: () => 2,
@@ -248,11 +251,11 @@ const futureApiVersions: typeof apiVersionsApi = {
   },
 }
 
-test("a client gets its percentage of the node's time, also with requests that are refused unread, and others are not slowed", () =>
+test('a client is limited to its request_percentage, even for requests rejected unparsed, and others are not slowed', () =>
   withTopic(async ({ admin, clock, host, node, simulation }) => {
     await limit(admin, { 'client-id': 'plain' }, { request_percentage: 1 })
     await node.stop()
-    // Work takes no simulated time, so the node's clock is put forward for each request.
+    // Work takes no simulated time, so advance the node's clock for each request.
     let [workedMs, requestMs] = [0, 2]
     const nodeClock = host.doors.clock
     const monotonicMs = nodeClock.monotonicMs.bind(nodeClock)
@@ -294,7 +297,7 @@ test("a client gets its percentage of the node's time, also with requests that a
     await slow.stop()
   }))
 
-test('an address over its connection rate is closed after a pause, and others come in', () =>
+test("a connection over its address's connection rate is closed after a delay, and other addresses connect", () =>
   withTopic(async (world) => {
     const { admin, clock, simulation } = world
     await limit(admin, { ip: null }, { connection_creation_rate: 2 })
@@ -323,7 +326,10 @@ function creationOf(counts: Record<string, number>, validateOnly = false): Creat
   return createTopicsRequest({ topics, validateOnly })
 }
 
-/** Each client id may use 5.5 partitions at once, and one more every two seconds. Returns the topics that remain. */
+/**
+ * Sends mutations under a quota that allows each client ID a burst of 5.5 partitions, and one more every two
+ * seconds. Returns the topics that remain.
+ */
 async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: string) {
   const { clock } = simulation.host('client').doors
   const ask = async <Request, Response>(
@@ -351,7 +357,7 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
   expect((await ask('a', createPartitionsApi, 3, growth)).results).toMatchObject(refused)
   expect((await ask('a', deleteTopicsApi, 5, deletion)).responses).toMatchObject(refused)
 
-  // An older client is served, and its next request waits.
+  // An older client's request succeeds, and its next request is delayed.
   const old = await connect(simulation, host, 'a')
   const fromMs = clock.monotonicMs()
   const [permissive] = await Promise.all([
@@ -362,13 +368,13 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
   expect(permissive.throttleTimeMs).toBeGreaterThan(18_000)
   expect(clock.monotonicMs() - fromMs).toBeCloseTo(permissive.throttleTimeMs, -3)
 
-  // Validating is charged, and a topic that is made on demand is charged to the client that asked.
+  // validateOnly is charged, and an auto-created topic is charged to the client that requested it.
   await ask('b', createTopicsApi, 7, creationOf({ large: 100 }, true))
   for (const name of ['b', 'c']) {
     const topics = [metadataRequestTopic({ name })]
     await ask(name, metadataApi, 9, metadataRequest({ topics, allowAutoTopicCreation: true }))
   }
-  // Our admin client waits and tries again.
+  // Samsa's admin client waits and retries.
   const created = await admin.createTopics([{ name: 'x', partitions: 8 }, { name: 'y' }])
   expect([...created.values()].map(({ ok }) => ok)).toEqual([true, true])
   await pass(clock, 1000)
@@ -383,13 +389,13 @@ function adminOf({ simulation }: RoleCluster): Admin {
   })
 }
 
-test('a node that is the controller limits mutations', () =>
+test('a combined node enforces the controller mutation quota', () =>
   inClientWorld(1, async ({ admin, simulation }) => {
     expect(await mutateUnderQuota(simulation, admin, 'node')).toEqual(['c', 'one', 'x', 'y'])
   }))
 
 test(
-  'mutations are limited through a broker that forwards them',
+  'the controller mutation quota applies to forwarded requests',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     const topics = await mutateUnderQuota(cluster.simulation, adminOf(cluster), 'b4')
@@ -398,7 +404,7 @@ test(
 )
 
 test(
-  'each broker counts for itself, and followers are exempt',
+  'each broker enforces quotas separately, and followers are exempt',
   inCluster(async (cluster) => {
     await cluster.startWith('b4', 'b5')
     const admin = adminOf(cluster)
@@ -419,7 +425,7 @@ test(
   }),
 )
 
-test('the burst of mutations is the rate over the configured window', () =>
+test('the mutation burst is the rate times the configured window', () =>
   inClientWorld(
     1,
     async ({ admin, simulation }) => {

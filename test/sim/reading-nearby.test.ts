@@ -24,7 +24,7 @@ interface Asked {
   readonly partition?: Partial<FetchRequestTopicPartition>
 }
 
-/** Node N is in rack rN; node 1 leads a partition with two records. */
+/** Node N is in rack rN. Node 1 leads a partition with two records. */
 class Racks {
   readonly world: ClusterWorld
   readonly #producer: Producer
@@ -40,7 +40,7 @@ class Racks {
     return simulation.complete(async () => {
       for (const node of nodes) await node.format()
       for (const node of nodes) node.start()
-      await this.world.whole('after its start', 30_000)
+      await this.world.whole('after startup', 30_000)
       await admin.createTopic({ name: topic, assignment: [[1, 2, 3]] })
       for (const value of ['a', 'b']) await this.write(value)
       await operator.pass(600)
@@ -78,7 +78,7 @@ class Racks {
   }
 }
 
-test("a leader names the replica in a consumer's rack, as long as that is in sync and has the offset", () => {
+test("a leader returns the replica in the consumer's rack as preferred, if it is in the ISR and has the offset", () => {
   const racks = new Racks([BY_RACK])
   const { nodes, operator } = racks.world
   return racks.play(async () => {
@@ -86,7 +86,7 @@ test("a leader names the replica in a consumer's rack, as long as that is in syn
     expect(sent).toMatchObject({ preferredReadReplica: 2, bytes: 0, highWatermark: 2 })
     expect(sent.tookMs).toBeLessThan(50)
     for (const rack of ['r1', 'r9', '']) expect(await racks.named(rack)).toBe(-1)
-    // A killed one may leave the ISR at once, as its host refuses connections.
+    // Freeze the node: a killed one may leave the ISR at once, because its host refuses connections.
     nodes[2]!.host.freeze(60_000)
     const written = racks.write('c')
     await operator.pass(100)
@@ -99,7 +99,7 @@ test("a leader names the replica in a consumer's rack, as long as that is in syn
   })
 })
 
-test('a fetch that waits at a follower is answered as soon as a record is committed', () => {
+test('a parked fetch on a follower completes as soon as a record is committed', () => {
   const racks = new Racks([BY_RACK])
   return racks.play(async () => {
     for (const [round, isolationLevel] of [0, 1, 0].entries()) {
@@ -115,7 +115,7 @@ test('a fetch that waits at a follower is answered as soon as a record is commit
   })
 })
 
-test('with LeaderSelector nobody is sent on; followers serve who comes, and refuse as leaders do', () => {
+test('with LeaderSelector no consumer is redirected; followers still serve fetches and return the same errors as leaders', () => {
   const racks = new Racks([BY_LEADER])
   return racks.play(async () => {
     const codeOf = async (at: number, asked?: Asked): Promise<number> =>
@@ -137,7 +137,7 @@ test('with LeaderSelector nobody is sent on; followers serve who comes, and refu
   })
 })
 
-test('a follower that has deleted records by its own retention is not named for them', () => {
+test('a follower is not the preferred replica for records that its own retention has deleted', () => {
   const racks = new Racks([
     BY_RACK,
     'log.initial.task.delay.ms=0',
@@ -152,7 +152,7 @@ test('a follower that has deleted records by its own retention is not named for 
   })
 })
 
-test('our consumer reads in its rack, and from the leader once that replica is gone', () => {
+test("Samsa's consumer fetches from its own rack, and from the leader once that replica is down", () => {
   const racks = new Racks([BY_RACK])
   const { nodes, operator } = racks.world
   return racks.play(async () => {
@@ -182,7 +182,7 @@ test('our consumer reads in its rack, and from the leader once that replica is g
   })
 })
 
-test('a node with a selector of another class starts, and warns', () => {
+test('a node with an unknown selector class starts with a warning', () => {
   const { warnings } = configOf(1, 3, [`${KEY}=com.example.Nearest`])
   expect(warnings).toMatchObject([
     { key: KEY, message: expect.stringContaining('does not load Java classes') },

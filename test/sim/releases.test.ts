@@ -3,13 +3,13 @@ import { expect, test } from 'vitest'
 import { DATA } from './support/simulated-node.ts'
 import { WHOLE_MS_MAX, WrittenTopic } from './support/written-topic.ts'
 
-/** 3.3-IV3. */
+/** The level of metadata.version 3.3-IV3. */
 const METADATA_VERSION_MIN = 7
 const ELIGIBLE = 'eligible.leader.replicas.version'
-/** Levels before 17 know one log directory. */
+/** metadata.version levels below 17 support only one log directory. */
 const ONE_DIRECTORY = [`log.dirs=${DATA}`]
 
-/** The level that all brokers tell, or why the controller refused it. */
+/** Updates a feature. Returns the level that the brokers then report, or the controller's error. */
 async function change(
   { world }: WrittenTopic,
   name: string,
@@ -25,7 +25,7 @@ async function change(
   return (await world.admin.describeFeatures()).find((it) => it.name === name)?.level
 }
 
-test('a cluster rises through every metadata.version while it is written to and its nodes are killed', () => {
+test('a cluster upgrades through every metadata.version under writes and node kills', () => {
   const topic = new WrittenTopic(ONE_DIRECTORY)
   const { world } = topic
   return topic.play(async () => {
@@ -42,7 +42,7 @@ test('a cluster rises through every metadata.version while it is written to and 
   }, METADATA_VERSION_MIN)
 })
 
-test('levels fall where no metadata is lost, and a node that was away for all of it comes back', () => {
+test('levels can be downgraded if no metadata is lost, and a node that was down throughout rejoins', () => {
   const topic = new WrittenTopic(ONE_DIRECTORY)
   const { world } = topic
   return topic.play(async () => {
@@ -57,7 +57,7 @@ test('levels fall where no metadata is lost, and a node that was away for all of
     expect(await change(topic, METADATA_VERSION, 23, true)).toBe(23)
     await topic.write(3)
     world.nodes[2]!.start()
-    await world.whole('with the node that was away', WHOLE_MS_MAX)
+    await world.whole('with the node that was down', WHOLE_MS_MAX)
     expect(await topic.read()).toEqual(topic.acknowledged)
   }, 15)
 })

@@ -1,4 +1,7 @@
-/** A lone node whose folders are interrupted in a move, or share a name on a file system that ignores case. */
+/**
+ * Tests partition directories on a standalone node: interrupted moves, and names that collide on a case-insensitive
+ * file system.
+ */
 import { type Logger, silentLogger } from '@samsa/base'
 import { formatNode, type RunningNode } from '@samsa/broker'
 import { Admin, valueOf } from '@samsa/client'
@@ -69,7 +72,7 @@ class LoneNode {
     return { name, topicId }
   }
 
-  /** The error code. */
+  /** Produces one record, and returns the error code. */
   async write(topic: TopicName): Promise<number> {
     const record = {
       key: null,
@@ -79,7 +82,7 @@ class LoneNode {
     return (await this.#client.produce(topic, 0, -1, buildBatch(tools, {}, [record]))).errorCode
   }
 
-  /** How many records with its own name the topic serves. */
+  /** Returns how many records that contain the topic's own name it serves. */
   async count(topic: TopicName): Promise<number | 'offline'> {
     const { errorCode, records } = await this.#client.fetch(topic, 0, 0)
     if (errorCode !== ErrorCode.NONE) return 'offline'
@@ -165,7 +168,7 @@ test.for([
   { foldsCase: false, second: 1 },
   { foldsCase: true, second: 'offline' },
 ])(
-  'topics that differ in case never share a folder, across a restart and deletions (folding: $foldsCase)',
+  'topics that differ only in case never share a directory, across a restart and deletions (case-insensitive: $foldsCase)',
   ({ foldsCase, second }) =>
     play(foldsCase, [A], async (node) => {
       const lower = await node.create('orders')
@@ -186,7 +189,7 @@ test.for([
     }),
 )
 
-test('of two topics that differ in case and are created in one request, one gets the folder', () =>
+test('of two topics in one request that differ only in case, one gets the directory', () =>
   play(true, [A], async (node) => {
     const names = ['orders', 'Orders']
     const created = await node.admin.createTopics(
@@ -198,7 +201,7 @@ test('of two topics that differ in case and are created in one request, one gets
     expect(new Set(codes)).toEqual(new Set([0, ErrorCode.KAFKA_STORAGE_ERROR]))
   }))
 
-test('topics that differ in case work in two log directories, and a move into one is rejected', () =>
+test('topics that differ only in case work in separate log directories, and moving them into one is rejected', () =>
   play(true, [A, B], async (node) => {
     const topics = [await node.create('orders'), await node.create('Orders')]
     for (const topic of topics) expect(await node.write(topic)).toBe(0)

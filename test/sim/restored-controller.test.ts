@@ -1,4 +1,4 @@
-/** A controller comes back with an older disk, and has forgotten its votes and what it acknowledged. */
+/** Tests a controller that restarts from an older disk, and so has forgotten its votes and acknowledgements. */
 import { readTextFile, replaceFile } from '@samsa/log'
 import { describe, expect, test } from 'vitest'
 import { type ClusterNode, copy, remove } from './cluster/cluster-node.ts'
@@ -50,14 +50,15 @@ class Restore extends WrittenTopic {
   async failureOfStart(id: number): Promise<string> {
     this.at(id).start()
     await this.world.eventually('the node stops', WHOLE_MS_MAX, () =>
-      this.failures.length > 0 ? undefined : 'it runs',
+      this.failures.length > 0 ? undefined : 'it is still running',
     )
     return this.failures.pop()!
   }
 
   /**
-   * One node stops. The two others elect a new quorum leader, raise the partition's leader epoch and write records.
-   * Then one of them is restored and starts with the first node; the other one is `stale`, and stays down.
+   * Forks the metadata log. One node stops. The other two elect a new quorum leader, raise the partition's leader
+   * epoch and write records. Then one of those two is restored from a backup and starts with the first node; the
+   * other one is `stale`, and stays down.
    */
   async fork(
     staleIs: 'leader' | 'follower',
@@ -87,7 +88,7 @@ class Restore extends WrittenTopic {
     return { stale, others: [first, restored] }
   }
 
-  /** As after elections that nobody won. */
+  /** Raises the node's stored epoch, as after several elections without a winner. */
   async #skipEpochs(id: number): Promise<void> {
     const disk = this.diskOf(id)
     const state = JSON.parse(
@@ -139,7 +140,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
     })
   })
 
-  test('keeps its records in a file if it returns after the partition has gone on without it', () => {
+  test('keeps its records in a file if it returns after the partition has continued without it', () => {
     const it = new Restore()
     return it.play(async () => {
       const { stale } = await it.fork('follower')

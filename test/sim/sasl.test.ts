@@ -59,7 +59,7 @@ const authenticate = (connection: ClientConnection, token: string) =>
     saslAuthenticateRequest({ authBytes: Buffer.from(token) }),
   )
 
-/** A login whose messages pass through `change`. */
+/** Wraps a login so that its messages pass through `change`. */
 function altered(login: SaslLogin, change: (message: string) => string): SaslLogin {
   return {
     mechanism: login.mechanism,
@@ -84,7 +84,7 @@ async function expectRefused(world: SaslWorld, login: SaslLogin, words: string):
   expect(world.simulation.nowMs - fromMs).toBeGreaterThanOrEqual(100)
 }
 
-/** Of a version that is not flexible. */
+/** Encodes a request frame. The version must not be a flexible one. */
 function frameOf<Request>(api: Api<Request, unknown>, version: number, request: Request): Buffer {
   const writer = new Writer()
   writer.beginFrame()
@@ -96,7 +96,10 @@ function frameOf<Request>(api: Api<Request, unknown>, version: number, request: 
   return Buffer.concat(writer.finish())
 }
 
-/** Writes all at once; what has come a second later, each frame as the key of its API. */
+/**
+ * Writes all pieces at once. Returns the frames received within a second, each as its API key, and the connection's
+ * state.
+ */
 async function sendRaw(world: SaslWorld, ...pieces: Uint8Array[]): Promise<(number | string)[]> {
   const socket = world.client.doors.net.connect({ host: 'node', port: 9094 })
   let received = Buffer.alloc(0)
@@ -124,7 +127,7 @@ async function administer(world: SaslWorld): Promise<LiveNode> {
   )
 }
 
-describe('before a login', () => {
+describe('before authentication', () => {
   test(
     'Metadata, SaslAuthenticate and a second ApiVersions close the connection',
     withSasl(async (world) => {
@@ -140,7 +143,7 @@ describe('before a login', () => {
   )
 
   test(
-    'an unknown mechanism gets the list of enabled ones, and is closed',
+    'an unknown mechanism gets the list of enabled ones, and the connection is closed',
     withSasl(async (world) => {
       const connection = await world.connect()
       expect(await handshake(connection, 'GSSAPI')).toMatchObject({
@@ -154,7 +157,7 @@ describe('before a login', () => {
   )
 
   test(
-    'another API within the exchange gets ILLEGAL_SASL_STATE, and is closed',
+    'another API during the exchange gets ILLEGAL_SASL_STATE, and the connection is closed',
     withSasl(async (world) => {
       const connection = await world.connect()
       await handshake(connection, 'PLAIN')
@@ -168,7 +171,7 @@ describe('before a login', () => {
   )
 
   test(
-    'the size of a frame over sasl.server.max.receive.size closes; afterwards it is taken',
+    'a frame over sasl.server.max.receive.size closes the connection, but is accepted after authentication',
     withSasl(async (world) => {
       expect(await sendRaw(world, Uint8Array.of(0, 8, 0, 0))).toEqual(['open'])
       expect(await sendRaw(world, Uint8Array.of(0, 8, 0, 1))).toEqual(['closed'])
@@ -181,7 +184,7 @@ describe('before a login', () => {
   )
 
   test(
-    'unfinished frames take no memory from clients that have logged in (CVE-2022-34917)',
+    'incomplete frames take no memory from authenticated clients (CVE-2022-34917)',
     withSasl(
       async (world) => {
         const loggedIn = await world.connect(world.login('PLAIN'))
@@ -190,7 +193,7 @@ describe('before a login', () => {
         const fromMs = world.simulation.nowMs
         expect(await isServed(loggedIn)).toBe(true)
         expect(world.simulation.nowMs - fromMs).toBeLessThan(1000)
-        // A login waits until their deadline has made room.
+        // A new login waits until the incomplete frames time out and free their memory.
         expect(await isServed(await world.connect(world.login('PLAIN')))).toBe(true)
       },
       ['samsa.small.request.memory.bytes.max=65536'],
@@ -198,7 +201,7 @@ describe('before a login', () => {
   )
 
   test(
-    'a connection has 30 seconds',
+    'a connection is closed after 30 seconds',
     withSasl(async (world) => {
       const [silent, loggedIn] = [await world.connect(), await world.connect(world.login('PLAIN'))]
       await world.pass(30_100)
@@ -218,7 +221,7 @@ describe('a login', () => {
   )
 
   test(
-    'lets requests behind it through only where it succeeds, also with bare tokens',
+    'lets pipelined requests through only if it succeeds, also with unframed tokens',
     withSasl(async (world) => {
       const send = (version: number, token: string) =>
         sendRaw(
@@ -234,7 +237,7 @@ describe('a login', () => {
           frameOf(metadataApi, 4, noTopics),
         )
       expect(await send(1, ALICE)).toEqual([17, 36, 3, 'open'])
-      // Closing with unread bytes resets the connection, which may take the refusal with it.
+      // Closing with unread bytes resets the connection, which may discard the error response.
       expect((await send(1, `${ALICE}x`)).join()).toMatch(/^17,(36,)?closed$/)
       expect(await send(0, ALICE)).toEqual([17, 'empty', 3, 'open'])
       expect(await send(0, `${ALICE}x`)).toEqual([17, 'closed'])
@@ -242,7 +245,7 @@ describe('a login', () => {
   )
 
   test(
-    'with a delegation token has the rights of a token, until that expires',
+    "with a delegation token has only a token's permissions, and works until the token expires",
     withSasl(
       async (world) => {
         const create = async (login: SaslLogin) =>
@@ -269,7 +272,9 @@ describe('a login', () => {
           world.login(SCRAM, 'unknown', password, 'tokenauth=true'),
           SCRAM_WORDS,
         )
-        expect(world.logged.join()).toContain("delegation.token.secret.key differs from the controller's")
+        expect(world.logged.join()).toContain(
+          "delegation.token.secret.key differs from the controller's",
+        )
         const connection = await world.connect(login)
         await world.pass(10_000)
         expect(await isServed(connection)).toBe(false)
@@ -280,7 +285,7 @@ describe('a login', () => {
   )
 
   test(
-    'goes by sasl.enabled.mechanisms and sasl.jaas.config as they were last altered',
+    'uses the latest dynamic values of sasl.enabled.mechanisms and sasl.jaas.config',
     withSasl(async (world) => {
       const node = await administer(world)
       const set = (key: string, value: string) =>
@@ -310,7 +315,7 @@ describe('a login', () => {
 })
 
 test(
-  'a delegation token may have the longest lifetime, but not any number of renewers',
+  'a delegation token may have the maximum lifetime, but not unlimited renewers',
   withSasl(
     async (world) => {
       const connection = await world.connect(world.login('PLAIN'))
@@ -375,7 +380,7 @@ test(
   ),
 )
 
-describe('a failed login is answered late, and in the same words', () => {
+describe('a failed login gets a delayed response with a uniform message', () => {
   test.for([
     ['a wrong password', `${ALICE}x`],
     ['an unknown user', '\0__proto__\0alice-secret'],
@@ -431,7 +436,7 @@ describe('a failed login is answered late, and in the same words', () => {
 })
 
 test(
-  'an unknown SCRAM user gets a steady salt of its own, like a known one',
+  'an unknown SCRAM user gets its own stable salt, like a known user',
   withSasl(async (world) => {
     const saltOf = async (name: string): Promise<string> => {
       const connection = await world.connect()
@@ -446,7 +451,7 @@ test(
   }),
 )
 
-describe('a session with an end', () => {
+describe('a session with a limited lifetime', () => {
   const limited = ['connections.max.reauth.ms=10000']
   async function begin(world: SaslWorld): Promise<ClientConnection> {
     const connection = await world.connect()
@@ -456,7 +461,7 @@ describe('a session with an end', () => {
   }
 
   test(
-    'is closed by the first request after it',
+    'is closed by the first request after it expires',
     withSasl(async (world) => {
       const connection = await begin(world)
       expect(await isServed(connection)).toBe(true)
@@ -468,7 +473,7 @@ describe('a session with an end', () => {
   test.for([
     ['user', 'PLAIN', '\0bob\0bob-secret'],
     ['mechanism', SCRAM, 'n,,n=alice,r=abc'],
-  ] as const)('is not renewed by another %s', ([, mechanism, token]) =>
+  ] as const)('cannot be re-authenticated with another %s', ([, mechanism, token]) =>
     withSasl(async (world) => {
       const connection = await begin(world)
       await handshake(connection, mechanism)
@@ -480,7 +485,7 @@ describe('a session with an end', () => {
   )
 
   test(
-    'is renewed by the client, also behind a request that outlasts it',
+    'is re-authenticated by the client, even after a request that outlasts it',
     withSasl(async (world) => {
       const { name: topic } = await (await administer(world)).createTopic({})
       const connection = await world.connect(world.login(SCRAM))
@@ -534,7 +539,7 @@ test(
 )
 
 test(
-  'nodes with SCRAM everywhere form a cluster, and start again with a password that was set since',
+  'nodes that use SCRAM on all listeners form a cluster, and restart with a changed password',
   inCluster(async (cluster) => {
     const { doors } = cluster.simulation.host('client')
     const jaas = (password: string) =>
@@ -586,7 +591,7 @@ test(
     await cluster.pass(5000)
     cluster.logged.length = 0
 
-    // With PLAIN their password is wrong: the follower says so, once.
+    // The brokers' password is wrong for PLAIN, which the follower logs once.
     const configs = [
       incrementalAlterConfigsRequestResourceConfig({
         name: 'sasl.mechanism.inter.broker.protocol',
@@ -609,7 +614,7 @@ test(
 )
 
 test(
-  'a refusal is delayed, and a login bounded, as configured',
+  'the failed authentication delay and the login deadline are configurable',
   withSasl(
     async (world) => {
       const idle = await world.connect()

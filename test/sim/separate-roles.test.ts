@@ -5,10 +5,10 @@ import { expect, test } from 'vitest'
 import { DATA, simulatedTools } from './support/simulated-node.ts'
 
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
-/** Longer than an election, shorter than anybody's patience. */
+/** Longer than an election, but shorter than the timeouts that a shutdown could wait for. */
 const STOP_MS_MAX = 3000
 
-/** A node with one role, on a host of its own. */
+/** Starts a node with a single role on its own host. */
 async function start(host: SimHost, logger: Logger, properties: string): Promise<RunningNode> {
   const loaded = loadStaticConfig({
     propertiesText: [
@@ -24,7 +24,7 @@ async function start(host: SimHost, logger: Logger, properties: string): Promise
   return startNode({ ...options, logger })
 }
 
-test('a broker whose controllers have stopped before it stops soon, and without a complaint', async () => {
+test('a broker whose controllers have already stopped shuts down promptly and without warnings', async () => {
   const simulation = new Simulation({ seed: 1 })
   const troubles: string[] = []
   const logger: Logger = {

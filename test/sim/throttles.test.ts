@@ -4,7 +4,7 @@ import { ClusterWorld } from './cluster/cluster-world.ts'
 
 const WHOLE_MS_MAX = 60_000
 const RATE = 10_000
-/** The node that is behind. */
+/** ID of the lagging node. */
 const LATE = 3
 
 const sides = [
@@ -23,7 +23,10 @@ const sides = [
 ] as const
 type Side = (typeof sides)[number]
 
-/** Node 1 leads `copied`, of which one side throttles two partitions, and `other`; the late node is down. */
+/**
+ * Node 1 leads the topics `copied` and `other`. The leader or follower side throttles two partitions of `copied`.
+ * The lagging node starts out stopped.
+ */
 class Copy {
   readonly world = new ClusterWorld({ seed: 1, nodes: 3 })
   readonly #side: Side
@@ -39,7 +42,7 @@ class Copy {
     return simulation.complete(async () => {
       for (const node of nodes) await node.format()
       for (const node of nodes) node.start()
-      await this.world.whole('after its start', WHOLE_MS_MAX)
+      await this.world.whole('after startup', WHOLE_MS_MAX)
       const replicas = [1, 2, LATE]
       const configs = { [listKey]: list ?? `0:${broker},1:${broker},2:2` }
       await admin.createTopic({
@@ -50,7 +53,7 @@ class Copy {
       await admin.createTopic({ name: 'other', assignment: [replicas] })
       if (broker === LATE) await this.setRate(RATE)
       await nodes[LATE - 1]!.stop()
-      // Until commits no longer wait for it.
+      // Wait until commits no longer wait for the stopped node.
       await operator.pass(3500)
       await story()
     })
@@ -64,7 +67,7 @@ class Copy {
     valueOf(outcome!)
   }
 
-  /** Batches of about that size, each committed before the next; resolves with the longest wait. */
+  /** Writes batches of about `bytes`, each committed before the next. Returns the longest latency. */
   async write(topic: string, partition: number, count: number, bytes: number): Promise<number> {
     let longestMs = 0
     for (let index = 0; index < count; index++) {
@@ -77,7 +80,7 @@ class Copy {
 
   async startLate(): Promise<void> {
     const node = this.world.nodes[LATE - 1]!
-    // Only now, or it would count what was written for the follower in sync.
+    // Set the leader's rate only now. Otherwise it would count the bytes already sent to the in-sync follower.
     if (this.#side.broker !== LATE) await this.setRate(RATE)
     node.start()
     while (node.running === undefined) await this.world.operator.pass(5)
@@ -87,7 +90,7 @@ class Copy {
     return this.world.simulation.nowMs
   }
 
-  /** Sizes of the partitions of `copied`. */
+  /** Returns the sizes of the partitions of `copied` on a broker. */
   async bytesOn(broker: number): Promise<number[]> {
     const described = await this.world.admin.describeLogDirs({ brokerIds: [broker] })
     const bytes = [0, 0, 0]
@@ -99,7 +102,7 @@ class Copy {
     return bytes
   }
 
-  /** Bytes that the late node gains in so long, or while `work` lasts. */
+  /** Returns the bytes that the lagging node copies in this many milliseconds, or while `work` runs. */
   async gained(work: number | (() => Promise<unknown>)): Promise<number> {
     const before = sum(await this.bytesOn(LATE))
     await (typeof work === 'number' ? this.world.operator.pass(work) : work())
@@ -115,7 +118,7 @@ function expectNear(value: number, wanted: number): void {
 }
 
 test.for(sides)(
-  "the $side's throttle keeps its rate from the first second on, and a new rate or none holds at once",
+  "the $side's throttle holds its rate from the first second, and changing or removing the rate applies at once",
   (side) => {
     const copy = new Copy(side)
     return copy.play(async () => {
@@ -138,7 +141,7 @@ test.for(sides)(
 )
 
 test.for(sides)(
-  "under the $side's throttle batches of three seconds each take their time, and hold up nobody else",
+  "under the $side's throttle, batches worth three seconds each are copied at the rate and do not block other partitions",
   (side) => {
     const copy = new Copy(side)
     const { admin, operator } = copy.world
@@ -159,24 +162,21 @@ test.for(sides)(
   },
 )
 
-test.for(sides)(
-  "replicas in sync count for the $side's rate, and are not held back by it",
-  (side) => {
-    const copy = new Copy(side)
-    const { admin, operator } = copy.world
-    return copy.play(async () => {
-      await copy.write('copied', 0, 10, 2000)
-      await copy.startLate()
-      await operator.pass(1000)
-      expect((await admin.describeTopic('copied')).partitions[1]!.inSyncReplicas).toContain(LATE)
-      expect(await copy.write('copied', 1, 5, RATE)).toBeLessThan(40)
-      expect(await copy.gained(3000)).toBe(0)
-      await copy.world.whole('after the copy', WHOLE_MS_MAX)
-    }, '*')
-  },
-)
+test.for(sides)("in-sync replicas count toward the $side's rate, but are not throttled", (side) => {
+  const copy = new Copy(side)
+  const { admin, operator } = copy.world
+  return copy.play(async () => {
+    await copy.write('copied', 0, 10, 2000)
+    await copy.startLate()
+    await operator.pass(1000)
+    expect((await admin.describeTopic('copied')).partitions[1]!.inSyncReplicas).toContain(LATE)
+    expect(await copy.write('copied', 1, 5, RATE)).toBeLessThan(40)
+    expect(await copy.gained(3000)).toBe(0)
+    await copy.world.whole('after the copy', WHOLE_MS_MAX)
+  }, '*')
+})
 
-test('with both throttles, batches of three seconds each are copied at the rate', () => {
+test('with both throttles, batches worth three seconds each are copied at the rate', () => {
   const [leader, follower] = sides
   const copy = new Copy(leader)
   return copy.play(async () => {
@@ -192,12 +192,12 @@ test('with both throttles, batches of three seconds each are copied at the rate'
   })
 })
 
-test('commits do not wait for a broker that was restarted a moment ago, and catches up under a throttle', () => {
+test('commits do not wait for a just-restarted broker that is catching up under a throttle', () => {
   const copy = new Copy(sides[1])
   const { nodes, operator } = copy.world
   return copy.play(async () => {
     await copy.startLate()
-    await copy.world.whole('with the late node', WHOLE_MS_MAX)
+    await copy.world.whole('with the lagging node', WHOLE_MS_MAX)
     await copy.write('copied', 0, 1, 100)
     await nodes[LATE - 1]!.stop()
     await copy.write('copied', 0, 10, RATE)

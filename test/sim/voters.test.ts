@@ -10,7 +10,7 @@ import { CONTROLLERS } from './support/role-cluster.ts'
 import { BOOTSTRAP, inVotingCluster, type VotingCluster } from './support/voting-cluster.ts'
 
 const NO_DIRECTORY = uuid('LXhJPt2FVoAU9poXTy9PZw')
-/** Longer than an election. */
+/** Time for the quorum to settle; longer than an election. */
 const SETTLE_MS = 5000
 const SECURED = [
   'listener.security.protocol.map=CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT',
@@ -45,7 +45,7 @@ test(
       await grow(cluster, 'c5')
       expect(await cluster.voters()).toEqual(['c1', 'c2', 'c3', 'c4', 'c5'])
 
-      // Only with the new voters is there a majority.
+      // A majority now requires the new voters.
       cluster.kill('c1')
       await cluster.wipe('c2')
       await restart(cluster, 'b9')
@@ -75,7 +75,7 @@ test(
 )
 
 test(
-  'the only voter hands a secured quorum to another, which nodes find though no bootstrap server leads',
+  'a sole voter hands a secured quorum to another voter, which nodes find although no bootstrap server is the leader',
   inVotingCluster(async (cluster) => {
     const first = `controller.quorum.bootstrap.servers=c1:9093\n${SECURED}`
     await cluster.start('c1', first, 'standalone')
@@ -84,7 +84,7 @@ test(
     await grow(cluster, 'c2', first)
     expect(await cluster.remove('c1')).toBe('NONE')
     await cluster.pass(SETTLE_MS)
-    // A new broker is sent on by the former voter, and an old one has the voters in its log.
+    // The former voter redirects a new broker. An existing broker has the voters in its log.
     await cluster.join('b9', first)
     cluster.kill('c2')
     await cluster.pass(20_000)
@@ -97,7 +97,7 @@ test(
 )
 
 test(
-  'a change of voters that cannot be made is refused with its reason',
+  'an impossible voter change is rejected with the right error code',
   inVotingCluster(async (cluster) => {
     await cluster.found('b8')
     const active = await cluster.activeController('b8')
@@ -117,7 +117,7 @@ test(
 )
 
 test(
-  'static voters can change once kraft.version is 1, and need their list no more',
+  'static voters can be changed once kraft.version is 1, and no longer need controller.quorum.voters',
   inVotingCluster(async (cluster) => {
     await cluster.startWith('b8')
     await cluster.join('c4')

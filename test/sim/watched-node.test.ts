@@ -14,7 +14,7 @@ import {
 
 const HTTP = { host: 'node', port: 9404 }
 
-test('a long recovery can be watched over HTTP, until the node is ready', async () => {
+test('a long log recovery can be monitored over HTTP until the node is ready', async () => {
   const simulation = new Simulation({ seed: 1 })
   const [host, client] = [simulation.host('node'), simulation.host('client')]
   const { clock, net, random } = client.doors

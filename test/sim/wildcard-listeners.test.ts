@@ -56,7 +56,7 @@ test.for([1, 3])(
 )
 
 test(
-  'a broker that serves alone tells clients the address that they dialled',
+  'a sole broker advertises the address that the client connected to',
   inCluster(async (cluster) => {
     await cluster.startWith()
     await cluster.start('b4', `${STATIC_VOTERS}\nlisteners=PLAINTEXT://:9092`)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { CONTROLLERS, inCluster } from './support/role-cluster.ts'
 
 test(
-  'a wiped voter that names itself as the only one leaves the other voters alone, and says so once per start',
+  'a wiped voter that lists only itself does not disturb the other voters, and logs that once per start',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     await cluster.create('b4', 't')
@@ -23,7 +23,7 @@ test(
 )
 
 test(
-  'a wiped broker advises giving up its directory only for partitions without another replica',
+  'a wiped broker advises declaring its directory lost only for partitions without another replica',
   inCluster(async (cluster) => {
     const startWiped = async (): Promise<string> => {
       await cluster.pass(1000)
@@ -35,7 +35,7 @@ test(
     await cluster.create('b4', 'shared', 2)
     const said = await startWiped()
     expect(said).not.toContain('samsa.lost.log.dirs')
-    expect(said).toContain('copied from their leader')
+    expect(said).toContain('copied from the leader')
     await other!.stop()
     await cluster.create('b4', 'own')
     expect(await startWiped()).toContain('discard their records by setting samsa.lost.log.dirs=')

@@ -5,24 +5,24 @@ import { DisasterWorld } from './disasters/disaster-world.ts'
 import { surviveDisasters } from './disasters/survive-disasters.ts'
 import { survive, worldOf } from './survive.ts'
 
-/** What a run came to, as one process tells another. */
+/** The result of one seed, as a worker process sends it to the parent. */
 export interface Outcome {
   readonly seed: number
-  /** What was broken; undefined where nothing was. */
+  /** The failure message; undefined if the seed passed. */
   readonly failure: string | undefined
   readonly simulatedMs: number
-  /** Everything that went through the doors: the same for each run of the seed. */
+  /** Hash of all door calls. Every run of a seed must produce the same hash. */
   readonly hash: string
   readonly seen: readonly (readonly [string, number])[]
 }
 
-/** What a run is asked for. */
+/** Parameters of one simulation run. */
 export interface Order {
   readonly seed: number
   readonly nodes: number
-  /** Partitions and voters move all the while. */
+  /** Reassign partitions and change voters throughout the run. */
   readonly hasMoves?: boolean
-  /** Nodes fail together and their disks are changed; `nodes` counts the brokers. */
+  /** Fail several nodes at once and tamper with their disks. `nodes` then counts only the brokers. */
   readonly hasDisasters?: boolean
 }
 
@@ -36,7 +36,7 @@ export async function carryOut(
   let failure: string | undefined
   try {
     if (world instanceof DisasterWorld) await surviveDisasters(world)
-    else world.seen.set('records are kept', (await survive(world)).figures.keptRecords)
+    else world.seen.set('records retained', (await survive(world)).figures.keptRecords)
   } catch (error) {
     failure = (error as Error).message
   }
@@ -49,10 +49,13 @@ export function replayOf({ hasDisasters, hasMoves, nodes, seed }: Order): string
   return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${kind} --trace`
 }
 
-/** Each run makes a world and throws it away, and errors that somebody handles by the thousand. */
+/**
+ * Node.js options for the workers: each run allocates a short-lived simulation, and thousands of handled errors
+ * whose stack traces are not needed.
+ */
 const execArgv: readonly string[] = ['--max-semi-space-size=64', '--stack-trace-limit=0']
 
-/** Runs seeds side by side in so many processes, and tells of each as it ends. */
+/** Runs seeds in parallel in `processes` workers, and reports each result as it arrives. */
 export async function campaign(
   orders: readonly Order[],
   processes: number,
@@ -72,7 +75,7 @@ async function ask(member: ChildProcess, order: Order): Promise<Outcome> {
   const gone = new AbortController()
   const { signal } = gone
   const exit = once(member, 'exit', { signal }).then(([code]) => {
-    throw new Error(`a process ended with ${code} in seed ${order.seed}`)
+    throw new Error(`worker process exited with code ${code} while running seed ${order.seed}`)
   })
   member.send(order)
   try {

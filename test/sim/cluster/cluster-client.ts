@@ -4,24 +4,24 @@ import type { Operation } from '@samsa/testkit/history'
 import type { Prng, SimHost } from '@samsa/testkit'
 import { simulatedTools } from '../support/simulated-node.ts'
 
-/** What a client needs of the cluster and of the run that it takes part in. */
+/** What a test client needs from the cluster and from the test run. */
 export interface LifePlace {
   readonly random: Prng
-  /** Addresses to ask first. */
+  /** Bootstrap servers. */
   readonly bootstrap: readonly Address[]
-  /** Of the world, whoever looks at it. */
+  /** The current time on a clock that all clients and nodes of the run share. */
   readonly nowMs: () => number
   readonly record: (operation: Operation) => void
 }
 
-/** The same in a simulation. */
+/** The environment of a test client in a simulation. */
 export interface ClientPlace extends LifePlace {
   readonly host: SimHost
-  /** What no client may meet: the run is over. */
+  /** Ends the run with an error that no client should ever get. */
   fail(error: Error): void
 }
 
-/** One life of a client: dies with its host. */
+/** One incarnation of a test client. It ends when its host is killed. */
 export class ClientLife {
   readonly name: string
   readonly random: Prng
@@ -52,17 +52,17 @@ export class ClientLife {
   }
 }
 
-/** Works until its life is over, then puts its things in order. */
+/** A client's workload: runs until `isOver` is set, then closes its resources. */
 export type Work = (life: ClientLife) => Promise<void>
 
-/** A client that crashes and comes back as another one. */
+/** A test client that can crash and restart as a new incarnation. */
 export class ClusterClient {
   readonly #place: ClientPlace
   readonly #work: Work
   #life: ClientLife
   #lives: number
   #working: Promise<void>
-  /** While it is down. */
+  /** Resolves when the crashed client has restarted; undefined while it is running. */
   #returning: Promise<void> | undefined
 
   constructor(place: ClientPlace, work: Work) {
@@ -78,7 +78,7 @@ export class ClusterClient {
     return this.#place.host.name
   }
 
-  /** It is killed, and back after `downMs`. */
+  /** Kills the client and restarts it after `downMs`. */
   crash(downMs: number, later: (ms: number, run: () => void) => void): void {
     const { host } = this.#place
     if (host.state !== 'running') return
@@ -94,7 +94,7 @@ export class ClusterClient {
     })
   }
 
-  /** Resolves when its last work is done. It must not crash any more. */
+  /** Stops the workload and resolves when it has finished. The client must not be crashed after this call. */
   async finish(): Promise<void> {
     await this.#returning
     this.#life.isOver = true

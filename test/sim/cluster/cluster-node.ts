@@ -18,14 +18,17 @@ import {
 
 export const CLIENT_PORT = 9092
 export const CONTROLLER_PORT = 9093
-/** For partitions; metadata are in the first directory. */
+/** The second log directory, which holds only partitions. The metadata log is in the first. */
 export const SECOND_DIRECTORY = '/more'
 const COPY_BYTES_MAX = 10_000_000
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 
 export const nameOf = (id: number): string => `n${id}`
 
-/** A broker and controller that is one of `count`, as its operator configures it; `properties` count last. */
+/**
+ * Builds the config of a combined broker and controller in a cluster of `count` nodes. `properties` override the
+ * defaults.
+ */
 export function configOf(
   id: number,
   count: number,
@@ -54,7 +57,7 @@ export function configOf(
       `min.insync.replicas=${inSyncMin}`,
       `offsets.topic.replication.factor=${count}`,
       ...quickProperties,
-      // What only one node has must outlast a power cut.
+      // A single node has no other replica, so acknowledged records must be flushed to survive a power loss.
       ...(count === 1 ? ['log.flush.interval.messages=1'] : []),
       ...properties,
     ].join('\n'),
@@ -63,21 +66,21 @@ export function configOf(
   return loaded.value
 }
 
-/** A node of the cluster on a host of its own, through all its lives. */
+/** A cluster node on its own simulated host. The object persists across the node's restarts. */
 export class ClusterNode implements OperatedNode {
   id: number
   readonly host: SimHost
   readonly address: Address
   readonly controllerAddress: Address
   readonly directories: readonly string[] = [DATA, SECOND_DIRECTORY]
-  /** While its disk is full: a node stops that finds no room for metadata. */
+  /** Set while the disk is full: a node is expected to stop if it cannot write metadata. */
   mayFail: boolean
   readonly #configOf: (id: number) => StaticConfig
   readonly #logger: Logger
   readonly #onFailure: (node: ClusterNode, error: Error) => void
-  /** Gives the start up that is under way. */
+  /** The startup in progress, and a function that aborts it. */
   #starting: { readonly done: Promise<void>; giveUp(): void } | undefined
-  /** Undefined while it does not serve. */
+  /** The running node; undefined while it is down or starting. */
   running: RunningNode | undefined
 
   constructor(
@@ -111,7 +114,7 @@ export class ClusterNode implements OperatedNode {
     return this.running !== undefined
   }
 
-  /** A dynamic quorum names its first `voters`; a node that is not among them has no vote. */
+  /** Formats the node. For a dynamic quorum, `voters` lists the initial voters; any other node joins as an observer. */
   async format(voters?: readonly ClusterNode[], metadataVersion?: number): Promise<void> {
     const { doors } = this.host
     const first = voters?.map(({ controllerAddress, id }) => ({
@@ -137,7 +140,10 @@ export class ClusterNode implements OperatedNode {
     await this.format([])
   }
 
-  /** Turns the machine on if it is down, and starts the node; `formats` is `--format`. Failures go to `onFailure`. */
+  /**
+   * Powers the host on if it is down, and starts the node. `formats` acts like `--format`. Failures are passed to
+   * `onFailure`.
+   */
   start(formats = false): void {
     if (this.host.state !== 'running') this.host.restart()
     const { doors, process } = this.host
@@ -156,7 +162,7 @@ export class ClusterNode implements OperatedNode {
     }
     const done = start().then(
       (running) => {
-        // Killed in this very moment.
+        // The process was killed just as startup completed.
         if (!process.isAlive) return
         this.running = running
         void running.failed.then(tell)
@@ -168,7 +174,7 @@ export class ClusterNode implements OperatedNode {
     this.#starting = { done, giveUp: () => abort.abort() }
   }
 
-  /** For one that is down: an empty disk takes the place of the second, and is formatted. */
+  /** Replaces the second disk with an empty, formatted one. The node must be down. */
   async replaceDisk(): Promise<void> {
     const { disk, random } = this.host.restart()
     await empty(disk, SECOND_DIRECTORY)
@@ -185,7 +191,7 @@ export class ClusterNode implements OperatedNode {
     this.host.kill(mode)
   }
 
-  /** As its operator does, while it still starts, too; resolves when nothing of it is left. */
+  /** Shuts the node down cleanly, even during startup. Resolves when it has fully stopped. */
   async stop(): Promise<void> {
     if (this.running === undefined) this.#starting?.giveUp()
     await this.#starting?.done
@@ -195,7 +201,7 @@ export class ClusterNode implements OperatedNode {
   }
 }
 
-/** A file, or a folder with all that is in it. */
+/** Removes a file, or a directory with all its contents. */
 export async function remove(disk: Disk, path: string): Promise<void> {
   const status = await disk.status(path)
   if (status?.isDirectory !== true) return disk.unlink(path)
@@ -203,7 +209,7 @@ export async function remove(disk: Disk, path: string): Promise<void> {
   await disk.removeDirectory(path)
 }
 
-/** Copies a file or a folder, to `target` if that is another disk. */
+/** Copies a file or directory. Pass `target` to copy to another disk. */
 export async function copy(
   disk: Disk,
   from: string,

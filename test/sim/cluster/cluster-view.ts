@@ -14,26 +14,26 @@ import {
 import { quorumQuestion } from '../support/quorum-question.ts'
 import type { OperatedNode } from './operated-node.ts'
 
-/** Who led a partition in an epoch, and who said so. */
+/** The leader of a partition in one epoch, and the node that reported it. */
 interface Claim {
   readonly leaderId: number
   readonly by: string
 }
 
-/** A move that is under way. */
+/** A reassignment in progress. */
 export interface Move {
-  /** As `topic-0`. */
+  /** The partition's name, such as `topic-0`. */
   readonly partition: string
   readonly addingReplicas: readonly number[]
 }
 
-/** What nodes say of the cluster when they are asked one by one. */
+/** Queries the nodes one at a time for their view of the cluster. */
 export class ClusterView {
   readonly #doors: Pick<Doors, 'clock' | 'net'>
   readonly #requestMsMax: number
   readonly #leaders: Map<string, Claim>
   readonly #connections: Map<Address, ClientConnection>
-  /** The controller that answered last. */
+  /** The controller that responded most recently. */
   #active: OperatedNode | undefined
 
   constructor(doors: Pick<Doors, 'clock' | 'net'>, requestMsMax = 1000) {
@@ -44,54 +44,55 @@ export class ClusterView {
     this.#active = undefined
   }
 
-  /** Different leaders, of all partitions and epochs that were seen. */
+  /** Number of distinct partition and leader epoch pairs seen so far. */
   get leaderships(): number {
     return this.#leaders.size
   }
 
   /**
-   * Whether this node knows a leader of each partition and all replicas in sync, other than those in `adding`;
-   * why not, else undefined. Throws where a partition has two leaders in one epoch.
+   * Checks that, according to this node, every partition has a leader and a full ISR, apart from the replicas in
+   * `adding`. Returns the first problem, or undefined. Throws if a partition has two leaders in one epoch.
    */
   async whatIsMissing(
     node: OperatedNode,
     adding?: ReadonlySet<string>,
   ): Promise<string | undefined> {
     const metadata = await this.metadataOf(node)
-    if (metadata === undefined) return `${node.name} does not answer`
+    if (metadata === undefined) return `${node.name} does not respond`
     for (const { errorCode, name, partitions } of metadata.topics) {
-      if (errorCode !== ErrorCode.NONE) return `${node.name}: ${name} has error ${errorCode}`
+      if (errorCode !== ErrorCode.NONE)
+        return `${node.name}: topic ${name} has error code ${errorCode}`
       for (const { isrNodes, leaderEpoch, leaderId, partitionIndex, replicaNodes } of partitions) {
         const partition = `${name}-${partitionIndex}`
         if (leaderId < 0) return `${node.name}: ${partition} has no leader`
         this.#see(`${partition} in epoch ${leaderEpoch}`, { leaderId, by: node.name })
         if (!isrNodes.every((id) => replicaNodes.includes(id))) {
           throw new Error(
-            `${partition} lies on ${replicaNodes.join()}, and ${isrNodes.join()} are in sync`,
+            `the ISR of ${partition} is not a subset of its replicas: replicas ${replicaNodes.join()}, ISR ${isrNodes.join()}`,
           )
         }
         const behind = replicaNodes.filter((id) => !isrNodes.includes(id))
         if (behind.some((id) => adding?.has(`${partition}:${id}`) !== true)) {
-          return `${node.name}: of ${partition} on ${replicaNodes.join()} only ${isrNodes.join()} are in sync`
+          return `${node.name}: ${partition} is under-replicated: replicas ${replicaNodes.join()}, ISR ${isrNodes.join()}`
         }
       }
     }
     return undefined
   }
 
-  /** Whether `node` says that the cluster has `other` as a broker that serves; undefined without an answer. */
+  /** Whether `node` lists `other` as an unfenced broker; undefined if `node` does not respond. */
   async hasServing(node: OperatedNode, other: OperatedNode): Promise<boolean | undefined> {
     const metadata = await this.metadataOf(node)
     return metadata?.brokers.some(({ nodeId }) => nodeId === other.id)
   }
 
-  /** Undefined where the node gives none. */
+  /** Requests Metadata for all topics from the node; undefined if it does not respond. */
   metadataOf({ address }: OperatedNode): Promise<MetadataResponse | undefined> {
     const request = metadataRequest({ topics: null, allowAutoTopicCreation: false })
     return this.ask(address, metadataApi, request, 12)
   }
 
-  /** As the one of `nodes` says that leads the quorum; undefined where none does. */
+  /** Returns the quorum leader's DescribeQuorum result; undefined if none of `nodes` is the leader. */
   quorum(
     nodes: readonly OperatedNode[],
   ): Promise<DescribeQuorumResponseTopicPartition | undefined> {
@@ -102,7 +103,7 @@ export class ClusterView {
     })
   }
 
-  /** As the one of `nodes` says that is the active controller; undefined where none is. */
+  /** Lists the reassignments in progress; undefined if none of `nodes` is the active controller. */
   moves(nodes: readonly OperatedNode[]): Promise<readonly Move[] | undefined> {
     return this.#askActive(nodes, async (address) => {
       const request = listPartitionReassignmentsRequest({ topics: null })
@@ -117,7 +118,7 @@ export class ClusterView {
     })
   }
 
-  /** Sent once; undefined where no answer comes. */
+  /** Sends a request without retries; undefined if no response arrives. */
   async ask<Request, Response>(
     address: Address,
     api: Api<Request, Response>,
@@ -156,8 +157,8 @@ export class ClusterView {
     const known = this.#leaders.get(what)
     if (known === undefined) this.#leaders.set(what, claim)
     else if (known.leaderId !== claim.leaderId) {
-      const claims = [known, claim].map(({ by, leaderId }) => `${leaderId}, says ${by}`)
-      throw new Error(`${what} is led by ${claims.join('; by ')}`)
+      const claims = [known, claim].map(({ by, leaderId }) => `${leaderId} according to ${by}`)
+      throw new Error(`${what} has two leaders: ${claims.join(' and ')}`)
     }
   }
 

@@ -8,20 +8,20 @@ import { OperatedCluster } from './operated-cluster.ts'
 export interface ClusterWorldOptions {
   readonly seed: number
   readonly nodes: number
-  /** Nothing happens but what operators do, and no client may notice that. */
+  /** Inject no faults, only administrative operations. Clients must not see any failure. */
   readonly isCalm?: boolean
-  /** The quorum is a dynamic one, and partitions and voters move all the while. */
+  /** Use a dynamic quorum, and reassign partitions and change voters throughout the run. */
   readonly hasMoves?: boolean
   readonly settings?: Partial<SimulationSettings>
-  /** Further lines of each node's configuration. */
+  /** Additional config lines for every node. */
   readonly properties?: readonly string[]
-  /** Those of one node, read at each start. */
+  /** Additional config lines for one node, evaluated at each start. */
   readonly ownProperties?: (id: number) => readonly string[]
-  /** Told what happens, for whoever looks into a seed. */
+  /** Receives a trace line for each event, for debugging a seed. */
   readonly say?: ((line: string) => void) | undefined
 }
 
-/** Whole nodes on simulated hosts, clients around them, and all that those were told. */
+/** A simulated cluster of complete nodes, its clients, and the history of the clients' operations. */
 export class ClusterWorld extends OperatedCluster<ClusterNode> {
   readonly simulation: Simulation
   readonly random: Prng
@@ -33,7 +33,7 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
   onOperation: ((operation: Operation) => void) | undefined
   /** Called with each warning and error that a node logs. */
   onWarning: ((node: ClusterNode, message: string) => void) | undefined
-  /** Called if a node does not start, or fails. By default that ends the run. */
+  /** Called if a node fails to start or fails later. By default this ends the run. */
   onNodeFailure: (node: ClusterNode, error: Error) => void
   readonly #say: ((line: string) => void) | undefined
 

@@ -5,18 +5,21 @@ import type { ClusterWorld } from './cluster-world.ts'
 import type { OffsetWatch } from './offset-watch.ts'
 import { type Operations, roles } from './operations.ts'
 
-/** How long after a fault all must be well again. */
+/** Time within which the cluster must be healthy again after a fault. */
 export const WHOLE_MS_MAX = 60_000
 const DOWN_MS_MAX = 8000
 const REST_MS_MAX = 3000
 
-/** Harms one node, and has it well again; resolves when nothing keeps it from working any more. */
+/** Injects a fault into one node and removes it again. Resolves when the node is able to work again. */
 type Fault = (world: ClusterWorld, node: ClusterNode) => Promise<void>
 
-/** Resolves when the next node may come to harm. */
+/** Resolves when the cluster is healthy enough for the next fault. */
 type Whole = (when: string) => Promise<void>
 
-/** Half of them are back before anybody misses them, some while the controller just looks for them. */
+/**
+ * Waits for a random downtime. Half of the downtimes are so short that the node returns before its absence is
+ * noticed, or while the controller is probing it.
+ */
 function down({ operator, random }: ClusterWorld): Promise<void> {
   return operator.pass(random.integer(random.chance(0.5) ? 250 : DOWN_MS_MAX))
 }
@@ -27,9 +30,9 @@ async function restart(world: ClusterWorld, node: ClusterNode): Promise<void> {
   node.start()
 }
 
-const AMONG_NODES = 'loses another one'
-/** What a sync has failed to write is gone with the next power cut: there have to be other copies. */
-const BAD_DISK = 'has a disk that fails'
+const AMONG_NODES = 'loses its link to another node'
+/** Data that a failed sync did not write is lost at the next power loss, so this fault needs other replicas. */
+const BAD_DISK = 'has a failing disk'
 const NEW_DISK = 'gets a new disk'
 
 const faults: Readonly<Record<string, Fault>> = {
@@ -43,7 +46,7 @@ const faults: Readonly<Record<string, Fault>> = {
     await down(world)
     node.start()
   },
-  async 'is stopped in order'(world, node) {
+  async 'is shut down cleanly'(world, node) {
     await restart(world, node)
   },
   async 'is restarted twice'(world, node) {
@@ -60,7 +63,7 @@ const faults: Readonly<Record<string, Fault>> = {
         volume.inject({ operation, code, path: SECOND_DIRECTORY, times: Number.POSITIVE_INFINITY }),
       )
     await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
-    // The directory is used again once its disk is mended and the node has started anew.
+    // The log directory is used again once the disk is repaired and the node has restarted.
     if (world.random.chance(0.5)) await node.stop()
     else node.kill('process')
     for (const fault of injected) fault.remove()
@@ -72,25 +75,25 @@ const faults: Readonly<Record<string, Fault>> = {
     await node.replaceDisk()
     node.start()
   },
-  async 'lets nobody in'(world, node) {
+  async 'refuses connections'(world, node) {
     const letIn = world.simulation.network.refuse(node.name)
     await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
     letIn()
   },
-  async 'stands still'(world, node) {
+  async 'is frozen'(world, node) {
     const ms = 500 + world.random.integer(DOWN_MS_MAX)
     node.host.freeze(ms)
     await world.operator.pass(ms)
   },
-  async 'is cut off'(world, node) {
+  async 'is isolated'(world, node) {
     await cutting(world, (cuts) => cuts.isolate(node.name))
   },
-  async 'is not heard'(world, node) {
+  async 'cannot send'(world, node) {
     await cutting(world, (cuts) => {
       for (const { name } of world.simulation.hosts) cuts.cut(node.name, name)
     })
   },
-  async 'does not hear'(world, node) {
+  async 'cannot receive'(world, node) {
     await cutting(world, (cuts) => {
       for (const { name } of world.simulation.hosts) cuts.cut(name, node.name)
     })
@@ -104,7 +107,7 @@ const faults: Readonly<Record<string, Fault>> = {
   },
 }
 
-/** Beside those, where partitions and voters move. */
+/** The faults for runs with reassignments and voter changes: all of the above, and a few more. */
 const operatedFaults: Readonly<Record<string, Fault>> = {
   ...faults,
   async 'has slow links'(world, node) {
@@ -112,20 +115,20 @@ const operatedFaults: Readonly<Record<string, Fault>> = {
     await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
     mend()
   },
-  async 'has a full disk for partitions'(world, node) {
+  async 'has a full partition disk'(world, node) {
     const where = { path: SECOND_DIRECTORY, times: Number.POSITIVE_INFINITY }
     const fault = node.host.volume.inject({ operation: 'write', code: 'DISK_FULL', ...where })
     await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
     fault.remove()
   },
-  async 'has no room at all'(world, node) {
+  async 'has no disk space at all'(world, node) {
     const { volume } = node.host
     const { sizeBytesMax } = volume
     volume.sizeBytesMax = volume.usedBytes + world.random.integer(2000)
     node.mayFail = true
     await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
     volume.sizeBytesMax = sizeBytesMax
-    // A node that has just met the full disk takes a moment to stop.
+    // A node that has just run out of disk space takes a moment to stop.
     await world.operator.pass(1000)
     node.mayFail = false
     if (!node.isServing) node.start()
@@ -136,7 +139,7 @@ const operatedFaults: Readonly<Record<string, Fault>> = {
     await node.wipe(node.id)
     node.start()
   },
-  async 'is killed with all others'(world) {
+  async 'is killed along with all other nodes'(world) {
     for (const node of world.nodes) node.kill('process')
     await down(world)
     for (const node of world.nodes) node.start()
@@ -150,15 +153,15 @@ async function cutting(world: ClusterWorld, cut: (cuts: SimCuts) => void): Promi
   cuts.heal()
 }
 
-/** Every run has its own few: faults that are rare together hide each other where all are common. */
+/** Picks a random subset of the faults for this run. If all faults were always enabled, they would mask each other. */
 function someOf(names: readonly string[], random: Prng): readonly string[] {
   const chosen = names.filter(() => random.chance(0.5))
   return chosen.length > 0 ? chosen : names
 }
 
 /**
- * For `forMs` one node after the other comes to harm: the next one when the last one is well and all replicas
- * are in sync again, since two that have lost something may have lost the only copies.
+ * Injects faults into one node at a time for `forMs`. The next fault waits until the node has recovered and all
+ * replicas are in the ISR, because two nodes that both lose data may lose the only copies.
  */
 export async function harmOneByOne(world: ClusterWorld, forMs: number): Promise<void> {
   const { operator, random, simulation } = world
@@ -175,13 +178,13 @@ export async function harmOneByOne(world: ClusterWorld, forMs: number): Promise<
     world.tell(`${node.name} ${name}`)
     world.saw(`${controller === undefined ? 'a node' : 'the active controller'} ${name}`)
     await faults[name]!(world, node)
-    world.tell(`${node.name} is well again`)
+    world.tell(`${node.name} has recovered`)
     await world.whole(`after ${node.name} ${name}`, WHOLE_MS_MAX)
-    world.tell('the cluster is whole')
+    world.tell('the cluster is healthy')
   }
 }
 
-/** The same while partitions and voters move: faults strike nodes for their roles, and some nodes are replaced. */
+/** Injects faults during reassignments and voter changes. Faults target nodes by role, and some nodes are replaced. */
 export async function harmByRole(
   world: ClusterWorld,
   operations: Operations<ClusterNode>,
@@ -197,11 +200,11 @@ export async function harmByRole(
     const name = random.pick(names)
     world.tell(`${node.name}, ${role}, ${name}`)
     world.saw(`a node ${name}`)
-    world.saw(`a fault strikes ${role}`)
+    world.saw(`a fault targets ${role}`)
     await operatedFaults[name]!(world, node)
-    world.tell(`${node.name} is well again`)
+    world.tell(`${node.name} has recovered`)
     await operations.whole(`after ${node.name} ${name}`)
-    world.tell('the cluster is whole')
+    world.tell('the cluster is healthy')
   }
   while (simulation.nowMs < endMs) {
     await (random.chance(0.1) ? operations.replace(random.pick(world.nodes), harm) : harm())
@@ -209,8 +212,8 @@ export async function harmByRole(
 }
 
 /**
- * The coordinator dies as a commit is acknowledged. Its followers have the commit, and may never hear of the high
- * watermark that covers it.
+ * Kills the group coordinator just as an offset commit is acknowledged. Its followers have the commit, but may
+ * never receive the high watermark that covers it.
  */
 export async function killCoordinator(
   world: ClusterWorld,
@@ -218,7 +221,7 @@ export async function killCoordinator(
   whole: Whole,
 ): Promise<void> {
   const node = await new Promise<ClusterNode | undefined>((resolve) => {
-    // The members may all be down.
+    // Time out, because all group members may be down.
     world.after(REST_MS_MAX, () => resolve(undefined))
     world.onOperation = ({ kind }) => {
       if (kind === 'committed') resolve(world.nodes.find(({ id }) => id === watch.coordinatorId))
@@ -237,46 +240,46 @@ export async function killCoordinator(
   await whole(`after ${node.name} was killed as the coordinator`)
 }
 
-/** Each node in turn is stopped and started, as for a new release. */
+/** Stops and starts each node in turn, as in a rolling upgrade. */
 export async function restartInTurn(world: ClusterWorld, whole: Whole): Promise<void> {
   for (const node of world.nodes) {
     await world.operator.pass(world.random.integer(REST_MS_MAX))
     world.tell(`${node.name} is restarted`)
-    world.saw('a node is restarted in its turn')
+    world.saw('a node is restarted in a rolling restart')
     await restart(world, node)
     await whole(`after ${node.name} was restarted`)
-    world.tell('the cluster is whole')
+    world.tell('the cluster is healthy')
   }
 }
 
-/** A node whose heartbeats reach the controller keeps its place in the cluster, whatever else is odd about it. */
+/** Checks that a node whose heartbeats reach the controller is not fenced, despite other network faults. */
 export async function harmNobody(world: ClusterWorld): Promise<void> {
   const { network } = world.simulation
   const controller = (await world.activeController())!
   const node = world.random.pick(world.nodes.filter((one) => one !== controller))
   const letIn = network.refuse(node.name)
-  await ensureItServes(world, node, 'lets nobody in')
+  await ensureItServes(world, node, 'refuses connections')
   letIn()
-  // New connections work.
+  // Only existing connections go silent; new ones work.
   network.silence(node.name, controller.name)
-  await ensureItServes(world, node, 'hears nothing on old connections')
+  await ensureItServes(world, node, 'receives nothing on existing connections')
   network.reset(node.name, controller.name)
 }
 
 async function ensureItServes(world: ClusterWorld, node: ClusterNode, what: string): Promise<void> {
   world.tell(`${node.name} ${what}`)
-  world.saw(`a node ${what}, and nothing else happens`)
+  world.saw(`a node ${what}, with no other fault`)
   const other = world.nodes.find((one) => one !== node)!
   const endMs = world.simulation.nowMs + DOWN_MS_MAX
   while (world.simulation.nowMs < endMs) {
     if ((await world.view.hasServing(other, node)) === false) {
-      throw new Error(`${node.name} ${what}, and was fenced although it lives`)
+      throw new Error(`${node.name} ${what}, and was fenced although it is alive`)
     }
     await world.operator.pass(100)
   }
 }
 
-/** Meanwhile connections break, and clients crash: nothing that is acknowledged may suffer from that. */
+/** Breaks connections and crashes clients in the background. No acknowledged operation may be affected. */
 export function nag(
   world: ClusterWorld,
   clients: readonly ClusterClient[],

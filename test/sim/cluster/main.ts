@@ -1,12 +1,16 @@
 /**
- * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves | --disasters] [--trace] [--bail]`: lets clusters of whole nodes live
- * through faults in simulation, with clients around them, and holds them to what they told those. 100 seeds
- * from 1 on, or the one that is named, and that one twice, to see that it is the same again. Prints what was
- * broken with the command that does it again, what was met and how often, and `N passed, N failed`; exits 1
- * unless all passed. `--trace` prints what happens, `--bail` ends with the first failure. With `--moves`
- * partitions and voters move all the while, among four nodes. With `--disasters` nodes fail together and an
- * administrator changes their disks; 100 seeds or more also fail if they never reach one of the actions or kinds of
- * recovery. `--processes N` runs so many seeds side by side.
+ * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves | --disasters] [--trace] [--bail]`: simulates
+ * clusters of complete nodes under faults, and checks the history of their clients' operations. Runs seeds 1 to 100
+ * by default. A single `--seed` is run twice, to check that it is deterministic. Prints each failure with the
+ * command that reproduces it, how often each event occurred, and `N passed, N failed`. Exits with 1 unless all
+ * seeds passed.
+ *
+ * - `--trace` prints every event.
+ * - `--bail` stops at the first failure.
+ * - `--moves` reassigns partitions and changes voters throughout the run, on four nodes.
+ * - `--disasters` fails several nodes at once and tampers with their disks. A run of 100 seeds or more also fails
+ *   if it never reaches one of the actions or kinds of recovery.
+ * - `--processes N` runs N seeds in parallel.
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
@@ -42,12 +46,12 @@ const nodes = Number(values.nodes ?? (hasMoves ? 4 : 3))
 const nodesMin = hasMoves ? 4 : hasDisasters ? 3 : 1
 if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= nodesMin && nodes <= 9)) {
   process.stderr.write(
-    'Seeds are whole numbers, and a cluster has 1 to 9 nodes, 3 or more for disasters, 4 or more for moves.\n',
+    '--seed must be an integer, --seeds at least 1, and --nodes from 1 to 9 (at least 3 with --disasters, 4 with --moves).\n',
   )
   process.exit(2)
 }
 
-/** Without `--nodes`, every third seed of the disasters has a fourth broker. */
+/** With `--disasters` and without `--nodes`, every third seed gets a fourth broker. */
 function orderOf(seed: number): Order {
   const isLarger = hasDisasters && values.nodes === undefined && seed % 3 === 0
   return { seed, nodes: isLarger ? nodes + 1 : nodes, hasMoves, hasDisasters }
@@ -87,7 +91,7 @@ function finish(): never {
   process.exit(failed === 0 && passed === seeds ? 0 : 1)
 }
 
-// Whoever has no more time is told how it went so far.
+// When interrupted, print the results so far.
 process.once('SIGINT', finish)
 process.once('SIGTERM', finish)
 
@@ -98,7 +102,7 @@ if (seeds === 1) {
   const { hash } = await carryOut(orders[0]!)
   if (hash !== outcome.hash) {
     failed++
-    say(`FAIL seed ${first} is another run the second time: ${outcome.hash} and ${hash}`)
+    say(`FAIL seed ${first} is not deterministic: trace hashes ${outcome.hash} and ${hash}`)
   }
 } else await campaign(orders, Math.max(1, Number(values.processes) || 1), take)
 finish()

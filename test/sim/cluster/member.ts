@@ -1,8 +1,8 @@
 import { carryOut, type Order } from './campaign.ts'
 
-/** Runs what it is told to, until nobody tells it any more. */
+/** Worker process of a cluster campaign: runs each seed that the parent sends. */
 process.on('message', (order: Order) => {
   void carryOut(order).then((outcome) => process.send!(outcome))
 })
-// Who asked is gone, and with it the reason for whatever is under way.
+// The parent has disconnected, so the result of the current run is no longer needed.
 process.on('disconnect', () => process.exit())

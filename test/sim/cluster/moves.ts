@@ -14,18 +14,27 @@ import type { OperatedNode } from './operated-node.ts'
 import { TOPIC } from './producing.ts'
 
 const PAUSE_MS_MAX = 2500
-/** Long enough for some moves to end, and too short for others. */
+/**
+ * Longest delay before a reassignment is cancelled, replaced or reverted. Some reassignments complete within it and
+ * others do not.
+ */
 const SECOND_THOUGHT_MS_MAX = 150
 const STANDSTILL_MS_MAX = 1500
 const SIDES = ['leader', 'follower'] as const
 
-/** The move has ended meanwhile, or only its new replicas are in sync. */
+/**
+ * Expected errors of a cancellation: the reassignment has already completed, or only its new replicas are in the
+ * ISR.
+ */
 const cancelRefusals: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
   ErrorCode.INVALID_REPLICA_ASSIGNMENT,
 ])
 
-/** The node has not heard of the topic or the replica yet, has it no more, or one of its disks is bad or full. */
+/**
+ * Expected errors of AlterReplicaLogDirs: the broker does not have the topic or replica yet, no longer has it, or
+ * has a failed or full disk.
+ */
 const directoryRefusals: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.REPLICA_NOT_AVAILABLE,
@@ -37,9 +46,9 @@ export interface Place extends NewReassignment {
 }
 
 export interface MoveLimits {
-  /** 2 at least: a power cut may cost one replica what it has not synced. */
+  /** Smallest replication factor to assign. At least 2, because a power loss may cost one replica its unsynced data. */
   readonly replicasMin: number
-  /** About what producers write. */
+  /** Approximate total write rate of the producers. */
   readonly loadBytesPerSecond: number
 }
 
@@ -50,11 +59,11 @@ export async function placesOf({ admin }: OperatedCluster): Promise<readonly Pla
 }
 
 /**
- * Sends partitions of all topics to any nodes and log directories, under throttles that change, whatever else
- * happens. Some moves are cancelled, replaced or undone at once.
+ * Keeps reassigning partitions of all topics to random brokers and log directories, under changing throttles and
+ * regardless of faults. Some reassignments are immediately cancelled, replaced or reverted.
  */
 export class Moves {
-  /** Is emptied, and gets nothing. */
+  /** The node that is being drained. It gets no new replicas. */
   leaving: OperatedNode | undefined
   readonly #cluster: OperatedCluster
   readonly #random: Prng
@@ -81,7 +90,7 @@ export class Moves {
     this.#view.close()
   }
 
-  /** Other replicas for each of these. */
+  /** Picks random replicas for each of these partitions. */
   anywhere(places: readonly Place[]): readonly Place[] {
     const random = this.#random
     return places.map((place) => {
@@ -95,11 +104,11 @@ export class Moves {
   async order(what: string, moves: readonly NewReassignment[]): Promise<void> {
     const cluster = this.#cluster
     if (moves.length === 0) return
-    cluster.tell(`moves are ${what}: ${JSON.stringify(moves.map(Object.values))}`)
+    cluster.tell(`reassignments are ${what}: ${JSON.stringify(moves.map(Object.values))}`)
     const outcomes = await cluster.admin.alterPartitionReassignments(moves)
     for (const [index, outcome] of outcomes.entries()) {
       const { replicas } = moves[index]!
-      if (outcome.ok) cluster.saw(`a move is ${what}`)
+      if (outcome.ok) cluster.saw(`a reassignment is ${what}`)
       else if (replicas === null && cancelRefusals.has(outcome.failure.errorCode)) continue
       else if (replicas?.every((id) => this.#stayingIds().includes(id)) !== false) {
         throw outcome.failure
@@ -117,7 +126,7 @@ export class Moves {
       return true
     } catch (error) {
       if (!(error instanceof ClientError) || error.code !== 'CLIENT_TIMED_OUT') throw error
-      this.#cluster.saw('an order is given, and nobody answers')
+      this.#cluster.saw('an admin request times out')
       return false
     }
   }
@@ -127,14 +136,14 @@ export class Moves {
     const places = await placesOf(this.#cluster)
     const staying = this.#stayingIds()
     const astray = places.filter(({ replicas }) => replicas.some((id) => !staying.includes(id)))
-    if (astray.length > 0) return this.order('begun', this.anywhere(astray))
+    if (astray.length > 0) return this.order('started', this.anywhere(astray))
     const chosen = places.filter(() => random.chance(0.4))
-    await this.order('begun', this.anywhere(chosen))
+    await this.order('started', this.anywhere(chosen))
     await this.#cluster.operator.pass(random.integer(SECOND_THOUGHT_MS_MAX))
     const cancels = chosen.map((place) => ({ ...place, replicas: null }))
     if (random.chance(0.2)) await this.order('cancelled', cancels)
     if (random.chance(0.2)) await this.order('replaced', this.anywhere(chosen))
-    if (random.chance(0.2)) await this.order('undone', chosen)
+    if (random.chance(0.2)) await this.order('reverted', chosen)
     for (const place of places) if (random.chance(0.25)) await this.#changeDirectory(place)
   }
 
@@ -143,28 +152,29 @@ export class Moves {
     const node = cluster.nodeOf(this.#random.pick(replicas))
     if (node?.isServing !== true) return
     const path = this.#random.pick(node.directories)
-    cluster.tell(`${topic}-${partition} is to lie in ${path} of ${node.name}`)
+    cluster.tell(`moving ${topic}-${partition} to ${path} on ${node.name}`)
     const topics = [alterReplicaLogDirsRequestDirTopic({ name: topic, partitions: [partition] })]
     const dirs = [alterReplicaLogDirsRequestDir({ path, topics })]
     const request = alterReplicaLogDirsRequest({ dirs })
     const response = await this.#view.ask(node.address, alterReplicaLogDirsApi, request)
     const errorCode = response?.results[0]?.partitions[0]?.errorCode
-    if (errorCode === ErrorCode.NONE) cluster.saw('a replica is sent to a log directory')
+    if (errorCode === ErrorCode.NONE) cluster.saw('a move between log directories is started')
     else if (errorCode !== undefined && !directoryRefusals.has(errorCode)) {
       throw new Error(
-        `${node.name} refuses ${topic}-${partition} in ${path}: ${errorName(errorCode)}`,
+        `${node.name} rejected moving ${topic}-${partition} to ${path}: ${errorName(errorCode)}`,
       )
     }
   }
 
-  /** Now and then all copies stand still first. */
+  /** Sets new throttle rates. Sometimes the rate is first set to 0 for a while. */
   async #changeThrottles(): Promise<void> {
     const random = this.#random
     if (random.chance(0.2)) {
       await this.#unlessUnanswered(this.#throttle(0))
       await this.#cluster.operator.pass(random.integer(STANDSTILL_MS_MAX))
     }
-    // A leader sends the load to each follower; what is left copies all there is in a few seconds.
+    // A leader sends the produced load to each follower. The rest of the rate copies all existing data in a few
+    // seconds.
     const seconds = (this.#cluster.operator.nowMs() - this.#startMs) / 1000
     const loads = 2 * this.#cluster.nodes.length + seconds * (0.15 + random.fraction() / 2)
     const rate = Math.round(this.#limits.loadBytesPerSecond * loads)
@@ -188,7 +198,9 @@ export class Moves {
         '',
       ])
     }
-    cluster.tell(`throttles are ${rate} bytes a second for ${JSON.stringify(Object.values(lists))}`)
+    cluster.tell(
+      `throttle rate is ${rate} bytes/s for replicas ${JSON.stringify(Object.values(lists))}`,
+    )
     const outcomes = await cluster.admin.alterConfigs([
       { type: 'broker', name: '', set: rates },
       { type: 'topic', name: TOPIC, set: lists },

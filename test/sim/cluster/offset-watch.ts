@@ -14,33 +14,33 @@ import type { OperatedCluster } from './operated-cluster.ts'
 import { PARTITIONS, TOPIC } from './producing.ts'
 import { GROUP } from './reading.ts'
 
-/** A new coordinator's high watermark is behind for a few milliseconds only. */
+/** Poll interval during a coordinator failover. A new coordinator's high watermark lags for only a few milliseconds. */
 const FAIL_OVER_PAUSE_MS = 2
 const FAIL_OVER_TRIES_MAX = 150
 
 const partitionIndexes = Array.from({ length: PARTITIONS }, (_, index) => index)
 
-/** Of the group's partition of `__consumer_offsets`, as one node knows it. */
+/** The leader of the group's `__consumer_offsets` partition, as reported by one node. */
 interface Leadership {
   readonly leaderId: number
   readonly leaderEpoch: number
 }
 
 /**
- * Fetches the group's offsets again and again, mostly without RequireStable, and records them.
+ * Repeatedly fetches the group's offsets, mostly without RequireStable, and records them in the history.
  *
- * A deposed coordinator that has not heard of its successor serves old offsets, in Apache Kafka too. So each
- * round first asks the nodes for the leader epoch. With min ISR 2, two nodes know the epoch of a commit that
- * was acknowledged: among all nodes but one, at least one does. The leader of the highest epoch that these name
- * must serve every commit that was acknowledged before the round began.
+ * A deposed coordinator that does not yet know of its successor serves stale offsets, as in Apache Kafka. Each
+ * round therefore first requests the leader epoch from the nodes. With min ISR 2, two nodes know the epoch of an
+ * acknowledged commit, so responses from all nodes but one include that epoch. The leader of the highest reported
+ * epoch must serve every commit that was acknowledged before the round began.
  */
 export class OffsetWatch {
-  /** The node that returned offsets in the last round; undefined where none did. */
+  /** The node that returned offsets in the last round; undefined if none did. */
   coordinatorId: number | undefined
   readonly #world: OperatedCluster
   readonly #pauseMsMax: number
   readonly #connections: Map<number, ClientConnection>
-  /** Nodes that still owe an answer. */
+  /** Nodes with a request in flight. */
   readonly #busy: Set<number>
 
   constructor(world: OperatedCluster, pauseMsMax = 250) {
@@ -52,7 +52,7 @@ export class OffsetWatch {
   }
 
   async run(life: ClientLife): Promise<void> {
-    // The group has no coordinator yet, and there is no hurry.
+    // Start at the slow poll interval, because the group has no coordinator yet.
     let failures = FAIL_OVER_TRIES_MAX
     while (!life.isOver) {
       this.coordinatorId = await this.#round(life)
@@ -91,12 +91,12 @@ export class OffsetWatch {
     const known = await firstOf([...answers.values()], Math.max(1, nodes.length - 1))
     const [latest] = known.toSorted((one, other) => other.leaderEpoch - one.leaderEpoch)
     if (latest === undefined) return undefined
-    // Else it could still serve from an earlier epoch that it led.
+    // The leader itself must report that epoch. Otherwise it could still serve from an earlier epoch that it led.
     const own = await answers.get(latest.leaderId)
     return own?.leaderEpoch === latest.leaderEpoch ? latest.leaderId : undefined
   }
 
-  /** Undefined where the node does not answer. */
+  /** Sends a request to a node; undefined if it does not respond. */
   async #ask<Answer>(
     { name: clientId, options: { clock, net } }: ClientLife,
     id: number,
@@ -130,7 +130,7 @@ async function leadershipAt(node: ClientConnection): Promise<Leadership | undefi
   return partitions.find(({ partitionIndex }) => partitionIndex === index)
 }
 
-/** The first `count` answers; none where fewer come. */
+/** Resolves with the first `count` responses, or with none if fewer arrive. */
 function firstOf<Answer>(
   answers: readonly Promise<Answer | undefined>[],
   count: number,

@@ -4,20 +4,23 @@ import { ClusterView } from './cluster-view.ts'
 import type { OperatedNode } from './operated-node.ts'
 
 const LOOK_AGAIN_MS = 100
-/** A broker whose connection to the controller has gone silent forwards nothing until that times out. */
+/**
+ * Timeout for forwarded requests. If a broker's connection to the controller goes silent, the broker forwards
+ * nothing until that connection times out.
+ */
 const FORWARDED_MS_MAX = 90_000
 
-/** Names what is missing; undefined where nothing is. */
+/** Checks a condition. Returns why it is not met, or undefined if it is. */
 export type Look = () => string | undefined | Promise<string | undefined>
 
-/** A cluster as its operator sees it, in simulation or as processes. */
+/** An administrator's view of a cluster, whether simulated or made of real processes. */
 export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> {
   abstract readonly nodes: readonly Node[]
-  /** Of somebody whom no fault reaches. */
+  /** The administrator's client, which no fault affects. */
   readonly operator: ClientLife
   readonly admin: Admin
   readonly view: ClusterView
-  /** How often each fault struck, and each rare thing was seen. */
+  /** How often each fault was injected and each rare event occurred. */
   readonly seen: Map<string, number>
 
   constructor(operator: ClientLife) {
@@ -27,54 +30,57 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
     this.seen = new Map()
   }
 
-  /** The run is over. */
+  /** Ends the run with an error. */
   abstract fail(error: Error): void
 
-  /** For whoever looks into a run. */
+  /** Writes a line to the run's debugging trace. */
   abstract tell(what: string): void
 
   saw(what: string): void {
     this.seen.set(what, (this.seen.get(what) ?? 0) + 1)
   }
 
-  /** Waits for `missing` to name nothing any more; throws what it named last when that takes longer. */
+  /** Polls `missing` until it reports no problem. After `withinMs`, throws with the last problem that it reported. */
   async eventually(what: string, withinMs: number, missing: Look): Promise<void> {
     const endMs = this.operator.nowMs() + withinMs
     for (;;) {
       const left = await missing()
       if (left === undefined) return
       if (this.operator.nowMs() >= endMs) {
-        throw new Error(`${what}: not in ${withinMs} ms; ${left}`)
+        throw new Error(`timed out after ${withinMs} ms waiting until ${what}: ${left}`)
       }
       await this.operator.pass(LOOK_AGAIN_MS)
     }
   }
 
-  /** All nodes serve, and say of all partitions that they have a leader and all replicas in sync. */
+  /** Waits until all nodes are serving and report a leader and a full ISR for every partition. */
   async whole(when: string, withinMs: number): Promise<void> {
-    await this.eventually(`the cluster is whole ${when}`, withinMs, () => this.whatIsMissing())
+    await this.eventually(`the cluster is healthy ${when}`, withinMs, () => this.whatIsMissing())
   }
 
-  /** What keeps it from being whole. The replicas in `adding`, as `topic-0:1`, may be behind. */
+  /**
+   * Returns why the cluster is not healthy, or undefined. The replicas in `adding`, written as `topic-0:1`, may be
+   * outside the ISR.
+   */
   async whatIsMissing(adding?: ReadonlySet<string>): Promise<string | undefined> {
     for (const node of this.nodes) {
-      const missing = node.isServing ? undefined : `${node.name} does not serve`
+      const missing = node.isServing ? undefined : `${node.name} is not serving`
       const found = missing ?? (await this.view.whatIsMissing(node, adding))
       if (found !== undefined) return found
     }
     return undefined
   }
 
-  /** The node that leads the metadata quorum; undefined where nobody says so. */
+  /** Returns the node that leads the KRaft quorum; undefined if there is no leader. */
   async activeController(): Promise<Node | undefined> {
     let leaderId = -1
-    await this.eventually('the quorum is described', FORWARDED_MS_MAX, async () => {
+    await this.eventually('DescribeQuorum succeeds', FORWARDED_MS_MAX, async () => {
       try {
         ;({ leaderId } = await this.admin.describeQuorum())
         return undefined
       } catch (error) {
         if (!(error instanceof ClientError) || error.code !== 'CLIENT_TIMED_OUT') throw error
-        this.saw('DescribeQuorum times out in a whole cluster')
+        this.saw('DescribeQuorum times out in a healthy cluster')
         return error.message
       }
     })
@@ -85,7 +91,7 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
     return this.nodes.find((node) => node.id === id)
   }
 
-  /** Ends the operator's connections. */
+  /** Closes the administrator's connections. */
   close(): void {
     this.view.close()
     this.admin.close()

@@ -1,31 +1,31 @@
 import { type Address, uuid, type Uuid } from '@samsa/base'
 
-/** The disks of a node, as one who does not run it reads them. */
+/** Read access to a node's files from outside the node. */
 export interface NodeFiles {
-  /** Sorted. */
+  /** Returns the paths of all files, sorted. */
   filePaths(): readonly string[]
   bytesOf(path: string): Uint8Array | undefined
 }
 
-/** A broker and controller as its operator knows it, simulated or a process. */
+/** A combined broker and controller, simulated or a real process, as its administrator sees it. */
 export interface OperatedNode {
   readonly id: number
-  /** Of its machine, whatever id the node on it has. */
+  /** The host's name. It stays the same if the node's ID changes. */
   readonly name: string
   readonly address: Address
   readonly controllerAddress: Address
-  /** Its log directories; the metadata log is in the first. */
+  /** The node's log directories. The metadata log is in the first. */
   readonly directories: readonly string[]
   readonly files: NodeFiles
   readonly isServing: boolean
-  /** Does not wait until it serves. */
+  /** Starts the node without waiting until it is serving. */
   start(): void
   stop(): Promise<void>
-  /** For one that is down: it gets empty disks and this id, and starts next without a vote. */
+  /** Gives a stopped node empty disks and this node ID. It will next start as an observer. */
   wipe(id: number): Promise<void>
 }
 
-/** Lines of a node's configuration by which much happens in little time. */
+/** Config lines with short timeouts and intervals, so that a short run covers many events. */
 export const quickProperties: readonly string[] = [
   'offsets.topic.num.partitions=3',
   'group.initial.rebalance.delay.ms=0',
@@ -35,10 +35,10 @@ export const quickProperties: readonly string[] = [
   'replica.lag.time.max.ms=3000',
 ]
 
-/** Of the directory that makes one of the first voters a voter. */
+/** Returns the directory ID of an initial voter. */
 export const firstDirectoryId = (id: number): Uuid => uuid(`n${id}EXY6aqzQY-32P5TStzaA`)
 
-/** Of the directory with its metadata log; undefined while that is not formatted. */
+/** Returns the ID of the node's metadata log directory; undefined if it is not formatted. */
 export function directoryIdOf({ directories, files }: OperatedNode): Uuid | undefined {
   const text = Buffer.from(files.bytesOf(`${directories[0]}/meta.properties`) ?? []).toString()
   const id = /^directory\.id=(.{22})$/m.exec(text)?.[1]

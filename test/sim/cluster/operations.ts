@@ -12,16 +12,16 @@ import { TOPIC } from './producing.ts'
 import { VoterChanges } from './voters.ts'
 
 const SETTLED_MS_MAX = 120_000
-/** So long a fault waits for somebody to have the role that it is meant for. */
+/** How long a fault waits for a node to take on the role that it targets. */
 const ROLE_MS_MAX = 4000
 const ROLE_AGAIN_MS = 50
-/** A successor's id is so much higher. */
+/** A replacement node with a new ID gets the old ID plus this. */
 const ID_STEP = 10
 
 export const roles = [
   'the quorum leader',
   "a partition's leader",
-  "a move's target",
+  'a reassignment target',
   'a joining voter',
   'the coordinator',
   'any node',
@@ -29,7 +29,7 @@ export const roles = [
 
 export type Role = (typeof roles)[number]
 
-/** All that an operator does to a cluster of four nodes or more while faults strike it. */
+/** The administrative operations that run on a cluster of four or more nodes while faults are injected. */
 export class Operations<Node extends OperatedNode> {
   readonly #cluster: OperatedCluster<Node>
   readonly #random: Prng
@@ -38,7 +38,7 @@ export class Operations<Node extends OperatedNode> {
   readonly #running: Promise<unknown>
   #isOver: boolean
 
-  /** Partitions and voters move from now on. */
+  /** Starts the reassignments and voter changes. */
   constructor(
     cluster: OperatedCluster<Node>,
     randomOf: (name: string) => Prng,
@@ -54,12 +54,15 @@ export class Operations<Node extends OperatedNode> {
     this.#running.catch((error: unknown) => cluster.fail(error as Error))
   }
 
-  /** Any node may be lost: all serve, three or more vote, and only what a move adds is not in sync. */
+  /**
+   * Waits until the cluster can lose any node: all nodes are serving, at least three are voters, and only replicas
+   * that a reassignment is adding are outside the ISR.
+   */
   async whole(when: string): Promise<void> {
     const cluster = this.#cluster
-    await cluster.eventually(`the cluster is whole ${when}`, SETTLED_MS_MAX, async () => {
+    await cluster.eventually(`the cluster is healthy ${when}`, SETTLED_MS_MAX, async () => {
       const down = cluster.nodes.find(({ isServing }) => !isServing)
-      if (down !== undefined) return `${down.name} does not serve`
+      if (down !== undefined) return `${down.name} is not serving`
       const moves = await cluster.view.moves(cluster.nodes)
       if (moves === undefined) return 'no controller is active'
       const adding = moves.flatMap((it) => it.addingReplicas.map((id) => `${it.partition}:${id}`))
@@ -67,7 +70,7 @@ export class Operations<Node extends OperatedNode> {
     })
   }
 
-  /** The node that has the role in this moment; any node where none comes to have it. */
+  /** Returns the node that currently has the role, or a random node if none takes it on in time. */
   async find(role: Role, watch: OffsetWatch): Promise<readonly [Node, Role]> {
     const cluster = this.#cluster
     const endMs = cluster.operator.nowMs() + ROLE_MS_MAX
@@ -81,8 +84,8 @@ export class Operations<Node extends OperatedNode> {
   }
 
   /**
-   * Takes partitions and vote from a node, during `meanwhile`, too; stops and unregisters it, and fills a new
-   * one on its machine, which has its id or another.
+   * Drains a node and removes it from the voters while `meanwhile` runs. Then stops and unregisters it, starts a
+   * new node with the same or a new ID on its host, and assigns replicas to that.
    */
   async replace(node: Node, meanwhile: () => Promise<void>): Promise<void> {
     const cluster = this.#cluster
@@ -90,31 +93,35 @@ export class Operations<Node extends OperatedNode> {
       (await placesOf(cluster)).some(({ replicas }) => replicas.includes(node.id))
     this.#moves.leaving = this.#voters.leaving = node
     await meanwhile()
-    await cluster.eventually(`${node.name} is empty`, SETTLED_MS_MAX, async () =>
-      (await holds()) ? 'it has replicas' : this.#voters.whatIsMissing(),
+    await cluster.eventually(`${node.name} is drained`, SETTLED_MS_MAX, async () =>
+      (await holds()) ? 'it still has replicas' : this.#voters.whatIsMissing(),
     )
     await node.stop()
     await cluster.eventually(`${node.name} is unregistered`, SETTLED_MS_MAX, () =>
       cluster.admin.unregisterBroker(node.id).then(() => undefined, String),
     )
-    await cluster.eventually(`${node.name} is forgotten`, SETTLED_MS_MAX, async () => {
-      const { brokers } = await cluster.admin.describeCluster({ includesFenced: true })
-      return brokers.some(({ nodeId }) => nodeId === node.id) ? 'it is listed' : undefined
-    })
+    await cluster.eventually(
+      `DescribeCluster no longer lists ${node.name}`,
+      SETTLED_MS_MAX,
+      async () => {
+        const { brokers } = await cluster.admin.describeCluster({ includesFenced: true })
+        return brokers.some(({ nodeId }) => nodeId === node.id) ? 'it is still listed' : undefined
+      },
+    )
     await node.wipe(node.id + this.#random.pick([0, ID_STEP]))
-    cluster.tell(`${node.name} is unregistered, and begins anew as node ${node.id}`)
+    cluster.tell(`${node.name} is unregistered, and restarts empty as node ${node.id}`)
     node.start()
     await this.whole(`with a new ${node.name}`)
     this.#moves.leaving = this.#voters.leaving = undefined
-    await cluster.eventually(`${node.name} is filled`, SETTLED_MS_MAX, async () =>
-      (await holds()) ? undefined : 'it has no replica',
+    await cluster.eventually(`${node.name} is assigned a replica`, SETTLED_MS_MAX, async () =>
+      (await holds()) ? undefined : 'it has none',
     )
-    cluster.saw('a broker is emptied and unregistered, and a new one filled')
+    cluster.saw('a broker is drained, unregistered and replaced')
   }
 
   /**
-   * When nothing fails any more: all partitions move once more, under the throttles as they are, and must end
-   * up as ordered. Resolves with their places when nothing is copied any more.
+   * Call after the last fault. Reassigns all partitions once more under the current throttles, and checks that they
+   * end up as requested. Resolves with the assignments once all copying has finished.
    */
   async finish(): Promise<readonly Place[]> {
     const cluster = this.#cluster
@@ -122,30 +129,38 @@ export class Operations<Node extends OperatedNode> {
     await this.#running
     await this.#passEarlierOrders()
     const plan = this.#moves.anywhere(await placesOf(cluster))
-    await this.#moves.order('begun', plan)
+    await this.#moves.order('started', plan)
     const textOf = (places: readonly Place[]): string => JSON.stringify(places.map(Object.values))
-    await cluster.eventually(`partitions lie as in ${textOf(plan)}`, SETTLED_MS_MAX, async () => {
+    await cluster.eventually(`the assignments are ${textOf(plan)}`, SETTLED_MS_MAX, async () => {
       const moves = await cluster.view.moves(cluster.nodes)
-      if (moves?.length !== 0) return `under way are ${JSON.stringify(moves)}`
+      if (moves?.length !== 0) return `reassignments in progress: ${JSON.stringify(moves)}`
       const found = textOf(await placesOf(cluster))
-      return found === textOf(plan) ? cluster.whatIsMissing() : `they lie as in ${found}`
+      return found === textOf(plan)
+        ? cluster.whatIsMissing()
+        : `the current assignments are ${found}`
     })
-    await cluster.eventually('copies between log directories end', SETTLED_MS_MAX, () =>
-      cluster.nodes
-        .flatMap(({ files, name }) => files.filePaths().map((path) => `${name} has ${path}`))
-        .find((found) => found.includes('-future/')),
+    await cluster.eventually(
+      'all moves between log directories have finished',
+      SETTLED_MS_MAX,
+      () =>
+        cluster.nodes
+          .flatMap(({ files, name }) => files.filePaths().map((path) => `${name} has ${path}`))
+          .find((found) => found.includes('-future/')),
     )
     return plan
   }
 
-  /** A broker may still hold an order that its client has since given to another one. It forwards in order. */
+  /**
+   * A broker may still have queued a request that the client has since retried on another broker. Brokers forward
+   * in order, so one request through each broker flushes those.
+   */
   async #passEarlierOrders(): Promise<void> {
     const cluster = this.#cluster
     const request = listPartitionReassignmentsRequest({ topics: null })
     for (const { address, name } of cluster.nodes) {
-      await cluster.eventually(`${name} forwards`, SETTLED_MS_MAX, async () => {
+      await cluster.eventually(`${name} forwards a request`, SETTLED_MS_MAX, async () => {
         const answer = await cluster.view.ask(address, listPartitionReassignmentsApi, request)
-        return answer?.errorCode === ErrorCode.NONE ? undefined : 'no answer comes'
+        return answer?.errorCode === ErrorCode.NONE ? undefined : 'no successful response'
       })
     }
   }
@@ -155,7 +170,7 @@ export class Operations<Node extends OperatedNode> {
     const some = (ids: readonly number[] = []): number | undefined =>
       ids.length === 0 ? undefined : this.#random.pick(ids)
     if (role === 'the quorum leader') return (await view.quorum(nodes))?.leaderId
-    if (role === "a move's target") {
+    if (role === 'a reassignment target') {
       return some((await view.moves(nodes))?.flatMap(({ addingReplicas }) => addingReplicas))
     }
     if (role === "a partition's leader") {
@@ -167,7 +182,7 @@ export class Operations<Node extends OperatedNode> {
       this.#voters.onJoining = resolve
       void operator.pass(ROLE_MS_MAX).then(() => resolve(undefined))
     })
-    // Before, while or after the leader writes the change.
+    // Vary the timing, so that the fault comes before, while or after the leader writes the voter change.
     await operator.pass(this.#random.integer(15))
     return joining?.id
   }

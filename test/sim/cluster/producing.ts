@@ -8,21 +8,21 @@ export const PARTITIONS = 3
 export const BATCH_BYTES_MAX = 3000
 
 const BURST_MAX = 8
-/** With its share of a batch's header. */
+/** Average size of a record, including its share of the batch header. */
 const RECORD_BYTES = 170
 
-/** About what one producer writes. */
+/** Returns the approximate write rate of one producer. */
 export const bytesPerSecondOf = (pauseMsMax: number): number =>
   Math.round(((BURST_MAX + 1) * RECORD_BYTES * 1000) / pauseMsMax)
 
-/** The first word of a record says which one it is; the rest is ballast. */
+/** Returns the first word of a record's value, which identifies the record. The rest is padding. */
 export function valueOf(record: { readonly value: Uint8Array | null }): string {
   return Buffer.from(record.value ?? [])
     .toString()
     .split(' ', 1)[0]!
 }
 
-/** Sends records in bursts, each with a value of its own, and tells what it is told of them. */
+/** Returns a workload that sends bursts of records with unique values, and records each result in the history. */
 export function producing(
   acks: Acks,
   onAcknowledged: (sentAtMs: number) => void,
@@ -55,7 +55,7 @@ async function sendOne(
 ): Promise<void> {
   const client = value.split('/', 1)[0]!
   const place = { client, topic: TOPIC, partition: random.integer(PARTITIONS), value }
-  // Now and then one that is refused by every leader.
+  // Occasionally send a record so large that every leader rejects it.
   const size = random.chance(0.01) ? BATCH_BYTES_MAX : random.integer(200)
   const sentAtMs = nowMs()
   record({ kind: 'send', ...place, acks, isIdempotent: acks === -1 })

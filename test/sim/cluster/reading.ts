@@ -9,7 +9,7 @@ export const GROUP = 'readers'
 
 const POLL_MS = 500
 const CONSUMED_MS_MAX = 60_000
-/** The client's shortest pause before it sends a request again. */
+/** The client's minimum retry backoff. */
 const RETRY_MS_MIN = 80
 
 function told(life: ClientLife, records: readonly ConsumedRecord[]): void {
@@ -31,7 +31,7 @@ function beginAt(
   }
 }
 
-/** Reads its share of the topic, and commits now and then. */
+/** Workload of a group member: consumes its assigned partitions and occasionally commits. */
 export const inGroup: Work = async (life) => {
   const { name: client, random, record } = life
   const times = { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000, rebalanceTimeoutMs: 8000 }
@@ -46,7 +46,7 @@ export const inGroup: Work = async (life) => {
     const sentAtMs = life.nowMs()
     await consumer.commit(offsets)
     if (life.nowMs() - sentAtMs >= RETRY_MS_MIN) {
-      // It may have been sent twice, and a request that was given up may still arrive, after later commits.
+      // The commit may have been retried, and the abandoned request may still arrive after later commits.
       const lost = { client: `${client}/given-up`, group: GROUP }
       for (const at of offsets) record({ kind: 'commit', ...lost, ...at })
     }
@@ -80,7 +80,7 @@ export const inGroup: Work = async (life) => {
 }
 
 async function fromTheStart(life: ClientLife): Promise<Consumer> {
-  // Nothing is ever deleted: whoever is told that an offset is gone has found something.
+  // No record is ever deleted, so OFFSET_OUT_OF_RANGE is a bug and must not be hidden by an offset reset.
   const patience = { offsetReset: 'none', operationMsMax: 120_000 } as const
   const consumer = new Consumer({ ...life.options, ...patience })
   const partitions = await consumer.partitionsOf(TOPIC)
@@ -90,7 +90,7 @@ async function fromTheStart(life: ClientLife): Promise<Consumer> {
   return consumer
 }
 
-/** Reads everything as soon as it may. */
+/** Workload of a standalone consumer that reads every record as soon as it is committed. */
 export const following: Work = async (life) => {
   const consumer = await fromTheStart(life)
   while (!life.isOver) {
@@ -105,7 +105,7 @@ export const following: Work = async (life) => {
   await consumer.close()
 }
 
-/** Reads all that there is, when nobody writes any more. */
+/** Workload that reads the whole topic after the producers have stopped. */
 export const auditing: Work = async (life) => {
   const consumer = await fromTheStart(life)
   for await (const records of consumer.readToEnd()) told(life, records)
@@ -116,14 +116,14 @@ export const auditing: Work = async (life) => {
   await consumer.close()
 }
 
-/** The group comes to the end of all partitions, and says so. */
+/** Waits until the group has committed the end offset of every partition. */
 export async function consumeAll(cluster: OperatedCluster): Promise<void> {
-  await cluster.eventually('the group has read everything', CONSUMED_MS_MAX, async () => {
+  await cluster.eventually('the group has no lag', CONSUMED_MS_MAX, async () => {
     const lags = (await cluster.admin.groupLag([GROUP])).get(GROUP)
-    if (lags?.ok !== true) return `its offsets are not known: ${lags?.failure.message}`
+    if (lags?.ok !== true) return `its offsets are unavailable: ${lags?.failure.message}`
     const behind = lags.value.filter(({ lag }) => lag !== 0)
     if (behind.length === 0 && lags.value.length === PARTITIONS) return undefined
-    return `it is behind in ${behind.map(({ lag, partition }) => `${partition} by ${lag}`).join()}`
+    return `it lags in partition ${behind.map(({ lag, partition }) => `${partition} by ${lag}`).join()}`
   })
 }
 

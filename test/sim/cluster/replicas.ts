@@ -4,7 +4,10 @@ import type { NodeFiles, OperatedNode } from './operated-node.ts'
 import { TOPIC } from './producing.ts'
 
 const METADATA = '__cluster_metadata-0'
-/** What a node was formatted with: only the first voters have voters in it. */
+/**
+ * The snapshot written by formatting. It differs between nodes, because only the initial voters have the voter set
+ * in it.
+ */
 const BOOTSTRAP_SNAPSHOT = '00000000000000000000-0000000000.checkpoint'
 
 const ascending = (one: number, other: number): number => one - other
@@ -21,7 +24,7 @@ interface Replica {
   readonly endOffset: number
 }
 
-/** Paths of files by the partition's folder, those of a log in their order. */
+/** Returns the paths of the files with this suffix by partition directory, in offset order. */
 function filesOf(files: NodeFiles, suffix: string): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, string[]>()
   for (const path of files.filePaths()) {
@@ -44,7 +47,7 @@ function batchesIn(bytes: Uint8Array): readonly StoredBatch[] {
   return batches
 }
 
-/** All records of a snapshot. Its batches say when they were written, which differs between nodes. */
+/** Returns the records of a snapshot without the batch headers, whose timestamps differ between nodes. */
 function contentOf(snapshot: Uint8Array): Uint8Array {
   return Buffer.concat(batchesIn(snapshot).map(({ bytes }) => new BatchView(bytes).payload))
 }
@@ -55,8 +58,8 @@ function replicaOf({ files, name }: OperatedNode, paths: readonly string[]): Rep
 }
 
 /**
- * All that two nodes both have of a partition is the same to the byte, epochs and producers' sequences too,
- * and snapshots of the same metadata have the same records. Only for nodes that have stopped.
+ * Checks that replicas are byte-identical in the offset range they share, including epochs and producer sequences,
+ * and that metadata snapshots at the same offset have the same records. The nodes must be stopped.
  */
 export function compareReplicas(nodes: readonly OperatedNode[]): void {
   const replicas = new Map<string, Replica>()
@@ -82,7 +85,7 @@ export function compareReplicas(nodes: readonly OperatedNode[]): void {
   }
 }
 
-/** Each partition lies on the nodes that are its replicas, once, and on no other. */
+/** Checks that each partition is stored exactly once on each of its assigned replicas, and on no other node. */
 export function ensurePlaced(nodes: readonly OperatedNode[], places: readonly Place[]): void {
   for (const { partition: index, replicas, topic } of places) {
     const partition = `${topic}-${index}`
@@ -91,7 +94,9 @@ export function ensurePlaced(nodes: readonly OperatedNode[], places: readonly Pl
       return paths.map(() => id)
     })
     if (holders.toSorted(ascending).join() !== replicas.toSorted(ascending).join()) {
-      throw new Error(`${partition} belongs on ${replicas.join()}, and lies on ${holders.join()}`)
+      throw new Error(
+        `${partition} is assigned to ${replicas.join()}, but is stored on ${holders.join()}`,
+      )
     }
   }
 }
@@ -110,5 +115,5 @@ function compare(partition: string, one: Replica, other: Replica): void {
   }
   if (one.endOffset === other.endOffset || !partition.startsWith(`${TOPIC}-`)) return
   const ends = [one, other].map((replica) => `${replica.node} at ${replica.endOffset}`)
-  throw new Error(`${partition} ends on ${ends.join(', on ')}`)
+  throw new Error(`${partition} has different end offsets: ${ends.join(', ')}`)
 }

@@ -21,15 +21,15 @@ import { VOTERS_MIN } from './voters.ts'
 
 const FAULTS_MS = 30_000
 const MOVING_FAULTS_MS = 24_000
-/** Records and what they cause are most of what a run costs: where much else happens, there are fewer. */
+/** Producer pause for runs with reassignments. Records dominate the run time, so these busier runs produce fewer. */
 const SPARSE_PAUSE_MS_MAX = 900
 const START_MS_MAX = 60_000
 const PROGRESS_MS_MAX = 60_000
 const RUN_MS_MAX = 1_800_000
-/** Of each kind of anomaly so many are shown. */
+/** Maximum number of anomalies of each kind to print. */
 const SHOWN_MAX = 2
 
-/** Much happens while something is on its way to one of these. */
+/** Slow disks, so that many events happen while a disk operation is in flight. */
 export const slowDisks: Partial<SimulationSettings> = {
   diskReadUs: { low: 200, high: 5000 },
   diskWriteUs: { low: 100, high: 10_000 },
@@ -59,7 +59,7 @@ export function worldOf(
   return new ClusterWorld({ seed, nodes, isCalm, hasMoves, settings, say })
 }
 
-/** The life of a cluster: faults, then healing. Throws what was broken. */
+/** Runs one cluster through faults and recovery. Throws on any violation. */
 export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   let stuck: Error | undefined
   try {
@@ -67,7 +67,7 @@ export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   } catch (error) {
     stuck = error as Error
   }
-  // Who does not get on may have been told wrong things before.
+  // Check the history even if the run got stuck: an earlier wrong response may be the cause.
   const report = checkHistory(world.history)
   const anomalies = describe(report, (place) => world.history[place], SHOWN_MAX)
   if (stuck === undefined && anomalies.length === 0) {
@@ -82,7 +82,7 @@ async function live(world: ClusterWorld): Promise<void> {
   const voters = world.hasMoves ? world.nodes.slice(0, VOTERS_MIN) : undefined
   for (const node of world.nodes) await node.format(voters)
   for (const node of world.nodes) node.start()
-  await world.whole('after its start', START_MS_MAX)
+  await world.whole('after startup', START_MS_MAX)
   await world.admin.createTopic({
     name: TOPIC,
     partitions: PARTITIONS,
@@ -90,7 +90,7 @@ async function live(world: ClusterWorld): Promise<void> {
     configs: { 'max.message.bytes': `${BATCH_BYTES_MAX}` },
   })
   if (world.isCalm && !world.hasMoves) await harmNobody(world)
-  /** When what was acknowledged last had been sent, by producer. */
+  /** Send time of the most recently acknowledged record, by producer. */
   const progress = new Map<string, number>()
   const pauseMsMax = world.hasMoves ? SPARSE_PAUSE_MS_MAX : undefined
   const producers = ([-1, -1, 1] as const).map((acks, index) => {
@@ -107,15 +107,15 @@ async function live(world: ClusterWorld): Promise<void> {
   const operations = world.hasMoves ? operate(world, producers.length) : undefined
   await harm(world, operations, watch, [...producers, ...readers])
   const places = await operations?.finish()
-  world.tell('nothing fails any more')
+  world.tell('all faults have ended')
   await proceed(world, producers, progress)
   await Promise.all(producers.map((producer) => producer.finish()))
   if (world.isCalm) ensureNothingFailed(world)
-  world.tell('all is written')
+  world.tell('the producers have finished')
   await consumeAll(world)
   await Promise.all([...readers, watcher].map((reader) => reader.finish()))
   await world.client('auditor', auditing).finish()
-  world.tell('all is read')
+  world.tell('the consumers have finished')
   world.close()
   for (const node of world.nodes) await node.stop()
   if (places !== undefined) ensurePlaced(world.nodes, places)
@@ -123,7 +123,7 @@ async function live(world: ClusterWorld): Promise<void> {
 
 function operate(world: ClusterWorld, producers: number): Operations<ClusterNode> {
   return new Operations(world, (name) => world.simulation.random(name), {
-    // Where no write may fail, one replica has to be spare while its node restarts.
+    // In a run in which no write may fail, a spare replica is needed while a node restarts.
     replicasMin: world.isCalm ? 3 : 2,
     loadBytesPerSecond: producers * bytesPerSecondOf(SPARSE_PAUSE_MS_MAX),
   })
@@ -146,23 +146,23 @@ async function harm(
   await killCoordinator(world, watch, whole)
 }
 
-/** Whoever produces gets on, those too that come back only now. */
+/** Waits until every producer gets a new record acknowledged, including producers that have only just restarted. */
 async function proceed(
   world: ClusterWorld,
   producers: readonly ClusterClient[],
   progress: ReadonlyMap<string, number>,
 ): Promise<void> {
   const healedMs = world.simulation.nowMs
-  await world.eventually('all producers get on', PROGRESS_MS_MAX, () => {
+  await world.eventually('all producers make progress', PROGRESS_MS_MAX, () => {
     const stuck = producers.filter(({ name }) => (progress.get(name) ?? -1) < healedMs)
-    return stuck.length === 0 ? undefined : `${stuck.map(({ name }) => name).join()} wait`
+    return stuck.length === 0 ? undefined : `${stuck.map(({ name }) => name).join()} stuck`
   })
 }
 
-/** Nodes that are stopped in order cost no client anything. */
+/** Checks that clean shutdowns did not cause any write to fail. */
 function ensureNothingFailed({ history }: ClusterWorld): void {
   const failed = history.filter(({ kind }) => kind === 'unknown')
   if (failed.length > 0) {
-    throw new Error(`${failed.length} records were not written while nodes were restarted in turn`)
+    throw new Error(`${failed.length} records were not acknowledged during a rolling restart`)
   }
 }

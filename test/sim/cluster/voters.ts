@@ -13,15 +13,18 @@ import { ClusterView } from './cluster-view.ts'
 import type { OperatedCluster } from './operated-cluster.ts'
 import { directoryIdOf, type OperatedNode } from './operated-node.ts'
 
-/** So many survive the loss of one. */
+/** The fewest voters that tolerate the loss of one. */
 export const VOTERS_MIN = 3
 const PAUSE_MS_MAX = 4000
 const AGAIN_MS = 200
 const CHANGE_MS_MAX = 2000
-/** With faults, which may keep the node away that is to be added. */
+/** Timeout of a voter change. It is long because faults may keep the joining node down. */
 const CHANGED_MS_MAX = 120_000
 
-/** A change that meets one of these is asked for again; the last two may be answers to a repetition. */
+/**
+ * Errors after which a voter change is retried. The last two may be the response to a retry of a change that
+ * succeeded.
+ */
 const passingErrors: ReadonlySet<string> = new Set([
   'REQUEST_TIMED_OUT',
   'NOT_LEADER_OR_FOLLOWER',
@@ -35,7 +38,7 @@ interface Voter {
 }
 
 interface Change extends Voter {
-  /** The node that is added; absent where the voter is removed. */
+  /** The node to add; absent if the change removes a voter. */
   readonly joining?: OperatedNode
 }
 
@@ -48,17 +51,17 @@ const has = ({ currentVoters }: Quorum, voter: Voter): boolean =>
       one.replicaId === voter.replicaId && one.replicaDirectoryId === voter.replicaDirectoryId,
   )
 
-/** Adds and removes voters all the time, whatever else happens, and replaces those that lost their disks. */
+/** Keeps adding and removing voters regardless of faults, and replaces voters that lost their disks. */
 export class VoterChanges {
-  /** Is to lose its vote, and gets none. */
+  /** The node that is being drained. It is removed from the voters and not added again. */
   leaving: OperatedNode | undefined
-  /** Called as a node is asked to be added. */
+  /** Called when an AddRaftVoter request for a node is sent. */
   onJoining: ((node: OperatedNode) => void) | undefined
   readonly #cluster: OperatedCluster
   readonly #random: Prng
-  /** Its own: a change holds up the connection that it waits on. */
+  /** Separate connections, because a voter change blocks its connection until it completes. */
   readonly #view: ClusterView
-  /** Ids in requests without a clear answer, which may still be carried out at any time. */
+  /** IDs of voters with a request that got no response, and may still be executed at any time. */
   readonly #doubtful: Set<number>
 
   constructor(cluster: OperatedCluster, random: Prng) {
@@ -82,17 +85,20 @@ export class VoterChanges {
     this.#view.close()
   }
 
-  /** Why the quorum would not survive the loss of a node, or has the one that leaves; else undefined. */
+  /**
+   * Returns why the quorum could not survive the loss of a node, or still includes the drained node; otherwise
+   * undefined.
+   */
   async whatIsMissing(): Promise<string | undefined> {
     const quorum = await this.#cluster.view.quorum(this.#cluster.nodes)
-    return quorum === undefined ? 'nobody leads the quorum' : this.#lackOf(quorum)
+    return quorum === undefined ? 'the quorum has no leader' : this.#lackOf(quorum)
   }
 
   #lackOf(quorum: Quorum): string | undefined {
     const unwanted = this.#unwantedOf(quorum)
     if (unwanted !== undefined) return `${unwanted.replicaId} is still a voter`
     const count = quorum.currentVoters.length
-    return count < VOTERS_MIN ? `there are ${count} voters` : undefined
+    return count < VOTERS_MIN ? `there are only ${count} voters` : undefined
   }
 
   #unwantedOf({ currentVoters }: Quorum): Voter | undefined {
@@ -120,12 +126,12 @@ export class VoterChanges {
     return (random.chance(0.4) ? leader : undefined) ?? random.pick(voters)
   }
 
-  /** One change is seen through before the next: two removals that both come true might leave too few. */
+  /** Completes one change before the next starts: two removals that both take effect might leave too few voters. */
   async #carryOut(change: Change): Promise<void> {
     const cluster = this.#cluster
     const { joining, replicaId } = change
     const what = joining === undefined ? 'removed' : 'added'
-    cluster.tell(`voter ${replicaId} is to be ${what}`)
+    cluster.tell(`requesting that voter ${replicaId} be ${what}`)
     let answer = ''
     await cluster.eventually(`voter ${replicaId} is ${what}`, CHANGED_MS_MAX, async () => {
       if (joining !== undefined && (joining === this.leaving || !isNode(change, joining))) {
@@ -135,7 +141,7 @@ export class VoterChanges {
       const quorum = await this.#view.quorum(cluster.nodes)
       if (quorum === undefined || has(quorum, change) !== (joining !== undefined)) {
         await cluster.operator.pass(AGAIN_MS)
-        return `the last answer was ${answer}`
+        return `the last response was ${answer}`
       }
       cluster.tell(`voter ${replicaId} is ${what}`)
       cluster.saw(`a voter is ${what}`)
@@ -143,7 +149,7 @@ export class VoterChanges {
     })
   }
 
-  /** Through any broker; the name of the error. */
+  /** Sends the change through a random broker, and returns the name of the error code. */
   async #ask({ joining, replicaDirectoryId, replicaId }: Change): Promise<string> {
     const { address } = this.#random.pick(this.#cluster.nodes)
     const voter = { clusterId: null, voterId: replicaId, voterDirectoryId: replicaDirectoryId }
@@ -165,6 +171,6 @@ export class VoterChanges {
     }
     const answer = errorName(response.errorCode)
     if (answer === 'NONE' || passingErrors.has(answer)) return answer
-    throw new Error(`a change of voter ${replicaId} meets ${answer}: ${response.errorMessage}`)
+    throw new Error(`changing voter ${replicaId} failed with ${answer}: ${response.errorMessage}`)
   }
 }

@@ -6,7 +6,7 @@ import type { QuorumNode } from './quorum-node.ts'
 
 const operations: readonly DiskOperation[] = ['write', 'datasync', 'rename', 'open', 'truncate']
 
-/** Disks that refuse something once. A node has to end then, and nothing else is held against it. */
+/** Injects one-time disk errors. The affected node is expected to stop, which does not count as a test failure. */
 export class BadDisks {
   readonly #faults: Map<QuorumNode, InjectedFault>
 
@@ -14,7 +14,7 @@ export class BadDisks {
     this.#faults = new Map()
   }
 
-  /** One of the next operations of the node fails. */
+  /** Causes one of the node's next disk operations to fail. */
   spoil(node: QuorumNode, random: Prng): void {
     if (this.#faults.has(node)) return
     const operation = random.pick(operations)
@@ -23,7 +23,7 @@ export class BadDisks {
     this.#faults.set(node, node.host.volume.inject(fault))
   }
 
-  /** Whether it is the disk's fault: it has refused something since the node was started. */
+  /** Whether the error is explained by an injected disk error since the node last started. */
   isCauseOf(node: QuorumNode, error: unknown): boolean {
     if ((this.#faults.get(node)?.hits ?? 0) === 0) return false
     return (
@@ -34,12 +34,12 @@ export class BadDisks {
     )
   }
 
-  /** Nothing more is refused; what was may still end the node. */
+  /** Stops injecting errors. An error that was already injected may still stop the node. */
   mend(node: QuorumNode): void {
     this.#faults.get(node)?.remove()
   }
 
-  /** A new life, and whatever its last one died of is over. */
+  /** Forgets the injected error when the node restarts. */
   restarted(node: QuorumNode): void {
     this.mend(node)
     this.#faults.delete(node)

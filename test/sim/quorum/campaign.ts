@@ -15,12 +15,12 @@ export interface CampaignReport {
   readonly simulatedMs: number
 }
 
-/** How to see a failure again. */
+/** Returns the command that reproduces a failure. */
 export function replayOf({ scenario, seed }: Pick<Failure, 'scenario' | 'seed'>): string {
   return `pnpm sim --scenario ${scenario} --seed ${seed}`
 }
 
-/** Plays a scenario with each of these seeds. */
+/** Runs a scenario once with each of these seeds. */
 export async function campaign(
   scenario: Scenario,
   seeds: readonly number[],
@@ -43,7 +43,7 @@ export async function campaign(
   return { runs: seeds.length, failures, sightings, simulatedMs }
 }
 
-/** `count` seeds from `first` on. */
+/** Returns `count` consecutive seeds, starting at `first`. */
 export function seedsFrom(first: number, count: number): readonly number[] {
   return Array.from({ length: count }, (_, index) => first + index)
 }

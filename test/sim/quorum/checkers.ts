@@ -3,17 +3,20 @@ import type { CommittedHistory } from './committed-history.ts'
 import type { QuorumNode } from './quorum-node.ts'
 import type { Sightings } from './sightings.ts'
 
-/** What has to hold after every event, whatever fails. Looks only at replicas that have changed. */
+/** Checks the Raft invariants after every event. Only replicas whose state has changed are checked. */
 export class Checkers {
   readonly #nodes: readonly QuorumNode[]
   readonly #history: CommittedHistory
   readonly #sightings: Sightings
   readonly #seen: Map<QuorumNode, RaftState>
-  /** By epoch, with the disk: another one in the same node knows nothing of it. */
+  /**
+   * The leader of each epoch, identified by node and directory ID: the same node with a new disk does not remember
+   * the epoch.
+   */
   readonly #leaders: Map<number, string>
-  /** As the leaders told it. */
+  /** The highest high watermark that any leader has reported. */
   #highWatermark: number
-  /** Told of every state of every replica, for who looks into a seed. */
+  /** Called with every new state of every replica, for tracing a seed. */
   tell: ((node: QuorumNode, state: RaftState) => void) | undefined
 
   constructor(nodes: readonly QuorumNode[], history: CommittedHistory, sightings: Sightings) {
@@ -26,7 +29,7 @@ export class Checkers {
     this.tell = undefined
   }
 
-  /** A new life: what the last one had in memory only is gone. */
+  /** Forgets the node's last state when it restarts, because in-memory state does not survive. */
   restarted(node: QuorumNode): void {
     this.#seen.delete(node)
   }
@@ -46,15 +49,22 @@ export class Checkers {
   #checkState(node: QuorumNode, state: RaftState, before: RaftState | undefined): void {
     const { epoch, highWatermark, log, role } = state
     if (before !== undefined) {
-      if (epoch < before.epoch) this.#broken(node, `epoch ${epoch} after ${before.epoch}`)
+      if (epoch < before.epoch)
+        this.#broken(node, `epoch went back from ${before.epoch} to ${epoch}`)
       if (highWatermark < before.highWatermark) {
-        this.#broken(node, `high watermark ${highWatermark} after ${before.highWatermark}`)
+        this.#broken(
+          node,
+          `high watermark went back from ${before.highWatermark} to ${highWatermark}`,
+        )
       }
     }
     if (this.#leaders.get(epoch) === diskOf(node)) this.#checkMemory(node, state)
     const { oldestSnapshot, startOffset } = log
     if (startOffset > 0 && (oldestSnapshot === null || oldestSnapshot.offset < startOffset)) {
-      this.#broken(node, `its log begins at ${startOffset}, and no snapshot is there for it`)
+      this.#broken(
+        node,
+        `the log starts at ${startOffset}, but no snapshot covers the records before it`,
+      )
     }
     this.#checkCommitted(node, state, role.name === 'leader' || before?.role.name === 'leader')
     if (role.name !== 'leader') return
@@ -66,38 +76,50 @@ export class Checkers {
     }
   }
 
-  /** `isLeaders`: it leads, or has led until this very event. */
+  /** `isLeaders` is true if the node is the leader, or was until this event. */
   #checkCommitted(node: QuorumNode, { highWatermark }: RaftState, isLeaders: boolean): void {
     if (highWatermark <= this.#highWatermark) return
     if (isLeaders) this.#highWatermark = highWatermark
     else
-      this.#broken(node, `${highWatermark} is committed, and leaders know ${this.#highWatermark}`)
+      this.#broken(
+        node,
+        `high watermark ${highWatermark} exceeds the leaders' high watermark ${this.#highWatermark}`,
+      )
   }
 
   #checkLeader(node: QuorumNode, { epoch, log }: RaftState): void {
     const other = this.#leaders.get(epoch)
     if (other !== undefined && other !== diskOf(node)) {
-      this.#broken(node, `leads in epoch ${epoch}, and so does ${other}`)
+      this.#broken(node, `is the leader of epoch ${epoch}, but so is ${other}`)
     }
     this.#leaders.set(epoch, diskOf(node))
     const { end, lastEpoch } = this.#history
     if (log.endOffset < end) {
-      this.#broken(node, `leads with ${log.endOffset} records of ${end} committed`)
+      this.#broken(
+        node,
+        `became leader with log end offset ${log.endOffset}, below the committed offset ${end}`,
+      )
     }
-    // Logs that have an offset of the same epoch are the same up to there.
+    // Log matching: two logs with the same epoch at an offset are identical up to that offset.
     const its = epochBelow(log, end)
     if (end > log.startOffset && its !== lastEpoch) {
-      this.#broken(node, `leads with epoch ${its} before ${end}, and ${lastEpoch} is committed`)
+      this.#broken(
+        node,
+        `became leader with epoch ${its} before offset ${end}, but the committed record has epoch ${lastEpoch}`,
+      )
     }
   }
 
-  /** In the epoch that it led it must not vote for another one, whatever happened to it since. */
+  /**
+   * A node must remember an epoch that it led, even across crashes, so that it cannot vote for another candidate in
+   * it.
+   */
   #checkMemory(node: QuorumNode, { epoch, leaderId, voted }: RaftState): void {
     if (leaderId === node.id || voted?.id === node.id) return
-    this.#broken(node, `has led epoch ${epoch}, and does not know it any more`)
+    this.#broken(node, `has forgotten that it was the leader of epoch ${epoch}`)
   }
 
-  /** A majority of the voters has it on the platter, the dead ones too. */
+  /** A majority of the voters, counting stopped ones, must have flushed everything below the high watermark. */
   #checkMajority(node: QuorumNode, { highWatermark, log, voters }: RaftState): void {
     const { voters: set } = latestVoters(voters)
     const epoch = epochBelow(log, highWatermark)
@@ -105,7 +127,10 @@ export class Checkers {
       this.#nodes.some((it) => it.id === id && it.hasFlushed(highWatermark, epoch)),
     )
     if (having.length * 2 > set.length) return
-    this.#broken(node, `commits ${highWatermark}, which ${having.length} of ${set.length} have`)
+    this.#broken(
+      node,
+      `committed offset ${highWatermark}, which only ${having.length} of ${set.length} voters have flushed`,
+    )
   }
 
   #checkChange(node: QuorumNode, before: VoterSet, after: VoterSet): void {
@@ -114,7 +139,7 @@ export class Checkers {
       ...before.filter(({ id }) => !isIn(after, id)),
       ...after.filter(({ id }) => !isIn(before, id)),
     ]
-    if (changed.length > 1) this.#broken(node, `${changed.length} voters change at once`)
+    if (changed.length > 1) this.#broken(node, `${changed.length} voters changed at once`)
   }
 
   #broken(node: QuorumNode, what: string): never {
@@ -124,7 +149,7 @@ export class Checkers {
 
 const diskOf = ({ directoryId, name }: QuorumNode): string => `${name} (${directoryId})`
 
-/** Of the last record there; what a snapshot stands for ends with its epoch. */
+/** Returns the epoch of the last record below `end`. If a snapshot covers that record, this is the snapshot's epoch. */
 function epochBelow({ epochs, oldestSnapshot }: LogView, end: number): number | undefined {
   return epochs.findLast(({ startOffset }) => startOffset < end)?.epoch ?? oldestSnapshot?.epoch
 }

@@ -1,18 +1,18 @@
 import { type CommittedBatch, type ControlRecord, type SnapshotHead, votersOf } from '@samsa/raft'
 import type { VoterSet } from '@samsa/raft/core'
 
-/** Voters as of an offset, as text. */
+/** The voter set from an offset on, as text. */
 interface VotersFrom {
   readonly offset: number
   readonly text: string
 }
 
-/** What was committed, as the first replica to learn of it was told: all others must be told the same. */
+/** The committed records, as first delivered to any replica. All other replicas must receive the same. */
 export class CommittedHistory {
   readonly #batches: Map<number, string>
-  /** State after everything below an offset. */
+  /** State machine contents after applying all records below an offset, by that offset. */
   readonly #states: Map<number, string>
-  /** What leaders said where records would be, by epoch and offset. */
+  /** The records that leaders have appended, by the epoch and offset that they returned. */
   readonly #promised: Map<string, string>
   readonly #voters: VotersFrom[]
   #end: number
@@ -29,22 +29,22 @@ export class CommittedHistory {
     this.#records = 0
   }
 
-  /** Everything below it was told to somebody. */
+  /** End offset of the committed records that any replica has received. */
   get end(): number {
     return this.#end
   }
 
-  /** Of the last record below it. */
+  /** Epoch of the last committed record. */
   get lastEpoch(): number {
     return this.#lastEpoch
   }
 
-  /** Those that were appended by the test. */
+  /** Number of committed records that the test appended, which excludes control records. */
   get records(): number {
     return this.#records
   }
 
-  /** A leader has taken a record and said where it is: whoever waits for it goes by that. */
+  /** Records the offset that a leader returned for an append. Callers rely on that offset to wait for the commit. */
   promised(epoch: number, offset: number, name: string): void {
     this.#promised.set(`${epoch}/${offset}`, name)
   }
@@ -55,12 +55,16 @@ export class CommittedHistory {
     names.forEach((name, index) => {
       const promised = this.#promised.get(`${leaderEpoch}/${baseOffset + index}`)
       if (promised === undefined || promised === name) return
-      throw new Error(`${who}: ${name} is where ${promised} was to be, at ${baseOffset + index}`)
+      throw new Error(
+        `${who}: offset ${baseOffset + index} has ${name}, but the leader returned that offset for ${promised}`,
+      )
     })
     const text = `epoch ${leaderEpoch}: ${[...names, ...controlRecords.map(textOf)].join(' ')}`
     this.#expect(this.#batches, baseOffset, text, who)
     if (records.length + controlRecords.length !== lastOffset - baseOffset + 1) {
-      throw new Error(`${who}: the batch at ${baseOffset} has another number of records`)
+      throw new Error(
+        `${who}: the record count of the batch at ${baseOffset} does not match its offsets`,
+      )
     }
     this.#expect(this.#states, lastOffset + 1, values.join(' '), who)
     if (lastOffset < this.#end) return
@@ -75,22 +79,25 @@ export class CommittedHistory {
 
   loaded(who: string, { id, voters }: SnapshotHead, values: readonly string[]): void {
     this.#expect(this.#states, id.offset, values.join(' '), who)
-    if (voters !== null) this.haveVoters(`${who}, by its snapshot`, id.offset, votersOf(voters))
+    if (voters !== null)
+      this.haveVoters(`the snapshot loaded by ${who}`, id.offset, votersOf(voters))
   }
 
-  /** Below `end` the log says of nobody else that they vote; anything where it says nothing of voters. */
+  /** Checks `voters` against the last voter set committed below `end`. Passes if the log has no voter set there. */
   haveVoters(who: string, end: number, voters: VoterSet): void {
     const expected = this.#voters.findLast(({ offset }) => offset < end)?.text
     const text = textOfVoters(voters)
     if (expected === undefined || expected === text) return
-    throw new Error(`${who} has the voters ${text} at ${end}, and the log has ${expected}`)
+    throw new Error(`${who} has voters ${text} at offset ${end}, but the log has ${expected}`)
   }
 
   #expect(known: Map<number, string>, at: number, text: string, who: string): void {
     const first = known.get(at)
     if (first === undefined) known.set(at, text)
     else if (first !== text) {
-      throw new Error(`${who} is told at offset ${at}: ${text}; another one was told: ${first}`)
+      throw new Error(
+        `${who} received "${text}" at offset ${at}, but another replica received "${first}"`,
+      )
     }
   }
 }

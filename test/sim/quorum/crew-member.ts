@@ -1,6 +1,6 @@
 import { carryOut, type Order } from './crew.ts'
 
-/** Plays what it is told to, until nobody tells it any more. */
+/** Worker process of a quorum campaign: runs each batch of seeds that the parent sends. */
 process.on('message', (order: Order) => {
   void carryOut(order).then((report) => process.send!(report))
 })

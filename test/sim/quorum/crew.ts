@@ -6,8 +6,8 @@ import { scenarios } from './scenarios.ts'
 import { type Sight, Sightings } from './sightings.ts'
 
 /**
- * Each run makes a world and throws it away, and errors that somebody handles by the thousand. Who plays a
- * seed by itself gets their stacks.
+ * Node.js options for the workers: each run allocates a short-lived simulation and thousands of handled errors. Run
+ * a seed by itself to get stack traces.
  */
 const execArgv: string[] = [
   ...process.execArgv,
@@ -17,13 +17,13 @@ const execArgv: string[] = [
 
 const SEEDS_PER_ORDER = 3
 
-/** What a member of the crew is asked for. */
+/** A batch of seeds for one worker. */
 export interface Order {
   readonly scenario: string
   readonly seeds: readonly number[]
 }
 
-/** A report as it is told from one process to another. */
+/** A campaign report as a worker sends it to the parent process. */
 export interface ToldReport {
   readonly failures: readonly Failure[]
   readonly counts: readonly (readonly [Sight, number])[]
@@ -36,10 +36,10 @@ export async function carryOut({ scenario, seeds }: Order): Promise<ToldReport> 
   return { failures, counts: [...sightings.counts], simulatedMs }
 }
 
-/** Plays seeds side by side: one process for each core, this one alone for a crew of one. */
+/** Runs seeds in parallel in worker processes. A pool of size 1 runs them in this process. */
 export class Crew {
   readonly #members: readonly ChildProcess[]
-  /** Rejects when one of them ends before it is dismissed. */
+  /** Rejects if a worker exits before the pool is closed. */
   readonly #gone: Promise<never>
 
   constructor(size: number) {
@@ -48,7 +48,7 @@ export class Crew {
     this.#gone = Promise.race(
       this.#members.map(async (member) => {
         const [code] = (await once(member, 'exit')) as [number | null]
-        throw new Error(`A process that played scenarios has ended (${code}).`)
+        throw new Error(`A worker process exited unexpectedly with code ${code}.`)
       }),
     )
     this.#gone.catch(() => undefined)
@@ -69,7 +69,7 @@ export class Crew {
     return { runs: seeds.length, failures, sightings, simulatedMs }
   }
 
-  /** Some seeds take much longer than others: whoever is done gets the next few. */
+  /** Some seeds take much longer than others, so each worker gets the next few seeds when it finishes. */
   async #share(
     scenario: string,
     seeds: readonly number[],

@@ -6,8 +6,8 @@ import type { QuorumWorld } from './quorum-world.ts'
 const HEAL_MS_MAX = 60_000
 
 /**
- * Nothing fails any more: soon somebody has to lead, and everybody to have all that was committed and
- * something that was appended since. In every other run a bare majority has to do without the rest first.
+ * Ends all faults and checks liveness: a leader must be elected soon, and every replica must get all committed
+ * records and a new one. In half of the runs, a bare majority must first make progress alone.
  */
 export async function healAndProgress(world: QuorumWorld): Promise<void> {
   const { history, nodes, random, simulation } = world
@@ -17,7 +17,7 @@ export async function healAndProgress(world: QuorumWorld): Promise<void> {
     if (node.host.state !== 'running') world.start(node)
   }
   world.every(500, 3 * HEAL_MS_MAX, () => world.append())
-  // Who still stands still is waited for; the others go on meanwhile.
+  // Wait for frozen nodes to resume. The other nodes keep running meanwhile.
   await world.run(HEAL_MS_MAX, () => nodes.every(({ host }) => !host.isFrozen))
   if (world.hasStaticVoters && random.chance(0.5)) await progressOfMajority(world)
   const before = history.records
@@ -36,7 +36,8 @@ export async function healAndProgress(world: QuorumWorld): Promise<void> {
 
 async function progressOfMajority(world: QuorumWorld): Promise<void> {
   const { firstVoters, history, random, simulation } = world
-  // Before that none of them can be missed: a new voter does not know what it has forgotten.
+  // Wait until all voters have caught up. A voter with a new disk does not know what it has lost, so until then
+  // every voter is needed.
   const haveCaughtUp = (): boolean => firstVoters.every(({ raft }) => raft?.state.newLog === null)
   if (!(await world.run(HEAL_MS_MAX, haveCaughtUp))) throw stuck(world)
   const lost = someOf(firstVoters, Math.ceil(firstVoters.length / 2) - 1, random)
@@ -47,7 +48,7 @@ async function progressOfMajority(world: QuorumWorld): Promise<void> {
   cuts.heal()
 }
 
-/** So many of them, any. */
+/** Picks `count` random nodes. */
 export function someOf(
   nodes: readonly QuorumNode[],
   count: number,
@@ -61,10 +62,12 @@ function stuck({ history, nodes }: QuorumWorld): Error {
   const found = nodes.map(({ hasToldLeader, name, raft }) => {
     if (raft === undefined) return `${name} has not started`
     const { epoch, highWatermark, isLogBusy, log, role } = raft.state
-    const busy = (isLogBusy ? ', log busy' : '') + (hasToldLeader ? '' : ', leader not told')
-    return `${name} ${role.name} of epoch ${epoch}, ${highWatermark} of ${log.endOffset}${busy}`
+    const busy =
+      (isLogBusy ? ', log busy' : '') +
+      (hasToldLeader ? '' : ', listeners not notified of the leader')
+    return `${name} is ${role.name} in epoch ${epoch}, high watermark ${highWatermark}, log end ${log.endOffset}${busy}`
   })
   return new Error(
-    `${HEAL_MS_MAX} ms after the last fault ${history.end} records: ${found.join('; ')}`,
+    `no progress ${HEAL_MS_MAX} ms after the last fault, with ${history.end} records committed: ${found.join('; ')}`,
   )
 }

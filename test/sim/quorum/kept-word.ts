@@ -3,7 +3,7 @@ import type { RaftRequest, ReplicaKey, VoteRequest } from '@samsa/raft/core'
 
 const nameOf = ({ directoryId, id }: ReplicaKey): string => `n${id} (${directoryId})`
 
-/** Who asks, and in which epoch it says that it is; undefined where a request names no directory. */
+/** Returns the sender of a request and the epoch that it claims; undefined if the request has no directory ID. */
 function askingOf(request: RaftRequest): readonly [who: ReplicaKey, epoch: number] | undefined {
   if (request.api === 'Vote') return [request.candidate, request.epoch]
   if (request.api === 'Fetch' || request.api === 'FetchSnapshot') {
@@ -13,8 +13,8 @@ function askingOf(request: RaftRequest): readonly [who: ReplicaKey, epoch: numbe
 }
 
 /**
- * What replicas have said to each other binds their disks, whatever becomes of the nodes: one vote in an
- * epoch, and no epoch below the last one that was told.
+ * Checks that replicas persist what they have sent to each other, across any crash: at most one vote per epoch, and
+ * no restart in an epoch below one that they have announced.
  */
 export class KeptWord {
   readonly #votes: Map<string, string>
@@ -25,13 +25,13 @@ export class KeptWord {
     this.#epochs = new Map()
   }
 
-  /** The replica, with an ear at what it is asked and answers. */
+  /** Wraps a replica's service to observe its requests and responses. */
   heard(replica: ReplicaKey, raft: RaftService): RaftService {
     return {
       handle: (request, answer) => {
         const asking = askingOf(request)
         if (asking !== undefined) this.#told(...asking)
-        // Who stands has voted for itself.
+        // A candidate has voted for itself.
         const vote = request.api === 'Vote' && !request.isPreVote ? request : undefined
         if (vote !== undefined) this.#given(vote.candidate, vote)
         raft.handle(request, (response) => {
@@ -45,12 +45,12 @@ export class KeptWord {
     }
   }
 
-  /** A new life on the disk begins in `epoch`. */
+  /** Checks the epoch in which a replica restarts on the same disk. */
   restarted(replica: ReplicaKey, epoch: number): void {
     const told = this.#epochs.get(nameOf(replica)) ?? 0
     if (epoch >= told) return
     throw new Error(
-      `${nameOf(replica)} starts in epoch ${epoch}, and has said that it is in ${told}`,
+      `${nameOf(replica)} restarted in epoch ${epoch}, but had already announced epoch ${told}`,
     )
   }
 
@@ -64,6 +64,6 @@ export class KeptWord {
     const first = this.#votes.get(vote)
     const its = nameOf(candidate)
     if (first === undefined) this.#votes.set(vote, its)
-    else if (first !== its) throw new Error(`${vote} has voted for ${first}, and for ${its}`)
+    else if (first !== its) throw new Error(`${vote} voted for both ${first} and ${its}`)
   }
 }

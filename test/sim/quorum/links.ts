@@ -2,7 +2,7 @@ import { type Doors, type NodeId, silentLogger, Wheel } from '@samsa/base'
 import { NetRaftTransport, QuorumListener } from '@samsa/broker/quorum'
 import type { RaftService, RaftTransport } from '@samsa/raft'
 
-/** Replicas of a simulated quorum talk as real nodes do, byte for byte. */
+/** The replicas of a simulated quorum use the same wire protocol as real nodes. */
 
 export const PORT = 9093
 export const LISTENER = 'CONTROLLER'

@@ -1,10 +1,11 @@
 /**
- * `pnpm sim [--scenario NAME] [--seed S] [--seeds N] [--trace]`: plays stories of the metadata quorum in
- * simulation, 300 seeds of each unless told otherwise; with `--seed` alone that one run, twice, and holds the
- * two traces against each other. Prints a row a story, what had to be seen and how often it was, for each
- * failure the command that does it again, and `N passed, N failed`; exits 1 when anything failed. `--trace`
- * first prints what becomes of each replica in the first of the runs, `--bail` ends with the first scenario
- * that failed.
+ * `pnpm sim [--scenario NAME] [--seed S] [--seeds N] [--trace] [--bail]`: simulates scenarios of the KRaft quorum,
+ * 300 seeds each by default, or one seed with `--seed` alone. One run is repeated to check that its trace is the
+ * same. Prints one row per scenario, how often each expected event occurred, the command that reproduces each
+ * failure, and `N passed, N failed`. Exits with 1 if anything failed.
+ *
+ * `--trace` first prints each replica's state changes in the first run. `--bail` stops after the first scenario
+ * that fails.
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
@@ -16,9 +17,9 @@ import { Sightings } from './sightings.ts'
 import { traceTo } from './trace.ts'
 
 const SEEDS = 300
-/** For fewer it is not worth to start further processes. */
+/** With fewer seeds than this, starting worker processes is not worthwhile. */
 const SEEDS_OF_ONE = 20
-/** Fewer runs, or one scenario, need not come across everything. */
+/** A campaign with fewer runs, or with only one scenario, is not required to reach every expected event. */
 const RUNS_TO_SEE_ALL = 1000
 
 const { values } = parseArgs({
@@ -41,11 +42,13 @@ const seed = Number(values.seed ?? 1)
 const seeds = Number(values.seeds ?? (values.seed === undefined ? SEEDS : 1))
 if (chosen.length === 0 || !Number.isSafeInteger(seed) || !(seeds >= 1)) {
   const names = scenarios.map(({ name }) => name).join(', ')
-  process.stderr.write(`Seeds are whole numbers. Scenarios are ${names}.\n`)
+  process.stderr.write(
+    `--seed must be an integer, --seeds at least 1, and --scenario one of: ${names}.\n`,
+  )
   process.exit(2)
 }
 
-/** The same seed is the same run, or a failure could not be looked into. */
+/** Checks that a seed is deterministic. Otherwise a failure could not be reproduced. */
 async function isRepeated(): Promise<boolean> {
   const traces: string[] = []
   const [scenario] = chosen
@@ -53,7 +56,7 @@ async function isRepeated(): Promise<boolean> {
     const { simulation } = await playScenario(scenario!, seed)
     traces.push(`${simulation.trace.hash} of ${simulation.trace.count} calls`)
   }
-  say(`${chosen[0]!.name}, seed ${seed}, twice: ${traces.join(' and ')}`)
+  say(`${chosen[0]!.name}, seed ${seed}, run twice: ${traces.join(' and ')}`)
   return traces[0] === traces[1]
 }
 
@@ -61,7 +64,7 @@ if (values.trace) {
   const [scenario] = chosen
   const world = worldOf(scenario!, seed)
   traceTo(world, say)
-  // What goes wrong is told below, with everything else.
+  // A failure is reported below, with the other results.
   await playScenario(scenario!, seed, world).catch(() => undefined)
 }
 const startMs = performance.now()

@@ -7,7 +7,7 @@ import { swarm } from './swarm.ts'
 
 const APPEND_EVERY_MS = 300
 
-/** Much happens while something is on its way to one of these. */
+/** Slow disks, so that many events happen while a disk operation is in flight. */
 const slowDisks: Partial<SimulationSettings> = {
   diskReadUs: { low: 500, high: 20_000 },
   diskWriteUs: { low: 100, high: 20_000 },
@@ -20,7 +20,7 @@ export function worldOf({ hasSwarm, options }: Scenario, seed: number): QuorumWo
   return new QuorumWorld({ ...options(seed), seed, settings: isSlow ? slowDisks : {} })
 }
 
-/** One run of a scenario: faults, then healing. Throws what was broken. */
+/** Runs a scenario once: faults, then recovery. Throws on any violation. */
 export async function playScenario(
   scenario: Scenario,
   seed: number,

@@ -5,11 +5,11 @@ import type { QuorumNode } from './quorum-node.ts'
 import type { QuorumWorld } from './quorum-world.ts'
 import { addVoter, removeVoter } from './voter-changes.ts'
 
-/** What happens in scenarios that take more than a line to tell. */
+/** Duration of a run's fault phase. This file has the scenario steps that are too long for scenarios.ts. */
 
 export const FAULTS_MS = 20_000
 
-/** Does it to whoever leads, a few times during the faults. */
+/** Applies `harm` to the current leader every `everyMs` during the fault phase. */
 export function toLeaders(
   world: QuorumWorld,
   everyMs: number,
@@ -24,8 +24,8 @@ export function toLeaders(
 }
 
 /**
- * Whoever leads reaches one follower only, and dies soon: that one has what nobody else has, may be elected
- * and dies the same way. So logs part in more than one epoch.
+ * Each leader can reach only one follower, and is killed soon. That follower has records that no other has, may be
+ * elected, and is killed the same way. Logs therefore diverge over more than one epoch.
  */
 export function befriendLeaders(world: QuorumWorld): void {
   const cuts = world.simulation.network.newCuts()
@@ -49,7 +49,10 @@ export function befriendLeaders(world: QuorumWorld): void {
   })
 }
 
-/** Has voters changed, and kills the leader once that is in its log and before it is committed. */
+/**
+ * Requests a voter change, and kills the leader after it has appended the change but before the change is
+ * committed.
+ */
 export function killInVoterChange(world: QuorumWorld, leader: QuorumNode): void {
   const node = world.random.pick(world.nodes)
   if (world.random.chance(0.5)) addVoter(world, node)
@@ -60,12 +63,12 @@ export function killInVoterChange(world: QuorumWorld, leader: QuorumNode): void 
     const { highWatermark, voters } = leader.raft!.state
     if (latestVoters(voters).offset < highWatermark) return
     isOver = true
-    world.sightings.saw('a leader is lost with a change of voters that is not committed')
+    world.sightings.saw('a leader is killed during an uncommitted voter change')
     world.restartNow(leader, 'process', 3000)
   })
 }
 
-/** A bare majority comes back, the others much later: it has to go on by itself. */
+/** Kills all nodes. A bare majority restarts long before the others, and must make progress alone. */
 export function killAll(world: QuorumWorld): void {
   const { firstVoters, history, nodes, random } = world
   const first = someOf(firstVoters, Math.floor(firstVoters.length / 2) + 1, random)
@@ -81,21 +84,25 @@ export function killAll(world: QuorumWorld): void {
 
 const LEADERLESS_MS_MAX = 1000
 
-/** Each node is stopped as by its operator, and hands over where it leads: nobody has to miss it first. */
+/**
+ * Shuts the nodes down cleanly, one at a time. A leader must hand over, so that the others need not wait for a
+ * timeout.
+ */
 export function stopOneByOne(world: QuorumWorld): void {
   world.nodes.forEach((node, index) => {
     world.after(4000 + index * 2500, () => {
       world.stopInOrder(node, 1500)
       world.after(LEADERLESS_MS_MAX, () => {
-        if (world.leader === undefined) throw new Error(`nobody leads since ${node.name} stopped`)
+        if (world.leader === undefined)
+          throw new Error(`the quorum has had no leader since ${node.name} stopped`)
       })
     })
   })
 }
 
 /**
- * Nodes get other addresses, each once the log has the last one's. Meanwhile one may be away, and is
- * configured anew when it comes back.
+ * Changes node addresses one at a time, each once the previous change is committed. One node may be down meanwhile,
+ * and gets the new addresses in its config when it restarts.
  */
 export function moveOneByOne(world: QuorumWorld): void {
   const { nodes, random } = world
@@ -109,7 +116,7 @@ export function moveOneByOne(world: QuorumWorld): void {
   })
 }
 
-/** It is committed where all voters are reached now. */
+/** Whether the current addresses of all voters are committed. */
 function hasAddresses({ nodes }: QuorumWorld, { raft }: QuorumNode): boolean {
   const { highWatermark, voters: history } = raft!.state
   const { offset, voters } = latestVoters(history)
@@ -118,28 +125,29 @@ function hasAddresses({ nodes }: QuorumWorld, { raft }: QuorumNode): boolean {
   return offset < highWatermark && voters.every(isThere)
 }
 
-/** Something happens that gives nobody a reason to elect another leader. */
+/** Runs `happen`, and checks that it does not cause a new election. */
 function keepsEpoch(world: QuorumWorld, happen: (leader: QuorumNode) => void): void {
   world.after(6000, () => {
     const { leader } = world
-    if (leader === undefined) throw new Error('nobody leads after 6 s without a fault')
+    if (leader === undefined) throw new Error('the quorum has no leader after 6 s without faults')
     const { epoch } = leader.raft!.state
     happen(leader)
     world.after(13_000, () => {
       const now = world.leader?.raft?.state.epoch
-      if (now !== epoch) throw new Error(`epoch ${epoch} was lost without need, it is ${now} now`)
+      if (now !== epoch)
+        throw new Error(`unnecessary election: the epoch changed from ${epoch} to ${now}`)
     })
   })
 }
 
-/** A machine that does not run for two seconds, and all replicas with it, costs no epoch. */
+/** Freezes all replicas for two seconds, as when their shared machine pauses. This must not cause an election. */
 export function stallTogether(world: QuorumWorld): void {
   keepsEpoch(world, () => {
     for (const { host } of world.nodes) host.freeze(2000 + world.random.fraction() * 50)
   })
 }
 
-/** A follower that nobody reached for a while comes back, and the others have not missed it. */
+/** Disconnects a follower for a while. Its return must not cause an election. */
 export function loseFollower(world: QuorumWorld): void {
   const { network } = world.simulation
   keepsEpoch(world, (leader) => {
@@ -151,8 +159,8 @@ export function loseFollower(world: QuorumWorld): void {
 }
 
 /**
- * Static voters lose their disks, one after the other: the next one once all have caught up, and have all that
- * was committed on their platters. The others know them by their ids, as before.
+ * Wipes the disks of static voters one at a time, each once all voters have caught up and flushed everything
+ * committed. The other voters still identify them by node ID.
  */
 export function replaceDisks(world: QuorumWorld): void {
   const { firstVoters, history, random } = world

@@ -38,17 +38,17 @@ export interface QuorumNodeOptions {
   readonly id: number
   readonly directoryId: Uuid
   readonly staticVoters: VoterSet
-  /** As its operator has it when it starts. */
+  /** Returns the bootstrap servers that the node's config has when it starts. */
   readonly bootstrap: () => RaftConfig['bootstrap']
   readonly history: CommittedHistory
   readonly word: KeptWord
   readonly isJoining: boolean
-  /** A snapshot after every so many records; 0 for none. */
+  /** Number of records between snapshots; 0 for no snapshots. */
   readonly snapshotRecords: number
   onFailure(node: QuorumNode, error: Error): void
 }
 
-/** As formatting leaves them: their names survive any crash. */
+/** Creates the directories as formatting does, synced so that they survive any crash. */
 export async function makeDirectories(disk: Disk): Promise<void> {
   if ((await disk.status(METADATA)) !== undefined) return
   if ((await disk.status(DATA)) === undefined) await disk.makeDirectory(DATA)
@@ -57,12 +57,12 @@ export async function makeDirectories(disk: Disk): Promise<void> {
   await disk.syncDirectory('/')
 }
 
-/** A replica on a simulated host, with a state machine of a few keys that it keeps in snapshots. */
+/** A Raft replica on a simulated host, with a small key-value state machine that it stores in snapshots. */
 export class QuorumNode {
   readonly options: QuorumNodeOptions
   readonly host: SimHost
   readonly id: number
-  /** Another one from its next life on, where somebody changes it. */
+  /** The listener's port. A change takes effect at the next start. */
   port: number
   raft: RaftNode | undefined
   log: OwnedPartitionLog | undefined
@@ -72,7 +72,7 @@ export class QuorumNode {
   readonly #values: string[]
   #appliedEnd: Offset
   #leader: LeaderAndEpoch | undefined
-  /** Undefined where a snapshot was told last. */
+  /** The last batch applied; undefined if a snapshot was loaded after it. */
   #lastBatch: CommittedBatch | undefined
   #recordsSinceSnapshot: number
   #isSnapshotting: boolean
@@ -99,14 +99,14 @@ export class QuorumNode {
     return this.host.name
   }
 
-  /** Of its disk; another one after `wipe`. */
+  /** The directory ID of the node's disk. `wipe` changes it. */
   get directoryId(): Uuid {
     return this.#directoryId
   }
 
   /**
-   * Whether it has, or had on a disk that was replaced since, everything below `end` on its platter, the
-   * last of it written in `epoch`: then it is the same as elsewhere.
+   * Whether the node has flushed everything below `end`, with the last record in `epoch`, which implies that it
+   * matches the other logs. Data on a disk that was since replaced also counts.
    */
   hasFlushed(end: number, epoch: number | undefined): boolean {
     const { log } = this
@@ -124,7 +124,7 @@ export class QuorumNode {
     return this.isRunning && this.raft!.state.role.name === 'leader'
   }
 
-  /** Whether its listeners were told who leads, as it is now. */
+  /** Whether the node's listeners have been notified of the current leader. */
   get hasToldLeader(): boolean {
     const known = this.raft?.leaderAndEpoch()
     return this.#leader?.leaderId === known?.leaderId && this.#leader?.epoch === known?.epoch
@@ -174,7 +174,7 @@ export class QuorumNode {
       log,
       staticVoters: this.options.staticVoters,
       appendLingerMs: 25,
-      // Wall clocks jump by up to an hour.
+      // Clock faults shift the wall clock by up to an hour.
       retention: { bytesMax: 8192, msMax: 1_800_000 },
       transport,
       onFailure: (error) => this.options.onFailure(this, error),
@@ -194,7 +194,7 @@ export class QuorumNode {
     void raft.start().catch(() => undefined)
   }
 
-  /** What the next life finds is an empty disk. */
+  /** Replaces the disk with an empty one for the next start. */
   wipe(directoryId: Uuid): void {
     this.host.volume.restore(this.#emptyVolume)
     this.#directoryId = directoryId
@@ -203,7 +203,7 @@ export class QuorumNode {
     this.log = undefined
   }
 
-  /** Appends where it leads; false elsewhere. */
+  /** Appends a record if this node is the leader; otherwise returns false. */
   append(value: string): boolean {
     const { raft } = this
     if (!this.isLeading || raft === undefined) return false
@@ -222,7 +222,9 @@ export class QuorumNode {
     const { history, snapshotRecords } = this.options
     for (const batch of batches) {
       if (batch.baseOffset !== this.#appliedEnd) {
-        throw new Error(`it is told of ${batch.baseOffset} after ${this.#appliedEnd}`)
+        throw new Error(
+          `received a batch at offset ${batch.baseOffset}, expected ${this.#appliedEnd}`,
+        )
       }
       this.#take(batch.records)
       this.#appliedEnd = offset(batch.lastOffset + 1)
@@ -240,23 +242,30 @@ export class QuorumNode {
     }
   }
 
-  /** Of what it knows; some nodes do so by the clock, whatever else they are about. */
+  /** Takes a snapshot of the applied state. Some scenarios call this on a timer, whatever the node is doing. */
   takeSnapshot(): void {
     if (this.#lastBatch === undefined || this.#recordsSinceSnapshot === 0) return
     if (this.host.isFrozen) return
     this.#writeSnapshot(this.#lastBatch)
   }
 
-  /** A controller decides from now on, on all that earlier ones have decided. */
+  /**
+   * Checks that a node is notified of its leadership only after it has applied all records of earlier epochs, as a
+   * controller requires.
+   */
   #follow(leader: LeaderAndEpoch): void {
     this.#leader = leader
     if (leader.leaderId !== this.id) return
     const { epoch, role } = this.raft!.state
     if (role.name !== 'leader' || epoch !== leader.epoch) {
-      throw new Error(`it is to lead in epoch ${leader.epoch}, which is over`)
+      throw new Error(
+        `was notified of its leadership of epoch ${leader.epoch}, which has already ended`,
+      )
     }
     if (this.#appliedEnd > role.epochStartOffset) return
-    throw new Error(`it is to lead at ${this.#appliedEnd}, and began at ${role.epochStartOffset}`)
+    throw new Error(
+      `was notified of its leadership at offset ${this.#appliedEnd}, but its epoch starts at ${role.epochStartOffset}`,
+    )
   }
 
   #writeSnapshot({ appendTimestampMs, leaderEpoch: epoch }: CommittedBatch): void {
@@ -269,7 +278,7 @@ export class QuorumNode {
       .map((name) => metadataRecord(topicRecordSchema, topicRecord({ name })))
     const id = { offset: this.#appliedEnd, epoch: leaderEpoch(epoch) }
     const content = { id, lastContainedLogTimestampMs: appendTimestampMs, records }
-    // After this call: the listeners are told before the replica knows that they were.
+    // Defer the snapshot: listeners are notified of a commit before the replica records that they were.
     this.host.doors.clock.afterIo(() => {
       raft
         .createSnapshot(content)
@@ -283,10 +292,10 @@ export class QuorumNode {
     })
   }
 
-  /** Somebody may begin with it, long after the log before it is gone. */
+  /** Checks the voters in a snapshot, because a replica may start from it long after the earlier log was deleted. */
   async #checkSnapshot(id: SnapshotStream['id']): Promise<void> {
     const { disk } = this.host.doors
-    // It may have been let go already, for a newer one.
+    // The snapshot may already have been deleted in favor of a newer one.
     const name = `${METADATA}/${snapshotFileName(id)}`
     const written = await readSnapshotFile(disk, name, id, simulatedTools())
     if (written === undefined || written.voters === null) return

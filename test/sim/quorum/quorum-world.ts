@@ -15,17 +15,17 @@ export interface QuorumWorldOptions {
   readonly seed: number
   readonly voters: number
   readonly observers?: number
-  /** 0: the configuration says who votes; 1: the log does (KIP-853). */
+  /** 0: static voters from the config; 1: dynamic voters from the log (KIP-853). */
   readonly kraftVersion?: 0 | 1
   readonly snapshotRecords?: number
-  /** Observers ask to become voters by themselves. */
+  /** Observers add themselves as voters automatically. */
   readonly isJoining?: boolean
   readonly settings?: Partial<SimulationSettings>
 }
 
 const THICK_MS = 200
 const THICK_EVERY_MS = 10
-/** Many times what a quorum needs, whatever goes wrong. */
+/** Limit that detects busy loops. It is many times what a quorum needs under any fault. */
 const EVENTS_PER_MS_MAX = 5
 
 /** Replicas of a metadata log on simulated hosts, checked after every event. */
@@ -78,7 +78,7 @@ export class QuorumWorld {
     this.checkers = new Checkers(this.nodes, this.history, this.sightings)
   }
 
-  /** Those that vote as long as nobody changes that. */
+  /** The initial voters. */
   get firstVoters(): readonly QuorumNode[] {
     return this.nodes.slice(0, this.#options.voters)
   }
@@ -87,14 +87,14 @@ export class QuorumWorld {
     return (this.#options.kraftVersion ?? 0) === 0
   }
 
-  /** Who leads, and is awake; the one of the latest epoch. */
+  /** The leader with the highest epoch, ignoring frozen nodes. */
   get leader(): QuorumNode | undefined {
     return this.nodes
       .filter((node) => node.isLeading && !node.host.isFrozen)
       .sort((a, b) => b.raft!.state.epoch - a.raft!.state.epoch)[0]
   }
 
-  /** With `kraft.version` 1 formatting says who votes first. */
+  /** Formats the initial voters. This is needed only with `kraft.version` 1. */
   async format(): Promise<void> {
     const { kraftVersion = 0, voters } = this.#options
     if (kraftVersion === 0) return
@@ -118,13 +118,16 @@ export class QuorumWorld {
     node.start().catch((error: unknown) => this.#failed(node, error as Error))
   }
 
-  /** A node ends when its disk refuses something; somebody mends that and starts the machine anew. */
+  /**
+   * Handles a node's failure. After an injected disk error the disk is repaired and the host rebooted; any other
+   * error fails the run.
+   */
   #failed(node: QuorumNode, error: Error): void {
     if (!this.disks.isCauseOf(node, error)) {
       return this.simulation.fail(new Error(`${node.name}: ${error.message}`, { cause: error }))
     }
-    this.sightings.saw('a disk refuses something and its node ends')
-    // What a failed sync was to make durable may be gone, and only a power cut shows that.
+    this.sightings.saw('a disk error stops a node')
+    // Data that a failed sync did not persist may be lost, which only a power loss reveals.
     this.after(0, () => this.restartNow(node, 'dropUnsynced', 2000))
   }
 
@@ -132,12 +135,12 @@ export class QuorumWorld {
     if (node.host.state === 'running') node.host.kill(mode)
   }
 
-  /** Killed soon, among records; back after `downMs`. */
+  /** Kills the node soon, during a burst of appends, and restarts it after `downMs`. */
   restart(node: QuorumNode, mode: KillMode, downMs: number): void {
     this.amidRecords(() => this.restartNow(node, mode, downMs))
   }
 
-  /** Only between two events of the node. */
+  /** Kills the node now and restarts it after `downMs`. Call only between two of the node's events. */
   restartNow(node: QuorumNode, mode: KillMode, downMs: number): void {
     if (node.host.state !== 'running') return
     node.host.kill(mode)
@@ -146,18 +149,18 @@ export class QuorumWorld {
     })
   }
 
-  /** As its operator does: it hands over first, and is away for a while. */
+  /** Shuts the node down cleanly, so that a leader hands over first, and restarts it after `downMs`. */
   stopInOrder(node: QuorumNode, downMs: number): void {
     const { raft } = node
     if (!node.isRunning || raft === undefined) return
     raft.close().then(
-      // Its machine goes as well: nobody is told that connections are refused.
+      // The host goes down too, so connection attempts time out instead of being refused.
       () => this.after(0, () => this.restartNow(node, 'keepAll', downMs)),
       (error: unknown) => this.#failed(node, error as Error),
     )
   }
 
-  /** Does it soon, and has records come thick around it: who is hit then has much under way. */
+  /** Runs `happen` soon, during a burst of appends, so that the affected node has a lot of work in flight. */
   amidRecords(happen: () => void): void {
     const { nowMs } = this.simulation
     if (nowMs >= this.#thickUntilMs) {
@@ -167,12 +170,12 @@ export class QuorumWorld {
     this.after(this.random.fraction() * THICK_MS, happen)
   }
 
-  /** An empty disk in place of the one that `node` had; it has to be down. */
+  /** Replaces the disk of `node` with an empty one. The node must be down. */
   wipe(node: QuorumNode, life: number): void {
     node.wipe(directoryOf(node.id, life))
   }
 
-  /** Killed, and reached at another port from then on, which the others' configurations say when they start. */
+  /** Kills the node and restarts it on another port. The other nodes' configs have that port from their next start. */
   move(node: QuorumNode): void {
     this.kill(node, 'process')
     node.port += 1
@@ -185,14 +188,14 @@ export class QuorumWorld {
     this.simulation.after(delayMs, run)
   }
 
-  /** One more record where somebody leads. */
+  /** Appends one record, if there is a leader. */
   append(): boolean {
     const isAppended = this.leader?.append(`v${this.#appended}`) ?? false
     if (isAppended) this.#appended++
     return isAppended
   }
 
-  /** Does it again and again, `everyMs` apart, until `untilMs` have passed. */
+  /** Calls `run` every `everyMs` until `untilMs` have passed. */
   every(everyMs: number, untilMs: number, run: () => void): void {
     const endMs = this.simulation.nowMs + untilMs
     const again = (): void => {
@@ -203,7 +206,7 @@ export class QuorumWorld {
     this.after(everyMs, again)
   }
 
-  /** Runs for `ms` or until `isDone`; true when it is done. */
+  /** Runs the simulation for `ms` or until `isDone`. Returns true if `isDone` was met. */
   async run(ms: number, isDone: () => boolean = () => false): Promise<boolean> {
     const { events, reason } = await this.simulation.run({
       untilMs: this.simulation.nowMs + ms,
@@ -213,9 +216,10 @@ export class QuorumWorld {
         return isDone()
       },
     })
-    // Replicas that have nothing to wait for ask for the same again and again.
-    if (reason === 'events') throw new Error(`${events} events in less than ${ms} ms`)
-    if (reason === 'idle') throw new Error('nothing is left to happen, and that is never so')
+    // Too many events mean that replicas repeat requests without waiting.
+    if (reason === 'events') throw new Error(`busy loop: ${events} events in less than ${ms} ms`)
+    if (reason === 'idle')
+      throw new Error('the simulation has no pending events, but a running quorum always has some')
     return reason === 'until'
   }
 }

@@ -17,13 +17,13 @@ import { addVoter, removeVoter } from './voter-changes.ts'
 
 type WorldOptions = Omit<QuorumWorldOptions, 'seed' | 'settings'>
 
-/** What happens to a quorum, beside the faults that every run has. */
+/** The events that a run applies to a quorum, in addition to the random faults. */
 export interface Scenario {
   readonly name: string
   readonly options: (seed: number) => WorldOptions
-  /** Begins with everybody started; what it plans happens while the swarm is at work. */
+  /** Schedules the events. Called once all nodes are started; the events run alongside the random faults. */
   readonly play: (world: QuorumWorld) => void
-  /** False for stories that are about the absence of other faults. */
+  /** False for scenarios that must run without random faults. */
   readonly hasSwarm?: boolean
 }
 
@@ -48,7 +48,7 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'leader-frozen',
     options: three,
-    // For 1 to 60 seconds, short and long ones alike: some wake in a world that has long gone on.
+    // Freeze for 1 to 60 seconds, log-uniformly, so that some leaders resume long after they were replaced.
     play: (world) =>
       toLeaders(world, 7000, ({ host }) => host.freeze(1000 * 60 ** world.random.fraction())),
   },
@@ -74,7 +74,7 @@ export const scenarios: readonly Scenario[] = [
       const cuts = simulation.network.newCuts()
       toLeaders(world, 6000, (leader) => {
         cuts.heal()
-        // With as many others as leave the rest a majority.
+        // Put as many voters on the leader's side as still leaves the other side a majority.
         const others = firstVoters.filter((node) => node !== leader)
         const friends = someOf(others, Math.ceil(firstVoters.length / 2) - 2, random)
         cuts.split([leader, ...friends].map(({ name }) => name))
@@ -115,7 +115,7 @@ export const scenarios: readonly Scenario[] = [
         const node = world.random.pick(world.nodes)
         if (world.random.chance(0.6)) addVoter(world, node)
         else removeVoter(world, node)
-        // Some are written before the change is committed.
+        // Some of these snapshots are written before the voter change is committed.
         const other = world.random.pick(world.nodes)
         world.after(world.random.fraction() * 20, () => other.takeSnapshot())
       }),
@@ -154,7 +154,7 @@ export const scenarios: readonly Scenario[] = [
     play: (world) => {
       const cuts = world.simulation.network.newCuts()
       world.every(8000, FAULTS_MS, () => {
-        // Away for so long that the others have cut their logs meanwhile.
+        // Keep the node down long enough for the others to delete the log that it needs.
         const node = world.random.pick(world.nodes)
         if (world.random.chance(0.5)) return world.restart(node, 'process', 7000)
         cuts.isolate(node.name)
@@ -180,7 +180,7 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'addresses-change',
     options: () => ({ voters: 3, observers: 1, kraftVersion: 1 }),
-    // Who is running while all others move would find nobody any more.
+    // No random faults: a node that misses all address changes could not find any other node.
     hasSwarm: false,
     play: (world) => moveOneByOne(world),
   },

@@ -1,25 +1,25 @@
 import { latestVoters, type RaftState } from '@samsa/raft/core'
 
 /**
- * States that a campaign has to reach, or it has proved less than it says. Each is seen by comparing what
- * a replica was with what it is.
+ * Events that a campaign must reach; otherwise they are untested. Most are detected by comparing a replica's state
+ * before and after a step.
  */
 export const sights = [
-  'a log is cut',
-  'a log is cut over two epochs',
+  'a log is truncated',
+  'a log is truncated across two epochs',
   'a snapshot is fetched',
-  'a snapshot takes the place of a log',
-  'a pre-vote is refused',
+  'a snapshot replaces a log',
+  'a pre-vote is rejected',
   'an election has no winner',
-  'a leader resigns because others are silent',
+  'a leader resigns after losing contact with a majority',
   'a leader learns of a later epoch',
   'voters change',
-  'a change of voters is cut off',
-  'voters are asked for',
+  'a voter change is truncated',
+  'a voter change request succeeds',
   'a leader commits in its epoch',
   'a bare majority commits by itself',
-  'a leader is lost with a change of voters that is not committed',
-  'a disk refuses something and its node ends',
+  'a leader is killed during an uncommitted voter change',
+  'a disk error stops a node',
   'a static voter loses its disk',
 ] as const
 export type Sight = (typeof sights)[number]
@@ -39,7 +39,7 @@ export class Sightings {
     for (const [sight, count] of other.counts) this.saw(sight, count)
   }
 
-  /** What has not been seen once. */
+  /** The expected events that never occurred. */
   get missing(): readonly Sight[] {
     return sights.filter((sight) => this.counts.get(sight) === 0)
   }
@@ -49,17 +49,18 @@ export class Sightings {
     this.#compareRoles(before, after)
     const [one, other] = [latestVoters(before.voters), latestVoters(after.voters)]
     if (one.voters === other.voters || one.voters.length === other.voters.length) return
-    // Who learns for the first time who votes has seen nothing change.
+    // A replica that learns the voter set for the first time has not seen a change.
     if (one.voters.length === 0 || other.voters.length === 0) return
-    this.saw(other.offset < one.offset ? 'a change of voters is cut off' : 'voters change')
+    this.saw(other.offset < one.offset ? 'a voter change is truncated' : 'voters change')
   }
 
   #compareLogs({ log: before }: RaftState, { log: after, role }: RaftState): void {
     if (after === before) return
-    if (after.startOffset > before.endOffset) this.saw('a snapshot takes the place of a log')
+    if (after.startOffset > before.endOffset) this.saw('a snapshot replaces a log')
     if (after.endOffset >= before.endOffset || role.name !== 'follower') return
-    this.saw('a log is cut')
-    if (before.epochs.length > after.epochs.length + 1) this.saw('a log is cut over two epochs')
+    this.saw('a log is truncated')
+    if (before.epochs.length > after.epochs.length + 1)
+      this.saw('a log is truncated across two epochs')
   }
 
   #compareRoles(before: RaftState, after: RaftState): void {
@@ -69,14 +70,14 @@ export class Sightings {
       if (one.name !== 'follower' || one.snapshot === null) this.saw('a snapshot is fetched')
     }
     if (one.name === 'prospective' && other.name === 'prospective') {
-      if (other.rejected.length > one.rejected.length) this.saw('a pre-vote is refused')
+      if (other.rejected.length > one.rejected.length) this.saw('a pre-vote is rejected')
     }
     if (one.name === 'candidate' && other.name === 'prospective') {
       this.saw('an election has no winner')
     }
     if (one.name !== 'leader') return
     if (other.name === 'resigned' && !after.isStopping) {
-      this.saw('a leader resigns because others are silent')
+      this.saw('a leader resigns after losing contact with a majority')
     }
     if (other.name !== 'leader' && after.epoch > before.epoch) {
       this.saw('a leader learns of a later epoch')

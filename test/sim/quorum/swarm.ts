@@ -2,7 +2,7 @@ import { crashModes, type Prng, type SimCuts } from '@samsa/testkit'
 import type { QuorumNode } from './quorum-node.ts'
 import type { QuorumWorld } from './quorum-world.ts'
 
-/** How often each fault happens, times a second in the whole quorum; many are 0 in a given run. */
+/** Rate of each fault, per second across the whole quorum. Many rates are 0 in any one run. */
 export interface FaultRates {
   readonly kill: number
   readonly powerCut: number
@@ -17,7 +17,7 @@ export interface FaultRates {
   readonly heal: number
 }
 
-/** Every run has its own mix: faults that are rare together hide each other where all are common. */
+/** Picks a random mix of faults for this run. If all faults were always enabled, they would mask each other. */
 export function ratesOf(random: Prng): FaultRates {
   const rate = (max: number): number => (random.chance(0.5) ? 0 : random.fraction() * max)
   return {
@@ -37,7 +37,7 @@ export function ratesOf(random: Prng): FaultRates {
 
 const EVERY_MS = 200
 
-/** Faults for `forMs` from now on, beside whatever else happens. What others have cut stays cut. */
+/** Injects random faults for the next `forMs`, alongside the scenario. Links that the scenario has cut stay cut. */
 export function swarm(
   world: QuorumWorld,
   forMs: number,
@@ -69,7 +69,7 @@ export function swarm(
   })
 }
 
-/** Two parts that do not reach each other. */
+/** Splits the network into two random sides that cannot reach each other. */
 function split({ nodes, random }: QuorumWorld, cuts: SimCuts): void {
   cuts.split(nodes.filter(() => random.chance(0.5)).map(({ name }) => name))
 }

@@ -1,7 +1,7 @@
 import { latestVoters, type RaftState } from '@samsa/raft/core'
 import type { QuorumWorld } from './quorum-world.ts'
 
-/** Writes a line whenever a replica has become another one, for who looks into a seed. */
+/** Writes a line whenever a replica's state changes, for debugging a seed. */
 export function traceTo(world: QuorumWorld, say: (line: string) => void): void {
   const last = new Map<string, string>()
   world.checkers.tell = ({ name }, state) => {
@@ -22,7 +22,7 @@ function textOf({
   voters,
 }: RaftState): string {
   const leader = role.name === 'follower' ? ` of n${leaderId}` : ''
-  const busy = isLogBusy ? ', being changed' : ''
+  const busy = isLogBusy ? ', log busy' : ''
   const ids = latestVoters(voters).voters.map(({ id }) => `n${id}`)
   return (
     `${role.name}${leader} in epoch ${epoch}; log ${log.startOffset} to ${log.endOffset}${busy}; ` +

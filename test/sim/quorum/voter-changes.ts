@@ -5,7 +5,7 @@ import { LISTENER } from './links.ts'
 import type { QuorumNode } from './quorum-node.ts'
 import type { QuorumWorld } from './quorum-world.ts'
 
-/** Somebody changes who votes, as `kafka-metadata-quorum add-controller` and its like do. */
+/** Requests a voter change, as `kafka-metadata-quorum add-controller` does. */
 
 export function addVoter(world: QuorumWorld, node: QuorumNode): void {
   ask(world, {
@@ -26,9 +26,9 @@ function ask(world: QuorumWorld, request: RaftRequest): void {
   const raft = world.leader?.raft
   raft?.handle(request, (response) => {
     if ((response as ChangeVotersResponse).error !== 'NONE') return
-    world.sightings.saw('voters are asked for')
+    world.sightings.saw('a voter change request succeeds')
     const { highWatermark, voters } = raft.state
     if (latestVoters(voters).offset < highWatermark) return
-    throw new Error('a change of voters is said to be done before it is committed')
+    throw new Error('a voter change was acknowledged before it was committed')
   })
 }

@@ -3,36 +3,36 @@ import type { Start } from './samples.ts'
 
 interface Rule {
   readonly region: RegExp
-  /** All starts by default. */
+  /** The kinds of start that the rule applies to; all by default. */
   readonly start?: RegExp
   readonly why: string
 }
 
-/** What Apache Kafka 4.3.1 takes for good as well, since nothing it looks at says otherwise. */
+/** Corruption that Apache Kafka 4.3.1 also accepts, because none of its checks detects it. */
 const rules: readonly Rule[] = [
   {
     region: /^\.log: (base offset|leader epoch)$/,
-    why: 'no CRC covers where a batch lies, nor its leader epoch',
+    why: 'the CRC covers neither the base offset nor the leader epoch of a batch',
   },
   {
     region: /^\.log: /,
     start: /^clean$/,
-    why: 'a clean start reads no batches, and a consumer looks at their CRC',
+    why: 'a clean start reads no batches, and consumers check the CRC',
   },
   {
     region: /^\.log: /,
     start: /^unclean$/,
-    why: 'below the recovery point nothing is read, and a consumer looks at the CRC',
+    why: 'nothing below the recovery point is read at startup, and consumers check the CRC',
   },
   {
     region: /^(leader-epoch|log-start-offset|recovery-point-offset)-checkpoint: /,
-    why: 'a checkpoint that is well formed is believed',
+    why: 'a well-formed checkpoint is trusted',
   },
   {
     region: /^\.txnindex: /,
-    why: 'an entry that can be true is believed',
+    why: 'a plausible index entry is trusted',
   },
-  { region: /^partition\.metadata: /, why: 'an id that is well formed is believed' },
+  { region: /^partition\.metadata: /, why: 'a well-formed topic ID is trusted' },
 ]
 
 export function apacheRule({ region }: Damage, start: Start): string | undefined {

@@ -4,16 +4,16 @@ import { BatchView } from '@samsa/protocol'
 import type { WrittenBatch } from './promises.ts'
 import { tools } from './storage-node.ts'
 
-/** What a consumer gets that reads a log from its start, and looks at the CRC of what it is given. */
+/** What a consumer receives when it reads a log from the start and checks each batch's CRC. */
 export interface Consumed {
   readonly startOffset: number
   readonly endOffset: number
   readonly batches: readonly WrittenBatch[]
-  /** Why it got no further; empty at the end. */
+  /** Why the consumer stopped early; empty if it reached the end. */
   readonly stopped: '' | 'an error' | 'its CRC check'
 }
 
-/** More reads than any sample has batches: a log that goes round is none. */
+/** Limit that detects an endless read loop. No sample has this many batches. */
 const READS_MAX = 1000
 
 export async function consume(log: PartitionLog): Promise<Consumed> {
@@ -21,7 +21,7 @@ export async function consume(log: PartitionLog): Promise<Consumed> {
   const batches: WrittenBatch[] = []
   let at: number = startOffset
   for (let reads = 0; at < endOffset; reads += 1) {
-    if (reads === READS_MAX) throw new Error(`${log.name}: reads go round at ${at}`)
+    if (reads === READS_MAX) throw new Error(`${log.name}: endless read loop at offset ${at}`)
     const options = { maxBytes: 1, upTo: endOffset, minOneBatch: true }
     const got = await new Promise<LogRead>((resolve) => log.read(offset(at), options, resolve))
     const bytes = Buffer.concat(got.pieces)
@@ -33,7 +33,7 @@ export async function consume(log: PartitionLog): Promise<Consumed> {
       return { startOffset, endOffset, batches, stopped: 'its CRC check' }
     }
     batches.push({ baseOffset: batch.baseOffset, nextOffset: batch.nextOffset, bytes })
-    // A consumer goes on behind what it was given, whatever it asked for.
+    // A consumer continues after the batch that it received, whichever offset it requested.
     at = Math.max(at + 1, batch.nextOffset)
   }
   return { startOffset, endOffset, batches, stopped: '' }

@@ -4,34 +4,34 @@ import { type CrashKind, crashKinds, type CrashScript, record } from './crash-po
 
 export interface CampaignOptions {
   readonly seed: number
-  /** Of so many crashes one is tried, another one for each seed; 1 for all. */
+  /** Try about one in `stride` crashes, chosen by the seed; 1 tries all. */
   readonly stride: number
-  /** Only this operation, counted from 0, and this kind. */
+  /** Crash only before this disk operation (counted from 0), and only with this `kind`. */
   readonly operation?: number | undefined
   readonly kind?: CrashKind | undefined
 }
 
 export interface CrashFailure {
   readonly what: string
-  /** What happens once more with this command. */
+  /** The command that reproduces the failure. */
   readonly command: string
 }
 
 export interface ScriptReport {
   readonly script: string
   readonly operations: number
-  /** Operations × kinds. */
+  /** Number of possible crashes: operations × kinds of crash. */
   readonly crashes: number
-  /** Those that differ from the one before them. */
+  /** Number of possible crashes whose state differs from that of the previous operation. */
   readonly distinct: number
   readonly tried: number
   readonly failures: readonly CrashFailure[]
 }
 
-/** A script that works is of no use when every crash fails: a few say enough. */
+/** Stop a script after this many failures. If every crash fails, more of them add no information. */
 const FAILURES_MAX = 3
 
-/** Crashes a node at the disk operations of a script. */
+/** Crashes a node before the disk operations of a script, and checks each recovery. */
 export async function crashEverywhere(
   script: CrashScript,
   options: CampaignOptions,

@@ -6,13 +6,13 @@ import type { TopicPromises } from './promises.ts'
 import { configOf, DIRECTORIES, openNode, type StorageNode } from './storage-node.ts'
 import { appendTo, batchAt, nextPlace } from './writer.ts'
 
-/** Longer than deleted files and folders stay. */
+/** Longer than the delay before deleted files and directories are removed. */
 const REMOVAL_MS = 200
 const POLL_MS = 10
 
 /**
- * A crash at a point of a script. The directories are opened three times: after the crash, after another
- * one right behind that start, and after a clean stop. Throws what does not hold.
+ * Crashes a node at one point of a script. The log directories are then opened three times: after the crash, after
+ * a second crash right after that start, and after a clean shutdown. Throws on any violation.
  */
 export async function crashAt(point: CrashPoint, kind: CrashKind, seed: number): Promise<void> {
   const simulation = new Simulation({ seed })
@@ -36,7 +36,7 @@ export async function crashAt(point: CrashPoint, kind: CrashKind, seed: number):
     return views
   })
   const last = await simulation.complete(() => look(host))
-  same('after a clean stop', last.views, written)
+  same('after a clean shutdown', last.views, written)
 }
 
 interface Look {
@@ -45,8 +45,8 @@ interface Look {
 }
 
 /**
- * Starts a node and reads all that it has, once nothing is on its way to another directory any more: a
- * copy may hold what has been compacted away, or lack what is gone.
+ * Starts a node and reads all its logs. Waits first for moves between log directories to finish, because the copy
+ * may still have records that were compacted away, or lack ones that were deleted.
  */
 async function look(host: SimHost): Promise<Look> {
   const node = await openNode(host)
@@ -73,13 +73,13 @@ function same(when: string, got: readonly LogView[], expected: readonly LogView[
   let at = 0
   while (one[at] === other[at]) at += 1
   const [now, before] = [one, other].map((print) => print.slice(Math.max(0, at - 60), at + 60))
-  throw new Error(`${when} there is …${now}…, before it was …${before}…`)
+  throw new Error(`the logs changed ${when}: now …${now}…, before …${before}…`)
 }
 
-/** Writes nothing in the scripts: it has no open transaction. */
+/** A producer that no script uses, so it has no open transaction. */
 const WITNESS = 50
 
-/** Every topic takes a batch, and knows it again when it is sent twice. */
+/** Checks that every topic accepts a new batch, and detects it as a duplicate when it is sent again. */
 async function goOn(
   node: StorageNode,
   topics: readonly TopicPromises[],
@@ -93,16 +93,17 @@ async function goOn(
     const next = { ...topic, leaderEpoch: topic.leaderEpoch + 1 }
     const batch = batchAt(next, place, { producer: WITNESS, timestamp, key: 0 })
     const first = await appendTo(log, batch)
-    if (first.errorCode !== 0) throw new Error(`${name} answers error ${first.errorCode}`)
+    if (first.errorCode !== 0)
+      throw new Error(`an append to ${name} returned error code ${first.errorCode}`)
     const second = await appendTo(log, batch)
     if (!second.isDuplicate || second.baseOffset !== batch.baseOffset) {
-      throw new Error(`${name} does not know the batch at ${batch.baseOffset} again`)
+      throw new Error(`${name} did not detect the batch at ${batch.baseOffset} as a duplicate`)
     }
   }
   return viewsOf(node)
 }
 
-/** What was deleted goes, also what a crash left of it. */
+/** Checks that deleted files are removed, including those that a crash left behind. */
 async function checkLeftovers(host: SimHost): Promise<void> {
   const { clock } = host.doors
   await new Promise<void>((resolve) => clock.setTimer(REMOVAL_MS, resolve))

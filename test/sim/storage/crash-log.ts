@@ -1,8 +1,8 @@
 /**
  * `pnpm crash:log [--seed S] [--stride N] [--bail] [--script NAME] [--operation N] [--kind KIND]`: crashes a node
- * before every disk operation of every script, in every way a disk can be left behind, and holds what is
- * found afterwards against what was promised. Prints a row a script and the totals, and for each failure
- * the command that does it again; exits 1 then.
+ * before every disk operation of every script, with every kind of crash, and checks the recovered logs against the
+ * guarantees given before the crash. Prints one row per script, the totals, and the command that reproduces each
+ * failure. Exits with 1 if anything failed.
  */
 import { parseArgs } from 'node:util'
 import { crashEverywhere } from './crash-campaign.ts'
@@ -29,7 +29,9 @@ const scripts = crashScripts.filter(({ name }) => (values.script ?? name) === na
 const kind = crashKinds.find((known) => known === values.kind)
 if (scripts.length === 0 || (values.kind !== undefined && kind === undefined)) {
   const names = crashScripts.map(({ name }) => name).join(', ')
-  process.stderr.write(`Scripts are ${names}; kinds are ${crashKinds.join(', ')}.\n`)
+  process.stderr.write(
+    `--script must be one of: ${names}. --kind must be one of: ${crashKinds.join(', ')}.\n`,
+  )
   process.exit(2)
 }
 
@@ -57,6 +59,6 @@ for (const script of scripts) {
 const seconds = ((performance.now() - startMs) / 1000).toFixed(0)
 say(
   `${scripts.length} scripts, ${operations} operations x ${crashKinds.length} kinds of crash = ${crashes}; ` +
-    `${distinct} of them differ, ${tried} tried in ${seconds} s, seed ${seed}: ${failed} failures`,
+    `${distinct} distinct, ${tried} tried in ${seconds} s, seed ${seed}: ${failed} failures`,
 )
 process.exitCode = failed === 0 ? 0 : 1

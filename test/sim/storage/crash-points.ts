@@ -11,29 +11,29 @@ import { Hand } from './hand.ts'
 import type { TopicPromises } from './promises.ts'
 import { format } from './storage-node.ts'
 
-/** Something that is done to a node's logs, with at least a hundred disk operations. */
+/** A sequence of operations on a node's logs. It must cause at least a hundred disk operations. */
 export interface CrashScript {
   readonly name: string
   readonly limits?: Partial<LogLimits>
   run(hand: Hand): Promise<void>
 }
 
-/** `process` is a SIGKILL, the others are power cuts. */
+/** `process` is a SIGKILL; the other kinds are power losses. */
 export type CrashKind = 'process' | CrashMode
 export const crashKinds: readonly CrashKind[] = ['process', ...crashModes]
 
-/** The moment before a disk operation takes effect. */
+/** The state just before a disk operation takes effect. */
 export interface CrashPoint {
   readonly operation: string
   readonly image: VolumeImage
   readonly topics: readonly TopicPromises[]
-  /** Neither the disk nor a promise has changed since the point before: a crash here is the same. */
+  /** True if neither the disk nor a guarantee has changed since the previous point, so a crash here is equivalent. */
   readonly isSame: boolean
 }
 
 const reading = new Set(['status', 'list', 'volume', 'read', 'close'])
 
-/** What a script did to its disk. */
+/** The disk operations that a script performed. */
 export interface Recording {
   readonly points: readonly CrashPoint[]
   /** Methods of the disk door that were called. */
@@ -41,8 +41,8 @@ export interface Recording {
 }
 
 /**
- * Runs a script once, and keeps the disk and the promises as they were before each operation. Rejects when
- * a promise is broken without any crash.
+ * Runs a script once, and records the disk and the guarantees before each disk operation. Rejects if a guarantee is
+ * violated without any crash.
  */
 export async function record(script: CrashScript, seed: number): Promise<Recording> {
   const simulation = new Simulation({ seed })
@@ -57,7 +57,7 @@ export async function record(script: CrashScript, seed: number): Promise<Recordi
     try {
       return hand.promises()
     } catch (error) {
-      // Thrown here it would be a failure of the disk.
+      // Throwing from the watcher would appear to the node as a disk failure, so rethrow later.
       broken.push(error)
       return []
     }

@@ -4,7 +4,7 @@ import { kindOf, type Region, regionsOf } from './regions.ts'
 export const damageKinds = ['flip', 'zero', 'cut'] as const
 export type DamageKind = (typeof damageKinds)[number]
 
-/** One file with something wrong in one region. */
+/** A corruption of one region of one file. */
 export interface Damage {
   readonly path: string
   readonly region: string
@@ -13,14 +13,14 @@ export interface Damage {
   readonly bytes: Uint8Array
 }
 
-/** Longest stretch of zeros; a lost block of a disk begins like this. */
+/** Maximum number of bytes to zero. This resembles the start of a lost disk block. */
 const ZEROS_MAX = 64
 
 function pick<Item>(random: Prng, items: readonly Item[]): Item {
   return items[random.integer(items.length)]!
 }
 
-/** Draws the kind of file first, then the region: rare ones come as often as others. */
+/** Picks the kind of file first and then the region, so that rare ones are chosen as often as common ones. */
 export function drawDamage(random: Prng, files: ReadonlyMap<string, Uint8Array>): Damage {
   const paths = [...files.keys()]
   for (;;) {

@@ -7,7 +7,10 @@ import type { SweepCase } from './sweep.ts'
 
 const LINES_MAX = 4
 
-/** What kafka-dump-log says of a damaged file; nothing without the kit, or of files it cannot read. */
+/**
+ * Returns the output of kafka-dump-log for a corrupt file. Empty without the peers kit, or for file types that the
+ * tool cannot read.
+ */
 export async function dumped({ damage }: SweepCase): Promise<readonly string[]> {
   const kit = process.env['SAMSA_PEERS_KIT']
   const name = damage.path.slice(damage.path.lastIndexOf('/') + 1)

@@ -6,15 +6,15 @@ import { configOf, openNode, type StorageNode } from './storage-node.ts'
 import { appendTo, batchAt, type BatchOptions, markerAt, nextPlace } from './writer.ts'
 
 /**
- * What scripts work with: each method does something to a node's logs and notes what was promised. One
- * partition for each topic; it is made when it is first named.
+ * The API for crash scripts: each method operates on a node's logs and records the guarantee that it received. Each
+ * topic has one partition and is created on first use.
  */
 export class Hand {
   readonly random: Prng
   readonly #host: SimHost
   readonly #limits: Partial<LogLimits>
   readonly #topics: Map<string, TopicPromises>
-  /** Topics whose high watermark stands still. */
+  /** Topics whose high watermark is held back. */
   readonly #held: Set<string>
   #node: StorageNode | undefined
 
@@ -27,7 +27,7 @@ export class Hand {
     this.#node = undefined
   }
 
-  /** All that is known and promised at this moment. Throws where a log broke a promise already. */
+  /** Returns the current guarantees of all topics. Throws if a log has already violated one. */
   promises(): readonly TopicPromises[] {
     for (const [name, topic] of this.#topics) {
       const log = this.#node?.manager.get(name, 0)
@@ -43,7 +43,7 @@ export class Hand {
     this.#node = await openNode(this.#host, { limits: this.#limits, highWatermark })
   }
 
-  /** Stops the node cleanly, or lets go of everything as a crash does, and starts it again. */
+  /** Stops the node cleanly, or abandons its state as a crash would, and starts it again. */
   async restart(how: 'cleanly' | 'as after a crash'): Promise<void> {
     const { manager, memory } = this.#running()
     if (how === 'cleanly') {
@@ -66,7 +66,7 @@ export class Hand {
     await this.burst(name, 1, options)
   }
 
-  /** Several batches at once, as pipelining producers send them. */
+  /** Appends several batches concurrently, as a pipelining producer does. */
   async burst(name: string, batches: number, options: BatchOptions = {}): Promise<void> {
     const log = await this.#log(name)
     let place = nextPlace(this.#topic(name), log, options.producer ?? 1)
@@ -82,7 +82,7 @@ export class Hand {
     await Promise.all(appended)
   }
 
-  /** Ends the transaction that the producer's transactional batches began. */
+  /** Commits or aborts the producer's open transaction. */
   async end(name: string, producer: number, outcome: 'commit' | 'abort'): Promise<void> {
     const log = await this.#log(name)
     const topic = this.#topic(name)
@@ -98,8 +98,9 @@ export class Hand {
     const name = log.topic
     this.#change(name, { attempted: [...this.#topic(name).attempted, batch] })
     const { errorCode, baseOffset } = await appendTo(log, batch, origin)
-    if (errorCode !== 0) throw new Error(`an append to ${name} answered error ${errorCode}`)
-    if (baseOffset !== batch.baseOffset) throw new Error(`${name}: appended at ${baseOffset}`)
+    if (errorCode !== 0) throw new Error(`an append to ${name} returned error code ${errorCode}`)
+    if (baseOffset !== batch.baseOffset)
+      throw new Error(`${name}: the batch was appended at unexpected offset ${baseOffset}`)
     const { acknowledged, highWatermark } = this.#topic(name)
     this.#change(name, {
       acknowledged: [...acknowledged, batch],
@@ -107,12 +108,12 @@ export class Hand {
     })
   }
 
-  /** The topic gets another leader: a new epoch. */
+  /** Starts a new leader epoch for the topic. */
   elect(name: string): void {
     this.#change(name, { leaderEpoch: this.#topic(name).leaderEpoch + 1 })
   }
 
-  /** The high watermark stays where it is, as behind a slow follower, until it is let go again. */
+  /** Holds the high watermark back, as a slow follower would, until `releaseHighWatermark` is called. */
   hold(name: string): void {
     this.#held.add(name)
   }
@@ -133,7 +134,7 @@ export class Hand {
     this.#change(name, { durableEnd: Math.max(durableEnd, reached) })
   }
 
-  /** Takes the last batches away, as a follower that has to follow another leader. */
+  /** Truncates the last batches, as a follower does after a leader change. */
   async truncate(name: string, batches: number): Promise<void> {
     const log = await this.#log(name)
     const at = this.#topic(name).acknowledged.at(-batches)?.baseOffset
@@ -143,7 +144,7 @@ export class Hand {
     this.#change(name, { cutTo: Number.POSITIVE_INFINITY })
   }
 
-  /** Begins again, empty, so many offsets behind the end, as after a snapshot was fetched. */
+  /** Empties the log and restarts it `offsets` past its end, as after fetching a snapshot. */
   async beginAgain(name: string, offsets: number): Promise<void> {
     const log = await this.#log(name)
     const at = log.logEndOffset + offsets
@@ -152,7 +153,7 @@ export class Hand {
     this.#change(name, { cutTo: Number.POSITIVE_INFINITY })
   }
 
-  /** Up to so many batches before the end. */
+  /** Deletes all records except the last `batches` batches. */
   async deleteRecords(name: string, batches: number): Promise<void> {
     const log = await this.#log(name)
     const at = this.#topic(name).acknowledged.at(-batches)?.baseOffset
@@ -162,7 +163,7 @@ export class Hand {
     this.#change(name, { deletedTo: Math.max(deletedTo, reached) })
   }
 
-  /** A pass of retention with these configs, over all topics. */
+  /** Runs one retention pass over all topics with these configs. */
   async retain(config: Partial<LogConfig>): Promise<void> {
     const { manager } = this.#running()
     for (const name of this.#topics.keys()) {
@@ -176,7 +177,7 @@ export class Hand {
     this.#running().manager.updateConfig(name, { ...configOf(name), ...config })
   }
 
-  /** Compacts what can be compacted. */
+  /** Runs one compaction pass. */
   async clean(): Promise<void> {
     await this.#running().manager.runCleaner()
   }
@@ -185,7 +186,7 @@ export class Hand {
     await this.#running().manager.writeCheckpoints()
   }
 
-  /** To the other log directory; a copy of it is made in the background. */
+  /** Moves the partition to the other log directory. The copy runs in the background. */
   async move(name: string): Promise<void> {
     const log = await this.#log(name)
     const { manager } = this.#running()
@@ -193,7 +194,7 @@ export class Hand {
     await manager.move(name, 0, other!)
   }
 
-  /** The next step that names the topic makes another one of its name. */
+  /** Deletes the topic or renames it as a stray. The next step that uses the name creates a new topic. */
   async giveUp(name: string, how: 'deleted' | 'moved aside'): Promise<void> {
     const { manager } = this.#running()
     this.#change(name, { isLeaving: true })
@@ -202,7 +203,7 @@ export class Hand {
     this.#replace(this.#newTopic(name, this.#topic(name).generation + 1))
   }
 
-  /** Reads from the start, as a consumer whose batches the system sends from their file. */
+  /** Reads from the start of the log, like a consumer whose batches are sent with sendfile. */
   async read(name: string): Promise<void> {
     const log = await this.#log(name)
     const { logStartOffset, logEndOffset } = log
@@ -214,7 +215,8 @@ export class Hand {
       await new Promise<void>((resolve) => span.read(bytes, 0, () => resolve()))
     }
     got.release()
-    if (got.errorCode !== 0) throw new Error(`a read of ${name} answered error ${got.errorCode}`)
+    if (got.errorCode !== 0)
+      throw new Error(`a read of ${name} returned error code ${got.errorCode}`)
   }
 
   async askForRoom(): Promise<void> {
@@ -222,7 +224,7 @@ export class Hand {
     for (const directory of manager.directories) await manager.volumeOf(directory)
   }
 
-  /** Deleted files go after 50 ms. */
+  /** Waits for `ms` of simulated time. Deleted files are removed after 50 ms. */
   async pause(ms: number): Promise<void> {
     await new Promise<void>((resolve) => this.#host.doors.clock.setTimer(ms, resolve))
   }

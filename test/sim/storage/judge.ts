@@ -5,7 +5,7 @@ import { kept, type TopicPromises, type WrittenBatch } from './promises.ts'
 import { tools } from './storage-node.ts'
 import { checkTransactions, isCommittedIn } from './transaction-rules.ts'
 
-/** Holds what is found of a topic after a crash against what was promised. Throws what is broken. */
+/** Checks a topic's log after a crash against the guarantees given before it. Throws on any violation. */
 export function judge(
   topic: TopicPromises,
   view: LogView | undefined,
@@ -14,21 +14,21 @@ export function judge(
   const promised = kept(topic, hasLostPower)
   if (view === undefined) {
     if (promised.length === 0 || topic.isLeaving) return
-    throw new Error(`${topic.name} is gone`)
+    throw new Error(`${topic.name} is missing`)
   }
   if (view.topicId !== ZERO_UUID && view.topicId !== topic.topicId) {
-    throw new Error(`${topic.name} is one that was given up`)
+    throw new Error(`${topic.name} has the ID of a topic that was removed`)
   }
   const { startOffset } = view
   if (startOffset < topic.deletedTo || startOffset > topic.startMax) {
     const bounds = `${topic.deletedTo} to ${topic.startMax}`
-    throw new Error(`${view.name} starts at ${startOffset}, possible is ${bounds}`)
+    throw new Error(`${view.name} starts at ${startOffset}, expected ${bounds}`)
   }
   const left = promised.filter(({ nextOffset }) => nextOffset > startOffset)
   if (topic.isCompacted) judgeRecords(topic, view, left)
   else {
     judgeBatches(topic, view, left)
-    // A power cut can take the end of a segment and leave the next one, a crash of the process cannot.
+    // A power loss can drop the end of a segment and keep the next segment. A process crash cannot.
     if (!hasLostPower) judgeOrder(view)
   }
   judgeProducers(view, left)
@@ -50,16 +50,16 @@ function judgeBatches(
     if (there !== undefined && isSame(there, batch)) continue
     const { startOffset, endOffset } = view
     throw new Error(
-      `${view.name} has lost the batch at ${batch.baseOffset}; it goes from ${startOffset} to ${endOffset}`,
+      `${view.name} has lost the batch at ${batch.baseOffset}; the log spans ${startOffset} to ${endOffset}`,
     )
   }
 }
 
-/** Nothing is missing between two batches, nor behind the last. */
+/** Checks that there is no offset gap between two batches or after the last one. */
 function judgeOrder({ name, startOffset, endOffset, batches }: LogView): void {
   let at = Math.min(startOffset, batches[0]?.baseOffset ?? startOffset)
   for (const { baseOffset, nextOffset } of [...batches, { baseOffset: endOffset, nextOffset: 0 }]) {
-    if (baseOffset !== at) throw new Error(`${name} has a hole from ${at} to ${baseOffset}`)
+    if (baseOffset !== at) throw new Error(`${name} has a gap from ${at} to ${baseOffset}`)
     at = nextOffset
   }
 }
@@ -67,7 +67,7 @@ function judgeOrder({ name, startOffset, endOffset, batches }: LogView): void {
 const isSame = (one: WrittenBatch, other: WrittenBatch): boolean =>
   one.baseOffset === other.baseOffset && Buffer.compare(one.bytes, other.bytes) === 0
 
-/** Of a compacted log: each record as it was written, and of each key the newest. */
+/** Checks a compacted log: every record is as it was written, and each key has its latest record. */
 function judgeRecords(
   topic: TopicPromises,
   view: LogView,
@@ -84,11 +84,11 @@ function judgeRecords(
   for (const record of promised.filter(isPlain).flatMap(recordsIn)) {
     if (record.offset < view.startOffset) continue
     if ((newest.get(keyOf(record)) ?? -1) >= record.offset) continue
-    throw new Error(`${view.name} has lost ${keyOf(record)} of offset ${record.offset}`)
+    throw new Error(`${view.name} has lost key ${keyOf(record)} at offset ${record.offset}`)
   }
 }
 
-/** What was written in a transaction may have been aborted, and go. */
+/** Transactional records may have been aborted, in which case compaction may remove them. */
 const isPlain = ({ bytes }: WrittenBatch): boolean => !new BatchView(bytes).isTransactional
 
 function recordsIn({ bytes }: WrittenBatch): BatchRecord[] {
@@ -103,18 +103,18 @@ function textOf(record: BatchRecord): string {
   return `${record.offset} ${record.timestamp} ${keyOf(record)} ${value}`
 }
 
-/** The last sequence of each producer that has batches in the log, or had some before it was compacted. */
+/** Checks the last sequence of each producer that has batches in the log, or had some before compaction. */
 function judgeProducers(view: LogView, promised: readonly WrittenBatch[]): void {
   const known = new Map(view.producers.map((one) => [one.producerId as number, one.lastSequence]))
   for (const [producerId, sequence] of lastSequences(view.batches)) {
     if (known.get(producerId) === sequence) continue
-    const told = `sequence ${known.get(producerId)} is known, ${sequence} is in the log`
-    throw new Error(`${view.name}: of producer ${producerId} ${told}`)
+    const told = `has last sequence ${known.get(producerId)}, but the log has ${sequence}`
+    throw new Error(`${view.name}: producer ${producerId} ${told}`)
   }
   for (const [producerId, sequence] of lastSequences(promised)) {
     if ((known.get(producerId) ?? -1) >= sequence) continue
-    const told = `sequence ${known.get(producerId)} is known, ${sequence} was written`
-    throw new Error(`${view.name}: of producer ${producerId} ${told}`)
+    const told = `has last sequence ${known.get(producerId)}, but ${sequence} was acknowledged`
+    throw new Error(`${view.name}: producer ${producerId} ${told}`)
   }
 }
 

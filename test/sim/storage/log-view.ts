@@ -4,7 +4,7 @@ import { BatchView, records } from '@samsa/protocol'
 import type { WrittenBatch } from './promises.ts'
 import { tools } from './storage-node.ts'
 
-/** All that a log says of itself. */
+/** Everything that a log reports through its API. */
 export interface LogView {
   readonly name: string
   readonly topicId: Uuid
@@ -18,7 +18,7 @@ export interface LogView {
 
 const READ_BYTES = 2000
 
-/** Reads a log from its start to its end. Throws when a read answers an error or goes round. */
+/** Reads a log from start to end. Throws if a read returns an error or makes no progress. */
 export async function viewOf(log: PartitionLog): Promise<LogView> {
   const { logStartOffset, logEndOffset } = log
   const batches: WrittenBatch[] = []
@@ -49,7 +49,7 @@ async function readAt(log: PartitionLog, at: number, maxBytes: number): Promise<
   const bytes = Buffer.concat(got.pieces)
   got.release()
   if (got.errorCode !== 0) {
-    throw new Error(`${log.name}: a read at ${at} answered error ${got.errorCode}`)
+    throw new Error(`${log.name}: a read at ${at} returned error code ${got.errorCode}`)
   }
   return batchesIn(bytes)
 }
@@ -61,7 +61,7 @@ export function batchesIn(bytes: Uint8Array): WrittenBatch[] {
     batch.position = position
     const { baseOffset, nextOffset, sizeBytes } = batch
     if (sizeBytes <= 0 || position + sizeBytes > bytes.length) {
-      throw new Error(`a batch of ${sizeBytes} bytes in a read of ${bytes.length}`)
+      throw new Error(`invalid batch size ${sizeBytes} in a read of ${bytes.length} bytes`)
     }
     found.push({ baseOffset, nextOffset, bytes: bytes.subarray(position, position + sizeBytes) })
   }
@@ -69,9 +69,9 @@ export function batchesIn(bytes: Uint8Array): WrittenBatch[] {
 }
 
 /**
- * Equal for logs that say the same. Of producers whose batches were all deleted, and of where a transaction
- * began that has lost its first ones, a log may forget what its batches do not tell. So may a moved log the
- * coordinator epoch of a producer whose markers were all deleted.
+ * Returns a fingerprint that is equal for equivalent logs. It omits state that a log may forget: producers whose
+ * batches were all deleted, the first offset of a transaction whose first batches were deleted, and, after a move,
+ * the coordinator epoch of a producer whose markers were all deleted.
  */
 export function printOf(view: LogView): string {
   const batches = view.batches.map(({ baseOffset, nextOffset, bytes }) => [
@@ -96,18 +96,22 @@ export function printOf(view: LogView): string {
   return JSON.stringify({ ...view, batches, producers, aborted, lastStableOffset: undefined })
 }
 
-/** Looks for every batch, epoch and time in another way than `viewOf` did. Throws where they differ. */
+/** Looks up batches by offset, leader epochs and timestamps, and throws if a result contradicts `view`. */
 export async function checkLookUps(log: PartitionLog, view: LogView): Promise<void> {
   for (const batch of view.batches.toReversed()) {
     const at = Math.max(batch.nextOffset - 1, view.startOffset)
     const [found] = await readAt(log, at, 1)
     if (found === undefined || Buffer.compare(found.bytes, batch.bytes) !== 0) {
-      throw new Error(`${log.name}: a read at ${at} gives the batch at ${found?.baseOffset}`)
+      throw new Error(
+        `${log.name}: a read at ${at} returned the wrong batch, at ${found?.baseOffset}`,
+      )
     }
     const { leaderEpoch } = new BatchView(batch.bytes)
     if (log.epochForOffset(offset(at)) !== leaderEpoch) {
       const known = log.epochForOffset(offset(at))
-      throw new Error(`${log.name}: epoch of ${at} is ${known}, its batch says ${leaderEpoch}`)
+      throw new Error(
+        `${log.name}: the leader epoch of offset ${at} is ${known}, but its batch has ${leaderEpoch}`,
+      )
     }
   }
   for (const { bytes } of view.batches.filter((_batch, index) => index % 4 === 1)) {
@@ -119,7 +123,9 @@ async function checkTime(log: PartitionLog, view: LogView, timestamp: number): P
   const expected = firstFrom(view, timestamp)
   const found = await log.offsetForTimestamp(timestamp, log.logEndOffset)
   if (found?.offset === expected) return
-  throw new Error(`${log.name}: time ${timestamp} is at ${found?.offset}, not at ${expected}`)
+  throw new Error(
+    `${log.name}: timestamp ${timestamp} resolves to offset ${found?.offset}, expected ${expected}`,
+  )
 }
 
 function firstFrom(view: LogView, timestamp: number): number | undefined {

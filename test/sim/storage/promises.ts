@@ -1,7 +1,7 @@
 import type { Uuid } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 
-/** A batch that was handed to a log, as it may lie there. */
+/** A batch that was passed to a log, with the bytes that the log should store. */
 export interface WrittenBatch {
   readonly baseOffset: number
   readonly nextOffset: number
@@ -9,30 +9,30 @@ export interface WrittenBatch {
 }
 
 /**
- * What a script knows of one topic: what it wrote, and what it was promised. Never changed but replaced,
- * so that each moment of a script can be kept.
+ * What a script has written to one topic, and the guarantees that it received. Immutable, so that the state at each
+ * point of a script can be kept.
  */
 export interface TopicPromises {
   readonly name: string
   readonly topicId: Uuid
-  /** Counts the topics of this name. */
+  /** Counts how many topics have had this name. */
   readonly generation: number
-  /** Whatever was handed to the log, truncated since or not. */
+  /** Every batch passed to the log, including those truncated since. */
   readonly attempted: readonly WrittenBatch[]
-  /** What was acknowledged and not truncated, in order. */
+  /** The batches that were acknowledged and not truncated, in order. */
   readonly acknowledged: readonly WrittenBatch[]
-  /** Below it a power cut takes nothing. */
+  /** Records below this offset must survive a power loss. */
   readonly durableEnd: number
-  /** Where a truncation under way cuts. */
+  /** Target offset of a truncation in progress. */
   readonly cutTo: number
-  /** Up to which a deletion of records was acknowledged. */
+  /** Offset up to which a record deletion was acknowledged. */
   readonly deletedTo: number
-  /** The highest start that the log ever had. */
+  /** The highest log start offset so far. */
   readonly startMax: number
   readonly highWatermark: number
-  /** Of one epoch there is one leader: after a truncation batches come from the next. */
+  /** The current leader epoch. An epoch has only one leader, so batches after a truncation get the next epoch. */
   readonly leaderEpoch: number
-  /** It is being deleted or moved aside: it may be gone. */
+  /** The topic is being deleted or renamed as a stray, so it may be missing after a crash. */
   readonly isLeaving: boolean
   readonly isCompacted: boolean
 }
@@ -55,12 +55,15 @@ export function newTopic(name: string, generation: number, topicId: Uuid): Topic
   }
 }
 
-/** With what the log says of itself at this moment. Throws where it took what it may not take. */
+/**
+ * Updates the guarantees from the log's current start offset and recovery point. Throws if the log has deleted
+ * records above the high watermark.
+ */
 export function observed(topic: TopicPromises, log: PartitionLog): TopicPromises {
   const { logStartOffset, recoveryPoint } = log
   if (logStartOffset > Math.max(topic.highWatermark, topic.startMax)) {
     throw new Error(
-      `${topic.name} starts at ${logStartOffset}, its high watermark is ${topic.highWatermark}`,
+      `${topic.name} starts at ${logStartOffset}, above its high watermark ${topic.highWatermark}`,
     )
   }
   const durableEnd = Math.max(topic.durableEnd, Math.min(recoveryPoint, topic.cutTo))
@@ -69,7 +72,7 @@ export function observed(topic: TopicPromises, log: PartitionLog): TopicPromises
   return { ...topic, durableEnd, startMax }
 }
 
-/** From here on everything is given up; a power cut may bring it back. */
+/** Drops all guarantees from offset `at` on. A power loss may bring the truncated batches back. */
 export function truncated(topic: TopicPromises, at: number): TopicPromises {
   return {
     ...topic,
@@ -81,7 +84,10 @@ export function truncated(topic: TopicPromises, at: number): TopicPromises {
   }
 }
 
-/** What has to be there after a crash: of a process everything, of the power what was flushed. */
+/**
+ * Returns the batches that must survive: all acknowledged ones after a process crash, and the flushed ones after a
+ * power loss.
+ */
 export function kept(topic: TopicPromises, hasLostPower: boolean): readonly WrittenBatch[] {
   if (!hasLostPower) return topic.acknowledged
   return topic.acknowledged.filter(({ nextOffset }) => nextOffset <= topic.durableEnd)

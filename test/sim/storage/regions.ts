@@ -1,6 +1,6 @@
 import { BatchView } from '@samsa/protocol'
 
-/** Bytes of a file that mean one thing. */
+/** A byte range of a file that holds one field. */
 export interface Region {
   readonly name: string
   readonly from: number
@@ -45,13 +45,13 @@ const snapshotHeader: readonly Field[] = [
   ['producers', 4],
 ]
 
-/** What a file is, whatever its segment, partition or topic. */
+/** Returns the file's type, regardless of its segment, partition or topic. */
 export function kindOf(path: string): string {
   const name = path.slice(path.lastIndexOf('/') + 1)
   return name.replace(/^\d{20}\./, '.')
 }
 
-/** Every byte of a file belongs to one region. */
+/** Splits a file into regions. Every byte belongs to exactly one. */
 export function regionsOf(path: string, bytes: Uint8Array): readonly Region[] {
   switch (kindOf(path)) {
     case '.log':
@@ -96,7 +96,7 @@ function logRegions(bytes: Uint8Array): Region[] {
   return regions
 }
 
-/** Of Kafka's text files: a version, perhaps a count, and entries. */
+/** Splits one of Kafka's text files into regions: a version, an optional count, and entries. */
 function lines(bytes: Uint8Array): Region[] {
   const regions: Region[] = []
   const text = Buffer.from(bytes).toString('latin1')

@@ -5,11 +5,11 @@ import { Simulation, type VolumeImage } from '@samsa/testkit'
 import { Hand } from './hand.ts'
 import { format } from './storage-node.ts'
 
-/** How a node is started on a sample: what it finds of the last stop. */
+/** The kinds of start, by what the node finds of its last shutdown. */
 export const starts = ['clean', 'unclean', 'unclean, without checkpoints'] as const
 export type Start = (typeof starts)[number]
 
-/** Log directories that were stopped cleanly. */
+/** Log directories after a clean shutdown. */
 export interface Sample {
   readonly name: string
   readonly image: VolumeImage
@@ -17,7 +17,7 @@ export interface Sample {
 
 const MARKER = '/data/.kafka_cleanshutdown'
 const kit = process.env['SAMSA_PEERS_KIT']
-/** Of the kit's `single-clean`: small ones, with all kinds of files among them. */
+/** Partitions of the peers kit's `single-clean` sample: small ones that together have every type of file. */
 const kitPartitions = [
   'codec-zstd-0',
   'compacted-0',
@@ -29,11 +29,11 @@ const kitPartitions = [
   'transactional-0',
 ]
 
-/** Why there are only samples of our own; undefined when the kit's are there too. */
+/** Why Apache Kafka's samples are unavailable; undefined if they are available. */
 export const kitMissing: string | undefined =
-  kit === undefined ? 'SAMSA_PEERS_KIT does not name the kit with data directories' : undefined
+  kit === undefined ? 'SAMSA_PEERS_KIT is not set to the kit with data directories' : undefined
 
-/** Every kind of file, in several segments. */
+/** Writes a sample with every type of file and several segments. */
 async function story(hand: Hand): Promise<void> {
   for (let index = 0; index < 12; index += 1) {
     if (index % 4 === 3) hand.elect('t')
@@ -60,7 +60,10 @@ export async function ownSample(seed: number): Promise<Sample> {
   return { name: 'samsa', image: host.volume.image() }
 }
 
-/** A partition that Apache Kafka wrote, in a log directory of ours; none without the kit. */
+/**
+ * Returns one sample per partition written by Apache Kafka, each in a Samsa log directory. Empty without the peers
+ * kit.
+ */
 export async function kitSamples(): Promise<readonly Sample[]> {
   if (kit === undefined) return []
   const folder = join(kit, 'data-samples', 'single-clean', 'data', 'node1')
@@ -80,7 +83,7 @@ export async function kitSamples(): Promise<readonly Sample[]> {
   return samples
 }
 
-/** Files that the start does away with are taken away. */
+/** Returns the files to remove from a sample to get this kind of start. */
 export function filesAbsentAt(start: Start): readonly string[] {
   if (start === 'clean') return []
   const markers = [MARKER, MARKER.replace('/data', '/more')]

@@ -1,15 +1,15 @@
 import type { CrashScript } from './crash-points.ts'
 import type { Hand } from './hand.ts'
 
-/** Runs a step so many times, one after the other. */
+/** Runs `step` `count` times, sequentially. */
 async function times(count: number, step: (index: number) => Promise<void>): Promise<void> {
   for (let index = 0; index < count; index += 1) await step(index)
 }
 
-/** Small writes, reads and waits at once, or all of them on the disk's pool. */
+/** Limits that send all reads and writes to the disk's thread pool. By default small ones run synchronously. */
 const onThePool = { writeNowBytesMax: 0, readNowBytesMax: 0, tailCacheBytesMax: 0 }
 
-/** Anything, by chance: another seed is another script. */
+/** Runs random operations, so each seed gives a different script. */
 async function anything(hand: Hand, steps: number): Promise<void> {
   const topics = ['t', 'u']
   const acts: readonly ((name: string) => Promise<void>)[] = [
@@ -37,7 +37,10 @@ async function anything(hand: Hand, steps: number): Promise<void> {
   })
 }
 
-/** The same with a topic that is compacted, and never cut: what is cleaned away cannot come back. */
+/**
+ * Runs random operations on a compacted topic. It never truncates, because truncation cannot restore records that
+ * were compacted away.
+ */
 async function anythingCompacted(hand: Hand, steps: number): Promise<void> {
   const name = 'compacted'
   const key = (): number => hand.random.integer(6)
@@ -64,7 +67,10 @@ async function anythingCompacted(hand: Hand, steps: number): Promise<void> {
   })
 }
 
-/** How to write one: packages/log/README.md. Each has at least a hundred disk operations. */
+/**
+ * The crash scripts. Each must cause at least a hundred disk operations. packages/log/README.md explains how to
+ * write one.
+ */
 export const crashScripts: readonly CrashScript[] = [
   {
     name: 'append-and-roll',

@@ -22,10 +22,10 @@ export const DIRECTORIES: readonly string[] = ['/data', '/more']
 export const tools: BatchTools = { checksum: createChecksum(), compression: createCompression() }
 
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
-/** Stands in for the metadata: the directory that each topic's last move was assigned to. */
+/** A file that replaces the cluster metadata: it stores the log directory that each topic was last moved to. */
 const ASSIGNMENTS = '/assignments'
 
-/** Small files, so that little is written until everything has happened. */
+/** Small segments, so that a few writes cover every code path. */
 const config: LogConfig = {
   ...defaultLogConfig,
   segmentBytes: 900,
@@ -42,11 +42,11 @@ export function configOf(topic: string): LogConfig {
 export interface NodeOptions {
   readonly limits?: Partial<LogLimits>
   readonly logger?: Logger
-  /** Where the high watermark of a log is; its end by default. */
+  /** Returns a log's high watermark. Defaults to the log end offset. */
   readonly highWatermark?: (log: PartitionLog) => number
 }
 
-/** A log manager on a simulated host, loaded and at work. */
+/** A loaded and running log manager on a simulated host. */
 export interface StorageNode {
   readonly manager: LogManager
   readonly memory: PooledMemory
@@ -54,7 +54,7 @@ export interface StorageNode {
 
 /** Formats the log directories of a host. */
 export async function format(simulation: Simulation, host: SimHost): Promise<void> {
-  // Created now, since creating a file syncs all names.
+  // Create this file up front, because creating a file syncs all directory entries.
   host.volume.placeFile(ASSIGNMENTS, Buffer.from('{}'))
   for (const [index, directory] of DIRECTORIES.entries()) {
     host.volume.makeDirectories(directory)
@@ -76,7 +76,7 @@ export async function openNode(host: SimHost, options: NodeOptions = {}): Promis
     directories: DIRECTORIES,
     clusterId: CLUSTER_ID,
     nodeId: 1,
-    // Scripts say when.
+    // The scripts run the cleaner explicitly.
     cleaner: () => ({ ...defaultCleanerConfig, isEnabled: false }),
   })
   const assigned = JSON.parse(textOf(host, ASSIGNMENTS)) as Record<string, Uuid>
@@ -100,7 +100,10 @@ export async function openNode(host: SimHost, options: NodeOptions = {}): Promis
 const textOf = ({ volume }: SimHost, path: string): string =>
   Buffer.from(volume.bytesOf(path) ?? []).toString()
 
-/** Metadata that has every topic on the disk, so that one which should be gone is still found. */
+/**
+ * Builds metadata that includes every topic on the disk, so that a topic that should have been deleted is still
+ * loaded and detected.
+ */
 function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): PartitionPlaces {
   const placed = new Map<string, PlacedPartition>()
   for (const path of host.volume.filePaths()) {

@@ -1,9 +1,9 @@
 /**
  * `pnpm sweep:corruption [--seed S] [--cases N] [--case NUMBER] [--bail]`: starts a node on copies of log
- * directories with one thing wrong in one file, Samsa's own and, with `SAMSA_PEERS_KIT`, Apache Kafka's.
- * Prints by region what came of it, and, with the kit, what kafka-dump-log says of some copies that both
- * take for good; exits 1 when Samsa alone took one for good, or one made it hang or ask for memory
- * without bound.
+ * directories, each with one corruption in one file. Uses Samsa's own directories and, with `SAMSA_PEERS_KIT`,
+ * Apache Kafka's. Prints the results by file region and, with the kit, the output of kafka-dump-log for some
+ * corruptions that both accept. Exits with 1 if only Samsa accepted a corruption, or if one caused a hang or an
+ * unbounded allocation.
  */
 import { parseArgs } from 'node:util'
 import { kitMissing, kitSamples, ownSample } from './samples.ts'
@@ -12,7 +12,7 @@ import { dumped } from './dumped-copy.ts'
 import { runSweep, tableOf, told } from './sweep-report.ts'
 
 const CASES = '6000'
-/** Copies that kafka-dump-log is shown: it takes seconds each time. */
+/** Maximum number of files to pass to kafka-dump-log, which takes seconds for each. */
 const DUMPS_MAX = 6
 
 const { values } = parseArgs({
@@ -32,7 +32,7 @@ function say(line: string): void {
 const seed = Number(values.seed)
 const count = values.case === undefined ? Number(values.cases) : 1
 const samples = [await ownSample(1), ...(await kitSamples())]
-if (kitMissing !== undefined) say(`Only samples of our own: ${kitMissing}.`)
+if (kitMissing !== undefined) say(`Using only Samsa's own samples: ${kitMissing}.`)
 const startMs = performance.now()
 const sweep = new Sweep(samples, seed)
 const report = await runSweep(sweep, Number(values.case ?? 0), count, values.bail ? 1 : undefined)
@@ -48,8 +48,8 @@ for (const finding of report.believed.slice(0, DUMPS_MAX)) {
 }
 const { detected, harmless, apache, ours } = report.total
 say(
-  `\n${detected + harmless + apache + ours} damaged copies of ${samples.length} samples in ${seconds} s, seed ${seed}: ` +
-    `${detected} detected, ${harmless} harmless, ${apache} taken for good by Apache Kafka too, ` +
-    `${ours} by Samsa alone; the slowest took ${report.slowestMs.toFixed(0)} ms`,
+  `\n${detected + harmless + apache + ours} corrupt copies of ${samples.length} samples in ${seconds} s, ` +
+    `seed ${seed}: ${detected} detected, ${harmless} harmless, ${apache} also accepted by Apache Kafka, ` +
+    `${ours} accepted only by Samsa; the slowest took ${report.slowestMs.toFixed(0)} ms`,
 )
 process.exitCode = ours === 0 ? 0 : 1

@@ -7,19 +7,19 @@ export interface SweepFinding {
 }
 
 export interface SweepReport {
-  /** By region, how often which verdict. */
+  /** Number of cases with each classification, by region. */
   readonly regions: ReadonlyMap<string, Readonly<Record<Verdict, number>>>
   readonly total: Readonly<Record<Verdict, number>>
   readonly slowestMs: number
-  /** Cases of verdict `ours`. */
+  /** The cases classified as `ours`. */
   readonly violations: readonly SweepFinding[]
-  /** Some of verdict `apache`, one of each region. */
+  /** One case per region that was classified as `apache`. */
   readonly believed: readonly SweepFinding[]
 }
 
 const none = (): Record<Verdict, number> => ({ detected: 0, harmless: 0, apache: 0, ours: 0 })
 
-/** Tries the cases `from`, `from` + 1, …; ends early when so many are wrong. */
+/** Runs `count` cases starting at number `from`. Stops early after `violationsMax` violations. */
 export async function runSweep(
   sweep: Sweep,
   from: number,
@@ -56,14 +56,14 @@ export function tableOf({ regions, total }: SweepReport): string {
   return [head, ...rows.map(([name, row]) => line(name, row)), line('all', total)].join('\n')
 }
 
-/** A case in one line. */
+/** Describes a case in one line. */
 export function told({ number, one, why }: SweepFinding): string {
   const { sample, start, damage } = one
   const { kind, at, path, region } = damage
   return `case ${number}: ${sample.name}, ${start} start, ${kind} at byte ${at} of ${path} (${region}): ${why}`
 }
 
-/** Not the wall clock: this runs at the lowest priority beside other tests. */
+/** Measures CPU time instead of wall time, because this suite runs at the lowest priority alongside other tests. */
 function cpuMs(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1000

@@ -7,7 +7,10 @@ import { type Damage, drawDamage } from './damage.ts'
 import { filesAbsentAt, type Sample, type Start, starts } from './samples.ts'
 import { openNode } from './storage-node.ts'
 
-/** `apache`: taken for good, and so it is by what Apache Kafka looks at; `ours`: by Samsa alone. */
+/**
+ * `apache`: the corruption was accepted, and Apache Kafka's checks would accept it too. `ours`: only Samsa accepts
+ * it.
+ */
 export const verdicts = ['detected', 'harmless', 'apache', 'ours'] as const
 export type Verdict = (typeof verdicts)[number]
 
@@ -19,18 +22,18 @@ export interface SweepCase {
 
 export interface SweepOutcome {
   readonly verdict: Verdict
-  /** What was seen: a refusal, a warning, a rule of Apache Kafka's, or what is wrong. */
+  /** The evidence: a startup error, a warning, a rule of Apache Kafka's, or the difference found. */
   readonly why: string
 }
 
-/** No sample has a file of this size: who reads so much at once believes a damaged length. */
+/** No sample has a file this large, so a read of this size means that a corrupt length was trusted. */
 const READ_BYTES_MAX = 1_048_576
-/** A start and its reads take some hundred; beyond this something goes round. */
+/** Limit that detects an endless loop. A start and its reads take a few hundred disk operations. */
 const OPERATIONS_MAX = 50_000
 
-/** What a node made of a directory. */
+/** The result of starting a node on a log directory. */
 interface Found {
-  /** Why the node does not start. */
+  /** The startup error; empty if the node started. */
   readonly refusal: string
   readonly complaints: readonly string[]
   readonly logs: ReadonlyMap<string, LogFound>
@@ -43,7 +46,7 @@ interface LogFound extends Consumed {
   readonly epochs: string
 }
 
-/** Remembers what is said from `warn` on. */
+/** A logger that collects warnings and errors. */
 class Listener implements Logger {
   readonly complaints: string[] = []
 
@@ -64,11 +67,11 @@ class Listener implements Logger {
   }
 }
 
-/** Sweeps over damaged copies of samples; the same seed and number give the same case. */
+/** Tests corrupt copies of the samples. The same seed and case number always give the same case. */
 export class Sweep {
   readonly #samples: readonly Sample[]
   readonly #seed: number
-  /** Of each sample and start, undamaged. */
+  /** The result without corruption, for each sample and kind of start. */
   readonly #whole: Map<string, Found>
   readonly #files: Map<Sample, ReadonlyMap<string, Uint8Array>>
 
@@ -101,7 +104,7 @@ export class Sweep {
   }
 }
 
-/** What is in the first log directory, but for files without a byte. */
+/** Returns the non-empty files of the first log directory. */
 function filesOf({ image }: Sample): ReadonlyMap<string, Uint8Array> {
   const { volume } = new Simulation({ seed: 1 }).host('node')
   volume.restore(image)
@@ -137,19 +140,19 @@ async function lookAt(sample: Sample, start: Start, damage: Damage | undefined):
       }
       return { refusal: '', complaints: logger.complaints, logs }
     } catch (error) {
-      // Anything else is a bug, and told as one.
+      // Any other error is a bug, and is reported as one.
       if (!(error instanceof BrokerError)) throw error
       return { refusal: error.message, complaints: logger.complaints, logs }
     }
   })
 }
 
-/** Fails the run when something is read without an end, or into far too much memory. */
+/** Fails the run on an endless read loop or an oversized read buffer. */
 function watchReads(host: SimHost): void {
   let operations = 0
   host.volume.watch(() => {
     operations += 1
-    if (operations > OPERATIONS_MAX) throw new Error(`${operations} disk operations: it goes round`)
+    if (operations > OPERATIONS_MAX) throw new Error(`endless loop: ${operations} disk operations`)
   })
   const { disk } = host.doors
   const watched = new Proxy(disk, {
@@ -158,7 +161,7 @@ function watchReads(host: SimHost): void {
       if (name !== 'read' && name !== 'readNow') return method
       return (...args: unknown[]) => {
         const { length } = args[1] as Uint8Array
-        if (length > READ_BYTES_MAX) throw new Error(`${length} bytes are made room for at once`)
+        if (length > READ_BYTES_MAX) throw new Error(`oversized read buffer: ${length} bytes`)
         return method(...args)
       }
     },
@@ -176,7 +179,7 @@ function judgeDamage(one: SweepCase, found: Found, whole: Found): SweepOutcome {
   }
   const isForgery = difference.startsWith('forged')
   const isLogDamaged = one.damage.path.endsWith('.log')
-  // What is lost has to be told, and only damage to the log itself may lose any of it.
+  // A loss must be logged, and only corruption of the log file itself may lose records.
   if (complaint !== undefined && !isForgery && (isLogDamaged || !difference.startsWith('lost'))) {
     return { verdict: 'detected', why: complaint }
   }
@@ -186,7 +189,7 @@ function judgeDamage(one: SweepCase, found: Found, whole: Found): SweepOutcome {
   return { verdict: 'ours', why: difference }
 }
 
-/** In a few words, the worst first; empty when a client sees none. */
+/** Briefly describes the worst difference; empty if a client would see none. */
 function differenceOf(found: Found, whole: Found): string {
   const differences = [...whole.logs].map(([name, expected]) => {
     const log = found.logs.get(name)
@@ -198,7 +201,10 @@ function differenceOf(found: Found, whole: Found): string {
   return told.toSorted((a, b) => rank(a) - rank(b))[0] ?? ''
 }
 
-/** Offsets that are left out between two batches; those of a compacted log are. */
+/**
+ * Describes the first offset gap between two batches; empty if there is none. Compacted logs have gaps
+ * legitimately.
+ */
 function holeIn({ batches }: Consumed): string {
   const at = batches.findIndex(
     ({ baseOffset }, index) => index > 0 && baseOffset !== batches[index - 1]!.nextOffset,
@@ -214,7 +220,7 @@ function logDifference(name: string, log: LogFound, expected: LogFound): string 
   )
   if (forged !== undefined) return `forged: ${name} has a batch at ${forged.baseOffset}`
   const hole = holeIn(log)
-  if (hole !== '' && holeIn(expected) === '') return `forged: ${name} goes on behind a hole ${hole}`
+  if (hole !== '' && holeIn(expected) === '') return `forged: ${name} continues after a gap ${hole}`
   const printed = ({ baseOffset, bytes }: Consumed['batches'][number]): string =>
     `${baseOffset} ${new BatchView(bytes).crc}`
   const got = new Set(log.batches.map(printed))
@@ -232,7 +238,7 @@ function logDifference(name: string, log: LogFound, expected: LogFound): string 
     'epochs',
   ] as const) {
     if (log[what] !== expected[what]) {
-      return `other ${what} of ${name}: ${log[what]}, not ${expected[what]}`
+      return `other ${what} in ${name}: ${log[what]}, expected ${expected[what]}`
     }
   }
   return ''

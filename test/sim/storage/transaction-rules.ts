@@ -6,14 +6,14 @@ import { tools } from './storage-node.ts'
 interface Told {
   readonly producerId: number
   readonly firstOffset: number
-  /** Of its marker. */
+  /** Offset of the transaction's end marker. */
   readonly lastOffset: number
 }
 
-/** The transactions as the batches of a log tell of them. */
+/** The transactions as derived from the batches of a log. */
 export interface ToldTransactions {
   readonly aborted: readonly Told[]
-  /** First offsets of open ones, by producer. */
+  /** First offset of each open transaction, by producer ID. */
   readonly open: ReadonlyMap<number, number>
 }
 
@@ -38,7 +38,7 @@ export function transactionsOf({ batches }: LogView): ToldTransactions {
   return { aborted, open }
 }
 
-/** Whether a batch of the log counts: not where its transaction was aborted, or is open. */
+/** Returns a predicate for committed batches: false for those of an aborted or open transaction. */
 export function isCommittedIn(view: LogView): (batch: WrittenBatch) => boolean {
   const { aborted, open } = transactionsOf(view)
   return ({ baseOffset, bytes }) => {
@@ -62,8 +62,8 @@ function isAbortMarker(batch: BatchView): boolean {
 }
 
 /**
- * What a log knows of its transactions is what its batches say: no more, no less. Where its first batches
- * were deleted, a transaction may have begun before.
+ * Checks that the log's transaction state matches its batches. If its first batches were deleted, a transaction may
+ * have begun before the first remaining batch.
  */
 export function checkTransactions(view: LogView): void {
   const { aborted, open } = transactionsOf(view)
@@ -75,7 +75,9 @@ export function checkTransactions(view: LogView): void {
       match?.producerId === one.producerId &&
       (match.firstOffset === one.firstOffset || match.firstOffset < seenStart)
     if (!isSame) {
-      throw new Error(`${view.name}: ${JSON.stringify(one)} was aborted, known is ${said(match)}`)
+      throw new Error(
+        `${view.name}: ${JSON.stringify(one)} was aborted, but the log reports ${said(match)}`,
+      )
     }
   }
   for (const [producerId, firstOffset] of open) {
@@ -83,7 +85,7 @@ export function checkTransactions(view: LogView): void {
     const first = producer?.currentTransactionFirstOffset ?? -1
     if (first !== firstOffset && !(first >= 0 && first < seenStart)) {
       throw new Error(
-        `${view.name}: producer ${producerId} has an open transaction from ${firstOffset} on, known is ${first}`,
+        `${view.name}: producer ${producerId} has an open transaction from offset ${firstOffset}, but the log reports ${first}`,
       )
     }
   }
@@ -93,7 +95,9 @@ export function checkTransactions(view: LogView): void {
   )
   const { lastStableOffset } = view
   if (lastStableOffset > firstOpen || (lastStableOffset < firstOpen && !isAnyCut)) {
-    throw new Error(`${view.name}: stable up to ${lastStableOffset}, open from ${firstOpen}`)
+    throw new Error(
+      `${view.name}: the last stable offset is ${lastStableOffset}, expected ${firstOpen}`,
+    )
   }
 }
 

@@ -5,40 +5,40 @@ import type { TopicPromises, WrittenBatch } from './promises.ts'
 import { tools } from './storage-node.ts'
 
 export interface BatchOptions {
-  /** Records; 1 by default. */
+  /** Number of records; 1 by default. */
   readonly count?: number
-  /** Of each value; 60 by default. */
+  /** Size of each value; 60 by default. */
   readonly valueBytes?: number
-  /** 0 for none; 1 by default. */
+  /** Producer number; 1 by default, 0 for a non-idempotent producer. */
   readonly producer?: number
   readonly isTransactional?: boolean
   readonly codec?: number
   readonly timestamp?: number
-  /** Of the first record; the others get the keys that follow. No keys by default. */
+  /** Key of the first record; the following records get consecutive keys. No keys by default. */
   readonly key?: number
-  /** Null values. */
+  /** Write null values. */
   readonly isTombstone?: boolean
 }
 
-/** Where a batch comes to lie, and what its producer has sent before. */
+/** The base offset and base sequence of a batch. */
 export interface BatchPlace {
   readonly baseOffset: number
   readonly baseSequence: number
 }
 
-/** Producers of one topic never write what those of another of its name wrote. */
+/** Returns a producer ID that differs between topics that have had the same name. */
 export function producerIdOf(topic: TopicPromises, producer: number): number {
   return producer === 0 ? -1 : topic.generation * 100 + producer
 }
 
-/** A producer's next batch behind the log's end. */
+/** Returns the offset and sequence for a producer's next batch at the end of the log. */
 export function nextPlace(topic: TopicPromises, log: PartitionLog, producer: number): BatchPlace {
   const producerId = producerIdOf(topic, producer)
   const known = log.activeProducers().find((one) => one.producerId === producerId)
   return { baseOffset: log.logEndOffset, baseSequence: (known?.lastSequence ?? -1) + 1 }
 }
 
-/** A batch as it will lie in the log. */
+/** Builds a batch with exactly the bytes that the log will store. */
 export function batchAt(
   topic: TopicPromises,
   { baseOffset, baseSequence }: BatchPlace,
@@ -62,14 +62,14 @@ export function batchAt(
   return writtenBatch(buildBatch(tools, fields, records))
 }
 
-/** Unlike any other of the topic. */
+/** Returns a value that is unique within the topic. */
 function valueOf(topic: TopicPromises, index: number, bytes: number): Uint8Array {
   const serial = topic.attempted.length
   const text = `${topic.name} ${topic.generation} ${serial} ${index} `
   return Buffer.from(text.padEnd(bytes, String(serial)))
 }
 
-/** Commits or aborts a producer's transaction. */
+/** Builds the marker that commits or aborts a producer's transaction. */
 export function markerAt(
   topic: TopicPromises,
   baseOffset: number,
@@ -88,7 +88,7 @@ function writtenBatch(bytes: Uint8Array): WrittenBatch {
   return { baseOffset, nextOffset, bytes: Uint8Array.from(bytes) }
 }
 
-/** The log gets a copy: it patches its own. */
+/** Appends a copy of the batch, because the log modifies the bytes in place. */
 export function appendTo(
   log: PartitionLog,
   { bytes }: WrittenBatch,

@@ -4,18 +4,18 @@ import { Admin, type ConsumedRecord, Consumer, type ProducerOptions } from '@sam
 import { type SimHost, Simulation } from '@samsa/testkit'
 import { formatHost, simulatedTools, startSimulatedNode } from './simulated-node.ts'
 
-/** A node that serves, and a host for clients of ours. */
+/** A running simulated node, and a host for Samsa's own clients. */
 export interface ClientWorld {
   readonly simulation: Simulation
   readonly host: SimHost
   readonly node: RunningNode
   readonly clock: Clock
   readonly admin: Admin
-  /** Of any client of ours; with another way out where one is given. */
+  /** Returns options for any of Samsa's clients, using `net` instead of the host's network if given. */
   options(net?: Net): ProducerOptions
 }
 
-/** Tells a story in a world of its own, which ends with it. */
+/** Runs a test body in a new simulation with one node, and stops the node afterwards. */
 export function inClientWorld<Value>(
   seed: number,
   tell: (world: ClientWorld) => Promise<Value>,
@@ -47,7 +47,7 @@ export function pass(clock: Clock, ms: number): Promise<void> {
 
 export const textOf = ({ value }: ConsumedRecord): string => Buffer.from(value ?? []).toString()
 
-/** Every record of the topic, as somebody reads it who has seen none of what happened. */
+/** Reads every record of the topic with a new consumer. */
 export async function everythingIn(
   options: ProducerOptions,
   topic: string,

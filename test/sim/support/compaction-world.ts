@@ -17,7 +17,7 @@ import { BatchView, buildBatch, createChecksum, createCompression, records } fro
 import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
 
 const DIRECTORY = '/data'
-/** Longer than deleted files stay. */
+/** Longer than the delay before deleted files are removed. */
 const REMOVAL_MS = 200
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
 const TOPIC_ID = uuid('EjRWeJCrze9-3LoJh2VDIQ')
@@ -42,7 +42,7 @@ interface Written {
   readonly sequence: number
 }
 
-/** What the log holds: the newest offset of each key, the last sequence of each producer. */
+/** The contents of the log: the latest offset of each key and the last sequence of each producer. */
 interface Found {
   readonly offsets: Set<number>
   readonly newest: Map<string, number>
@@ -50,8 +50,8 @@ interface Found {
 }
 
 /**
- * A compacted log on a simulated disk, written to by a few producers and cleaned again and again. After
- * a crash `verify` holds what is left against what was written.
+ * A compacted log on a simulated disk, which a few producers write to and which is compacted repeatedly. After a
+ * crash, `verify` checks the log against what was written.
  */
 export class CompactionWorld {
   readonly simulation: Simulation
@@ -60,9 +60,9 @@ export class CompactionWorld {
   readonly #steps: number
   readonly #written: Map<number, Written>
   readonly #sequences: number[]
-  /** Below it a flush has promised everything. */
+  /** Records below this offset were flushed and must survive. */
   #durableEnd: number
-  /** Times that a cleaning went all the way. */
+  /** Number of completed compaction passes. */
   cleanings: number
   isFinished: boolean
 
@@ -79,14 +79,14 @@ export class CompactionWorld {
     this.isFinished = false
   }
 
-  /** Formats the directory: done before anything can crash. */
+  /** Formats the log directory. Call before any crash. */
   async prepare(): Promise<void> {
     const directoryId = uuid('7WJ-YhEzT66Lqf3izY_5PQ')
     const meta = { clusterId: CLUSTER_ID, nodeId: 1, directoryId }
     await this.simulation.complete(() => writeMetaProperties(this.host.doors.disk, DIRECTORY, meta))
   }
 
-  /** Runs the script for so many events; all of it when it is shorter. Returns the events run. */
+  /** Runs the script for at most `eventsMax` events. Returns the number of events run. */
   async runScript(eventsMax: number): Promise<number> {
     const work = this.#script()
     work.catch((error: unknown) => this.simulation.fail(error))
@@ -146,7 +146,7 @@ export class CompactionWorld {
     const entry = { origin: 'client', leaderEpoch: leaderEpoch(3), bytes } as const
     await new Promise<void>((resolve, reject) => {
       log.append(entry, ({ errorCode }) =>
-        errorCode === 0 ? resolve() : reject(new Error(`append answered ${errorCode}`)),
+        errorCode === 0 ? resolve() : reject(new Error(`append returned error code ${errorCode}`)),
       )
     })
   }
@@ -156,7 +156,7 @@ export class CompactionWorld {
     this.host.restart()
   }
 
-  /** Opens the directory after a crash, checks it, cleans once more, and checks again. */
+  /** Opens the directory after a crash, checks it, compacts once more, and checks again. */
   async verify(): Promise<void> {
     await this.simulation.complete(async () => {
       const manager = await this.#start()
@@ -171,33 +171,39 @@ export class CompactionWorld {
   }
 
   /**
-   * Of each key there is the newest record that was promised, or a newer one; each producer goes on
-   * behind its last batch. What was not promised may leave a hole.
+   * Checks that each key has its latest guaranteed record or a newer one, and that each producer's state matches
+   * its last batch. Records without a guarantee may be missing.
    */
   async #check(log: PartitionLog): Promise<void> {
     const end = log.logEndOffset
-    if (end < this.#durableEnd) throw this.#broken(`ends at ${end}, not ${this.#durableEnd}`)
+    if (end < this.#durableEnd)
+      throw this.#broken(`the log ends at ${end}, but was flushed up to ${this.#durableEnd}`)
     const found = await this.#lookThrough(log)
     for (const [at, { key, producerId, sequence }] of this.#written) {
       if (at >= this.#durableEnd) continue
-      if ((found.newest.get(key) ?? -1) < at) throw this.#broken(`${key} of ${at} is lost`)
+      if ((found.newest.get(key) ?? -1) < at)
+        throw this.#broken(`key ${key} at offset ${at} is lost`)
       const last = found.sequences.get(producerId) ?? -1
-      if (last < sequence) throw this.#broken(`producer ${producerId} is back at ${last}`)
+      if (last < sequence)
+        throw this.#broken(`the last sequence of producer ${producerId} went back to ${last}`)
     }
     const known = log.activeProducers()
     for (const { producerId, lastSequence } of known) {
       const last = found.sequences.get(producerId)
       if (last === lastSequence) continue
-      throw this.#broken(`producer ${producerId} is at ${lastSequence}, its last batch at ${last}`)
+      throw this.#broken(
+        `producer ${producerId} has last sequence ${lastSequence}, but its last batch has ${last}`,
+      )
     }
-    if (known.length !== found.sequences.size) throw this.#broken('a producer is forgotten')
-    // What the power cut took, or a newer record has made superfluous, is not promised from now on.
+    if (known.length !== found.sequences.size)
+      throw this.#broken('a producer is missing from the producer state')
+    // Stop expecting records that the power loss dropped or that a newer record has superseded.
     for (const at of this.#written.keys()) {
       if (at >= this.#durableEnd && !found.offsets.has(at)) this.#written.delete(at)
     }
   }
 
-  /** Every record once, in order, and as it was written. */
+  /** Reads the log, and checks that every record appears once, in order and unchanged. */
   async #lookThrough(log: PartitionLog): Promise<Found> {
     const found: Found = { offsets: new Set(), newest: new Map(), sequences: new Map() }
     let last = -1
@@ -206,14 +212,16 @@ export class CompactionWorld {
       const got = await new Promise<LogRead>((resolve) => log.read(offset(at), options, resolve))
       const bytes = Buffer.concat(got.pieces)
       got.release()
-      if (got.errorCode !== 0) throw this.#broken(`a read at ${at} answered ${got.errorCode}`)
+      if (got.errorCode !== 0)
+        throw this.#broken(`a read at ${at} returned error code ${got.errorCode}`)
       if (bytes.length === 0) break
       const batch = new BatchView(bytes)
-      if (batch.baseOffset <= last) throw this.#broken(`${batch.baseOffset} comes twice`)
+      if (batch.baseOffset <= last) throw this.#broken(`offset ${batch.baseOffset} appears twice`)
       for (const record of records(batch, tools.compression)) {
         const written = this.#written.get(record.offset)
         const value = Buffer.from(record.value!).toString()
-        if (written?.value !== value) throw this.#broken(`${record.offset} is ${value}`)
+        if (written?.value !== value)
+          throw this.#broken(`offset ${record.offset} has unexpected value ${value}`)
         found.offsets.add(record.offset)
         found.newest.set(written.key, record.offset)
       }
@@ -224,7 +232,7 @@ export class CompactionWorld {
     return found
   }
 
-  /** What a cleaning or a crash left behind is gone after a while. */
+  /** Checks that temporary files from a compaction or a crash are eventually removed. */
   async #checkFiles(log: PartitionLog): Promise<void> {
     const { clock, disk } = this.host.doors
     await new Promise<void>((resolve) => clock.setTimer(REMOVAL_MS, resolve))
@@ -233,6 +241,6 @@ export class CompactionWorld {
   }
 
   #broken(what: string): Error {
-    return this.simulation.error(`promise broken: ${what}`)
+    return this.simulation.error(`guarantee violated: ${what}`)
   }
 }

@@ -4,26 +4,25 @@ import type { TopicName } from '../../support/plain-client.ts'
 import type { LiveNode, Write } from './live-node.ts'
 
 /**
- * A dynamic config in use, and what changes with it. The node is asked before, while the value is set
- * and after it was taken back, always about the same topic: what it answers has to be the same before
- * and after, and another thing in between.
+ * A dynamic config and its observable effect. The same topic is observed before the value is set, while it is set,
+ * and after it is removed. The result must be the same before and after, and different in between.
  */
 export interface Effect {
-  /** The topic's config; absent where there is none. */
+  /** The topic config's name; absent if there is none. */
   readonly topic?: string
-  /** The broker's key behind it: set for the broker, then for all brokers. */
+  /** The corresponding broker config. It is set for one broker, then as the cluster-wide default. */
   readonly broker?: string
-  /** The key cannot be set for all brokers. */
+  /** The broker config cannot be set as a cluster-wide default. */
   readonly isPerBroker?: true
   readonly value: string
-  /** Of the topic that is looked at. */
+  /** Configs of the topic that is observed. */
   readonly configs?: Readonly<Record<string, string>>
-  /** What the node answers without the value, and with it. */
+  /** The expected observation without the value and with it. */
   readonly shows: readonly [without: unknown, withIt: unknown]
   look(node: LiveNode, topic: TopicName): Promise<unknown>
 }
 
-/** Compresses better with more effort. */
+/** Text that compresses better at higher levels. */
 const text = Buffer.from(
   Array.from({ length: 3000 }, (_, index) => `${(index * 7919) % 1009} `).join(''),
 )
@@ -31,12 +30,12 @@ const CODEC = 0x07
 const LOG_APPEND_TIME = 0x08
 const HOUR_MS = 3_600_000
 
-/** What a write of so much, so old, is answered. */
+/** Observes the error code of this write. */
 function writes(write: Write = {}): Effect['look'] {
   return (node, topic) => node.produce(topic, write)
 }
 
-/** Some bits of the attributes that the next batch is stored with. */
+/** Observes the masked attribute bits with which the next batch is stored. */
 function attribute(mask: number): Effect['look'] {
   return async (node, topic) => {
     await node.produce(topic)
@@ -49,10 +48,10 @@ async function storedBytes(node: LiveNode, topic: TopicName): Promise<number> {
   return (await node.lastBatch(topic)).sizeBytes
 }
 
-/** Levels of codecs have no number to show, only another one than without them. */
+/** A compression level has no exact expected size; the size only has to differ from that at the default level. */
 const otherBytes: Effect['shows'] = [expect.any(Number), expect.any(Number)]
 
-/** Whether a few writes of `value`, `pauseMs` apart, begin a new segment. */
+/** Observes whether a few writes of `value`, `pauseMs` apart, roll a new segment. */
 function rolls(value: Uint8Array, pauseMs: number = 0): Effect['look'] {
   return async (node, topic) => {
     const before = node.files(topic, '.log').length
@@ -64,14 +63,17 @@ function rolls(value: Uint8Array, pauseMs: number = 0): Effect['look'] {
   }
 }
 
-/** The same in a segment that is as young as the config: its indexes have their size from the start. */
+/**
+ * Like `rolls`, but in a segment created after the config change, because a segment's index size is fixed when it
+ * is created.
+ */
 const rollsAgain: Effect['look'] = async (node, topic) => {
   await node.pass(2000)
   await node.produce(topic)
   return rolls(Buffer.from('a'))(node, topic)
 }
 
-/** Whether one of a few segments is closed before it is a minute old. */
+/** Observes whether one of a few segments is rolled before it is a minute old. */
 const rollsEarly: Effect['look'] = async (node, topic) => {
   let isEarly = false
   for (let round = 0; round < 3; round++) {
@@ -87,10 +89,10 @@ const rollsEarly: Effect['look'] = async (node, topic) => {
   return isEarly
 }
 
-/** A segment for each batch. */
+/** Topic configs that give each batch its own segment. */
 const tiny = { 'internal.segment.bytes': '100' }
 
-/** Whether retention takes old segments. */
+/** Observes whether retention deletes old segments. */
 async function forgets(node: LiveNode, topic: TopicName): Promise<boolean> {
   const start = await node.logStart(topic)
   for (let write = 0; write < 3; write++) await node.produce(topic)
@@ -98,14 +100,14 @@ async function forgets(node: LiveNode, topic: TopicName): Promise<boolean> {
   return (await node.logStart(topic)) > start
 }
 
-/** Whether what was written is still on its way to the disk a second later. */
+/** Observes whether a write is still unsynced a second later. */
 async function isUnsynced(node: LiveNode, topic: TopicName): Promise<boolean> {
   await node.produce(topic)
   await node.pass(1000)
   return node.isUnsynced(topic)
 }
 
-/** Whether files that were deleted are still there five seconds later. */
+/** Observes whether deleted files still exist five seconds later. */
 async function keepsDeleted(node: LiveNode, topic: TopicName): Promise<boolean> {
   const earlier = node.files(topic, '.deleted')
   for (let write = 0; write < 3; write++) await node.produce(topic)
@@ -114,19 +116,19 @@ async function keepsDeleted(node: LiveNode, topic: TopicName): Promise<boolean> 
   return node.files(topic, '.deleted').some((path) => !earlier.includes(path))
 }
 
-/** Each batch in a segment of its own, and compacted. */
+/** Configs of a compacted topic in which each batch has its own segment. */
 const compacted = { ...tiny, 'cleanup.policy': 'compact' }
 const key = Buffer.from('key')
 
-/** Whether older values of a key are gone a few seconds later. */
+/** Observes whether older values of a key are compacted away within a few seconds. */
 async function cleans(node: LiveNode, topic: TopicName): Promise<boolean> {
   for (let write = 0; write < 4; write++) await node.produce(topic, { key })
   await node.pass(4000)
-  // The newest is in the active segment, the one before it the newest that is closed.
+  // Two values remain: one in the active segment, and the latest one in the closed segments.
   return (await node.keys(topic)).length <= 2
 }
 
-/** Whether a deleted key is still told of after two more cleanings. */
+/** Observes whether a tombstone is still readable after further compaction passes. */
 async function keepsTombstones(node: LiveNode, topic: TopicName): Promise<boolean> {
   const gone = `gone ${await node.logEnd(topic)}`
   await node.produce(topic, { key: Buffer.from(gone), value: null })
@@ -134,7 +136,7 @@ async function keepsTombstones(node: LiveNode, topic: TopicName): Promise<boolea
   return (await node.keys(topic)).includes(gone)
 }
 
-/** What a producer is answered that comes back after five seconds with a gap in its sequence. */
+/** Observes the error code for a producer that returns after five seconds with a gap in its sequence. */
 async function comesBack(node: LiveNode, topic: TopicName): Promise<number> {
   const producerId = 1000 + (await node.logEnd(topic))
   const fields = { producerId, producerEpoch: 0 }
@@ -143,20 +145,20 @@ async function comesBack(node: LiveNode, topic: TopicName): Promise<number> {
   return node.produce(topic, { fields: { ...fields, baseSequence: 7 } })
 }
 
-/** Bytes of indexes after some more batches; they are written once their segment was closed. */
+/** Returns the size of the offset indexes after a few more batches. An index is written when its segment is closed. */
 async function indexBytesAfter(node: LiveNode, topic: TopicName): Promise<number> {
   for (let write = 0; write < 8; write++) await node.produce(topic)
   await node.pass(1000)
   return node.sizeOf(topic, '.index')
 }
 
-/** Whether batches are indexed; the first ones only close what was open before. */
+/** Observes whether batches are indexed. The first writes only close the segment that was open before. */
 async function isIndexed(node: LiveNode, topic: TopicName): Promise<boolean> {
   const before = await indexBytesAfter(node, topic)
   return (await indexBytesAfter(node, topic)) > before
 }
 
-/** Whether the file of a new segment is larger than the batch in it. */
+/** Observes whether a new segment's file is larger than the batch in it. */
 async function hasSpareRoom(node: LiveNode, topic: TopicName): Promise<boolean> {
   for (let write = 0; write < 2; write++) await node.produce(topic)
   const last = node.files(topic, '.log').at(-1)!
@@ -166,13 +168,13 @@ async function hasSpareRoom(node: LiveNode, topic: TopicName): Promise<boolean> 
 
 const { NONE } = ErrorCode
 
-/** Every dynamic config that is used and can be seen from outside; a test keeps this list complete. */
+/** Every supported dynamic config whose effect a client can observe. A test checks that this list is complete. */
 export const effects: readonly Effect[] = [
   {
     topic: 'cleanup.policy',
     broker: 'log.cleanup.policy',
     value: 'compact',
-    // A compacted topic takes no record without a key.
+    // A compacted topic rejects records without a key.
     shows: [NONE, ErrorCode.INVALID_RECORD],
     look: writes(),
   },
@@ -203,11 +205,11 @@ export const effects: readonly Effect[] = [
     broker: 'cordoned.log.dirs',
     isPerBroker: true,
     value: '*',
-    shows: ['placed', 'refused'],
+    shows: ['created', 'rejected'],
     look: (node) =>
       node.createTopic({}).then(
-        () => 'placed',
-        (error: Error) => (error.message.includes('cordoned') ? 'refused' : error.message),
+        () => 'created',
+        (error: Error) => (error.message.includes('cordoned') ? 'rejected' : error.message),
       ),
   },
   {
@@ -391,9 +393,9 @@ const sasl = 'test/sim/sasl.test.ts'
 const elections = 'packages/metadata/test/controller/elections.test.ts'
 const followers = 'packages/replica/test/follower/followers.test.ts'
 
-/** Those that take more than a client and one node to be seen: the test that sees them. */
+/** Dynamic configs that need more than one node and a client to observe, and the test file that covers each. */
 export const seenElsewhere: Readonly<Record<string, string>> = {
-  // Its dynamic value must have no effect.
+  // The test checks that a dynamic value of this key has no effect.
   'config.providers': 'packages/config/test/secrets.test.ts',
   'follower.replication.throttled.rate': 'test/sim/throttles.test.ts',
   'follower.replication.throttled.replicas': 'test/sim/throttles.test.ts',

@@ -27,16 +27,16 @@ const TIMEOUT_MS = 10_000
 const SET = 0
 const DELETE = 1
 
-/** What is written: one batch of one record. */
+/** A batch of one record to produce. */
 export interface Write {
   readonly value?: Uint8Array | null
   readonly key?: Uint8Array | null
-  /** Of the record's timestamp; negative lies ahead. */
+  /** Age of the record's timestamp; negative for a timestamp in the future. */
   readonly ageMs?: number
   readonly fields?: BatchFields
 }
 
-/** A client of a simulated node that changes configs and looks at what comes of it. */
+/** A client of a simulated node that changes configs and observes their effects. */
 export class LiveNode {
   readonly #node: SimHost
   readonly #clock: SimHost['doors']['clock']
@@ -52,12 +52,12 @@ export class LiveNode {
     this.#topics = 0
   }
 
-  /** Virtual time goes by. */
+  /** Waits for `ms` of simulated time. */
   pass(ms: number): Promise<void> {
     return new Promise((resolve) => this.#clock.setTimer(ms, resolve))
   }
 
-  /** Sets a config, or takes it back (null). Throws where the node refuses. */
+  /** Sets a config, or deletes it if `value` is null. Throws if the node rejects the change. */
   async configure(type: number, name: string, key: string, value: string | null): Promise<void> {
     const configOperation = value === null ? DELETE : SET
     const config = { name: key, value, configOperation }
@@ -72,7 +72,7 @@ export class LiveNode {
     if (errorCode !== 0) throw new Error(`${key}=${value}: ${errorMessage}`)
   }
 
-  /** A new topic of one partition. */
+  /** Creates a topic with one partition. */
   async createTopic(configs: Readonly<Record<string, string>>): Promise<TopicName> {
     const name = `t${++this.#topics}`
     const topic = createTopicsRequestTopic({
@@ -90,7 +90,7 @@ export class LiveNode {
     return { name, topicId }
   }
 
-  /** Writes with acks=all; the error code. */
+  /** Produces with acks=all, and returns the error code. */
   async produce(topic: TopicName, write: Write = {}): Promise<number> {
     const { value = Buffer.from('value'), key = null, ageMs = 0, fields = {} } = write
     const record = { key, value, timestamp: this.#clock.wallMs() - ageMs }
@@ -98,14 +98,14 @@ export class LiveNode {
     return (await this.#client.produce(topic, 0, -1, batch)).errorCode
   }
 
-  /** The newest batch as it is stored. */
+  /** Returns the last batch as it is stored. */
   async lastBatch(topic: TopicName): Promise<BatchView> {
     const end = await this.logEnd(topic)
     const { records } = await this.#client.fetch(topic, 0, end - 1)
     return new BatchView(records)
   }
 
-  /** Keys of all records, as a reader from the start on finds them. */
+  /** Returns the keys of all records, read from the start of the log. */
   async keys(topic: TopicName): Promise<readonly string[]> {
     const keys: string[] = []
     for (let at = await this.logStart(topic); at < (await this.logEnd(topic));) {
@@ -121,7 +121,7 @@ export class LiveNode {
     return keys
   }
 
-  /** What a reader is answered there. */
+  /** Returns the error code of a fetch at this offset. */
   async errorAt(topic: TopicName, offset: number): Promise<number> {
     return (await this.#client.fetch(topic, 0, offset)).errorCode
   }
@@ -143,14 +143,14 @@ export class LiveNode {
     )
   }
 
-  /** The partition's files that end like this. */
+  /** Returns the partition's files with this suffix. */
   files({ name }: TopicName, suffix: string): readonly string[] {
     const folder = `${DATA}/${name}-0/`
     const paths = this.#node.volume.filePaths()
     return paths.filter((path) => path.startsWith(folder) && path.endsWith(suffix))
   }
 
-  /** Bytes of all these files. */
+  /** Returns the total size of the partition's files with this suffix. */
   sizeOf(topic: TopicName, suffix: string): number {
     const { volume } = this.#node
     return this.files(topic, suffix)
@@ -158,7 +158,7 @@ export class LiveNode {
       .reduce((sum, size) => sum + size, 0)
   }
 
-  /** Whether a power cut would take records of the partition. */
+  /** Whether a power loss would drop records of the partition. */
   isUnsynced(topic: TopicName): boolean {
     return this.files(topic, '.log').some((path) => {
       const { node } = this.#node.volume.find('look at', path)

@@ -1,14 +1,14 @@
 import type { CrashMode } from '@samsa/testkit'
 import { LogWorld, type LogWorldOptions } from './log-world.ts'
 
-/** How many events the whole script takes. */
+/** Returns the number of events that the whole script takes. */
 export async function eventsOf(options: LogWorldOptions): Promise<number> {
   const world = new LogWorld(options)
   await world.prepare()
   return world.runScript(1_000_000)
 }
 
-/** The script up to an event, the crash, the check; then a crash in the middle of what that began. */
+/** Runs the script up to an event, crashes and verifies. Then crashes the process again and verifies once more. */
 export async function crashAt(
   options: LogWorldOptions,
   event: number,

@@ -1,24 +1,24 @@
 import type { Offset, Uuid } from '@samsa/base'
 
-/** What the script wrote to one topic of the name, and what it was promised. */
+/** What the script has written to one incarnation of the topic, and the guarantees that it received. */
 export class LogPromises {
   readonly topicId: Uuid
-  /** Each topic has a producer of its own, so that no batch of one could pass for another's. */
+  /** Each incarnation of the topic has its own producer, so that their batches cannot be confused. */
   readonly producerId: number
-  /** Every batch that was handed to `append`, as it may lie in the log, by base offset. */
+  /** Every batch passed to `append`, as the log would store it, by base offset. */
   readonly attempted: Map<number, Uint8Array[]>
-  /** Where the batches that lie in the log now begin. */
+  /** Base offsets of the batches that are currently in the log. */
   bases: number[]
   sequence: number
   /** Offset after the last acknowledged batch. */
   acknowledgedEnd: number
-  /** Offset below which a flush has promised everything. */
+  /** Records below this offset were flushed and must survive. */
   durableEnd: number
   /** Offset up to which a deletion of records has been acknowledged. */
   deletedTo: number
-  /** The highest log start that this topic ever had. */
+  /** The highest log start offset so far. */
   startMax: number
-  /** The topic is being given up: it may be gone. */
+  /** The topic is being deleted or renamed as a stray, so it may be missing after a crash. */
   isLeaving: boolean
   readonly #holes: Set<string>
 
@@ -36,14 +36,14 @@ export class LogPromises {
     this.#holes = new Set()
   }
 
-  /** From the beginning of a batch on everything is given up; a power cut may bring it back. */
+  /** Drops all guarantees from the batch at `at` on. A power loss may bring the truncated batches back. */
   truncate(at: Offset): void {
     this.durableEnd = Math.min(this.durableEnd, at)
     this.acknowledgedEnd = Math.min(this.acknowledgedEnd, at)
     this.bases = this.bases.filter((base) => base < at)
   }
 
-  /** The producer goes on behind what the log knows of it. */
+  /** Continues the producer's sequence after the last one that the log has. */
   continueAfter(lastSequence: number | undefined): void {
     if (lastSequence !== undefined) this.sequence = lastSequence + 1
   }
@@ -58,8 +58,8 @@ export class LogPromises {
   }
 
   /**
-   * Whether nothing that was promised lies in a hole of the log. One that a power cut left, behind
-   * what was flushed, stays where it is.
+   * Whether an offset gap is allowed, which requires that it contains no guaranteed record. A gap that a power loss
+   * left above the flushed offset stays allowed afterwards.
    */
   allowsHole(from: number, to: number, mayBeNew: boolean): boolean {
     const hole = `${from} ${to}`

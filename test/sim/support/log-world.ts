@@ -20,7 +20,7 @@ import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
 import { LogPromises } from './log-promises.ts'
 
 const DIRECTORIES: readonly string[] = ['/data', '/more']
-/** Longer than deleted files and folders stay. */
+/** Longer than the delay before deleted files and directories are removed. */
 const REMOVAL_MS = 200
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
 const tools = { checksum: createChecksum(), compression: createCompression() }
@@ -34,28 +34,28 @@ const config = {
   fileDeleteDelayMs: 50,
 }
 
-/** Numbers of steps that tests ask for by name. */
+/** Numbers of the steps that tests can request by name. */
 const steps = { flush: 0, checkpoint: 1, roll: 2, truncate: 5, move: 7, append: 14 } as const
 type Step = keyof typeof steps
 const STEPS = 15
 
 export interface LogWorldOptions {
   readonly seed: number
-  /** Steps of the script. */
+  /** Number of steps in the script. */
   readonly steps: number
-  /** Has a second log directory, and moves the partition between them. */
+  /** Add a second log directory, and move the partition between the two. */
   readonly moves?: boolean
-  /** What the steps do; left to chance by default. */
+  /** The steps to run; random by default. */
   readonly plan?: readonly Step[]
-  /** Group writes on the pool, or at once. */
+  /** Largest write that runs synchronously. Larger ones go to the thread pool. */
   readonly writeNowBytesMax?: number
-  /** Descriptors run out now and then: what is postponed is asked for again. */
+  /** File descriptors run out occasionally, so the script retries operations that fail for that reason. */
   readonly lacksFiles?: boolean
 }
 
 /**
- * A log manager on a simulated disk, a script that works on one partition, and what the script was
- * promised. After a crash `verify` holds the directory against the promises.
+ * A log manager on a simulated disk, a script that operates on one partition, and the guarantees that the script
+ * received. After a crash, `verify` checks the directory against those guarantees.
  */
 export class LogWorld {
   readonly simulation: Simulation
@@ -65,9 +65,9 @@ export class LogWorld {
   readonly #random: Prng
   #promises: LogPromises
   #topics: number
-  /** Folders that were moved aside, and must stay. */
+  /** Number of directories that were renamed as strays. They must not be deleted. */
   #strays: number
-  /** The last crash was a power cut. */
+  /** Whether the last crash was a power loss. */
   #hasLostPower: boolean
   /** The log directory that the controller has last committed for a move. */
   #assignedId: Uuid
@@ -88,7 +88,7 @@ export class LogWorld {
     this.isFinished = false
   }
 
-  /** Formats the directories: done before anything can crash. */
+  /** Formats the log directories. Call before any crash. */
   async prepare(): Promise<void> {
     const { disk } = this.host.doors
     for (const [index, directory] of this.#directories.entries()) {
@@ -98,7 +98,7 @@ export class LogWorld {
     }
   }
 
-  /** Runs the script for so many events; all of it when it is shorter. Returns the events run. */
+  /** Runs the script for at most `eventsMax` events. Returns the number of events run. */
   async runScript(eventsMax: number): Promise<number> {
     const work = this.#script()
     work.catch((error: unknown) => this.simulation.fail(error))
@@ -131,7 +131,7 @@ export class LogWorld {
   }
 
   #places(): PartitionPlaces {
-    // The metadata deletes a topic before the log manager does.
+    // A topic is deleted from the metadata before the log manager deletes it.
     if (this.#promises.isLeaving) this.#promises = this.#nextTopic()
     const placed = {
       topic: 't',
@@ -165,7 +165,8 @@ export class LogWorld {
       const chosen = planned === undefined ? this.#random.integer(STEPS) : steps[planned]
       await this.#persist(async () => this.#step(chosen, manager, await this.#open(manager)))
     }
-    if (manager.directories.some(({ isOffline }) => isOffline)) throw this.#broken('a disk is lost')
+    if (manager.directories.some(({ isOffline }) => isOffline))
+      throw this.#broken('a log directory is offline')
     if (this.#random.integer(2) === 0) await manager.close()
     else await manager.abandon()
     this.isFinished = true
@@ -215,7 +216,7 @@ export class LogWorld {
     }
   }
 
-  /** The topic is deleted, or moved aside; the next step makes another one of its name. */
+  /** Deletes the topic or renames it as a stray. The next step creates a new topic with the same name. */
   async #giveUp(manager: LogManager): Promise<void> {
     this.#promises.isLeaving = true
     if (this.#random.integer(2) === 0) await manager.delete('t', 0)
@@ -226,7 +227,10 @@ export class LogWorld {
     this.#promises = this.#nextTopic()
   }
 
-  /** To one of the directories, perhaps the one that it lies in; the copy may have some time or none. */
+  /**
+   * Moves the partition to a random log directory, possibly its current one, and gives the copy a random time to
+   * run.
+   */
   async #move(manager: LogManager): Promise<void> {
     const { directories } = manager
     await manager.move('t', 0, directories[this.#random.integer(directories.length)]!)
@@ -246,7 +250,7 @@ export class LogWorld {
     this.#promises.deletedTo = Math.max(this.#promises.deletedTo, reached)
   }
 
-  /** To the beginning of one of the last batches; those cut off may come back with a power cut. */
+  /** Truncates to the start of one of the last batches. A power loss may bring the truncated batches back. */
   async #truncate(log: PartitionLog): Promise<void> {
     const bases = this.#promises.bases.filter((base) => base >= log.logStartOffset)
     const at = bases.at(-1 - this.#random.integer(4))
@@ -262,7 +266,7 @@ export class LogWorld {
     while (outcome.errorCode !== 0 && this.#options.lacksFiles === true && !log.isOffline) {
       outcome = await appendTo(log, bytes)
     }
-    if (outcome.errorCode !== 0) throw new Error(`append answered ${outcome.errorCode}`)
+    if (outcome.errorCode !== 0) throw new Error(`append returned error code ${outcome.errorCode}`)
     this.#promises.acknowledgedEnd = outcome.lastOffset + 1
     this.#promises.bases.push(outcome.baseOffset)
   }
@@ -296,7 +300,7 @@ export class LogWorld {
     this.#promises.durableEnd = Math.max(durableEnd, acknowledgedEnd)
   }
 
-  /** Opens the directory after a crash, checks every promise, and goes on writing. */
+  /** Opens the directory after a crash, checks every guarantee, and appends again. */
   async verify(): Promise<void> {
     await this.simulation.complete(async () => {
       const manager = await this.#start()
@@ -313,26 +317,30 @@ export class LogWorld {
 
   #checkAbsence(): void {
     const { isLeaving, durableEnd, topicId } = this.#promises
-    if (durableEnd > 0 && !isLeaving) throw this.#broken('the log is gone')
+    if (durableEnd > 0 && !isLeaving) throw this.#broken('the log is missing')
     if (isLeaving) this.#promises = new LogPromises(topicId, this.#topics)
   }
 
   #checkOwner(log: PartitionLog): void {
     if (log.topicId === ZERO_UUID || log.topicId === this.#promises.topicId) return
-    throw this.#broken('a topic that was given up is back')
+    throw this.#broken('a removed topic has reappeared')
   }
 
   async #checkLog(log: PartitionLog): Promise<void> {
     const { logStartOffset, logEndOffset } = log
     const promises = this.#promises
     if (logEndOffset < promises.durableEnd) {
-      throw this.#broken(`ends at ${logEndOffset}, ${promises.durableEnd} was promised`)
+      throw this.#broken(`the log ends at ${logEndOffset}, but must reach ${promises.durableEnd}`)
     }
     if (logStartOffset < promises.deletedTo) {
-      throw this.#broken(`starts at ${logStartOffset}, deleted up to ${promises.deletedTo}`)
+      throw this.#broken(
+        `the log starts at ${logStartOffset}, but records were deleted up to ${promises.deletedTo}`,
+      )
     }
     if (logStartOffset > promises.startMax) {
-      throw this.#broken(`starts at ${logStartOffset}, where it never began`)
+      throw this.#broken(
+        `the log starts at ${logStartOffset}, above any start offset that it had before`,
+      )
     }
     let lastSequence = -1
     let at: number = logStartOffset
@@ -342,29 +350,31 @@ export class LogWorld {
       await this.#checkHole(log, at, batch?.baseOffset ?? logEndOffset)
       if (batch === undefined) break
       if (!promises.isAttempted(batch.baseOffset, batch.bytes)) {
-        throw this.#broken(`the batch at ${batch.baseOffset} is not what was written`)
+        throw this.#broken(`the batch at ${batch.baseOffset} differs from what was written`)
       }
       lastSequence = batch.lastSequence
       at = batch.nextOffset
     }
     const known = log.activeProducers()[0]?.lastSequence ?? -1
     if (lastSequence >= 0 && known !== lastSequence) {
-      throw this.#broken(`sequence ${known} is known, ${lastSequence} is in the log`)
+      throw this.#broken(
+        `the producer state has last sequence ${known}, but the log has ${lastSequence}`,
+      )
     }
   }
 
-  /** The log may start inside a batch; a hole goes up to the beginning of a segment. */
+  /** Checks an offset gap. The log may start inside a batch; any other gap must end at the start of a segment. */
   async #checkHole(log: PartitionLog, from: number, to: number): Promise<void> {
     if (to === from || (to < from && from === log.logStartOffset)) return
     const names = await this.host.doors.disk.list(log.path)
-    // A copy has segments of its own.
+    // A moved log has different segment boundaries.
     const isAtSegment =
       this.#options.moves === true || names.includes(`${String(to).padStart(20, '0')}.log`)
     if (isAtSegment && this.#promises.allowsHole(from, to, this.#hasLostPower)) return
-    throw this.#broken(`a hole from ${from} to ${to}`)
+    throw this.#broken(`unexpected gap from offset ${from} to ${to}`)
   }
 
-  /** The log takes the producer's next batch; the script's later attempts no longer count. */
+  /** Checks that the log accepts the producer's next batch. Attempts beyond the log end are forgotten. */
   async #goOn(log: PartitionLog): Promise<void> {
     const { attempted } = this.#promises
     this.#promises.continueAfter(log.activeProducers()[0]?.lastSequence)
@@ -374,34 +384,39 @@ export class LogWorld {
     await this.#flush(log)
   }
 
-  /** What was deleted goes, what was moved aside stays. */
+  /** Checks that deleted directories are removed and stray directories are kept. */
   async #checkFolders(): Promise<void> {
     const { clock, disk } = this.host.doors
     await new Promise<void>((resolve) => clock.setTimer(REMOVAL_MS, resolve))
     const folders = await Promise.all(this.#directories.map((path) => disk.list(path)))
     const names = folders.flat()
     const places = this.#directories.filter((_path, index) => folders[index]!.includes('t-0'))
-    if (places.length !== 1) throw this.#broken(`t-0 lies in ${places.join(' and ')}`)
-    // What is deleted while its folder gets another name goes with the next start.
+    if (places.length !== 1)
+      throw this.#broken(
+        `t-0 must be in exactly one log directory, but is in [${places.join(', ')}]`,
+      )
+    // Files that are deleted while their directory is being renamed are removed only at the next start.
     const files = this.#options.moves === true ? [] : await disk.list(`${places[0]}/t-0`)
     const left = [...names, ...files].filter((name) => /-delete$|\.deleted$/.test(name))
     if (left.length > 0) throw this.#broken(`${left.join(', ')} were not removed`)
     const strays = names.filter((name) => name.endsWith('-stray')).length
-    if (strays < this.#strays) throw this.#broken(`${strays} of ${this.#strays} strays are left`)
+    if (strays < this.#strays)
+      throw this.#broken(`only ${strays} of ${this.#strays} stray directories are left`)
   }
 
-  /** Undefined when nothing lies between `at` and the log's end. */
+  /** Reads the batch at `at`; undefined if there is none between `at` and the log end. */
   async #readOne(log: PartitionLog, at: number): Promise<Uint8Array | undefined> {
     const options = { maxBytes: 1, upTo: log.logEndOffset, minOneBatch: true }
     const got = await new Promise<LogRead>((resolve) => log.read(offset(at), options, resolve))
     const bytes = Buffer.concat(got.pieces)
     got.release()
-    if (got.errorCode !== 0) throw this.#broken(`a read at ${at} answered ${got.errorCode}`)
+    if (got.errorCode !== 0)
+      throw this.#broken(`a read at ${at} returned error code ${got.errorCode}`)
     return bytes.length > 0 ? bytes : undefined
   }
 
   #broken(what: string): Error {
-    return this.simulation.error(`promise broken: ${what}`)
+    return this.simulation.error(`guarantee violated: ${what}`)
   }
 }
 

@@ -23,33 +23,33 @@ import { connectFrom, DATA, formatHost, startSimulatedNode } from './simulated-n
 
 const NAMES = ['a', 'b', 'c', 'd', 'e']
 
-/** A topic as clients know it; null when there is none. */
+/** A topic's state as clients see it; null if it does not exist. */
 type Known = { readonly id: Uuid | undefined; readonly partitions: number } | null
 
 interface Topic {
-  /** What it may be: one thing, or two while a request is on its way or was when the node died. */
+  /** The possible states: one, or two if a request is in flight or was when the node was killed. */
   may: readonly Known[]
   isAsked: boolean
-  /** Highest leader epoch that was told of this id, by partition. */
+  /** The highest leader epoch reported so far, by topic ID and partition. */
   readonly epochs: Map<string, number>
 }
 
 export interface MetadataWorldOptions {
   readonly seed: number
-  /** Rounds of up to three requests in one life of the node. */
+  /** Number of rounds, of up to three topic requests each, per run of the node. */
   readonly rounds: number
-  /** Properties of the node, in every life. */
+  /** Config overrides for every start of the node. */
   readonly overrides?: readonly string[]
 }
 
 /**
- * A node on a simulated disk, a client that makes and deletes topics and takes producer ids, and all
- * that the client was told. A node that was killed and started again must not contradict it.
+ * A node on a simulated disk, and a client that creates and deletes topics and allocates producer IDs. After a kill
+ * and restart, the node must not contradict any earlier response.
  */
 export class MetadataWorld {
   readonly simulation: Simulation
   readonly host: SimHost
-  /** Dies with the node, so that nothing of an earlier life is told later. */
+  /** The client's host is killed with the node, so that no response from before the kill arrives after it. */
   readonly #client: SimHost
   readonly #random: Prng
   readonly #rounds: number
@@ -76,7 +76,7 @@ export class MetadataWorld {
     return this.simulation.complete(() => formatHost(this.host.doors))
   }
 
-  /** Formats for so many events; says whether it was told that it is done. */
+  /** Runs formatting for at most `eventsMax` events. Returns whether it completed. */
   async formatFor(eventsMax: number): Promise<boolean> {
     let isDone = false
     const work = formatHost(this.host.doors).then(() => (isDone = true))
@@ -85,7 +85,7 @@ export class MetadataWorld {
     return isDone
   }
 
-  /** Names of the files of the metadata log. */
+  /** Returns the file names in the metadata log directory. */
   files(): Promise<readonly string[]> {
     const { disk } = this.host.doors
     return this.simulation.complete(() => disk.list(`${DATA}/__cluster_metadata-0`))
@@ -98,7 +98,7 @@ export class MetadataWorld {
     )
   }
 
-  /** A life of the node, for so many events or to its clean stop. Returns the events run. */
+  /** Runs the node for at most `eventsMax` events, or until its clean shutdown. Returns the number of events run. */
   async live(eventsMax: number = 10_000_000): Promise<number> {
     this.#isFinished = false
     for (const topic of this.#topics.values()) topic.isAsked = false
@@ -107,11 +107,12 @@ export class MetadataWorld {
       until: () => this.#isFinished,
       eventsMax,
     })
-    if (reason === 'idle') throw this.#broken('nothing happens any more')
+    if (reason === 'idle')
+      throw this.#broken('the script is stuck: the simulation has no pending events')
     return events
   }
 
-  /** What was asked for and not answered may have been done or not. */
+  /** Kills the node and the client. A request without a response may or may not have taken effect. */
   kill(mode: KillMode): void {
     for (const [host, how] of [
       [this.host, mode],
@@ -137,7 +138,7 @@ export class MetadataWorld {
     this.#isFinished = true
   }
 
-  /** One request for each of some topics, a look at all of them, and a producer id. */
+  /** Sends one request for each of a few topics, and sometimes a Metadata and an InitProducerId request. */
   async #round(connection: ClientConnection): Promise<void> {
     const first = this.#random.integer(NAMES.length)
     const count = 1 + this.#random.integer(3)
@@ -203,12 +204,13 @@ export class MetadataWorld {
     const request = initProducerIdRequest({ transactionalId: null, transactionTimeoutMs: 60_000 })
     const { errorCode, producerId } = await connection.send(initProducerIdApi, 4, request)
     if (errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) return
-    this.#expectCode('a producer id', errorCode, ErrorCode.NONE)
-    if (this.#producerIds.has(producerId)) throw this.#broken(`producer id ${producerId} again`)
+    this.#expectCode('InitProducerId', errorCode, ErrorCode.NONE)
+    if (this.#producerIds.has(producerId))
+      throw this.#broken(`producer ID ${producerId} was allocated twice`)
     this.#producerIds.add(producerId)
   }
 
-  /** Every topic is one of the things it may be, and is that one from now on. */
+  /** Checks that every topic is in one of its possible states, and narrows the possibilities to that state. */
   async #look(connection: ClientConnection): Promise<void> {
     const before = new Map([...this.#topics].map(([name, { may }]) => [name, may]))
     const response = await connection.send(metadataApi, 12, metadataRequest({ topics: null }))
@@ -219,7 +221,9 @@ export class MetadataWorld {
         found === undefined ? null : { id: found.topicId, partitions: found.partitions.length }
       const may = [...(before.get(name) ?? []), ...topic.may]
       if (!may.some((one) => isSame(one, known))) {
-        throw this.#broken(`${name} is ${inWords(known)}, may be ${may.map(inWords).join(' or ')}`)
+        throw this.#broken(
+          `topic ${name} is ${inWords(known)}, expected ${may.map(inWords).join(' or ')}`,
+        )
       }
       seen(topic, known)
       for (const { partitionIndex, leaderEpoch } of found?.partitions ?? []) {
@@ -230,13 +234,14 @@ export class MetadataWorld {
 
   #seenEpoch({ epochs }: Topic, partition: string, leaderEpoch: number): void {
     const before = epochs.get(partition) ?? -1
-    if (leaderEpoch < before) throw this.#broken(`${partition}: epoch ${leaderEpoch} < ${before}`)
+    if (leaderEpoch < before)
+      throw this.#broken(`${partition}: leader epoch went back from ${before} to ${leaderEpoch}`)
     epochs.set(partition, leaderEpoch)
   }
 
   #known(name: string): Known {
     const { may } = this.#topics.get(name)!
-    if (may.length > 1) throw this.#broken(`nobody looked at ${name}`)
+    if (may.length > 1) throw this.#broken(`the state of topic ${name} is still ambiguous`)
     return may[0]!
   }
 
@@ -253,22 +258,23 @@ export class MetadataWorld {
   }
 
   #expectCode(what: string, errorCode: number, expected: number): void {
-    if (errorCode !== expected) throw this.#broken(`${what}: ${errorCode}, not ${expected}`)
+    if (errorCode !== expected)
+      throw this.#broken(`${what} returned error code ${errorCode}, expected ${expected}`)
   }
 
   #broken(what: string): Error {
-    return this.simulation.error(`promise broken: ${what}`)
+    return this.simulation.error(`guarantee violated: ${what}`)
   }
 }
 
-/** An id that no answer has told yet is any. */
+/** Compares two topic states. A topic ID that no response has revealed yet matches any ID. */
 function isSame(a: Known, b: Known): boolean {
   if (a === null || b === null) return a === b
   const isSameId = a.id === undefined || b.id === undefined || a.id === b.id
   return isSameId && a.partitions === b.partitions
 }
 
-/** What was seen is so from now on, but for what a request on its way may still do to it. */
+/** Narrows a topic's possible states to the observed one, unless a request in flight may still change it. */
 function seen(topic: Topic, known: Known): void {
   if (!topic.isAsked) {
     if (topic.may.some((one) => isSame(one, known))) topic.may = [known]

@@ -23,17 +23,17 @@ export const STATIC_VOTERS = 'controller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:
 const isController = (name: string): boolean => name.startsWith('c')
 
 /**
- * Controllers and brokers with default settings, each on a host whose name gives role and node id: `c1` is a
- * controller, `b4` a broker, and `b4-twin` another process with the same id.
+ * Controllers and brokers with default settings. Each host's name gives the role and node ID: `c1` is a controller,
+ * `b4` a broker, and `b4-twin` another process with the same ID.
  */
 export class RoleCluster {
   readonly simulation: Simulation = new Simulation({ seed: 1 })
-  /** Messages of all nodes, each behind the name of its host. */
+  /** Log messages of all nodes, each prefixed with its host's name. */
   readonly logged: string[] = []
-  /** What nodes are formatted with. */
+  /** The SCRAM users that nodes are formatted with. */
   readonly scramUsers: ScramUser[] = []
 
-  /** Formats what is not formatted; resolves when the node serves. */
+  /** Formats the node if necessary and starts it. Resolves when it is serving. */
   async start(
     name: string,
     settings: string = STATIC_VOTERS,
@@ -77,7 +77,7 @@ export class RoleCluster {
     return Promise.all(brokers.map((name) => this.start(name)))
   }
 
-  /** In the newest version, on a connection of its own. */
+  /** Sends a request at the latest version, on a new connection. */
   async ask<Request, Response>(
     host: string,
     api: Api<Request, Response>,
@@ -102,33 +102,33 @@ export class RoleCluster {
     await remove(host.restart().disk, DATA)
   }
 
-  /** Makes a topic of one partition through that node; the error code. */
+  /** Creates a topic with one partition through that node, and returns the error code. */
   async create(host: string, name: string, replicationFactor = 1): Promise<number> {
     const topics = [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor })]
     return (await this.ask(host, createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
       .errorCode
   }
 
-  /** Host of the active controller, asked through a broker. */
+  /** Returns the host of the active controller, queried through a broker. */
   async activeController(broker: string): Promise<string> {
     const described = await this.ask(broker, describeQuorumApi, quorumQuestion)
     return `c${described.topics[0]!.partitions[0]!.leaderId}`
   }
 
-  /** Ids of the unfenced brokers, as that broker has them. */
+  /** Returns the IDs of the unfenced brokers, according to that broker. */
   async unfenced(broker: string): Promise<number[]> {
     const { brokers } = await this.ask(broker, metadataApi, metadataRequest({ topics: [] }))
     return brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b)
   }
 
-  /** Simulated time. */
+  /** Waits for `ms` of simulated time. */
   pass(ms: number): Promise<void> {
     return new Promise((resolve) => {
       this.simulation.after(ms, resolve)
     })
   }
 
-  /** Simulated milliseconds that the work takes. */
+  /** Returns how many simulated milliseconds `work` takes. */
   async timeOf(work: Promise<unknown>): Promise<number> {
     const fromMs = this.simulation.nowMs
     await work
@@ -136,7 +136,7 @@ export class RoleCluster {
   }
 }
 
-/** The body of a test that runs in a cluster of its own. */
+/** Wraps a test body so that it runs in a new cluster. */
 export function inCluster(play: (cluster: RoleCluster) => Promise<void>): () => Promise<void> {
   return () => {
     const cluster = new RoleCluster()

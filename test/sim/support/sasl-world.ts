@@ -23,7 +23,7 @@ const settings: readonly string[] = [
   'delegation.token.secret.key=token-secret',
 ]
 
-/** A node whose port 9094 has SASL: alice logs in with PLAIN and SCRAM, bob with PLAIN. */
+/** A node with SASL on port 9094. alice can authenticate with PLAIN and SCRAM, bob with PLAIN. */
 export class SaslWorld {
   readonly simulation: Simulation = new Simulation({ seed: 1 })
   readonly node: SimHost = this.simulation.host('node')
@@ -58,13 +58,13 @@ export class SaslWorld {
     return { ...this.client.doors, bootstrap, clientId: 'test', security: { login } }
   }
 
-  /** Without a login it has asked for ApiVersions and nothing else. */
+  /** Opens a connection. Without `login`, only ApiVersions has been sent on it. */
   connect(login?: SaslLogin, port = 9094): Promise<ClientConnection> {
     const limits = { requestMsMax: 120_000, responseBytesMax: 1_000_000 }
     return ClientConnection.open({ host: 'node', port }, { ...this.options(login), ...limits })
   }
 
-  /** Simulated time. */
+  /** Waits for `ms` of simulated time. */
   pass(ms: number): Promise<void> {
     return new Promise((resolve) => {
       this.simulation.after(ms, resolve)
@@ -72,7 +72,7 @@ export class SaslWorld {
   }
 }
 
-/** The body of a test that has such a node for itself. */
+/** Wraps a test body so that it runs against a new node with SASL. */
 export function withSasl(
   play: (world: SaslWorld) => Promise<void>,
   overrides: readonly string[] = [],

@@ -13,7 +13,7 @@ import type { SimHost } from '@samsa/testkit'
 const PORT = 9092
 export const DATA = '/data'
 
-/** Without native parts: a run must be the same on every machine. */
+/** Creates checksum and compression tools without native code, so that a run is identical on every machine. */
 export function simulatedTools(): BatchTools {
   return {
     checksum: createChecksum({ native: undefined }),

@@ -11,16 +11,16 @@ import type {
 } from '@samsa/base'
 import { type AnyApi, apis, Reader, Writer } from '@samsa/protocol'
 
-/** What somebody between client and broker makes of an exchange. */
+/** What a man in the middle does to a request and its response. */
 export type Tampering =
   | 'pass'
-  /** The connection ends before the request has left. */
+  /** The connection closes before the request is sent. */
   | 'loseRequest'
-  /** The request arrives; the connection ends instead of bringing the answer. */
-  | 'loseAnswer'
-  /** The request arrives; this answer and all that follow it are on their way for a while. */
-  | 'delayAnswer'
-  /** The request arrives; nothing comes back any more, and nobody says so. */
+  /** The request arrives, but the connection closes instead of delivering the response. */
+  | 'loseResponse'
+  /** The request arrives, but its response and all later ones are delayed. */
+  | 'delayResponse'
+  /** The request arrives, but nothing is delivered any more and the connection stays open. */
   | 'goSilent'
 
 export interface Exchange {
@@ -30,9 +30,9 @@ export interface Exchange {
 }
 
 export interface TamperingRules {
-  /** Asked as the request is about to leave. */
+  /** Called just before the request is sent. */
   onRequest?(exchange: Exchange): Tampering
-  /** Changes the answer as it likes. */
+  /** May modify the response in place. */
   onAnswer?(exchange: Exchange, response: unknown): void
 }
 
@@ -44,12 +44,12 @@ interface InFlight extends Exchange {
 const PREFIX_BYTES = 4
 const DELAY_MS = 600
 
-/** The client's way out, with somebody in the middle who understands Kafka's protocol. */
+/** Wraps a client's network with a man in the middle that understands the Kafka protocol. */
 export class TamperingNet implements Net {
   readonly #net: Net
   readonly #clock: Clock
   readonly #rules: TamperingRules
-  /** Where the client has connected to, in order. */
+  /** The addresses that the client has connected to, in order. */
   readonly connects: Address[]
 
   constructor({ net, clock }: Pick<Doors, 'net' | 'clock'>, rules: TamperingRules) {
@@ -75,7 +75,7 @@ class TamperedSocket implements Socket {
   readonly #rules: TamperingRules
   readonly #inFlight: InFlight[]
   #received: Buffer
-  /** Until then nothing is handed on, monotonic. */
+  /** Responses are held back until this time on the monotonic clock. */
   #heldUntilMs: number
 
   constructor(socket: Socket, clock: Clock, rules: TamperingRules) {
@@ -108,7 +108,7 @@ class TamperedSocket implements Socket {
     })
   }
 
-  /** The client hands over one request at a time. */
+  /** Relies on the client writing exactly one request per call. */
   write(pieces: readonly Uint8Array[], done: (error: NetError | null) => void): void {
     const request = parsedRequest(Buffer.concat(pieces))
     const tampering = this.#rules.onRequest?.(request) ?? 'pass'
@@ -150,7 +150,7 @@ class TamperedSocket implements Socket {
       const end = PREFIX_BYTES + this.#received.readInt32BE(0)
       if (this.#received.length < end) return
       const exchange = this.#inFlight[0]!
-      if (exchange.tampering === 'loseAnswer') return this.#socket.destroy()
+      if (exchange.tampering === 'loseResponse') return this.#socket.destroy()
       if (exchange.tampering !== 'pass') {
         const holdMs = exchange.tampering === 'goSilent' ? Number.POSITIVE_INFINITY : DELAY_MS
         this.#heldUntilMs = this.#clock.monotonicMs() + holdMs

@@ -19,9 +19,9 @@ export const BOOTSTRAP = 'controller.quorum.bootstrap.servers=c1:9093,c2:9093,c3
 
 const idOf = (name: string): number => Number(name[1])
 
-/** A cluster whose metadata log says who votes. Requests go through the broker `b8` unless a host is named. */
+/** A cluster with a dynamic quorum (KIP-853). Requests go through broker `b8` unless another host is given. */
 export class VotingCluster extends RoleCluster {
-  /** Starts `c1` to `c3` as the first voters, then these brokers. */
+  /** Starts `c1` to `c3` as the initial voters, then these brokers. */
   async found(...brokers: readonly string[]): Promise<void> {
     const voters = CONTROLLERS.map((host) => ({
       id: nodeId(idOf(host)),
@@ -33,7 +33,7 @@ export class VotingCluster extends RoleCluster {
     await Promise.all(brokers.map((name) => this.join(name)))
   }
 
-  /** Starts a node that is formatted without voters. */
+  /** Starts a node that is formatted without initial voters. */
   join(name: string, settings: string = BOOTSTRAP): Promise<RunningNode> {
     return this.start(name, settings, 'found')
   }
@@ -46,7 +46,7 @@ export class VotingCluster extends RoleCluster {
     return (await this.ask(host, describeQuorumApi, quorumQuestion)).topics[0]?.partitions[0]
   }
 
-  /** As their hosts, in order. */
+  /** Returns the voters' host names, sorted. */
   async voters(host = 'b8'): Promise<string[]> {
     const { currentVoters = [] } = (await this.quorum(host)) ?? {}
     return currentVoters.map(({ replicaId }) => `c${replicaId}`).sort()
@@ -57,7 +57,7 @@ export class VotingCluster extends RoleCluster {
     return replicas.find(({ replicaId }) => replicaId === idOf(name))!.replicaDirectoryId
   }
 
-  /** The name of the error; the node is an observer unless its directory is given. */
+  /** Adds a voter, and returns the name of the error code. Without `directoryId`, the node must be an observer. */
   async add(name: string, host = 'b8', directoryId?: Uuid): Promise<string> {
     const request = addRaftVoterRequest({
       clusterId: CLUSTER_ID,
@@ -69,7 +69,7 @@ export class VotingCluster extends RoleCluster {
     return errorName((await this.ask(host, addRaftVoterApi, request)).errorCode)
   }
 
-  /** The name of the error. */
+  /** Removes a voter, and returns the name of the error code. */
   async remove(name: string, host = 'b8', directoryId?: Uuid): Promise<string> {
     const request = removeRaftVoterRequest({
       clusterId: CLUSTER_ID,
@@ -79,7 +79,10 @@ export class VotingCluster extends RoleCluster {
     return errorName((await this.ask(host, removeRaftVoterApi, request)).errorCode)
   }
 
-  /** Produces numbers to a topic all through `work`; what was acknowledged, and what is read afterwards. */
+  /**
+   * Produces numbers to a topic while `work` runs. Returns the acknowledged values and the values read back
+   * afterwards.
+   */
   async producing(
     topic: string,
     work: () => Promise<void>,
@@ -113,7 +116,7 @@ export class VotingCluster extends RoleCluster {
   }
 }
 
-/** The body of a test that runs in a cluster of its own. */
+/** Wraps a test body so that it runs in a new cluster with a dynamic quorum. */
 export function inVotingCluster(
   play: (cluster: VotingCluster) => Promise<void>,
 ): () => Promise<void> {

@@ -4,7 +4,7 @@ import { ClusterWorld } from '../cluster/cluster-world.ts'
 export const WHOLE_MS_MAX = 60_000
 export const T0 = { topic: 't', partition: 0 } as const
 
-/** Three simulated nodes with one partition on all of them, which node 1 leads, and what was acknowledged of it. */
+/** Three simulated nodes that replicate one partition, led by node 1, and the values acknowledged for it. */
 export class WrittenTopic {
   readonly world: ClusterWorld
   readonly acknowledged: string[]
@@ -30,13 +30,16 @@ export class WrittenTopic {
     return simulation.complete(async () => {
       for (const node of nodes) await node.format(undefined, metadataVersion)
       for (const node of nodes) node.start()
-      await this.world.whole('after its start', WHOLE_MS_MAX)
+      await this.world.whole('after startup', WHOLE_MS_MAX)
       await admin.createTopic({ name: T0.topic, assignment: [[1, 2, 3]] })
       await story()
     })
   }
 
-  /** A client ignores metadata with a lower leader epoch than it has seen, so it is restarted after a rollback. */
+  /**
+   * Replaces the producer. Needed after a rollback, because a client ignores metadata with a lower leader epoch
+   * than it has seen.
+   */
   restartProducer(): void {
     this.#producer = new Producer({ ...this.world.operator.options, lingerMs: 0 })
   }

@@ -7,7 +7,7 @@ import type { Disks } from './disks.ts'
 
 export const adminActions = {
   kill: 'kill a node',
-  cutPower: 'cut the power of a node, which loses unsynced pages',
+  cutPower: "cut a node's power, losing unsynced pages",
   stop: 'stop a node cleanly',
   setMetadataLogDir: 'follow the advice to set metadata.log.dir',
   giveUp: 'follow the advice to set samsa.lost.log.dirs',
@@ -16,23 +16,23 @@ export const adminActions = {
 
 export type Shutdown = 'kill' | 'cutPower' | 'stop'
 
-const LOST_DIRECTORY_ADVICE = /(?:with|set) samsa\.lost\.log\.dirs=([\w-]{22})/
+const LOST_DIRECTORY_ADVICE = /(?:with|set|setting) samsa\.lost\.log\.dirs=([\w-]{22})/
 const UNCLEAN_ELECTION = 1
 const START_CHECK_MS = 100
-/** A request that got no response may still be carried out for this long. */
+/** A request that got no response may still be executed for this long. */
 const LATE_REQUEST_MS = 1000
 
 /** Starts and stops nodes, and follows the advice in their logs. */
 export class Administrator {
   readonly #world: DisasterWorld
   readonly #disks: Disks
-  /** The nodes that should be running; some still wait for their start. */
+  /** The nodes that should be running, including those that are still waiting to start. */
   readonly #wanted = new Set<ClusterNode>()
-  /** The ids of the directories that a node has logged as missing since it started. */
+  /** IDs of the log directories that each node has logged as missing since it started. */
   readonly #missingIds = new Map<ClusterNode, Set<string>>()
-  /** The brokers that were advised to give those up, in their own log or a controller's. */
+  /** Brokers whose own log, or a controller's, advised declaring their missing directories lost. */
   readonly #advisedToGiveUp = new Set<ClusterNode>()
-  /** The last error that kept a node from starting. */
+  /** The last startup error of each node. */
   readonly #startErrors = new Map<ClusterNode, string>()
   #isElectionAdvised = false
 
@@ -50,7 +50,10 @@ export class Administrator {
     return this.#wanted.has(node)
   }
 
-  /** A container always starts with `--format`. Without it, an empty log directory counts as not mounted. */
+  /**
+   * Starts the node. A container always starts with `--format`; without it, an empty log directory counts as not
+   * mounted.
+   */
   start(node: ClusterNode, formats: boolean = this.#world.random.chance(0.5)): void {
     if (this.#wanted.has(node)) return
     this.#wanted.add(node)
@@ -65,11 +68,11 @@ export class Administrator {
     if (how === 'stop') await node.stop()
     node.kill(how === 'cutPower' ? world.random.pick(crashModes) : 'process')
     this.#missingIds.delete(node)
-    // The advice is to start with the key once.
+    // The advice is to set `samsa.lost.log.dirs` for one start only.
     if (world.brokers.includes(node)) world.settingsOf(node).lostDirectoryIds = []
   }
 
-  /** Restarts the node without the directories that it misses, if it has advised that. */
+  /** Restarts the node with its missing directories in `samsa.lost.log.dirs`, if a log message advised that. */
   async giveUpDirectories(node: ClusterNode): Promise<void> {
     const ids = this.#missingIds.get(node)
     if (ids === undefined || !node.isServing || !this.#advisedToGiveUp.delete(node)) return
@@ -92,7 +95,7 @@ export class Administrator {
     world.forcedElections.push(period)
     const request = electLeadersRequest({ electionType: UNCLEAN_ELECTION, topicPartitions: null })
     for (const { controllerAddress } of world.voters.filter((voter) => this.isUp(voter))) {
-      // The second request gets a new connection, if the first was sent on one from before a restart.
+      // Send twice: the first request may use a connection from before a restart, and the second gets a new one.
       const send = () => world.view.ask(controllerAddress, electLeadersApi, request)
       if ((await send()) === undefined && (await send()) === undefined)
         await world.operator.pass(LATE_REQUEST_MS)
@@ -100,7 +103,7 @@ export class Administrator {
     period.toMs = world.nowMs
   }
 
-  /** Sends a request that may well time out during an outage, and does not wait for it. */
+  /** Ignores client errors of an admin request, which may well time out during an outage. */
   request(sending: Promise<unknown>): Promise<void> {
     return sending.then(
       () => undefined,
@@ -132,7 +135,10 @@ export class Administrator {
     if (message.includes('samsa partition elect')) this.#isElectionAdvised = true
   }
 
-  /** Follows the advice in the error of a failed start. Returns false if it has none, or has not helped. */
+  /**
+   * Follows the advice in a startup error. Returns false if the error has no advice, or if following it did not
+   * help.
+   */
   #followStartAdvice(node: ClusterNode, message: string): boolean {
     const world = this.#world
     const path = /metadata\.log\.dir=(\/\w+)/.exec(message)?.[1]

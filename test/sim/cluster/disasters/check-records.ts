@@ -10,18 +10,21 @@ import {
 } from './stored-logs.ts'
 import type { AcknowledgedRecord, Ledger } from './writers.ts'
 
-export const LOST_EVERYWHERE = 'an acknowledged record is lost with every replica that took part'
+export const LOST_EVERYWHERE = 'an acknowledged record is missing from every replica in a recovery'
 
-/** What is left of a partition at the end of a run. */
+/** The state of a partition at the end of a run. */
 export interface Remains {
   readonly ledger: Ledger
   readonly recoveries: readonly Recovery[]
-  /** The log that a consumer has read. */
+  /** The log as read by a consumer. */
   readonly consumed: StoredLog
   readonly replicas: readonly number[]
 }
 
-/** Throws if a record is lost that a recovery could have kept, if a deleted key is back, or if replicas differ. */
+/**
+ * Throws if a record was lost that a recovery could have kept, if a deleted key has reappeared, or if replicas
+ * differ.
+ */
 export function checkRecords(world: DisasterWorld, remains: Remains, tools: BatchTools): void {
   const { consumed, ledger, replicas } = remains
   const { isCompacted, name } = ledger.partition
@@ -33,15 +36,15 @@ export function checkRecords(world: DisasterWorld, remains: Remains, tools: Batc
       .logDirs.map((path) => `${path}/${name}`)
       .filter((folder) => segmentsIn(node.files, folder).length > 0)
     if (folders.length !== 1)
-      throw new Error(`${name} has ${folders.length} folders on ${node.name}`)
+      throw new Error(`${name} has ${folders.length} directories on ${node.name}, expected 1`)
     const log = decodeLog(readBatches(node.files, folders[0]!, tools), tools)
     checkLog(world, remains, log, `on ${node.name}`)
     const content = contentOf(log, isCompacted)
     const [difference] = content.symmetricDifference(expected)
     if (difference === undefined) continue
     const who = content.has(difference)
-      ? `${node.name} and not the leader`
-      : `the leader and not ${node.name}`
+      ? `${node.name} but not the leader`
+      : `the leader but not ${node.name}`
     throw new Error(`${name}: ${who} has ${difference}`)
   }
 }
@@ -68,7 +71,8 @@ function checkLog(
     )
     if (!isLostEverywhere) {
       const { key, offset, sentAtMs, value } = record
-      const what = value === null ? `deleted key ${key} is back` : `acknowledged key ${key} is lost`
+      const what =
+        value === null ? `deleted key ${key} has reappeared` : `acknowledged key ${key} is lost`
       throw new Error(
         `${name}: ${what} ${where} (offset ${offset}, sent at ${(sentAtMs / 1000).toFixed(3)} s)`,
       )
@@ -77,7 +81,10 @@ function checkLog(
   }
 }
 
-/** A compacted log has had the tombstones in its gaps. A value whose key was never deleted cannot be compacted away. */
+/**
+ * Whether the log contains the record. In a compacted log, a gap counts as a tombstone that was cleaned. A value
+ * whose key was never deleted cannot be compacted away.
+ */
 function has(log: StoredLog, { key, offset, value }: StoredRecord, isCompacted: boolean): boolean {
   if (isCompacted && value !== null) return latestByKey(log).get(key)?.value === value
   const found = log.records.get(offset)
@@ -89,7 +96,10 @@ function latestByKey({ records }: StoredLog): ReadonlyMap<string, StoredRecord> 
   return new Map(records.values().map((record) => [record.key, record]))
 }
 
-/** Replicas compact at their own pace, so only the latest values of a compacted log are compared. */
+/**
+ * Returns the records to compare. Replicas compact independently, so for a compacted log these are only the latest
+ * values.
+ */
 function contentOf(log: StoredLog, isCompacted: boolean): Set<string> {
   const values = (isCompacted ? latestByKey(log) : log.records)
     .values()

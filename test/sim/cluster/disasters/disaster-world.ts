@@ -33,22 +33,22 @@ const properties = [
 ]
 
 export interface DisasterPartition extends TopicPartition {
-  /** `topic-0` */
+  /** The partition's name, such as `topic-0`. */
   readonly name: string
   readonly topicId: Uuid
   readonly isCompacted: boolean
   readonly minInsyncReplicas: number
 }
 
-/** What the administrator has written into a broker's configuration. */
+/** The settings that the administrator has put in a broker's config. */
 export interface BrokerSettings {
   logDirs: string[]
   metadataLogDir: string | undefined
-  /** `samsa.lost.log.dirs` of the present or next start. */
+  /** Value of `samsa.lost.log.dirs` for the current or next start. */
   lostDirectoryIds: string[]
 }
 
-/** A replica has lost records in a way that its broker can notice. */
+/** A loss of records on one replica that its broker is able to detect. */
 export interface Loss {
   readonly nodeId: number
   readonly partition: DisasterPartition
@@ -56,8 +56,8 @@ export interface Loss {
 }
 
 /**
- * Brokers with two log directories each. In odd seeds the first three are also the voters; in even seeds one more
- * node is the only controller.
+ * A cluster of brokers with two log directories each. With an odd seed the first three brokers are also the voters;
+ * with an even seed an extra node is the only controller.
  */
 export class DisasterWorld extends ClusterWorld {
   readonly brokers: readonly ClusterNode[]
@@ -65,10 +65,10 @@ export class DisasterWorld extends ClusterWorld {
   readonly partitions: DisasterPartition[] = []
   /** When each node was last started. */
   readonly startedMs: Map<ClusterNode, number> = new Map()
-  /** The brokers with a disk that was wiped, replaced or restored since the cluster was last whole. */
+  /** Brokers with a disk that was wiped, replaced or restored since the cluster was last healthy. */
   readonly withChangedDisks: Set<ClusterNode> = new Set()
   losses: Loss[] = []
-  /** From when to when an unclean election was requested by hand. */
+  /** The periods during which a manual unclean election was requested. */
   readonly forcedElections: { readonly fromMs: number; toMs: number }[] = []
   readonly #settings: readonly BrokerSettings[]
 
@@ -113,10 +113,10 @@ export class DisasterWorld extends ClusterWorld {
     return this.operator.pass(this.random.integer(msMax))
   }
 
-  /** The controller that is no broker serves no metadata. */
+  /** Checks only the brokers' metadata, because a dedicated controller does not serve Metadata requests. */
   override async whatIsMissing(): Promise<string | undefined> {
     const down = this.nodes.find(({ isServing }) => !isServing)
-    if (down !== undefined) return `${down.name} does not serve`
+    if (down !== undefined) return `${down.name} is not serving`
     for (const broker of this.brokers) {
       const missing = await this.view.whatIsMissing(broker)
       if (missing !== undefined) return missing

@@ -10,29 +10,29 @@ export const diskActions = {
   wipeNode: 'wipe all disks of a node',
   wipeDisk: 'wipe one disk',
   replaceDisk: 'replace a disk with a formatted one',
-  deleteFolder: 'delete a partition folder',
-  damageSegment: 'damage a last segment',
-  dropDirectory: 'drop a log directory',
+  deleteFolder: 'delete a partition directory',
+  damageSegment: 'corrupt the last segment of a log',
+  dropDirectory: 'remove a directory from log.dirs',
   reorderDirectories: 'reorder the log directories',
 } as const
 
-export const DURING_MOVE = 'change log.dirs in the middle of a move'
+export const DURING_MOVE = 'change log.dirs during a move between log directories'
 
-/** Files by path. */
+/** File contents by path. */
 type Snapshot = ReadonlyMap<string, Uint8Array>
 
-/** How far a voter has come in the metadata log. */
+/** A voter's position in the metadata log. */
 interface QuorumPosition {
   readonly epoch: number
   readonly endOffset: number
 }
 
-/** What an administrator does to the disks of brokers that are down. */
+/** The changes that an administrator makes to the disks of stopped brokers. */
 export class Disks {
   readonly #world: DisasterWorld
   readonly #tools: BatchTools
   readonly #snapshots = new Map<ClusterNode, Snapshot[]>()
-  /** The voter that has lost metadata since the cluster was last whole, and what it had. */
+  /** The voter that has lost metadata since the cluster was last healthy, and the positions that it had reached. */
   #forgetful: { readonly voter: ClusterNode; readonly had: QuorumPosition[] } | undefined
 
   constructor(world: DisasterWorld, tools: BatchTools) {
@@ -40,14 +40,17 @@ export class Disks {
     this.#tools = tools
   }
 
-  /** The node may be running: the snapshot is atomic, like one of a block device. */
+  /** Takes an atomic snapshot of the node's disks, like a block device snapshot. The node may be running. */
   takeSnapshot(node: ClusterNode): void {
     const { files } = node
     const snapshot = new Map(files.filePaths().map((path) => [path, files.bytesOf(path)!.slice()]))
     this.#snapshots.set(node, [...(this.#snapshots.get(node) ?? []), snapshot])
   }
 
-  /** Raft counts on what a voter has acknowledged or voted for. One that forgot it starts once all others have it. */
+  /**
+   * Raft relies on a voter remembering its votes and acknowledgements. A voter that lost them may start only once
+   * all other voters have reached its former position.
+   */
   mayStart(node: ClusterNode): boolean {
     if (this.#forgetful?.voter !== node) return true
     const { had } = this.#forgetful
@@ -59,13 +62,13 @@ export class Disks {
       )
   }
 
-  /** All voters have the whole metadata log again. */
+  /** Call when the cluster is healthy again, so all voters have the full metadata log. */
   onWhole(): void {
     this.#forgetful = undefined
     this.#world.withChangedDisks.clear()
   }
 
-  /** Does one of `diskActions`, or nothing if the chosen one is not possible. */
+  /** Performs a random one of `diskActions`, or nothing if the chosen action is not possible. */
   async change(node: ClusterNode): Promise<void> {
     const { random } = this.#world
     const isMoving = node.files.filePaths().some((path) => path.includes('-future/'))
@@ -81,7 +84,7 @@ export class Disks {
       () => this.#editLogDirs(node, isMoving),
     ]
     await (isMoving && random.chance(0.5) ? actions.at(-1)! : random.pick(actions))()
-    // On a changed disk nothing may say where the metadata log is, and the node would start a second one.
+    // A changed disk may no longer record where the metadata log is, and the node would then create a second one.
     const settings = this.#world.settingsOf(node)
     const isChanged = this.#world.withChangedDisks.has(node)
     if (isChanged && settings.logDirs[0] !== DATA) settings.metadataLogDir = DATA
@@ -93,7 +96,7 @@ export class Disks {
     if (snapshots === undefined || !this.#mayLose(node, directories)) return
     const index = world.random.integer(snapshots.length)
     world.act(action, `${node.name} ${directories.join()}, snapshot ${index}`)
-    // No broker can tell a consistent older state from one that has only missed some writes.
+    // A broker cannot distinguish a consistent older state from having merely missed some writes.
     world.losses = world.losses.filter(({ nodeId }) => nodeId !== node.id)
     for (const directory of directories) this.#empty(node, directory)
     for (const [path, bytes] of snapshots[index]!) {
@@ -127,7 +130,7 @@ export class Disks {
     node.host.volume.removeTree(folder)
   }
 
-  /** Cuts the end off the last segment, or overwrites it with zeros. */
+  /** Truncates the last segment, or overwrites its end with zeros. */
   #damageSegment(node: ClusterNode): void {
     const { random } = this.#world
     const { volume } = node.host
@@ -140,9 +143,10 @@ export class Disks {
     const isCut = random.chance(0.5)
     this.#world.act(
       diskActions.damageSegment,
-      `${node.name} ${path} ${isCut ? 'cut at' : 'zeroed from'} ${from} of ${bytes.length}`,
+      `${node.name} ${path} ${isCut ? 'truncated at' : 'zeroed from'} ${from} of ${bytes.length}`,
     )
-    // After a crash the damage may look like pages that were never synced.
+    // The loss is detectable only after a clean shutdown: after a crash it may resemble pages that were never
+    // synced.
     if (volume.bytesOf(`${chosen.directory}/.kafka_cleanshutdown`) !== undefined) {
       this.#recordLosses(node, [chosen.directory], [chosen.partition])
     }
@@ -182,7 +186,10 @@ export class Disks {
     return segmentsIn(files, folder).some((path) => files.bytesOf(path)!.length > 1)
   }
 
-  /** A folder in the other directory may be the replica, so only the loss of the last one counts. */
+  /**
+   * Records a loss only if the partition's last directory on this broker is affected, because a copy in the other
+   * log directory may be the replica.
+   */
   #recordLosses(
     node: ClusterNode,
     directories: readonly string[],
@@ -204,7 +211,7 @@ export class Disks {
     node.host.volume.makeDirectories(directory)
   }
 
-  /** Only one voter may lose metadata until the cluster is whole again. */
+  /** Only one voter may lose metadata until the cluster is healthy again. */
   #mayLose(node: ClusterNode, directories: readonly string[]): boolean {
     if (!directories.includes(DATA) || !this.#world.voters.includes(node)) return true
     this.#forgetful ??= { voter: node, had: [] }

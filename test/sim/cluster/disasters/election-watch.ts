@@ -21,16 +21,19 @@ import { directoryIdAt, METADATA_FOLDER, readBatches, segmentsIn } from './store
 /** One log directory of a running broker, at the time of an election. */
 export interface DirectoryState {
   readonly id: string | undefined
-  /** It is in `log.dirs`. */
+  /** Whether the directory is listed in `log.dirs`. */
   readonly isConfigured: boolean
   readonly hasFolder: boolean
-  /** Of the partition's folder. */
+  /** The partition's batches in this log directory. */
   readonly batches: readonly BatchView[]
 }
 
 export interface BrokerState {
   readonly startedMs: number
-  /** If its other disk is new or restored, a broker may take a dropped log directory for a replaced one. */
+  /**
+   * False if the broker's other disk is new or restored: it may then mistake a log directory that was removed from
+   * `log.dirs` for a replaced one.
+   */
   readonly remembersDirectories: boolean
   readonly directories: readonly DirectoryState[]
   readonly lostDirectoryIds: readonly string[]
@@ -44,7 +47,7 @@ export interface PartitionChange {
   readonly image: MetadataImage
   readonly before: PartitionImage
   readonly after: PartitionImage
-  /** If the change elects a leader: the running processes that the metadata has registered, by node id. */
+  /** Set if the change elects a leader: the state of each running, registered broker, by node ID. */
   readonly brokers: ReadonlyMap<number, BrokerState> | undefined
 }
 
@@ -56,13 +59,13 @@ interface Sighting {
 const idOf = ({ baseOffset, leaderEpoch }: BatchView): string => `${leaderEpoch}/${baseOffset}`
 
 /**
- * Copies what is on the brokers' disks whenever a controller writes an election to its metadata log. The log at the
- * end of the run shows which of those elections were committed.
+ * Records the contents of the brokers' disks whenever a controller writes an election to its metadata log. The log
+ * at the end of the run shows which of those elections were committed.
  */
 export class ElectionWatch {
   readonly #world: DisasterWorld
   readonly #tools: BatchTools
-  /** By epoch and offset of a metadata batch. */
+  /** The disk state when each metadata batch was written, by the batch's epoch and offset. */
   readonly #sightings = new Map<string, Sighting>()
 
   constructor(world: DisasterWorld, tools: BatchTools) {
@@ -79,7 +82,7 @@ export class ElectionWatch {
     }
   }
 
-  /** Call when the cluster is at rest. */
+  /** Returns the committed partition changes. Call only when the cluster is idle. */
   committedChanges(): PartitionChange[] {
     const logs = this.#world.voters.map(({ files }) =>
       readBatches(files, METADATA_FOLDER, this.#tools),
@@ -101,7 +104,7 @@ export class ElectionWatch {
           ({ topics }) => topics.byId(partition.topicId)!.partitions[partition.partition]!,
         )
         const { atMs, elections } = sighting!
-        // A broker epoch is the offset of the registration.
+        // A broker epoch is the offset of the broker's registration record.
         const registered = [...(elections.get(partition) ?? [])].filter(
           ([id, { startedMs }]) =>
             startedMs <= writtenMs[image.cluster.brokers.get(nodeId(id))!.epoch]!,

@@ -8,7 +8,7 @@ export const recoveryKinds = {
   eligible: 'election from the ELR',
   all: 'recovery with all replicas',
   timeout: 'recovery after the timeout',
-  forced: 'recovery by hand',
+  forced: 'recovery by a manual election',
   unequal: 'recovery among logs of different lengths',
   harmed: 'recovery with a replica that is not intact',
 } as const
@@ -16,11 +16,11 @@ export const recoveryKinds = {
 /** An election of a replica that was in neither the ISR nor the ELR. */
 export interface Recovery {
   readonly atMs: number
-  /** Of the replicas that took part. */
+  /** The logs of the replicas that took part in the recovery. */
   readonly logs: readonly StoredLog[]
 }
 
-/** Returns the recoveries among one partition's changes. Throws if one of them should have waited. */
+/** Returns the unclean recoveries among one partition's changes. Throws if one of them should have waited longer. */
 export function checkRecoveries(
   world: DisasterWorld,
   changes: readonly PartitionChange[],
@@ -65,7 +65,10 @@ function describe({ after, atMs, before, partition }: PartitionChange): string {
   return `${partition.name} on ${before.replicas.join()} got leader ${after.leader} at ${seconds} s`
 }
 
-/** Undefined if the replica is absent: its broker is fenced or stopping, or its folder is in a dropped log directory. */
+/**
+ * Returns the batches that a replica contributes to a recovery. Undefined if the replica is absent: its broker is
+ * fenced or shutting down, or its log directory was removed from `log.dirs`.
+ */
 function batchesTakingPart(
   { before, brokers, image }: PartitionChange,
   id: NodeId,
@@ -73,7 +76,7 @@ function batchesTakingPart(
   const { inControlledShutdown, isFenced } = image.cluster.brokers.get(id)!
   if (isFenced || inControlledShutdown) return undefined
   const broker = brokers!.get(id)
-  // It has just stopped, and the controller may still have its report.
+  // The broker has just stopped, and the controller may still have its report.
   if (broker === undefined) return []
   const assignedId = before.directories[before.replicas.indexOf(id)]!
   const assigned = broker.directories.find((directory) => directory.id === assignedId)
@@ -86,7 +89,10 @@ function batchesTakingPart(
   return isDropped && !broker.lostDirectoryIds.includes(assignedId) ? undefined : []
 }
 
-/** A replica that has lost records is intact again once it has joined the ISR, or was assigned again. */
+/**
+ * A replica that has lost records is intact again once it has rejoined the ISR or was assigned to the partition
+ * again.
+ */
 function isIntact(
   { losses }: DisasterWorld,
   { atMs, partition }: PartitionChange,
@@ -106,7 +112,7 @@ function isIntact(
   )
 }
 
-/** A replica that has not been in the ISR since a reassignment added it has acknowledged nothing. */
+/** A replica that has not been in the ISR since a reassignment added it has never acknowledged a record. */
 function hasBeenInSync(earlier: readonly PartitionChange[], id: NodeId): boolean {
   const added = earlier.findLastIndex(({ before }) => !before.replicas.includes(id))
   return added < 0 || earlier.slice(added).some(({ after }) => after.isr.includes(id))

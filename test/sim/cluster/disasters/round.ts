@@ -10,29 +10,32 @@ import {
 import type { Disks } from './disks.ts'
 
 export const roundActions = {
-  killAll: 'take all nodes down at once',
+  killAll: 'kill all nodes at once',
   stopAll: 'stop all nodes cleanly',
   takeSomeDown: 'take some nodes down',
   lag: 'keep a broker down for longer than delete.retention.ms',
-  reassign: 'reassign a replica away and back',
-  reassignDown: 'reassign a replica away and back while its broker is down',
+  reassign: 'remove and re-add a replica',
+  reassignDown: 'remove and re-add a replica while its broker is down',
   move: 'move replicas between log directories',
-  keepAway: 'keep a node away beyond the recovery timeout',
+  keepAway: 'keep a node down beyond the recovery timeout',
   crashAgain: 'crash again during the recovery',
-  returnDirectory: 'put a dropped log directory back',
+  returnDirectory: 'add a removed directory back to log.dirs',
 } as const
 
 const WHOLE_MS_MAX = 60_000
-/** Time for the brokers to register after the quorum has found a leader. */
+/** Time for the brokers to register after the quorum has elected a leader. */
 const START_MS = 2500
 const shutdowns: readonly Shutdown[] = ['kill', 'cutPower', 'stop']
 
-/** One disaster: ordinary work, an outage, changes to the disks, a troubled return, and a whole cluster again. */
+/**
+ * One disaster: normal operations, an outage, changes to the disks, a disorderly restart, and recovery to a healthy
+ * cluster.
+ */
 export class Round {
   readonly #world: DisasterWorld
   readonly #admin: Administrator
   readonly #disks: Disks
-  /** Requests that nothing has waited for yet. */
+  /** Admin requests that have not been awaited yet. */
   readonly #pending: Promise<void>[] = []
 
   constructor(world: DisasterWorld, admin: Administrator, disks: Disks) {
@@ -55,7 +58,7 @@ export class Round {
     await this.#heal()
   }
 
-  /** The broker may stay down until the outage. */
+  /** Stops a broker for longer than `delete.retention.ms`. The broker may stay down until the outage. */
   async #lag(): Promise<void> {
     const world = this.#world
     const node = world.random.pick(world.brokers)
@@ -68,7 +71,10 @@ export class Round {
     if (world.random.chance(0.5)) this.#admin.start(node)
   }
 
-  /** The second reassignment does not wait for the first to complete, nor the outage for the second. */
+  /**
+   * Removes a replica and adds it back. The second reassignment does not wait for the first to complete, and the
+   * outage does not wait for the second.
+   */
   async #reassign(node: ClusterNode = this.#world.random.pick(this.#world.brokers)): Promise<void> {
     const world = this.#world
     const partition = world.random.pick(world.partitions)
@@ -178,7 +184,7 @@ export class Round {
     }
   }
 
-  /** Brings every replica back, or gives it up as its broker advises. No leader is elected by hand. */
+  /** Brings every replica back, or declares it lost as its broker advises. No leader is elected manually. */
   async #heal(): Promise<void> {
     const world = this.#world
     for (const node of world.brokers) {
@@ -200,6 +206,6 @@ export class Round {
       },
     )
     this.#disks.onWhole()
-    world.tell('ADMIN the cluster is whole')
+    world.tell('ADMIN the cluster is healthy')
   }
 }

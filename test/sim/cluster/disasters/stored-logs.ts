@@ -8,13 +8,13 @@ export const METADATA_FOLDER: string = `${DATA}/__cluster_metadata-0`
 export interface StoredRecord {
   readonly offset: number
   readonly key: string
-  /** Null in a tombstone. */
+  /** The record's value; null for a tombstone. */
   readonly value: string | null
 }
 
-/** A partition's folder, read without the product's log code. */
+/** The contents of a partition directory, read without Samsa's log code. */
 export interface StoredLog {
-  /** By offset, ascending. */
+  /** The records by offset, in ascending order. */
   readonly records: ReadonlyMap<number, StoredRecord>
   readonly endOffset: number
 }
@@ -27,7 +27,7 @@ export function segmentsIn(files: NodeFiles, folder: string): string[] {
   return files.filePaths().filter((path) => path.startsWith(`${folder}/`) && path.endsWith('.log'))
 }
 
-/** The batches of a folder up to the first damaged one. */
+/** Reads the batches of a partition directory up to the first corrupt one. */
 export function readBatches(
   files: NodeFiles,
   folder: string,
@@ -58,7 +58,7 @@ export function decodeLog(batches: readonly BatchView[], { compression }: BatchT
   return { records: found, endOffset: batches.at(-1)?.nextOffset ?? 0 }
 }
 
-/** Undefined if the directory is not formatted. */
+/** Returns the `directory.id` of a log directory; undefined if it is not formatted. */
 export function directoryIdAt(files: NodeFiles, directory: string): string | undefined {
   return /^directory\.id=(.{22})$/m.exec(textOf(files.bytesOf(`${directory}/meta.properties`)))?.[1]
 }

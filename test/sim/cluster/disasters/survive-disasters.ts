@@ -16,13 +16,13 @@ import { Round, roundActions } from './round.ts'
 import { type StoredLog, type StoredRecord, textOf } from './stored-logs.ts'
 import { Ledger, writing } from './writers.ts'
 
-/** Each further round meets older snapshots, and what earlier rounds have left on the disks. */
+/** Probability of another round. Later rounds add older snapshots and the leftovers of earlier rounds on the disks. */
 const NEXT_ROUND_CHANCE = 0.3
 const WHOLE_MS_MAX = 60_000
 const RUN_MS_MAX = 600_000
 const COPIED_AGAIN = 'a follower copies a compacted log again'
 
-/** A campaign that never reaches one of these has not tested it. */
+/** Events that a campaign must reach at least once; otherwise they are untested. */
 export const expectedEvents: readonly string[] = [
   ...[adminActions, diskActions, roundActions, recoveryKinds].flatMap((it) => Object.values(it)),
   DURING_MOVE,
@@ -30,7 +30,7 @@ export const expectedEvents: readonly string[] = [
   COPIED_AGAIN,
 ]
 
-/** Runs the rounds of one seed under load, then the checks. Throws the first violation. */
+/** Runs the rounds of one seed under load, then the checks. Throws on the first violation. */
 export async function surviveDisasters(world: DisasterWorld): Promise<void> {
   const tools = simulatedTools()
   const watch = new ElectionWatch(world, tools)
@@ -57,16 +57,16 @@ interface Result {
 }
 
 async function live(world: DisasterWorld, admin: Administrator, disks: Disks): Promise<Result[]> {
-  // A simulated host is created running.
+  // A simulated host is already running when it is created, so kill it before the first start.
   for (const node of world.nodes) node.kill('process')
   for (const node of world.nodes) admin.start(node, true)
-  await world.whole('after its start', WHOLE_MS_MAX)
+  await world.whole('after startup', WHOLE_MS_MAX)
   await createTopics(world)
   const ledgers = world.partitions.map((partition) => new Ledger(partition))
   const writers = ledgers.map((ledger) => world.client(ledger.partition.name, writing(ledger)))
   do await new Round(world, admin, disks).run()
   while (world.random.chance(NEXT_ROUND_CHANCE))
-  // Long enough for tombstones to expire, which shows a value that a cleaner has overlooked.
+  // Wait until tombstones expire, which exposes any value that a cleaner has overlooked.
   await world.pause(3 * DELETE_RETENTION_MS)
   await Promise.all(writers.map((writer) => writer.finish()))
   await world.whole('at the end', WHOLE_MS_MAX)

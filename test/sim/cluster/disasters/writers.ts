@@ -3,7 +3,10 @@ import type { Work } from '../cluster-client.ts'
 import type { DisasterPartition } from './disaster-world.ts'
 import type { StoredRecord } from './stored-logs.ts'
 
-/** Requests are much of what a seed costs. A compacted topic needs more of them, to fill segments. */
+/**
+ * Pauses between bursts, because requests dominate the run time of a seed. A compacted topic needs more requests,
+ * to fill segments.
+ */
 const PAUSE_MS_MAX = { plain: 1000, compacted: 600 }
 const BURST_MAX = 3
 const DELETE_CHANCE = 0.4
@@ -12,7 +15,7 @@ export interface AcknowledgedRecord extends StoredRecord {
   readonly sentAtMs: number
 }
 
-/** What was written to one partition. Each key gets one value, and in a compacted topic perhaps a tombstone. */
+/** The records written to one partition. Each key gets one value, and in a compacted topic possibly a tombstone. */
 export class Ledger {
   readonly partition: DisasterPartition
   readonly acknowledged: AcknowledgedRecord[] = []
@@ -24,7 +27,7 @@ export class Ledger {
   }
 }
 
-/** Writes with acks=all, one burst at a time. */
+/** Returns a workload that produces with acks=all, one burst at a time. */
 export function writing(ledger: Ledger): Work {
   const { isCompacted, partition, topic } = ledger.partition
   return async (life) => {
