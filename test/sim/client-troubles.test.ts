@@ -15,7 +15,7 @@ const TOPIC = 'story'
 const one = { name: TOPIC, partitions: 1, replicationFactor: 1 }
 
 test.each([
-  ['is killed', 'process', /^node:9092: .*nobody listens/],
+  ['is killed', 'process', /^node:9092: .*connection refused/],
   ['does not respond', 'dropUnsynced', undefined],
 ] as const)(
   'a producer whose broker %s reports the stall after a second, and finally the records that were not written',
