@@ -68,7 +68,7 @@ afterAll(async () => {
 
 const options = () => ({ net, clock, random, tools, bootstrap: [node.address], clientId: 'test' })
 
-/** Partitions of a directory as its files say: name and size of the log. */
+/** Reads the name and log size of each partition in a log directory from disk. */
 async function onDisk(directory: string): Promise<Record<string, number>> {
   const sizes: Record<string, number> = {}
   for (const name of await readdir(directory)) {
@@ -93,7 +93,7 @@ function told({ results }: DescribeLogDirsResponse): Record<string, Record<strin
   )
 }
 
-test('DescribeLogDirs tells in every version what lies in which directory, in its true size', async () => {
+test("DescribeLogDirs reports each directory's partitions and their sizes on disk, in every version", async () => {
   const truth = Object.fromEntries(
     await Promise.all(directories.map(async (it) => [it, await onDisk(it)] as const)),
   )
@@ -115,7 +115,7 @@ test('DescribeLogDirs tells in every version what lies in which directory, in it
   }
 })
 
-test('AlterReplicaLogDirs leaves a replica where it is to be, and says what it cannot move', async () => {
+test("AlterReplicaLogDirs accepts a replica's current directory and returns errors for invalid moves", async () => {
   const [first = ''] = directories
   const lying = Object.keys(await onDisk(first)).map((name) => Number(name.slice(2)))
   const codes = async (version: number, path: string, name: string, partitions: number[]) => {
@@ -134,7 +134,7 @@ test('AlterReplicaLogDirs leaves a replica where it is to be, and says what it c
   }
 })
 
-test('a directory that is cordoned is told as such, and takes no replica', async () => {
+test('a cordoned log directory is reported as cordoned and accepts no replicas', async () => {
   const [, second = ''] = directories
   const cordon = async (value: string): Promise<void> => {
     const configs = [
@@ -151,7 +151,10 @@ test('a directory that is cordoned is told as such, and takes no replica', async
     return (await client.ask(describeLogDirsApi, all)).results.map(({ isCordoned }) => isCordoned)
   }
   await cordon(second)
-  await eventually('it is told', async () => (await cordoned())[1] || undefined)
+  await eventually(
+    'the directory is reported as cordoned',
+    async () => (await cordoned())[1] || undefined,
+  )
   expect(await cordoned()).toEqual([false, true])
   const lying = Object.keys(await onDisk(second)).map((name) => Number(name.slice(2)))
   const topics = [alterReplicaLogDirsRequestDirTopic({ name: 't', partitions: lying })]
@@ -160,10 +163,10 @@ test('a directory that is cordoned is told as such, and takes no replica', async
   const refused = { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT }
   expect(results[0]!.partitions).toMatchObject(lying.map(() => refused))
   await cordon('')
-  await eventually('it is taken back', async () => !(await cordoned())[1] || undefined)
+  await eventually('the directory is uncordoned', async () => !(await cordoned())[1] || undefined)
 })
 
-test('DescribeProducers tells the last sequence and time of every producer that a partition knows', async () => {
+test('DescribeProducers returns the last sequence and timestamp of each producer of a partition', async () => {
   const ask = (name: string, partitionIndexes: number[]) =>
     client.ask(
       describeProducersApi,
@@ -190,7 +193,7 @@ test('DescribeProducers tells the last sequence and time of every producer that 
   ])
 })
 
-test('OffsetDelete forgets offsets of a topic once no member of the group reads it', async () => {
+test("OffsetDelete removes a topic's offsets once no group member is subscribed to it", async () => {
   const remove = async (groupId: string, partitions: readonly number[]) => {
     const asked = partitions.map((it) => offsetDeleteRequestTopicPartition({ partitionIndex: it }))
     const topics = [offsetDeleteRequestTopic({ name: 't', partitions: asked })]
@@ -203,7 +206,7 @@ test('OffsetDelete forgets offsets of a topic once no member of the group reads 
   const consumer = new Consumer({ ...options(), groupId: 'readers', offsetReset: 'earliest' })
   consumer.subscribe(['t'])
   let count = 0
-  await eventually('all records', async () => {
+  await eventually('all records are read', async () => {
     count += (await consumer.poll(200)).length
     return count === 3 ? true : undefined
   })
@@ -212,8 +215,8 @@ test('OffsetDelete forgets offsets of a topic once no member of the group reads 
   expect(await remove('readers', [0, 9])).toEqual([0, unknown, subscribed])
   await consumer.close()
   expect(await remove('readers', [0, 1, 9])).toEqual([0, unknown, 0, 0])
-  // Another partition of the offsets topic, and it may still be on its way to being open.
-  const nobody = await eventually('the coordinator of nobody', async () => {
+  // This group maps to another partition of the offsets topic, which may still be loading.
+  const nobody = await eventually('the coordinator of the unknown group is loaded', async () => {
     const answer = await remove('nobody', [0])
     return answer[0] === ErrorCode.NOT_COORDINATOR ? undefined : answer
   })
@@ -221,7 +224,7 @@ test('OffsetDelete forgets offsets of a topic once no member of the group reads 
   expect(await remove('', [0])).toEqual([ErrorCode.INVALID_GROUP_ID])
 })
 
-test('a node that somebody unregisters serves nobody, stops in order, and is back when it starts', async () => {
+test('an unregistered broker stops serving, shuts down cleanly, and registers again on restart', async () => {
   const broker = await BrokerProcess.start()
   const [host = '', port] = broker.bootstrap.split(':')
   const open = () => PlainClient.open({ host, port: Number(port) })

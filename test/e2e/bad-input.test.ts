@@ -29,10 +29,10 @@ describe.for(Object.entries(inputs))('%s', ([, group]) => {
   )
 })
 
-describe('the check that all of these went through', () => {
-  test.for(plants)('finds a leak: %s', async (plant) => {
+describe('the leak check that runs after each input', () => {
+  test.for(plants)('detects a leak: %s', async (plant) => {
     await node.remember()
     await node.plant(plant)
-    await expect(node.expectUnharmed(300)).rejects.toThrow('the node holds more than before')
+    await expect(node.expectUnharmed(300)).rejects.toThrow('the node leaked resources')
   })
 })

@@ -55,12 +55,13 @@ async function newTopic(partitions: number = 1, configs: Record<string, string> 
 const bytesOf = (text: string): Buffer => Buffer.from(text)
 const textOf = ({ value }: ConsumedRecord): string => Buffer.from(value ?? []).toString()
 
-/** Polls until there are `count` records. */
+/** Polls until the consumer has returned `count` records. */
 async function take(consumer: Consumer, count: number): Promise<ConsumedRecord[]> {
   const records: ConsumedRecord[] = []
   const deadline = clock.monotonicMs() + 20_000
   while (records.length < count) {
-    if (clock.monotonicMs() > deadline) throw new Error(`${records.length} of ${count} records`)
+    if (clock.monotonicMs() > deadline)
+      throw new Error(`timed out after reading ${records.length} of ${count} records`)
     records.push(...(await consumer.poll(500)))
   }
   return records
@@ -72,18 +73,18 @@ async function readAll(topic: string, partitions: number, count: number) {
     Array.from({ length: partitions }, (_, partition) => ({ topic, partition })),
   )
   const records = await take(consumer, count)
-  // What is there beyond would come at once.
+  // Any extra records would arrive immediately, so a short poll finds them.
   records.push(...(await consumer.poll(100)))
   await consumer.close()
   return records
 }
 
-test('a batch that a full one made room for is sent, although nothing follows it', async () => {
+test('a batch started after a full batch is sent even if no more records follow', async () => {
   const topic = await newTopic()
   const producer = new Producer({ ...common(), batchBytesMax: 200, lingerMs: 1 })
   const sent: Promise<unknown>[] = []
   for (let number = 0; number < 2000; number++) {
-    // Records come while other batches are under way, some after their time to wait is over.
+    // Yield so that records arrive while other batches are in flight, some after their linger time has passed.
     if (number % 10 === 0) await new Promise((resolve) => setImmediate(resolve))
     sent.push(producer.send({ topic, key: null, value: bytesOf(String(number)) }))
   }
@@ -118,7 +119,7 @@ describe('producer and consumer', () => {
     expect(Buffer.from(header!.value!).toString()).toBe('v')
   })
 
-  test('without acknowledgements records arrive all the same, at an offset nobody tells', async () => {
+  test('with acks=0 records are written and the returned offset is -1', async () => {
     const topic = await newTopic()
     const producer = new Producer({ ...common(), acks: 0 })
     const position = await producer.send({ topic, key: null, value: bytesOf('a') })
@@ -127,7 +128,7 @@ describe('producer and consumer', () => {
     await producer.close()
   })
 
-  test('an idempotent producer whose connections are cut writes each record once and in order', async () => {
+  test('an idempotent producer writes each record once and in order despite dropped connections', async () => {
     const topic = await newTopic(3)
     const net = new CuttingNet(realNet)
     const producer = new Producer({ ...common(net), lingerMs: 0, retryBackoffMs: 5 })
@@ -139,7 +140,7 @@ describe('producer and consumer', () => {
       sent.push(sending.then(() => delivered++))
       if (index % 100 === 99) {
         await producer.send({ topic, partition: 0, key: null, value: bytesOf('mark') })
-        // What is sent now is under way when the line goes dead.
+        // These records are in flight when the connections drop.
         for (let more = 0; more < 3; more++) {
           const extra = { topic, partition: more, key: null, value: bytesOf(`extra${index}`) }
           sent.push(producer.send(extra))
@@ -161,7 +162,7 @@ describe('producer and consumer', () => {
     }
   })
 
-  test('a record that is too large fails by name, and those after it are delivered', async () => {
+  test('an oversized record fails with MESSAGE_TOO_LARGE and later records are delivered', async () => {
     const topic = await newTopic(1, { 'max.message.bytes': '1000' })
     const producer = new Producer({ ...common(), lingerMs: 0 })
     const large = producer.send({ topic, key: null, value: Buffer.alloc(5000) })
@@ -174,7 +175,7 @@ describe('producer and consumer', () => {
     await producer.close()
   })
 
-  test('a producer waits while its buffer is full, and loses nothing', async () => {
+  test('a producer blocks while its buffer is full and loses no records', async () => {
     const topic = await newTopic()
     const options = { bufferedBytesMax: 20_000, batchBytesMax: 5_000 }
     const producer = new Producer({ ...common(), ...options })
@@ -185,7 +186,7 @@ describe('producer and consumer', () => {
     await producer.close()
   })
 
-  test('a consumer goes on after its connections were cut', async () => {
+  test('a consumer resumes after its connections are dropped', async () => {
     const topic = await newTopic(2)
     const net = new CuttingNet(realNet)
     const consumer = new Consumer({ ...common(net), offsetReset: 'earliest', retryBackoffMs: 5 })
@@ -210,7 +211,7 @@ describe('producer and consumer', () => {
     await Promise.all([producer.close(), consumer.close()])
   })
 
-  test('a consumer of many partitions reads only what changes in them', async () => {
+  test('a consumer of many partitions returns only the new records', async () => {
     const topic = await newTopic(40)
     const consumer = new Consumer({ ...common(), offsetReset: 'earliest' })
     await consumer.assign(Array.from({ length: 40 }, (_, partition) => ({ topic, partition })))
@@ -224,7 +225,7 @@ describe('producer and consumer', () => {
     await Promise.all([producer.close(), consumer.close()])
   })
 
-  test('a consumer seeks, begins at the end by default, and fails for an offset that is gone', async () => {
+  test('a consumer seeks, starts at the log end by default, and fails on an out-of-range offset', async () => {
     const topic = await newTopic()
     const producer = new Producer(common())
     for (const value of ['a', 'b', 'c'])
@@ -262,15 +263,16 @@ describe('groups', () => {
     })
 
   /**
-   * Polls each until `holds`. None waits for another's poll: one that joins needs the others to poll
-   * until they hear of it.
+   * Polls all members concurrently until `holds` returns true. A joining member's poll blocks until the other
+   * members poll and notice the rebalance.
    */
   async function pollUntil(members: readonly Consumer[], holds: () => boolean) {
     const deadline = clock.monotonicMs() + 20_000
     const records: ConsumedRecord[] = []
     const pollOne = async (consumer: Consumer): Promise<void> => {
       while (!holds()) {
-        if (clock.monotonicMs() > deadline) throw new Error('the group does not settle')
+        if (clock.monotonicMs() > deadline)
+          throw new Error('timed out waiting for the group to rebalance')
         records.push(...(await consumer.poll(50)))
       }
     }
@@ -278,7 +280,7 @@ describe('groups', () => {
     return records
   }
 
-  test('two members share the partitions, and the one that stays takes over those of the other', async () => {
+  test('two members share the partitions, and one takes them all when the other leaves', async () => {
     const topic = await newTopic(5)
     const [first, second] = [member(topic), member(topic)]
     first.subscribe([topic])
@@ -293,7 +295,7 @@ describe('groups', () => {
     await first.close()
   })
 
-  test('a member that dies is replaced when its session is over', async () => {
+  test("a dead member's partitions are reassigned after its session times out", async () => {
     const topic = await newTopic(2)
     const options = { sessionTimeoutMs: 400 }
     const [first, second] = [member(topic, options), member(topic, options)]
@@ -306,7 +308,7 @@ describe('groups', () => {
     await first.close()
   })
 
-  test('a member that comes later goes on where the group has committed', async () => {
+  test("a new member resumes at the group's committed offsets", async () => {
     const topic = await newTopic(2)
     const producer = new Producer(common())
     for (let index = 0; index < 20; index++) {
@@ -327,7 +329,7 @@ describe('groups', () => {
     await Promise.all([producer.close(), second.close()])
   })
 
-  test('what is committed while partitions are revoked is not read again', async () => {
+  test('records committed during partition revocation are not read again', async () => {
     const topic = await newTopic(4)
     const producer = new Producer(common())
     const seen: string[] = []
@@ -358,7 +360,7 @@ describe('groups', () => {
   })
 })
 
-test('the admin makes, describes and deletes topics, and says why when it cannot', async () => {
+test('the admin client creates, describes and deletes topics, and reports errors', async () => {
   const name = await newTopic(3)
   const topic = await admin.describeTopic(name)
   expect(topic.partitions.map(({ leaderId }) => leaderId)).toEqual([1, 1, 1])

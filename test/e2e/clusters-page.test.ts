@@ -12,7 +12,7 @@ import { freePorts } from '../support/free-ports.ts'
 const fences = fencesOf(new URL('../../docs/clusters.md', import.meta.url))
 const START_MS_MAX = 60_000
 
-test('three terminals with the lines of docs/clusters.md are a cluster', async () => {
+test('the commands in docs/clusters.md start a three-node cluster', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-terminals-'))
   const documented = [9092, 9093, 9094, 9192, 9193, 9194]
   const ports = await freePorts(documented.length)

@@ -1,4 +1,4 @@
-/** What `samsa dev` and `samsa broker start` say of a node from its start to its end. */
+/** Tests the output of `samsa dev` and `samsa broker start` from startup to shutdown. */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -33,7 +33,7 @@ function startIn(environment: NodeJS.ProcessEnv, args: readonly string[]): Child
     ...process.env,
     ...environment,
     CLUSTER_ID: 'cluster-of-the-environment',
-    // As pnpm start sets it.
+    // `pnpm start` sets this variable.
     npm_lifecycle_event: 'start',
   }
   const started = spawn(process.execPath, [program, ...args], { cwd: folder, env })
@@ -42,7 +42,7 @@ function startIn(environment: NodeJS.ProcessEnv, args: readonly string[]): Child
   return started
 }
 
-/** The command `samsa storage …`, which ends by itself. */
+/** Runs `samsa storage …` to completion and expects it to succeed. */
 function storage(...args: readonly string[]): void {
   const { status, stderr } = spawnSync(process.execPath, [program, 'storage', ...args], {
     cwd: folder,
@@ -50,7 +50,7 @@ function storage(...args: readonly string[]): void {
   expect([status, stderr.toString()]).toEqual([0, ''])
 }
 
-/** The listeners that a ready file tells, once there is one of this process. */
+/** Waits for the process to write its ready file and returns the listeners in it. */
 function listenersOf({ pid }: ChildProcess, path: string): Promise<Record<string, string>> {
   return eventually('the node is ready', async () => {
     const text = existsSync(path) ? readFileSync(path, 'utf8') : '{}'
@@ -59,7 +59,7 @@ function listenersOf({ pid }: ChildProcess, path: string): Promise<Record<string
   })
 }
 
-test('a node serves and ends in order when whoever read its words has gone', async () => {
+test('a node keeps running and shuts down cleanly after its stdout and stderr are closed', async () => {
   const path = join(folder, 'ready.json')
   const dev = start('dev', '--data', 'data', '-p', '0', '--ready-file', path)
   dev.stdout?.destroy()
@@ -74,7 +74,7 @@ test.each([
   ['SIGINT', 'dev', ['-p', '0']],
   ['SIGTERM', 'broker start', ['-c', 'node.properties', '--format']],
 ] as const)(
-  '%s ends %s as soon as it is ready, whatever else its process has open',
+  '%s stops %s right after startup, even if the process has other open handles',
   async (signal, command, args) => {
     const properties = `node.id=1
     process.roles=broker,controller
@@ -83,7 +83,7 @@ test.each([
     controller.quorum.bootstrap.servers=localhost:9093
     log.dirs=data`
     writeFileSync(join(folder, 'node.properties'), properties)
-    // As an agent does that watches the programs of a machine.
+    // Keeps the event loop alive, as an injected monitoring agent would.
     const agent = '--import=data:text/javascript,setInterval(()=>{},1e6)'
     const node = startIn({ NODE_OPTIONS: agent }, [...command.split(' '), ...args])
     node.stderr?.on('data', (text: Buffer) => (said += text.toString()))
@@ -93,7 +93,7 @@ test.each([
   },
 )
 
-test('dev tells the address and folder that the overrides choose, and its end', async () => {
+test('dev prints the address and data directory set by overrides, and reports its shutdown', async () => {
   const path = join(folder, 'ready.json')
   writeFileSync(path, '{"pid": 1}')
   const dev = start(
@@ -104,7 +104,9 @@ test('dev tells the address and folder that the overrides choose, and its end', 
   )
   const listeners = await listenersOf(dev, path)
   const port = listeners['EXT']?.split(':').at(-1) ?? ''
-  await eventually('the greeting', () => Promise.resolve(said.includes('Ctrl-C') || undefined))
+  await eventually('the startup message is printed', () =>
+    Promise.resolve(said.includes('Ctrl-C') || undefined),
+  )
   expect(said).toContain(`Samsa is ready on localhost:${port} (`)
   expect(said).toContain(`data in ${folder}/elsewhere/\n`)
   const command = 'npx -y pnpm@12 samsa'
@@ -128,7 +130,7 @@ test('dev tells the address and folder that the overrides choose, and its end', 
   expect(existsSync(path)).toBe(false)
 })
 
-test('the file that broker start --help shows starts a node, which ignores SIGHUP and SIGUSR1', async () => {
+test('the config shown by broker start --help starts a node that ignores SIGHUP and SIGUSR1', async () => {
   const help = spawnSync(process.execPath, [program, 'broker', 'start', '--help'])
   const shown = [...help.stdout.toString().matchAll(/^ {2}([a-z.]+=.*)$/gm)].map(([, line]) => line)
   const text = shown
@@ -146,7 +148,7 @@ test('the file that broker start --help shows starts a node, which ignores SIGHU
     'cluster.id=cluster-of-the-environment\n',
   )
 
-  // As under nohup, there is no terminal. Pending signals are delivered in this order.
+  // The process has no terminal, as under nohup. Pending signals are delivered in this order.
   let stderr = ''
   broker.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text))
   for (const signal of ['SIGHUP', 'SIGUSR1', 'SIGTERM'] as const) broker.kill(signal)
@@ -156,7 +158,7 @@ test('the file that broker start --help shows starts a node, which ignores SIGHU
   expect(existsSync(join(folder, 'data/.kafka_cleanshutdown'))).toBe(true)
 })
 
-test('directories of two clusters: the message names both', () => {
+test('the error for log directories from two clusters names both directories', () => {
   const properties = [
     'process.roles=broker,controller\nnode.id=1\ncontroller.listener.names=CONTROLLER',
     'listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:0',

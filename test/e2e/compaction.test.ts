@@ -51,7 +51,7 @@ async function keysReadByGroup(topic: string): Promise<string[]> {
   return keys
 }
 
-test('a batch that compaction has emptied is stepped over, and its producer goes on where it was', async () => {
+test('consumers skip a batch emptied by compaction, and its producer keeps its sequence', async () => {
   let client = await PlainClient.open(address())
   const topic = await client.createTopic('emptied', 1, cleanedAtOnce)
   await writeEmptied(client, topic, RECORDS, record)

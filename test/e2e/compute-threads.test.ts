@@ -36,7 +36,7 @@ function clientOptions(bootstrap: { host: string; port: number }) {
 
 type ClientOptions = ReturnType<typeof clientOptions>
 
-/** The same in every run, and hard to compress. */
+/** Returns deterministic bytes that compress poorly. */
 function noise(seed: number, length: number): Buffer {
   let state = seed + 1
   return Buffer.from(
@@ -44,7 +44,7 @@ function noise(seed: number, length: number): Buffer {
   )
 }
 
-/** Large batches and small ones in turn, so that places in the order have to be kept. */
+/** Sends a mix of large and small batches, to check that validation in worker threads preserves their order. */
 async function sendAll(options: ClientOptions, codec: number): Promise<Buffer[]> {
   const producer = new Producer({ ...options, codec, batchBytesMax: 200_000, lingerMs: 0 })
   const values = Array.from({ length: 60 }, (_, at) => noise(at, at % 4 === 3 ? 10 : 70_000))
@@ -87,7 +87,7 @@ test.each([
   ['lz4', CODEC_LZ4],
   ['zstd', CODEC_ZSTD],
 ])(
-  'large batches in %s are validated in threads, which end with the node',
+  'large %s batches are validated in worker threads, which stop with the node',
   async (_name, codec) => {
     const { address, doors } = await startThreaded()
     expect(doors.compute.threadsCount).toBe(0)
@@ -99,7 +99,7 @@ test.each([
   },
 )
 
-test('a thread compresses anew what the topic wants in another codec', async () => {
+test("a worker thread recompresses batches to the topic's compression.type", async () => {
   const { address, doors } = await startThreaded()
   const options = clientOptions(address)
   await createTopic(options, { 'compression.type': 'lz4' })
@@ -108,7 +108,7 @@ test('a thread compresses anew what the topic wants in another codec', async () 
   expect(await readAll(options, values.length)).toEqual(values)
 })
 
-test('two nodes of one process have threads of their own', async () => {
+test('two nodes in one process have separate worker threads', async () => {
   const [one, other] = [await startThreaded(), await startThreaded()]
   const options = [clientOptions(one.address), clientOptions(other.address)]
   for (const each of options) await createTopic(each)
@@ -119,7 +119,7 @@ test('two nodes of one process have threads of their own', async () => {
   expect(other.doors.compute.threadsCount).toBeGreaterThan(0)
 })
 
-/** Of a process; one may end while they are read. */
+/** Returns the thread names of a process. A thread may exit while the names are being read. */
 async function namesOfThreads(pid: number): Promise<string[]> {
   const folder = `/proc/${pid}/task`
   const names = (await readdir(folder)).map((id) =>
@@ -129,9 +129,9 @@ async function namesOfThreads(pid: number): Promise<string[]> {
 }
 
 test.for(['sources', 'bundle'] as const)(
-  'a broker started from the %s has threads once it needs them',
+  'a broker started from the %s starts worker threads on demand',
   async (program, { skip }) => {
-    skip(process.platform !== 'linux', 'threads are seen by their names in /proc')
+    skip(process.platform !== 'linux', 'needs /proc to read thread names')
     const broker = await BrokerProcess.start({ program })
     disposals.push(() => broker.dispose())
     const port = Number(broker.bootstrap.split(':')[1])

@@ -28,7 +28,7 @@ const keys = [
 ]
 
 let samsa: InProcessNode
-/** Brokers among themselves; its one connection here changes the configuration. */
+/** The inter-broker listener. The test's admin client connects to it to change configs. */
 let internal: Address
 let admin: PlainClient
 let open: RawConnection[]
@@ -38,7 +38,7 @@ beforeAll(async () => {
     'listeners=PLAINTEXT://127.0.0.1:0,INTERNAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
     'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
     'inter.broker.listener.name=INTERNAL',
-    // A rate is then measured over a second, not over ten.
+    // Measure the connection rate over one second instead of ten.
     'quota.window.num=2',
   ])
   internal = samsa.node.addresses.get('INTERNAL')!
@@ -58,7 +58,7 @@ beforeEach(() => {
   }
 })
 
-/** Sets these limits and no others, on the running node. */
+/** Sets these limits on the running node and removes all others. */
 async function configure(limits: Readonly<Record<string, string>>): Promise<void> {
   const configs = keys.map((name) =>
     incrementalAlterConfigsRequestResourceConfig({
@@ -99,18 +99,21 @@ async function served(address: Address, from?: string): Promise<RawConnection> {
   return connection
 }
 
-/** The broker closed it without a word. */
+/** Whether the broker closed the connection without sending anything. */
 async function isRefused(connection: RawConnection): Promise<boolean> {
   await connection.closed()
   return connection.received.length === 0
 }
 
-/** What was asked on it is answered. */
+/** Whether the request sent on the connection gets its response. */
 async function isAnswered(connection: RawConnection): Promise<boolean> {
   return (await connection.frame()).readInt32BE(0) === 1
 }
 
-/** It was asked, and what was asked after it on another connection has been answered. */
+/**
+ * Asserts that a request on the connection is still pending after a later request on another connection has
+ * completed.
+ */
 async function waits(connection: RawConnection): Promise<void> {
   ask(connection)
   await admin.ask(apiVersionsApi, apiVersionsRequest())
@@ -118,7 +121,7 @@ async function waits(connection: RawConnection): Promise<void> {
   expect(connection.socket.destroyed).toBe(false)
 }
 
-describe('14: too many connections from one address', () => {
+describe('too many connections from one address', () => {
   test('a connection beyond max.connections.per.ip is closed at once, and other addresses are served', async () => {
     await configure({ 'max.connections.per.ip': '2' })
     await served(samsa.address, '127.0.0.2')
@@ -126,7 +129,7 @@ describe('14: too many connections from one address', () => {
     expect(await isRefused(await connect(samsa.address, '127.0.0.2'))).toBe(true)
     await served(samsa.address, '127.0.0.3')
     second.close()
-    await eventually('there is a place again', async () => {
+    await eventually('a new connection is accepted', async () => {
       const next = await connect(samsa.address, '127.0.0.2')
       ask(next)
       return next.frame().then(
@@ -136,7 +139,7 @@ describe('14: too many connections from one address', () => {
     })
   })
 
-  test('max.connections.per.ip.overrides gives an address another number', async () => {
+  test('max.connections.per.ip.overrides sets a different limit for an address', async () => {
     await configure({
       'max.connections.per.ip': '1',
       'max.connections.per.ip.overrides': '127.0.0.2:2,127.0.0.3:0',
@@ -148,8 +151,8 @@ describe('14: too many connections from one address', () => {
   })
 })
 
-describe('15: too many connections', () => {
-  test('a connection beyond max.connections waits and is served when another has gone', async () => {
+describe('too many connections', () => {
+  test('a connection beyond max.connections waits until another one closes', async () => {
     await configure({ 'max.connections': '3' })
     await served(samsa.address)
     const second = await served(samsa.address)
@@ -159,7 +162,7 @@ describe('15: too many connections', () => {
     expect(await isAnswered(third)).toBe(true)
   })
 
-  test('connections that wait are served as soon as max.connections is raised', async () => {
+  test('waiting connections are served as soon as max.connections is raised', async () => {
     await configure({ 'max.connections': '2' })
     await served(samsa.address)
     const waiting = await connect(samsa.address)
@@ -168,7 +171,7 @@ describe('15: too many connections', () => {
     expect(await isAnswered(waiting)).toBe(true)
   })
 
-  test('brokers are let in beyond max.connections, and the client that was silent longest has to go', async () => {
+  test('an inter-broker connection beyond max.connections evicts the longest-idle client', async () => {
     await configure({ 'max.connections': '3' })
     const silent = await served(samsa.address)
     const busy = await served(samsa.address)
@@ -178,7 +181,7 @@ describe('15: too many connections', () => {
     expect(await isAnswered(busy)).toBe(true)
   })
 
-  test('the listener between brokers has a limit of its own', async () => {
+  test('the inter-broker listener has its own connection limit', async () => {
     await configure({ 'listener.name.internal.max.connections': '2' })
     await served(internal)
     const waiting = await connect(internal)
@@ -189,7 +192,7 @@ describe('15: too many connections', () => {
   })
 })
 
-test('16: connections that come faster than max.connection.creation.rate are let in late', async () => {
+test('connections above max.connection.creation.rate are delayed', async () => {
   const startedMs = performance.now()
   await configure({ 'max.connection.creation.rate': '1' })
   const connections = await Promise.all([1, 2].map(() => connect(samsa.address)))
@@ -198,17 +201,17 @@ test('16: connections that come faster than max.connection.creation.rate are let
   expect(performance.now() - startedMs).toBeGreaterThan(900)
 })
 
-test('17: connections that use up the descriptors do not harm the clients that are there', async () => {
+test('a connection flood that would exhaust file descriptors does not affect existing clients', async () => {
   const broker = await BrokerProcess.start({ descriptorsMax: 160 })
   try {
     const port = Number(broker.bootstrap.split(':')[1])
     const client = await PlainClient.open({ host: '127.0.0.1', port })
     const address = { host: '127.0.0.1', port }
     const flood = await Promise.all(Array.from({ length: 100 }, () => connect(address)))
-    await eventually('some are refused', () =>
+    await eventually('some connections are rejected', () =>
       flood.some(({ socket }) => socket.destroyed) ? true : undefined,
     )
-    // Opens files: a log that could not open them would go offline.
+    // Creating a topic opens files. Without free descriptors its logs would go offline.
     const topic = await client.createTopic('after', 4)
     expect((await client.fetch(topic, 3, 0)).errorCode).toBe(ErrorCode.NONE)
     expect(broker.stderr).toContain('ulimit -n')

@@ -8,14 +8,14 @@ import { PlainClient, type TopicName } from '../support/plain-client.ts'
 const SEGMENT_BYTES = 1_048_576
 const FIRST_MS = 1_750_000_000_000
 const BATCHES = 8
-/** What stands where an index was; the full sizes are those of files that were made and never written. */
+/** Contents that replace an index file. The full sizes match index files that were preallocated but never written. */
 const damages = [
-  ['a time index of its full size, all zeroes', '.timeindex', 10_485_756],
+  ['a time index preallocated with zeroes', '.timeindex', 10_485_756],
   ['an empty time index', '.timeindex', 0],
-  ['a time index of one entry of zeroes', '.timeindex', 12],
-  ['an offset index of its full size, all zeroes', '.index', 10_485_760],
+  ['a time index with a single all-zero entry', '.timeindex', 12],
+  ['an offset index preallocated with zeroes', '.index', 10_485_760],
   ['an empty offset index', '.index', 0],
-  ['an offset index of one entry of zeroes', '.index', 8],
+  ['an offset index with a single all-zero entry', '.index', 8],
 ] as const
 
 let broker: BrokerProcess
@@ -27,7 +27,7 @@ async function connect(): Promise<void> {
   client = await PlainClient.open({ host, port: Number(port) })
 }
 
-/** Batches of 100 KB, a second apart: the indexes have an entry for each. */
+/** Produces 100 KB batches with timestamps one second apart, so that each batch gets an entry in both indexes. */
 async function fill(partition: number, first: number, count: number): Promise<void> {
   for (let index = first; index < first + count; index++) {
     const record = { key: null, value: Buffer.alloc(100_000), timestamp: FIRST_MS + index * 1000 }
@@ -36,7 +36,7 @@ async function fill(partition: number, first: number, count: number): Promise<vo
   }
 }
 
-/** By time, and by offset, for each of the first batches. */
+/** Looks up each of the first `count` batches by timestamp and by offset. */
 async function found(partition: number, count: number): Promise<number[][]> {
   const offsets: number[][] = []
   for (let index = 0; index < count; index++) {
@@ -57,7 +57,7 @@ beforeAll(async () => {
   topic = await client.createTopic('damaged', damages.length, configs)
   for (const partition of damages.keys()) await fill(partition, 0, BATCHES)
   client.close()
-  // A clean stop: whoever starts again trusts what it finds.
+  // After a clean shutdown, the next start skips log recovery.
   await broker.stop()
   for (const [partition, [, suffix, sizeBytes]] of damages.entries()) {
     const file = join(broker.data, `damaged-${partition}`, `${'0'.repeat(20)}${suffix}`)
@@ -74,7 +74,7 @@ afterAll(async () => {
 })
 
 test.for(damages.map(([name], partition) => [name, partition] as const))(
-  '%s is made anew: offsets and times are found, and segments roll on',
+  '%s is rebuilt: offset and timestamp lookups work, and segments still roll',
   async ([, partition]) => {
     expect(await found(partition, BATCHES)).toEqual(all(BATCHES))
     await fill(partition, BATCHES, 24)

@@ -46,7 +46,7 @@ async function withCluster(use: (address: string) => void): Promise<void> {
 }
 
 test(
-  'the folder of three nodes stays theirs when that of one is removed',
+  "a three-node data directory still requires three nodes after one node's data is removed",
   { timeout: 3 * COMMAND_MS_MAX },
   async () => {
     await withCluster((address) => {
@@ -55,7 +55,9 @@ test(
     })
     rmSync(join(cwd, '.samsa/node-1'), { recursive: true })
     expect(samsa('dev -p 0')).toContain('holds the data of 3 nodes')
-    expect(samsa('dev -p 0 -d .samsa/node-2')).toContain('holds the data of one node of a 3-node cluster')
+    expect(samsa('dev -p 0 -d .samsa/node-2')).toContain(
+      'holds the data of one node of a 3-node cluster',
+    )
     await withCluster((address) => {
       expect(samsa(`consume greetings -e -b ${address}`)).toContain('hello\n')
       expect(samsa(`status -b ${address}`)).toMatch(/^voters +1, 2, 3$/m)
@@ -65,11 +67,13 @@ test(
   },
 )
 
-test('where the port of the last node is in use no folder is made', async () => {
+test("no data directory is created if the last node's port is in use", async () => {
   const other = createServer().listen(0, 'localhost')
   await once(other, 'listening')
   const said = samsa(`dev -n 3 -d new -p ${(other.address() as AddressInfo).port - 2}`)
   other.close()
-  expect(said).toContain('is already in use: stop the other program, or choose another one with --port.')
+  expect(said).toContain(
+    'is already in use: stop the other program, or choose another one with --port.',
+  )
   expect(existsSync(join(cwd, 'new'))).toBe(false)
 })

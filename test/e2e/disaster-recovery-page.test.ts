@@ -6,7 +6,7 @@ import { PageShell } from '../support/documents/page-shell.ts'
 const page = new URL('../../docs/operations/disaster-recovery.md', import.meta.url)
 const FUNCTIONS = 'Practising'
 
-/** `##` sections whose commands run in one shell, each with what it has to print. */
+/** A list of `##` sections whose commands run in one shell, each with its expected output. */
 interface Scenario {
   readonly name: string
   readonly quorum?: 'static'
@@ -54,14 +54,14 @@ const blocks = fencesOf(page)
 const blocksOf = (section: string): string[] =>
   blocks.filter((block) => block.section === section).map(({ text }) => text)
 
-test('every section of docs/operations/disaster-recovery.md that has commands is run', () => {
+test('every section of docs/operations/disaster-recovery.md with commands is covered by a scenario', () => {
   expect(new Set(blocks.map(({ section }) => section))).toEqual(
     new Set([FUNCTIONS, ...scenarios.flatMap(({ sections }) => Object.keys(sections))]),
   )
 })
 
 test.concurrent.for(scenarios)(
-  'the commands of the page recover from $name',
+  "the page's commands recover from $name",
   async ({ quorum = 'dynamic', sections }, { expect }) => {
     await using shell = await PageShell.open(Object.keys(sections).flatMap(blocksOf).join(''))
     await shell.type(`quorum=${quorum}\n${blocksOf(FUNCTIONS).join('')}`)

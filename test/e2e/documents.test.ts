@@ -5,7 +5,7 @@ import { type Command, commandsOf, fencesOf } from '../support/documents/fences.
 import { DocumentReader, missingTool } from '../support/documents/reader.ts'
 
 const root = new URL('../../', import.meta.url)
-/** But for those that are one script, with a test of their own. */
+/** Pages to run, except those that form a single script and have their own test. */
 const pages = ['README.md', ...globSync('docs/*.md', { cwd: fileURLToPath(root) })].filter(
   (page) => !['docs/security.md', 'docs/operator.md', 'docs/operations.md'].includes(page),
 )
@@ -14,7 +14,7 @@ const commandsByPage = pages.map((page) => {
   return [page, fences.flatMap(commandsOf)] as const
 })
 
-/** Run by a test of their own. */
+/** Commands that another test runs. */
 const elsewhere: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npm install git\+https:/, 'test/install'],
   [/^npx -y pnpm@12 test\b/, 'this'],
@@ -22,13 +22,13 @@ const elsewhere: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx samsa broker start cluster\.properties/, 'test/e2e/clusters-page.test.ts'],
 ]
 
-/** What a page takes for granted. */
+/** Setup commands for state that a page assumes to exist. */
 const given: Readonly<Record<string, readonly string[]>> = {
   'docs/configuration.md': ['echo hello | samsa produce greetings'],
   'docs/looking-into-files.md': ['echo hello | samsa produce orders'],
 }
 
-/** Pages where a `text` block right behind commands is all that they print, to the letter. */
+/** Pages on which a `text` block directly after commands must match their output exactly. */
 const toTheLetter: ReadonlySet<string> = new Set(['docs/producing-and-consuming.md'])
 
 let reader: DocumentReader
@@ -43,7 +43,7 @@ const isElsewhere = ({ text }: Command): boolean =>
   elsewhere.some(([command]) => command.test(text))
 
 test.for(commandsByPage.filter(([, commands]) => !commands.every(isElsewhere)))(
-  'whoever follows %s gets what it says',
+  'the commands in %s work as documented',
   async ([page]) => {
     const failed: string[] = []
     const type = async (command: Command): Promise<void> => {
@@ -69,14 +69,14 @@ test.for(commandsByPage.filter(([, commands]) => !commands.every(isElsewhere)))(
   },
 )
 
-test('every tool that the documents use is here', ({ skip }) => {
+test('every tool that the docs use is installed', ({ skip }) => {
   const commands = commandsByPage.flatMap(([, ofPage]) => ofPage).filter((it) => !isElsewhere(it))
   const missing = new Set(commands.flatMap((command) => missingTool(command) ?? []))
-  skip(missing.size > 0, `their lines are not run without ${[...missing].join(', ')}`)
+  skip(missing.size > 0, `skipped commands that need missing tools: ${[...missing].join(', ')}`)
   expect(missing.size).toBe(0)
 })
 
-test('what is said to be run elsewhere is still on a page', () => {
+test('every command listed as run by another test still appears in the docs', () => {
   const texts = commandsByPage.flatMap(([, commands]) => commands.map(({ text }) => text))
   for (const [command] of elsewhere) expect(texts.some((text) => command.test(text))).toBe(true)
 })

@@ -11,7 +11,7 @@ import { cutShort, tooManyTags } from '../support/versions/odd-frames.ts'
 import { MeasuredNode } from './support/measured-node.ts'
 
 const recorded = recordedStories()
-/** What both listeners serve is asked of the broker's. */
+/** APIs that both brokers and controllers serve are sent to the broker listener. */
 const ofControllers = controllerHandlers.filter(({ api }) => !api.listeners.includes('broker'))
 const served = [...brokerHandlers, ...ofControllers].map(
   (handler) => [handler.api.name, handler] as const,
@@ -32,14 +32,14 @@ afterAll(async () => {
   await node.stop()
 })
 
-describe('every version is answered as Apache Kafka answers it, errors in their place', () => {
+describe("every version's response matches Apache Kafka's, including error codes", () => {
   test.for(told)('%s', async ([name, { versions }]) => {
     expect(await storyOf(samsa, name, versions)).toEqual(recorded.get(name))
     await node.expectUnharmed()
   })
 })
 
-describe('more than a node is willing to build is refused in words of the version', () => {
+describe('a request with too many elements is rejected with an error response in its own version', () => {
   test.for(served)('%s', async ([name, { versions, mayWantNoAnswer }]) => {
     const expected = mayWantNoAnswer === true ? CLOSED : 'INVALID_REQUEST'
     for (let version = versions[0]; version <= versions[1]; version++) {
@@ -53,7 +53,7 @@ describe('more than a node is willing to build is refused in words of the versio
   })
 })
 
-describe('a request that ends early closes its connection in every version', () => {
+describe('a truncated request closes the connection in every version', () => {
   test.for(served)('%s', async ([name, { versions }]) => {
     const outcomes: string[] = []
     for (let version = versions[0]; version <= versions[1]; version++) {
@@ -66,8 +66,8 @@ describe('a request that ends early closes its connection in every version', () 
   })
 })
 
-describe('the largest and the smallest long are numbers like others, in every field that takes one', () => {
-  // ACL requests have no longs, and their default codes close the connection.
+describe('extreme int64 values get a response in every int64 field', () => {
+  // Skip ACL requests: they have no int64 fields, and their default enum values close the connection.
   const apis = served.filter(([name]) => !name.endsWith('Acls'))
   test.for(apis)('%s', async ([name, { versions }]) => {
     const outcomes: string[] = []

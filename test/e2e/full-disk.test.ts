@@ -9,7 +9,7 @@ import { PlainClient } from '../support/plain-client.ts'
 import { describeDirectories } from './support/log-directories.ts'
 
 const isAble = canMount()
-const NO_MOUNTS = 'unshare cannot make mounts here'
+const NO_MOUNTS = 'private mount namespaces are not available'
 const lost = ErrorCode.KAFKA_STORAGE_ERROR
 
 async function connect(broker: BrokerProcess): Promise<PlainClient> {
@@ -17,7 +17,7 @@ async function connect(broker: BrokerProcess): Promise<PlainClient> {
   return PlainClient.open({ host, port: Number(port) })
 }
 
-test('a volume that is full takes no more, keeps what it has, and goes on once there is room', async ({
+test('a full volume rejects writes, still serves reads, and accepts writes once space is freed', async ({
   skip,
 }) => {
   skip(!isAble, NO_MOUNTS)
@@ -36,7 +36,7 @@ test('a volume that is full takes no more, keeps what it has, and goes on once t
     const large = batch({}, ['x'.repeat(100_000)])
     const write = (partition: number) => client.produce(topic, partition, -1, large)
     expect((await write(1)).baseOffset).toBe(0)
-    // Seen from outside, the volume lies below the root of the process that mounted it.
+    // The volume is in the broker's mount namespace, so reach it through /proc/PID/root.
     const filler = join(`/proc/${broker.pid}/root`, narrow!, 'filler')
     await writeFile(filler, Buffer.alloc(9_000_000)).catch(() => undefined)
     expect([(await write(0)).errorCode, (await write(1)).errorCode]).toEqual([0, lost])
@@ -52,7 +52,7 @@ test('a volume that is full takes no more, keeps what it has, and goes on once t
   }
 })
 
-test('a log directory that can only be read is lost for a start, and there again after it', async ({
+test('a read-only log directory is offline, and is online again after a restart with write access', async ({
   skip,
 }) => {
   skip(!isAble, NO_MOUNTS)

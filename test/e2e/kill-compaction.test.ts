@@ -12,7 +12,7 @@ afterAll(async () => {
   await campaign.dispose()
 })
 
-test('a broker killed while it compacts has the last record of every key', async () => {
+test('a broker killed during compaction keeps the last record of every key', async () => {
   const report = await campaign.kill({ afterMs: 200, step: 'swap' })
   expect(report.acknowledgedRecords).toBeGreaterThan(1_000)
   expect(campaign.storageCounts.rolls).toBeGreaterThan(0)

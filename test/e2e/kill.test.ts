@@ -14,14 +14,17 @@ afterAll(async () => {
 
 test.each([
   ['under load', { afterMs: 300, step: undefined }],
-  ['the moment a segment begins', { afterMs: 150, step: 'roll' as const }],
-])('a broker killed %s has every acknowledged record, offset and group', async (_name, moment) => {
-  const report = await campaign.kill(moment)
-  expect(report.acknowledgedRecords).toBeGreaterThan(1_000)
-  expect(report.unacknowledgedRecords).toBeGreaterThanOrEqual(1_000)
-  if (moment.step === 'roll') expect(report.straddlingPartitions).toBeGreaterThan(0)
-})
+  ['during a segment roll', { afterMs: 150, step: 'roll' as const }],
+])(
+  'a broker killed %s keeps every acknowledged record, offset and group',
+  async (_name, moment) => {
+    const report = await campaign.kill(moment)
+    expect(report.acknowledgedRecords).toBeGreaterThan(1_000)
+    expect(report.unacknowledgedRecords).toBeGreaterThanOrEqual(1_000)
+    if (moment.step === 'roll') expect(report.straddlingPartitions).toBeGreaterThan(0)
+  },
+)
 
-test('what was acknowledged before all kills is there after the last', async () => {
+test('all records acknowledged before any kill are present after the last one', async () => {
   expect(await campaign.sweep()).toBeGreaterThan(2_000)
 })

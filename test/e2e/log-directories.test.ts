@@ -24,7 +24,7 @@ import { describeDirectories, orderInto } from './support/log-directories.ts'
 const COPY_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const RECOVERIES = 'num.recovery.threads.per.data.dir'
 
-/** A node with three log directories on a disk that fails where it is told to; it can start again. */
+/** A restartable node with three log directories on a disk with injectable failures. */
 class Node implements AsyncDisposable {
   readonly folder: string
   readonly failing: FailingDisk
@@ -46,7 +46,7 @@ class Node implements AsyncDisposable {
     return node
   }
 
-  /** From the next start on; with what the log directories are called in the folder. */
+  /** Sets the log directories, by name within the node's directory, and config overrides for the next start. */
   reconfigure(directories: readonly string[], ...overrides: readonly string[]): void {
     this.#config = this.#configOf(directories, overrides)
   }
@@ -57,7 +57,7 @@ class Node implements AsyncDisposable {
     return loneNodeConfig({ logDir, overrides: [`log.dirs=${paths.join(',')}`, ...overrides] })
   }
 
-  /** As `broker start --format` does first. */
+  /** Formats any unformatted log directories, as `broker start --format` does. */
   async formatNew(): Promise<void> {
     await formatStorage({ config: this.#config, ignoreFormatted: true })
   }
@@ -79,7 +79,7 @@ class Node implements AsyncDisposable {
     await this.running.stop()
   }
 
-  /** What a write to each partition is answered. */
+  /** Produces one batch to each partition and returns the error codes. */
   async write(topic: TopicName, ...partitions: readonly number[]): Promise<number[]> {
     const codes: number[] = []
     for (const partition of partitions) {
@@ -89,7 +89,7 @@ class Node implements AsyncDisposable {
     return codes
   }
 
-  /** Leader and offline replicas of each partition, as clients are told. */
+  /** Returns the leader and offline replicas of each partition from a Metadata response. */
   async metadata(topic: string): Promise<[leader: number, offline: readonly number[]][]> {
     const topics = [{ name: topic, topicId: null, unknownTaggedFields: null }]
     const answer = await this.client.connection.send(
@@ -102,17 +102,18 @@ class Node implements AsyncDisposable {
     )
   }
 
-  /** Sets a key of the broker while it runs. */
+  /** Sets a dynamic broker config. */
   async configure(name: string, value: string): Promise<void> {
     const configs = [incrementalAlterConfigsRequestResourceConfig({ name, value })]
     const broker = { resourceType: 4, resourceName: '1', configs }
     const resources = [incrementalAlterConfigsRequestResource(broker)]
     const request = incrementalAlterConfigsRequest({ resources })
     const { responses } = await this.client.ask(incrementalAlterConfigsApi, request)
-    if (responses[0]?.errorCode !== ErrorCode.NONE) throw new Error(`${name} was refused`)
+    if (responses[0]?.errorCode !== ErrorCode.NONE)
+      throw new Error(`failed to set broker config ${name}`)
   }
 
-  /** As a crash ends it. */
+  /** Stops the node without a clean shutdown, to simulate a crash. */
   async crash(): Promise<void> {
     this.client.close()
     await this.running.abandon()
@@ -124,7 +125,7 @@ class Node implements AsyncDisposable {
   }
 }
 
-test('a log directory that fails is lost alone: clients are told, and a restart brings it back', async () => {
+test('a failed log directory takes only its own partitions offline, and a restart brings them back', async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 3)
   expect(await node.write(topic, 0, 1, 2)).toEqual([0, 0, 0])
@@ -136,7 +137,7 @@ test('a log directory that fails is lost alone: clients are told, and a restart 
     [-1, [1]],
     [1, []],
   ]
-  await eventually('the metadata has it', async () => {
+  await eventually('the metadata shows the offline replica', async () => {
     const found = await node.metadata('t')
     return found[1]![0] === -1 || undefined
   })
@@ -157,7 +158,7 @@ test('a log directory that fails is lost alone: clients are told, and a restart 
   expect((await node.client.produce(topic, 0, -1, batch())).baseOffset).toBe(3)
 })
 
-test('partitions of a directory that is not mounted stay offline, and are there when it is back', async () => {
+test('partitions of an unmounted log directory stay offline until it is mounted again', async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 3)
   expect(await node.write(topic, 0, 1, 2)).toEqual([0, 0, 0])
@@ -175,7 +176,7 @@ test('partitions of a directory that is not mounted stay offline, and are there 
   await node.formatNew()
   await isServedWithout()
   expect(await readdir(mounted)).toEqual([])
-  // Another disk instead, or none: neither is where they were.
+  // Replacing the directory with another disk, or removing it from log.dirs, also leaves its partitions offline.
   node.reconfigure(['a', 'd', 'c'])
   await node.formatNew()
   await isServedWithout()
@@ -190,7 +191,7 @@ test('partitions of a directory that is not mounted stay offline, and are there 
   expect(ends.map(({ baseOffset }) => baseOffset)).toEqual([5, 1, 5])
 })
 
-test('partitions of a directory that is given up begin anew', async () => {
+test('partitions of a log directory declared lost are recreated empty', async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 3)
   expect(await node.write(topic, 0, 1, 2)).toEqual([0, 0, 0])
@@ -200,14 +201,14 @@ test('partitions of a directory that is given up begin anew', async () => {
   await rm(join(node.folder, 'b'), { recursive: true })
   node.reconfigure(['a', 'c'], `samsa.lost.log.dirs=${id}`)
   await node.start()
-  await eventually('it is led again', async () => {
+  await eventually('the partition has a leader again', async () => {
     const found = await node.metadata('t')
     return found.every(([leader]) => leader === 1) || undefined
   })
   expect((await node.client.produce(topic, 1, -1, batch())).baseOffset).toBe(0)
 })
 
-test('a new directory in front of the old ones starts no empty cluster', async () => {
+test('a new first entry in log.dirs does not start an empty cluster', async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 3)
   expect(await node.write(topic, 0, 1, 2)).toEqual([0, 0, 0])
@@ -224,7 +225,7 @@ test('a new directory in front of the old ones starts no empty cluster', async (
   expect((await node.client.produce(topic, 0, -1, batch())).baseOffset).toBe(1)
 })
 
-test('the metadata log may be moved to another log directory, and to a disk of its own', async () => {
+test('the metadata log can be moved to another log directory or to a dedicated disk', async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 3)
   expect(await node.write(topic, 0, 1, 2)).toEqual([0, 0, 0])
@@ -247,7 +248,7 @@ test('the metadata log may be moved to another log directory, and to a disk of i
   expect(ends.map(({ baseOffset }) => baseOffset)).toEqual([2, 2, 2])
 })
 
-test('a partition with two logs has no leader before one of them is chosen', async () => {
+test('a partition with logs in two directories has no leader until one log is chosen', async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 1)
   const [first, second] = [join(node.folder, 'a', 't-0'), join(node.folder, 'b', 't-0')]
@@ -257,28 +258,31 @@ test('a partition with two logs has no leader before one of them is chosen', asy
   await node.start()
   expect(await node.write(topic, 0)).toEqual([0])
   await node.stop()
-  // The metadata names the first directory, which gets the older copy.
+  // Put the older copy in the first directory, which the metadata assigns to the partition.
   const [stray] = (await readdir(join(node.folder, 'b'))).filter((name) => name.endsWith('-stray'))
   await rename(first, second)
   await rename(join(node.folder, 'b', stray!), first)
   await node.start()
-  await eventually('it is offline', async () => {
+  await eventually('the partition is offline', async () => {
     const [[leader]] = (await node.metadata('t')) as [[number, unknown]]
     return leader === -1 || undefined
   })
   await node.stop()
   await rm(first, { recursive: true })
   await node.start()
-  await eventually('it is led', async () => (await node.write(topic, 0))[0] === 0 || undefined)
+  await eventually(
+    'the partition has a leader',
+    async () => (await node.write(topic, 0))[0] === 0 || undefined,
+  )
   expect((await node.client.produce(topic, 0, -1, batch())).baseOffset).toBe(4)
 })
 
-test('a folder whose name Apache Kafka has misread is found by the name that was meant', async () => {
+test('a directory whose name Apache Kafka decoded with the wrong charset is found by its configured name', async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 1)
   expect(await node.write(topic, 0)).toEqual([0])
   await node.stop()
-  // The bytes of the UTF-8 file, taken for ISO 8859-1.
+  // The name's UTF-8 bytes, decoded as ISO 8859-1.
   const misread = join(node.folder, 'gr\u00c3\u00b6\u00c3\u009fe')
   await rename(join(node.folder, 'a'), misread)
   node.reconfigure(['größe', 'b', 'c'], `cordoned.log.dirs=${join(node.folder, 'größe')}`)
@@ -291,7 +295,7 @@ test('a folder whose name Apache Kafka has misread is found by the name that was
   expect(await readdir(node.folder)).not.toContain('größe')
 })
 
-test('a node without its metadata directory stops, and says why', async () => {
+test('a node stops with an error if its metadata log directory fails', async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 3)
   node.failing.fail(['writev', 'writevNow'], /\/a\/t-0\//)
@@ -299,15 +303,15 @@ test('a node without its metadata directory stops, and says why', async () => {
   const error = await node.running.failed
   expect(error).toMatchObject({ code: 'LOG_DIRECTORIES_LOST' })
   expect(error.message).toMatch(
-    /\/a, which holds the metadata log, is lost: t-0 is offline: append/,
+    /\/a, which holds the metadata log, has failed: t-0 is offline: append/,
   )
 })
 
-test(`a partition is moved as fast as ${COPY_RATE} allows at the time, and a crash does not end that`, async () => {
+test(`a move between log directories follows changes to ${COPY_RATE} and resumes after a crash`, async () => {
   await using node = await Node.start()
   await node.configure(COPY_RATE, '1')
   const topic = await node.client.createTopic('t', 1)
-  // Each is copied by itself.
+  // The batches are large enough to be copied one at a time.
   const large = batch({}, ['x'.repeat(700_000)])
   for (let count = 0; count < 3; count++) await node.client.produce(topic, 0, -1, large)
   const [first, second] = [join(node.folder, 'a'), join(node.folder, 'b')]
@@ -321,22 +325,22 @@ test(`a partition is moved as fast as ${COPY_RATE} allows at the time, and a cra
   expect(await describeDirectories(node.client)).toEqual({ a: ['t-0'], b: ['t-0*'], c: [] })
 
   await node.configure(COPY_RATE, '1000000000')
-  await eventually('it has moved', async () => {
+  await eventually('the partition is in the new directory', async () => {
     const { a } = await describeDirectories(node.client)
     return (a as readonly string[]).length === 0 || undefined
   })
   expect(await describeDirectories(node.client)).toEqual({ a: [], b: ['t-0'], c: [] })
   expect((await node.client.produce(topic, 0, -1, batch())).baseOffset).toBe(3)
-  // The metadata knows where it lies now: the loss of the old directory does not touch it.
+  // The metadata now has the new directory: a failure of that directory takes the partition offline.
   node.failing.fail(['writev', 'writevNow'], /\/b\/t-0/)
   expect(await node.write(topic, 0)).toEqual([ErrorCode.KAFKA_STORAGE_ERROR])
-  await eventually('its replica is offline', async () => {
+  await eventually('the replica is offline', async () => {
     const [[leader]] = (await node.metadata('t')) as [[number, unknown]]
     return leader === -1 || undefined
   })
 })
 
-test(`after a crash as many logs of a directory are read at a time as ${RECOVERIES} says`, async () => {
+test(`after a crash, ${RECOVERIES} limits how many logs per directory are recovered at once`, async () => {
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 12)
   const large = batch({}, ['x'.repeat(100_000)])
@@ -348,7 +352,7 @@ test(`after a crash as many logs of a directory are read at a time as ${RECOVERI
     await node.crash()
     const reads = node.failing.hold(['read'], /\/t-\d+\/.*\.log$/)
     const starting = node.start()
-    await eventually('logs are read', () => reads.paths.size >= 3 * bound || undefined)
+    await eventually('log recovery has started', () => reads.paths.size >= 3 * bound || undefined)
     for (let turn = 0; turn < 100; turn++) await new Promise((resolve) => setImmediate(resolve))
     expect(reads.paths.size).toBe(3 * bound)
     reads.release()

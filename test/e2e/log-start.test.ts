@@ -41,12 +41,12 @@ async function produce(topic: string, count: number, timestamp: number): Promise
   await producer.close()
 }
 
-/** Offsets that a new group reads from the beginning on, `count` of them. */
+/** Returns the first `count` offsets that a new consumer group reads from the earliest offset. */
 async function readAsGroup(topic: string, groupId: string, count: number) {
   const consumer = new Consumer({ ...options(), groupId, offsetReset: 'earliest' })
   consumer.subscribe([topic])
   const records: ConsumedRecord[] = []
-  await eventually(`${count} records`, async () => {
+  await eventually(`${count} records are read`, async () => {
     records.push(...(await consumer.poll(200)))
     return records.length >= count ? true : undefined
   })
@@ -54,7 +54,7 @@ async function readAsGroup(topic: string, groupId: string, count: number) {
   return records.map(({ offset }) => Number(offset))
 }
 
-/** The log start as ListOffsets tells it, where a fetch has to work. */
+/** Returns the log start offset from ListOffsets and asserts that a fetch at that offset succeeds. */
 async function logStart(client: PlainClient, topic: TopicName): Promise<number> {
   const start = await client.offsetAt(topic, 0, -2n)
   const { errorCode } = await client.fetch(topic, 0, start)
@@ -62,11 +62,11 @@ async function logStart(client: PlainClient, topic: TopicName): Promise<number> 
   return start
 }
 
-test('a group begins where retention has put the log start, also after a kill', async () => {
+test('a new group starts at the log start offset set by retention, also after a kill', async () => {
   const before = await PlainClient.open(address())
   const topic = await before.createTopic('t', 1, { 'retention.ms': '60000' })
   await produce('t', EXPIRED, clock.wallMs() - HOUR_MS)
-  await eventually('retention has taken what was old', async () =>
+  await eventually('retention has deleted the expired records', async () =>
     (await before.offsetAt(topic, 0, -2n)) === EXPIRED ? true : undefined,
   )
   await produce('t', FRESH, clock.wallMs())

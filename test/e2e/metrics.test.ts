@@ -45,7 +45,7 @@ const find = (among: readonly Sample[], name: string, topic?: string): number | 
 
 const MESSAGES = 'kafka_server_brokertopicmetrics_messagesin_total'
 
-/** A topic that has been written to and read by a group, and one that is gone. */
+/** Generates traffic: one topic is produced to and consumed by a group, and another is produced to and deleted. */
 async function load(node: RunningNode): Promise<void> {
   const tools = createBatchTools(loadNodeAccelerators())
   const bootstrap = [node.addresses.get('PLAINTEXT')!]
@@ -80,7 +80,7 @@ afterAll(async () => {
 })
 
 test.each(Object.entries(boards))(
-  '%s finds its series, or reads what they wait for',
+  '%s: every series is exported or documented as missing',
   async (_, series) => {
     const page = await readFile('docs/metrics.md', 'utf8')
     const waiting = page.slice(page.indexOf('## Missing metrics'))
@@ -92,7 +92,7 @@ test.each(Object.entries(boards))(
   },
 )
 
-test('traffic is counted by topic; the sum keeps what a deleted topic had', async () => {
+test('traffic is counted per topic, and the total still includes deleted topics', async () => {
   const node = running[0]!.node
   expect(find(samples, MESSAGES, 'orders')).toBe(RECORDS)
   expect(find(samples, MESSAGES, 'gone')).toBe(RECORDS)
@@ -102,13 +102,13 @@ test('traffic is counted by topic; the sum keeps what a deleted topic had', asyn
   expect(find(now, 'kafka_server_brokertopicmetrics_bytesout_total', 'orders')).toBeGreaterThan(0)
 })
 
-test('an address that this machine does not have ends a start with one sentence that says so', async () => {
+test('startup fails with a clear error if the HTTP address is not local', async () => {
   await expect(start('192.0.2.1:9404', silentLogger, true)).rejects.toThrow(
     /^samsa\.http\.address: 192\.0\.2\.1 is not an address of this machine\. Use an address of this machine, or only the port/,
   )
 })
 
-test('a port that is taken ends a start with the name of its key, or is done without', async () => {
+test('an HTTP port in use fails startup naming the config, or is skipped if HTTP is optional', async () => {
   const port = running[0]!.node.httpAddress!.port
   const at = `127.0.0.1:${port}`
   await expect(start(at, silentLogger, false)).rejects.toThrow(

@@ -37,27 +37,24 @@ async function produce(): Promise<number> {
 
 test.each<[string, MisbehaviourName]>([
   ['send a thousand requests in one write', 'pipelines'],
-  ['ask for much and read nothing', 'slowReaders'],
-  ['close their side while a fetch waits', 'halfOpenPeers'],
-  ['connect and leave a thousand times a second', 'connectsAndLeaves'],
-  ['leave in the middle of a request', 'quitters'],
-])(
-  'others are served while clients %s, and nothing of those is left behind',
-  async (_, misbehaviour) => {
-    const culprit = await startChild('misbehave.ts', [misbehaviour, JSON.stringify(target)])
-    try {
-      for (let round = 0; round < ROUNDS; round++) {
-        const offset = await produce()
-        const { errorCode, records } = await healthy.fetch(target.full, 0, offset)
-        expect(errorCode).toBe(ErrorCode.NONE)
-        expect(records.length).toBeGreaterThan(100_000)
-      }
-    } finally {
-      await endChild(culprit)
+  ['fetch large responses and never read them', 'slowReaders'],
+  ['half-close the connection during a fetch', 'halfOpenPeers'],
+  ['connect and disconnect a thousand times a second', 'connectsAndLeaves'],
+  ['disconnect in the middle of a request', 'quitters'],
+])('other clients are served and nothing leaks while clients %s', async (_, misbehaviour) => {
+  const culprit = await startChild('misbehave.ts', [misbehaviour, JSON.stringify(target)])
+  try {
+    for (let round = 0; round < ROUNDS; round++) {
+      const offset = await produce()
+      const { errorCode, records } = await healthy.fetch(target.full, 0, offset)
+      expect(errorCode).toBe(ErrorCode.NONE)
+      expect(records.length).toBeGreaterThan(100_000)
     }
-    await eventually('all memory is back', () =>
-      samsa.memory.leasedBytes === 0 ? true : undefined,
-    )
-    expect(samsa.memory.leasedBytes).toBe(0)
-  },
-)
+  } finally {
+    await endChild(culprit)
+  }
+  await eventually('all leased memory is released', () =>
+    samsa.memory.leasedBytes === 0 ? true : undefined,
+  )
+  expect(samsa.memory.leasedBytes).toBe(0)
+})

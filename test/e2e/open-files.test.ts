@@ -5,7 +5,7 @@ import { batch } from '../support/inputs/batches.ts'
 import { PlainClient } from '../support/plain-client.ts'
 
 const PARTITIONS = 120
-/** Each partition has three files that it writes to. */
+/** Fewer descriptors than needed to keep all files open: each partition writes to three files. */
 const DESCRIPTORS = 220
 
 async function connect(broker: BrokerProcess): Promise<PlainClient> {
@@ -13,7 +13,7 @@ async function connect(broker: BrokerProcess): Promise<PlainClient> {
   return PlainClient.open({ host, port: Number(port) })
 }
 
-test('a node that may open fewer files than it has loses no directory and no record', async () => {
+test('a node with more files than file descriptors loses no log directory and no records', async () => {
   const broker = await BrokerProcess.start({ descriptorsMax: DESCRIPTORS })
   try {
     const client = await connect(broker)

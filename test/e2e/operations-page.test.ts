@@ -11,7 +11,7 @@ const blocks = fencesOf(new URL('../../docs/operations.md', import.meta.url))
 const TOPIC = 'orders'
 const PARTITIONS = 6
 
-test('under load, the commands of docs/operations.md grow, shrink, mend and upgrade a cluster', async () => {
+test('under load, the commands of docs/operations.md grow, shrink, repair and upgrade a cluster', async () => {
   await using shell = await PageShell.open(blocks.join(''))
   await shell.type(blocks[0]!)
   const bootstrap = shell.here('localhost:9091,localhost:9092,localhost:9094')

@@ -1,4 +1,7 @@
-/** The package that people install, used from an empty folder. `pnpm install:test` tries every way to get it. */
+/**
+ * Tests the published package, installed in an empty directory. `pnpm install:test` covers all installation
+ * methods.
+ */
 import {
   mkdirSync,
   mkdtempSync,
@@ -38,7 +41,7 @@ function installed(file: string): string {
   return join(shell.cwd, 'node_modules/samsa', file)
 }
 
-test('it installs alone, small, and runs nothing', async () => {
+test('the package is small and has no dependencies or install scripts', async () => {
   const manifest = JSON.parse(readFileSync(installed('package.json'), 'utf8')) as object
   expect(manifest).not.toHaveProperty('scripts')
   expect(manifest).not.toHaveProperty('dependencies')
@@ -57,7 +60,7 @@ test('it installs alone, small, and runs nothing', async () => {
   expect(bytes).toBeLessThan(6 * MIB)
 })
 
-test('the repository, which npm installs from git, is the same package', () => {
+test("the repository's package.json, used for git installs, matches the published one", () => {
   const read = (path: string): Record<string, unknown> =>
     JSON.parse(readFileSync(path, 'utf8')) as Record<string, unknown>
   const [root, published] = [
@@ -72,12 +75,12 @@ test('the repository, which npm installs from git, is the same package', () => {
   expect(published['version']).toBe(SAMSA_VERSION)
 })
 
-test('its command serves, writes and reads, and says how it is called', async () => {
+test('the installed CLI serves, produces and consumes, and prints hints with npx', async () => {
   const { greeting } = await doMainJob(shell, ['node_modules/.bin/samsa'])
   expect(greeting).toMatch(/^ {2}echo hello \| npx samsa produce greetings -b localhost:\d+$/m)
 })
 
-test('a program gets the same node by import and by require, and ends when it is stopped', async () => {
+test('import and require return the same API, and the program exits once the node is stopped', async () => {
   const program = `import { createRequire } from 'node:module'
     import { startNode, versions } from 'samsa'
     const required = createRequire(import.meta.url)('samsa')
@@ -89,19 +92,21 @@ test('a program gets the same node by import and by require, and ends when it is
   expect([stdout, stderr]).toEqual(['true 4.3.1 1 1\n', ''])
 })
 
-test.each(['22.14.0', '23.3.0'])('Node %s is rejected in one sentence', async (version) => {
-  // Stands for one: `process.versions` is all that is looked at.
+test.each(['22.14.0', '23.3.0'])('Node %s is rejected with a clear error', async (version) => {
+  // Simulates an old Node.js version: the check reads only `process.versions`.
   const old = `Object.defineProperty(process, 'versions', { value: { node: '${version}' } })`
   const program = `${old}
     for (const entry of ['samsa', 'samsa/testing'])
       await import(entry).catch(({ message }) => console.log(message))`
   writeFileSync(join(shell.cwd, 'old.mjs'), program)
   const { stdout } = await run(shell, [process.execPath, 'old.mjs'])
-  expect(stdout.match(/samsa needs Node 22\.15 or later .+ 23\.8 .+, but this is .+/g)).toHaveLength(2)
+  expect(
+    stdout.match(/samsa needs Node 22\.15 or later .+ 23\.8 .+, but this is .+/g),
+  ).toHaveLength(2)
 })
 
 test.each([1, 3])(
-  'a test that forgets to stop %d nodes ends all the same, and leaves no folder',
+  'a test that does not stop its %d nodes still exits and leaves no directory',
   async (brokers) => {
     const program = `import { startKafka } from 'samsa/testing'
     const kafka = await startKafka({ brokers: ${brokers}, topics: { orders: 1 } })
@@ -110,7 +115,7 @@ test.each([1, 3])(
     console.log(record.value)`
     writeFileSync(join(shell.cwd, 'forgetful.mjs'), program)
     const TMPDIR = join(shell.cwd, 'tmp')
-    // Of a process that was killed a while ago: no id is that large.
+    // A directory left by a killed process. The PID in its name is above the maximum, so no such process exists.
     const stale = join(TMPDIR, 'samsa-4194305-killed')
     mkdirSync(stale, { recursive: true })
     utimesSync(stale, 0, 0)
@@ -134,7 +139,7 @@ test.each([
   expect(stdout).toMatch(passed)
 })
 
-test('its types hold in strict projects that look into them', async () => {
+test('the type declarations compile in strict projects without skipLibCheck', async () => {
   const module = { type: 'module', module: 'nodenext', knowsNode: false } as const
   expect(await complaintsOfTypes(shell, module)).toBe('')
   const script = { type: 'commonjs', module: 'node16', knowsNode: true } as const

@@ -13,7 +13,7 @@ import {
 import { PlainClient, type TopicName } from '../support/plain-client.ts'
 import { startInProcessNode, type InProcessNode } from './support/in-process-node.ts'
 
-/** What a leader answers, in the words of `batches.jsonl`. */
+/** Expected Produce response, in the format of `batches.jsonl`. */
 interface Expected {
   readonly errorCode: number
   readonly recordErrors?: readonly number[]
@@ -38,11 +38,11 @@ interface Vector {
   readonly steps: readonly Step[]
 }
 
-/** The wall clock of all vectors, for a batch's time is judged by it. */
+/** Fixed wall-clock time for all vectors, because batch timestamps are validated against it. */
 const NOW_MS = 1_750_000_000_000
 const LEADER_EPOCH_AT = 12
 const LEADER_EPOCH_OF_VECTORS = 7
-/** Two compressors need not agree on these. */
+/** Batch fields that depend on the compressor implementation. */
 const OF_COMPRESSOR = new Set(['sizeInBytes', 'batchLength', 'crc'])
 
 const tools = newTools()
@@ -51,7 +51,7 @@ let samsa: InProcessNode
 let client: PlainClient
 let topics = 0
 
-/** Every line that a broker answers: a refusal or a storing of one batch, or steps on one log. */
+/** Reads the vectors that describe Produce behaviour: one rejected or stored batch, or several steps on one log. */
 function readVectors(): readonly Vector[] {
   const text = goldenVectors()['batches.jsonl'] ?? ''
   return text
@@ -81,7 +81,7 @@ afterAll(async () => {
   await samsa.dispose()
 })
 
-/** The log's bytes from an offset on, with the leader epoch that the vectors' leader had. */
+/** Returns the log's bytes from an offset, with each batch's leader epoch replaced by the one used in the vectors. */
 async function logFrom(topic: TopicName, offset: number): Promise<Buffer> {
   const { errorCode, records } = await client.fetch(topic, 0, offset)
   expect(errorCode).toBe(ErrorCode.NONE)
@@ -125,7 +125,7 @@ async function check(topic: TopicName, step: Step, isRecompressed: boolean): Pro
   }
 }
 
-describe('a running node answers Produce as Apache Kafka does, and stores the same bytes', () => {
+describe('a running node responds to Produce like Apache Kafka and stores the same bytes', () => {
   test.for(vectors.map((vector) => [`${vector.kind}: ${vector.case}`, vector] as const))(
     '%s',
     async ([, vector]) => {
@@ -142,7 +142,7 @@ describe('a running node answers Produce as Apache Kafka does, and stores the sa
     },
   )
 
-  test('none of the 76 invalid and 20 append vectors was left out', () => {
+  test('all 76 invalid and 20 append vectors are run', () => {
     expect(vectors.filter(({ kind }) => kind === 'invalid')).toHaveLength(76)
     expect(vectors.filter(({ kind }) => kind === 'append')).toHaveLength(20)
     const expected = vectors.flatMap(({ steps }) => steps.map(({ produce }) => produce))

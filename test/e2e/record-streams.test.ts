@@ -1,4 +1,4 @@
-/** How `samsa produce` and `samsa consume` end: by signals, by readers that have had enough, without a broker. */
+/** Tests how `samsa produce` and `samsa consume` exit: on a signal, on a closed pipe, or without a broker. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, existsSync, openSync } from 'node:fs'
@@ -34,7 +34,7 @@ class Command {
     this.child.stderr.setEncoding('utf8').on('data', (text: string) => (this.stderr += text))
   }
 
-  /** Its exit code, or what ended it. */
+  /** Resolves with the exit code, or with the signal that terminated the command. */
   async ended(): Promise<unknown> {
     const [code, signal] = (await once(this.child, 'close')) as readonly unknown[]
     return code ?? signal
@@ -42,7 +42,7 @@ class Command {
 
   says(text: string): Promise<unknown> {
     const hasSaid = (): true | undefined => (this.stdout + this.stderr).includes(text) || undefined
-    return eventually(`it says "${text}": ${this.stdout}${this.stderr}`, hasSaid)
+    return eventually(`the command prints "${text}": ${this.stdout}${this.stderr}`, hasSaid)
   }
 }
 
@@ -52,7 +52,7 @@ async function produce(topic: string, input: string): Promise<void> {
   expect([await command.ended(), command.stderr]).toEqual([0, ''])
 }
 
-test('what cannot be written to a full disk is told, and no group counts it as read', async ({
+test('consume reports a failed write to a full disk and does not commit those records', async ({
   skip,
 }) => {
   skip(!existsSync('/dev/full'), 'there is no /dev/full')
@@ -70,10 +70,8 @@ test('what cannot be written to a full disk is told, and no group counts it as r
   expect([await again.ended(), again.stdout]).toEqual([0, 'a\nb\n'])
 })
 
-test('a consumer that waits for more ends quietly once nobody reads what it prints', async ({
-  skip,
-}) => {
-  skip(loadReaderCheck() === undefined, 'koffi is not installed, or not for this system')
+test('an idle consumer exits quietly when its stdout pipe is closed', async ({ skip }) => {
+  skip(loadReaderCheck() === undefined, 'koffi is not available on this system')
   await produce('headed', 'a\nb\n')
   const command = new Command('consume', 'headed')
   await command.says('b\n')
@@ -81,7 +79,7 @@ test('a consumer that waits for more ends quietly once nobody reads what it prin
   expect([await command.ended(), command.stderr]).toEqual([0, ''])
 })
 
-test('Ctrl-C ends a member of a group, which has committed and left', async () => {
+test('on Ctrl-C a group consumer commits its offsets and leaves the group', async () => {
   await produce('grouped', 'a\nb\n')
   const command = new Command('consume', 'grouped', '-g', 'leavers')
   await command.says('b\n')
@@ -98,7 +96,7 @@ test('Ctrl-C ends a member of a group, which has committed and left', async () =
   expect(offsets).toMatchObject({ ok: true, value: [{ topic: 'grouped', offset: 2 }] })
 })
 
-test('Ctrl-C ends a producer once what was read is written', async () => {
+test('on Ctrl-C a producer exits after writing the records it has read', async () => {
   const command = new Command('produce', 'stopped', '-o', 'json')
   command.child.stdin.write('a\nb\nunfinished')
   await command.says('"offset":1}')
@@ -106,7 +104,7 @@ test('Ctrl-C ends a producer once what was read is written', async () => {
   expect([await command.ended(), command.stderr]).toEqual([130, ''])
 })
 
-test('without its broker a producer says what it tries and where, then what was not written', async () => {
+test('a producer that loses its broker reports its retries, then the records that were not written', async () => {
   await produce('waited', 'a\n')
   const reader = new Command('consume', 'waited', '--until', '5', '--timeout', '2s')
   await reader.says('a\n')
@@ -117,12 +115,14 @@ test('without its broker a producer says what it tries and where, then what was 
   command.child.stdin.write('c\nd\n')
   const port = broker.bootstrap.split(':')[1]
   await command.says('Still retrying after')
-  expect(command.stderr).toMatch(new RegExp(`^samsa produce: .*:${port}: .* Still retrying after \\d+ s`))
+  expect(command.stderr).toMatch(
+    new RegExp(`^samsa produce: .*:${port}: .* Still retrying after \\d+ s`),
+  )
   expect(await command.ended()).toBe(1)
   expect(command.stderr).toMatch(
     /line 3 and 1 more (were not|may have been) written: Produce to gone-0: timed out after 4000 ms.*\nsamsa produce: 2 records were written, 2 (were not|may have been)\.\n/,
   )
-  // Who waits for something that has an end does not wait for ever.
+  // A consumer with an end condition times out instead of waiting forever.
   if (reader.child.exitCode === null) await reader.ended()
   expect(reader.child.exitCode).toBe(1)
   expect(reader.stderr).toMatch(new RegExp(`^samsa consume: timed out: .*:${port}`, 'm'))

@@ -7,10 +7,10 @@ import { Peer } from '../support/inputs/index.ts'
 import { outcomeOf } from '../support/inputs/outcome.ts'
 import { CLOSED, type Answered } from '../support/schema-client.ts'
 
-/*
- * What people met with brokers that speak Kafka's protocol: consumers that ask without a pause, times
- * between two records, clean-up jobs that run twice, members from before rebalance timeouts, groups
- * too large to load.
+/**
+ * Tests for problems that users have reported with Kafka-compatible brokers: fetches that return too early,
+ * timestamps between two records, repeated DeleteRecords, JoinGroup v0 without a rebalance timeout, and groups too
+ * large to load.
  */
 
 let broker: BrokerProcess
@@ -37,13 +37,13 @@ afterAll(async () => {
   await broker.dispose()
 })
 
-/** Members of an answer by their names; the answer must not be the end of the connection. */
+/** Casts a response to the given type. Throws if the connection was closed instead. */
 function toldIn<Told>(answer: Answered): Told {
   if (answer === CLOSED) throw new Error('the connection was closed')
   return answer as Told
 }
 
-describe('a fetch that finds nothing', () => {
+describe('a fetch with too little data available', () => {
   const fetch = (topic: string, fetchOffset: number, wait: JsonObject): Promise<Answered> =>
     samsa.ask('Fetch', 11, {
       maxBytes: 1_000_000,
@@ -58,21 +58,21 @@ describe('a fetch that finds nothing', () => {
     return responses[0]?.partitions[0]?.records.length ?? -1
   }
 
-  test('waits as long as it was told to, and no shorter', async () => {
+  test('waits for the full max wait time', async () => {
     const { name } = await samsa.target({}, 'waits')
     const began = performance.now()
     expect(recordsIn(await fetch(name, 0, { maxWaitMs: 500, minBytes: 1 }))).toBe(0)
     expect(performance.now() - began).toBeGreaterThan(490)
   })
 
-  test('is answered when a record comes, long before its time is up', async () => {
+  test('returns as soon as a record arrives', async () => {
     const { name } = await samsa.target({}, 'is answered')
     const waiting = fetch(name, 0, { maxWaitMs: 600_000, minBytes: 1 })
     await samsa.produce(batch(), { topic: name })
     expect(recordsIn(await waiting)).toBeGreaterThan(0)
   })
 
-  test('gives what there is when more was wanted and the time is up', async () => {
+  test('returns the available records after the max wait if min bytes is not reached', async () => {
     const { name } = await samsa.target({}, 'gives')
     await samsa.produce(batch(), { topic: name })
     const began = performance.now()
@@ -81,7 +81,7 @@ describe('a fetch that finds nothing', () => {
     expect(performance.now() - began).toBeGreaterThan(290)
   })
 
-  test('ends when its topic is deleted', async () => {
+  test('returns when its topic is deleted', async () => {
     const { name } = await samsa.target({}, 'ends')
     const waiting = fetch(name, 0, { maxWaitMs: 600_000, minBytes: 1 })
     await samsa.outcome('DeleteTopics', 5, { topicNames: [name], timeoutMs: 10_000 })
@@ -109,7 +109,7 @@ async function deleteTo(name: string, offset: number): Promise<unknown> {
   return [errorCode, lowWatermark]
 }
 
-test('a time is looked up as the first record that is not older, also when there is none left', async () => {
+test('a timestamp lookup returns the first record at or after the timestamp, or none', async () => {
   const { name } = await samsa.target({ 'retention.ms': '-1' }, 'times')
   for (const timestamp of [2, 4, 6, 8]) {
     await samsa.produce(batchOf({}, [{ key: null, value: null, timestamp }]), { topic: name })
@@ -132,7 +132,7 @@ test('a time is looked up as the first record that is not older, also when there
   expect(await offsetsAt(name, [2, -2, -1])).toEqual([none, [-1, 4], [-1, 4]])
 })
 
-test('records are deleted twice without an error, and what is told as the start can be read', async () => {
+test('repeating DeleteRecords succeeds, and the returned low watermark can be fetched', async () => {
   const { name } = await samsa.target({}, 'deleted')
   await samsa.produce(batch({}, Array.from({ length: 10 }, String)), { topic: name })
   expect(await deleteTo(name, 6)).toEqual([0, 6])
@@ -161,7 +161,7 @@ async function join(version: number, request: JsonObject): Promise<Joined> {
   return toldIn<Joined>(await samsa.ask('JoinGroup', version, { ...common, ...request }))
 }
 
-test('a member from before rebalance timeouts has its session’s time to rejoin', async () => {
+test('a JoinGroup v0 member uses its session timeout as the rebalance timeout', async () => {
   await samsa.groupsReady()
   const groupId = 'old members'
   const first = await join(0, { groupId })
@@ -173,23 +173,23 @@ test('a member from before rebalance timeouts has its session’s time to rejoin
     samsa.outcome('Heartbeat', 0, { groupId, generationId, memberId })
   const rebalance = 'REBALANCE_IN_PROGRESS'
   await eventually(
-    'the first member is told',
+    'the first member sees the rebalance',
     async () => (await beat()) === rebalance || undefined,
   )
-  // Taken for −1, the timeout would be over by now, and the member unknown.
+  // If the missing rebalance timeout were treated as −1, it would have expired and the member would be unknown.
   for (let beats = 0; beats < 20; beats++) expect(await beat()).toBe(rebalance)
   const again = await join(0, { groupId, memberId })
   expect([again.errorCode, again.generationId]).toEqual([0, (await second).generationId])
 })
 
-test('a group whose record is larger than offsets.load.buffer.size is there after a crash', async () => {
+test('a group whose record is larger than offsets.load.buffer.size is restored after a crash', async () => {
   const groupId = 'large'
   const metadata = Buffer.alloc(10_000).toString('base64')
   const request = { groupId, rebalanceTimeoutMs: 10_000, protocols: [{ name: 'range', metadata }] }
   const members = await Promise.all(Array.from({ length: 20 }, () => join(3, request)))
   const assignments = members.map(({ memberId }) => ({ memberId, assignment: metadata }))
   const leader = members.find(({ memberId, leader: id }) => memberId === id)
-  if (leader === undefined) throw new Error('nobody leads the group')
+  if (leader === undefined) throw new Error('the group has no leader')
   const { generationId, memberId } = leader
   const sync = { groupId, generationId, memberId, assignments }
   expect(await samsa.outcome('SyncGroup', 3, sync)).toBe('NONE')
@@ -202,7 +202,7 @@ test('a group whose record is larger than offsets.load.buffer.size is there afte
   }
 })
 
-test('a group too large for its topic is told so, and nobody is left waiting', async () => {
+test('a group too large for the offsets topic gets an error, and no member is left waiting', async () => {
   const groupId = 'too large'
   const metadata = Buffer.alloc(60_000).toString('base64')
   const request = { groupId, rebalanceTimeoutMs: 10_000, protocols: [{ name: 'range', metadata }] }
@@ -219,7 +219,7 @@ test('a group too large for its topic is told so, and nobody is left waiting', a
       })
     }),
   )
-  // Who waited for the assignment hears what the leader hears, who comes later is to join again.
+  // Members already waiting for the assignment get the leader's error. Later ones get REBALANCE_IN_PROGRESS.
   const others = outcomes.filter((outcome) => outcome !== 'REBALANCE_IN_PROGRESS')
   expect(new Set(others)).toEqual(new Set(['UNKNOWN_SERVER_ERROR']))
   await samsa.outcome('DeleteGroups', 2, { groupsNames: [groupId] })

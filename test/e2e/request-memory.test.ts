@@ -20,18 +20,18 @@ afterAll(async () => {
   await samsa.dispose()
 })
 
-/** Too large for the memory that small requests have to themselves. */
+/** This request is too large for the memory reserved for small requests. */
 const request = frameOf('ApiVersions', 3, {
   clientSoftwareName: 'x'.repeat(20_000),
   clientSoftwareVersion: '1',
 })
 
-test('clients that hold all memory for requests have others wait, but no controller', async () => {
+test('clients that use all request memory block other clients but not the controller listener', async () => {
   const begun = Buffer.alloc(BUDGET_BYTES / 4)
   begun.writeInt32BE(REQUEST_BYTES_MAX)
   const hogs = await Promise.all(Array.from({ length: 4 }, () => RawConnection.open(samsa.address)))
   for (const hog of hogs) hog.send(begun)
-  await eventually('the memory is taken', () =>
+  await eventually('all request memory is in use', () =>
     samsa.memory.leasedBytes >= BUDGET_BYTES ? true : undefined,
   )
   const client = await RawConnection.open(samsa.address)

@@ -6,16 +6,17 @@ import { rows } from '../support/rights/rows.table.ts'
 import { rightsProperties } from '../support/rights/users.ts'
 import { startInProcessNode } from './support/in-process-node.ts'
 
-test('every API has a row in the matrix of rights, for each kind of listener that serves it', () => {
+test('every API has a row in the authorization matrix for each listener type that serves it', () => {
   const without = servedApis.filter((served) => !rows.some((row) => isRowOf(row, served)))
-  // Apache Kafka has no answer to record there; Samsa uses the handlers of its brokers.
+  // Apache Kafka's controllers do not handle these APIs, so there is nothing to record. Samsa reuses its broker
+  // handlers.
   expect(without.map(({ api, role }) => `${role} ${api}`)).toEqual([
     'controller DescribeDelegationToken',
     'controller DescribeUserScramCredentials',
   ])
 })
 
-test('each right allows what it allows in Apache Kafka, and ACL requests get the same answers', async () => {
+test('each ACL allows the same operations as in Apache Kafka, and ACL requests get the same responses', async () => {
   const started = await startInProcessNode(rightsProperties(() => 0))
   onTestFinished(() => started.dispose())
   const answers = await rightsAnswers((listener) => started.node.addresses.get(listener)!.port)

@@ -62,7 +62,10 @@ function writeStore(id: number, store: string, pems: readonly string[]): void {
   renameSync(join(folder, 'draft'), storeOf(id, store))
 }
 
-/** The alteration spares the wait for the node's next look at its files. */
+/**
+ * Replaces a keystore or truststore file. Altering the config reloads it without waiting for the node's next file
+ * check.
+ */
 async function replaceStore(id: number, store: string, pems: readonly string[]): Promise<void> {
   writeStore(id, store, pems)
   const set = { [`listener.name.broker.ssl.${store}.location`]: storeOf(id, store) }
@@ -70,12 +73,12 @@ async function replaceStore(id: number, store: string, pems: readonly string[]):
   valueOf(outcome!)
 }
 
-/** For each listener the serial number that it serves to a client of that authority, or "refused". */
+/** Returns, per listener, the certificate serial number served to a client signed by that CA, or "refused". */
 function served(node: ClusterNode, authority: TlsIdentity): Promise<string[]> {
   const { chain, key } = issuedBy(authority)
   return Promise.all(
     [node.port, node.controllerPort].map(async (port) => {
-      // With TLS 1.2 the client learns of a refusal during the handshake.
+      // With TLS 1.2 a rejected client certificate fails the handshake itself.
       const socket = tls.connect(port, node.host, {
         ca,
         key,
@@ -101,7 +104,7 @@ async function adminAs(user: string, nodes: readonly ClusterNode[]): Promise<Adm
     ['sasl.mechanism', SCRAM],
     ['sasl.jaas.config', jaasOf(user)],
   ])
-  const readFile = (): Promise<never> => Promise.reject(new Error('no file is named'))
+  const readFile = (): Promise<never> => Promise.reject(new Error('unexpected file read'))
   const security = await readClientSecurity(properties, { ...doors, readFile })
   return new Admin({ ...doors, bootstrap: nodes, clientId: user, security })
 }
@@ -114,7 +117,7 @@ async function loginAt(node: ClusterNode, user: string): Promise<string> {
     .finally(() => client.close())
 }
 
-/** Resolves once every node has the change; null deletes the user. */
+/** Sets a user's SCRAM password, or deletes the user if it is null. Resolves once every node has the change. */
 async function setPassword(user: string, password: string | null): Promise<void> {
   allOf(await admin.alterScramCredentials([{ user, mechanism: SCRAM, password }]))
   const outcome = password === null ? /invalid credentials/ : /^logged in$/
@@ -129,7 +132,7 @@ async function expectHealthy(): Promise<void> {
     (await admin.listTopics()).flatMap(({ partitions }) =>
       partitions.map(({ inSyncReplicas }) => inSyncReplicas.length),
     )
-  // Three partitions of the topic, and one of committed offsets.
+  // Three partitions of the topic and one of `__consumer_offsets`.
   await vi.waitFor(async () => expect(await inSync()).toEqual([3, 3, 3, 3]), PATIENT)
   expect(load.errors).toEqual([])
 }
@@ -163,7 +166,7 @@ beforeAll(async () => {
     { ...right, resourceType: 'group' },
   ])
   for (const outcome of outcomes) valueOf(outcome)
-  // A node that knows the user has the ACLs too, which come earlier in the log.
+  // A node that has the user also has the ACLs, which come earlier in the metadata log.
   await setPassword('shop', passwordOf('shop'))
   const kafka = new Kafka({
     brokers: cluster.bootstrap.split(','),
@@ -190,7 +193,7 @@ afterAll(async () => {
 }, TEST_MS_MAX)
 
 test(
-  'running nodes move to a new authority one at a time, and clients get no error',
+  'running nodes rotate to a new CA one at a time without client errors',
   async () => {
     for (const node of cluster.nodes) {
       expect(await served(node, newAuthority)).toEqual(['refused', 'refused'])
@@ -217,7 +220,7 @@ test(
 )
 
 test(
-  'nodes restart with a second SCRAM user one at a time, and clients get no error',
+  'a rolling restart switches the nodes to a second SCRAM user without client errors',
   async () => {
     await setPassword('second', passwordOf('second'))
     nodeUser = 'second'
@@ -226,7 +229,8 @@ test(
       await expectHealthy()
     }
     await setPassword('first', null)
-    // Open connections outlive their user: only new ones show that the nodes do without the first.
+    // Open connections survive the deletion of their user. Only new connections prove that the first user is no
+    // longer needed.
     await cluster.restart(1)
     await expectHealthy()
     expect(await loginAt(cluster.nodes[0]!, 'first')).toMatch(/invalid credentials/)
@@ -234,7 +238,7 @@ test(
   TEST_MS_MAX,
 )
 
-test('logs at trace level and described configs hold no password or key', async () => {
+test('trace logs and DescribeConfigs responses contain no passwords or private keys', async () => {
   for (const id of cluster.ids) {
     const log = await cluster.logOf(id)
     const configs = JSON.stringify(await admin.describeConfigs([{ type: 'broker', name: `${id}` }]))

@@ -8,12 +8,12 @@ const page = fencesOf(new URL('../../docs/security.md', import.meta.url))
   .map((fence) => fence.text)
   .join('')
 
-test('the commands of docs/security.md make a cluster with TLS, users and ACLs', async ({
+test('the commands of docs/security.md create a cluster with TLS, users and ACLs', async ({
   skip,
 }) => {
   skip(spawnSync('openssl', ['version']).status !== 0, 'openssl is not installed')
   await using shell = await PageShell.open(page)
-  // Its last command is refused.
+  // The page's last command is expected to fail authorization.
   const { stdout, stderr } = await shell.type(`${page.trimEnd()} || true`)
   expect(stderr).toMatch(/salaries.*TOPIC_AUTHORIZATION_FAILED/)
   expect(stdout).toMatch(/^hello$/m)

@@ -24,14 +24,14 @@ const request = frameOf('ApiVersions', 3, {
   clientSoftwareVersion: '1',
 })
 
-test('half a frame and then silence is ended by the frame deadline', async () => {
+test('a connection that stalls in the middle of a frame is closed at the frame deadline', async () => {
   const connection = await RawConnection.open(node.address)
   connection.send(request.subarray(0, 10))
   await connection.closed()
   expect(connection.received.length).toBe(0)
 })
 
-test('one byte at a time does not outlive the frame deadline', async () => {
+test('sending one byte at a time does not extend the frame deadline', async () => {
   const connection = await RawConnection.open(node.address)
   const bytes = framed(Buffer.alloc(10_000))
   let sent = 0
@@ -41,7 +41,7 @@ test('one byte at a time does not outlive the frame deadline', async () => {
   expect(sent).toBeLessThan(200)
 })
 
-test('a connection without requests is ended when it is idle', async () => {
+test('a connection without requests is closed at the idle timeout', async () => {
   const connection = await RawConnection.open(node.address)
   await connection.closed()
   expect(connection.received.length).toBe(0)
@@ -50,7 +50,7 @@ test('a connection without requests is ended when it is idle', async () => {
 test.for([
   ['FIN', (connection: RawConnection) => connection.socket.end()],
   ['RST', (connection: RawConnection) => connection.socket.resetAndDestroy()],
-] as const)('a %s in the middle of a frame gives its memory back', async ([, end]) => {
+] as const)("a %s in the middle of a frame releases the frame's memory", async ([, end]) => {
   const connection = await RawConnection.open(node.address)
   connection.send(framed(Buffer.alloc(100_000)).subarray(0, 50_000))
   end(connection)
@@ -58,7 +58,7 @@ test.for([
   expect(connection.received.length).toBe(0)
 })
 
-test('ten thousand requests in one write are answered in order', async () => {
+test('ten thousand requests in one write get their responses in order', async () => {
   const count = 10_000
   const connection = await RawConnection.open(node.address)
   const body = request.subarray(request.length - 8)
@@ -70,20 +70,20 @@ test('ten thousand requests in one write are answered in order', async () => {
   connection.close()
 })
 
-test('a peer that never reads costs a bounded amount and is ended when it is idle', async () => {
+test('a client that never reads uses bounded memory and is closed at the idle timeout', async () => {
   const connection = await RawConnection.open(node.address)
   connection.socket.pause()
-  // More answers than what the system keeps for the two ends.
+  // Send enough requests for the responses to overflow the socket buffers of both ends.
   connection.send(Buffer.concat(Array.from({ length: 60_000 }, () => request)))
-  // Whoever does not read hears of the end by writing.
-  await eventually('the connection is ended', async () => {
+  // A client that does not read notices the close only when it writes.
+  await eventually('the connection is closed', async () => {
     expect(await node.grownBytes()).toBeLessThan(64 * MIB)
     connection.send(Buffer.alloc(1))
     return connection.socket.destroyed ? true : undefined
   })
 })
 
-test('a hundred frames that claim 100 MB each are given memory as they arrive', async () => {
+test('a hundred frames that each declare 100 MB are allocated memory only as their bytes arrive', async () => {
   const size = Buffer.alloc(4)
   size.writeInt32BE(104_857_600)
   const start = Buffer.concat([size, Buffer.alloc(10_000)])
@@ -97,7 +97,7 @@ test('a hundred frames that claim 100 MB each are given memory as they arrive', 
   expect(await node.grownBytes()).toBeLessThan(64 * MIB)
 })
 
-test('a controller’s API closes the connection on a listener for controllers, until it is served', async () => {
+test('a Vote request without a body closes the connection on the controller listener', async () => {
   const connection = await RawConnection.open(node.controllerAddress)
   connection.send(framed(header(52, 0, 1, Buffer.from([0]))))
   await connection.closed()

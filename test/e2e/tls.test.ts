@@ -44,7 +44,10 @@ const expired = issued({ nowMs: Date.now() - 3 * 86_400_000, days: 1 })
 const foreign = issued({}, foreignAuthority)
 const lines: string[] = []
 const nodes: RunningNode[] = []
-/** To node 2, which is no controller. It stays open while that node's certificates change. */
+/**
+ * Client connected to node 2, which is not a controller. The connection stays open while that node's certificates
+ * change.
+ */
 let admin: PlainClient
 
 const at = (id: number, listener = 'SSL'): Address => nodes[id - 1]!.addresses.get(listener)!
@@ -56,7 +59,7 @@ function file(name: string, text: string): string {
   return join(folder, name)
 }
 
-/** "served", or why not. */
+/** Connects with TLS. Returns "served", or the error message. */
 async function outcome(address: Address, changes?: Partial<TlsSettings>): Promise<string> {
   try {
     const client = await tlsClient(address, changes)
@@ -99,7 +102,7 @@ function closed(socket: net.Socket): Promise<unknown> {
   )
 }
 
-/** Alters a listener of node 2; null deletes. Returns the refusal. */
+/** Alters configs of a listener on node 2; a null value deletes the config. Returns the error message, if any. */
 async function alter(
   listener: string,
   values: Record<string, string | null>,
@@ -163,7 +166,7 @@ test('three nodes with TLS on every listener forward requests and replicate reco
   )
 })
 
-test('a producer with acks=0 loses nothing by closing at once', async () => {
+test('a producer with acks=0 loses no records if it closes immediately', async () => {
   const assignments = [createTopicsRequestTopicAssignment({ brokerIds: [nodeId(2)] })]
   const topics = [
     createTopicsRequestTopic({
@@ -183,7 +186,7 @@ test('a producer with acks=0 loses nothing by closing at once', async () => {
   await expect.poll(() => admin.offsetAt(topic, 0, -1n), PATIENT).toBe(100)
 })
 
-test('a damaged record is a lost connection for the client, not a failed authentication', async () => {
+test('the client treats a corrupt TLS record as a lost connection, not an authentication failure', async () => {
   const relay = net.createServer()
   await once(relay.listen(0, at(2).host), 'listening')
   const opening = tlsClient({ ...at(2), port: (relay.address() as net.AddressInfo).port })
@@ -202,34 +205,36 @@ test('a damaged record is a lost connection for the client, not a failed authent
   await ended
 })
 
-test('a check that connects and hangs up is not logged', async () => {
+test('a health check that connects and disconnects is not logged', async () => {
   await closed(net.connect(at(1)).end())
   expect(logged('TLS')).toBe(0)
 })
 
-test('plain text and HTTP are closed at once, and logged once', async () => {
+test('plaintext and HTTP connections are closed immediately and logged once', async () => {
   const apiVersions = Buffer.from('0000000a00120000000000010000', 'hex')
   for (const bytes of [apiVersions, apiVersions, 'GET / HTTP/1.1\r\n\r\n']) {
     const socket = net.connect(at(1))
     socket.write(bytes)
     await closed(socket)
   }
-  expect([logged('closed a plaintext connection'), logged('closed an HTTP connection')]).toEqual([1, 1])
+  expect([logged('closed a plaintext connection'), logged('closed an HTTP connection')]).toEqual([
+    1, 1,
+  ])
 })
 
-test('TLS 1.1 is refused with an alert', async () => {
+test('TLS 1.1 is rejected with an alert', async () => {
   const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' } as const
   await expect(secured(at(1), old)).rejects.toThrow('alert protocol version')
-  await expect.poll(() => logged('share no version'), PATIENT).toBe(1)
+  await expect.poll(() => logged('no TLS version in common'), PATIENT).toBe(1)
 })
 
 test.each([
-  ['no', undefined, /requires? a certificate/, 'has shown no certificate'],
+  ['no', undefined, /requires? a certificate/, 'sent no certificate'],
   ['an expired', expired, /our certificate has expired/, 'certificate has expired'],
-  ['a foreign', foreign, /does not trust the authority/, 'not signed by an authority'],
+  ['an untrusted', foreign, /does not trust the CA/, 'not signed by a CA'],
   ["a server's", issued({ usages: ['server'] }), /does not accept our certificate/, 'key usage'],
 ])(
-  'a client with %s certificate gets an alert, and the log says why',
+  'a client with %s certificate gets an alert, and the log gives the reason',
   async (_, identity, alert, reason) => {
     const suites = [
       'TLS_AES_128_GCM_SHA256',
@@ -243,15 +248,15 @@ test.each([
   },
 )
 
-test('a requested certificate may be missing, but not bad', async () => {
+test('with ssl.client.auth=requested a client certificate is optional but must be valid', async () => {
   expect(await outcome(at(3), { identity: undefined })).toBe('served')
   expect(await outcome(at(3), { identity: foreign })).toContain('does not trust')
 })
 
-test("a client checks the server's authority and host name", async () => {
+test("a client verifies the server's CA and host name", async () => {
   const byName = { ...at(1), host: 'localhost' }
   expect(await outcome(at(1), { trusted: foreignAuthority.chain })).toContain('not signed by')
-  expect(await outcome(byName)).toContain('does not name the host')
+  expect(await outcome(byName)).toContain('does not match the host')
   expect(await outcome(byName, { checksHostName: false })).toBe('served')
 })
 
@@ -269,7 +274,7 @@ test('renegotiation closes the connection, and no session is resumed', async () 
   for (const each of [first, second]) each.destroy()
 })
 
-test('a subject with a comma is one principal, and one that no rule matches is refused', async () => {
+test('a subject containing a comma is one principal, and a subject that matches no rule is rejected', async () => {
   const jane = await tlsClient(at(1), { identity: issued({ subject: { CN: 'Doe, Jane' } }) })
   await expect(jane.createTopic('janes', 1)).rejects.toThrow(
     `${ErrorCode.TOPIC_AUTHORIZATION_FAILED}`,
@@ -283,7 +288,11 @@ test('a subject with a comma is one principal, and one that no rule matches is r
 test.each([
   ['ssl.keystore.location', join(folder, 'absent'), 'does not exist'],
   ['ssl.keystore.location', file('expired.pem', pemOf(expired)), 'expired'],
-  ['ssl.keystore.location', file('foreign.pem', pemOf(foreign)), 'not signed by any CA in the truststore'],
+  [
+    'ssl.keystore.location',
+    file('foreign.pem', pemOf(foreign)),
+    'not signed by any CA in the truststore',
+  ],
   [
     'ssl.keystore.location',
     file('dn.pem', pemOf(issued({ subject: { CN: 'b' } }))),
@@ -295,12 +304,12 @@ test.each([
     'ssl.allow.san.changes',
   ],
   ['ssl.keystore.type', 'JKS', 'PEM'],
-  ['ssl.keystore.password', 'secret', 'remove it'],
+  ['ssl.keystore.password', 'secret', 'remove this key'],
   ['ssl.truststore.type', 'JKS', 'PEM'],
-  ['ssl.truststore.password', 'secret', 'remove it'],
+  ['ssl.truststore.password', 'secret', 'remove this key'],
   ['ssl.protocol', 'SSLv3', 'TLSv1.3'],
   ['ssl.endpoint.identification.algorithm', 'none', 'https'],
-])('an unusable %s is refused before it is stored (%#)', async (key, value, reason) => {
+])('an invalid %s is rejected before it is stored (%#)', async (key, value, reason) => {
   expect(await alter('inner', { [key]: value })).toMatch(
     new RegExp(`listener.name.inner.${key}: .*${reason}`),
   )
@@ -321,7 +330,7 @@ test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partia
   [{ 'ssl.enabled.protocols': 'TLSv1.2' }, {}, { versions: ['TLSv1.3'] }],
   [{ 'ssl.cipher.suites': 'TLS_AES_256_GCM_SHA384' }, {}, { versions: ['TLSv1.2'] }],
   [{ 'ssl.client.auth': 'requested' }, { identity: undefined }, { identity: foreign }],
-  // An anchor need not be a root, and trust in its root is withdrawn.
+  // A trust anchor can be an intermediate CA. Certificates issued directly by its root are then not trusted.
   [
     { 'ssl.truststore.location': '', 'ssl.truststore.certificates': intermediate.chain[0]! },
     { identity: issued({}, intermediate) },
@@ -337,7 +346,7 @@ test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partia
     { trusted: foreignAuthority.chain },
     {},
   ],
-])('altered settings hold for the next connection (%#)', async (values, served, refused) => {
+])('altered TLS settings apply to the next connection (%#)', async (values, served, refused) => {
   const renew = async (next: Record<string, string | null>): Promise<void> => {
     const before = logged('TLS settings renewed')
     expect(await alter('ssl', next)).toBeUndefined()
@@ -349,7 +358,7 @@ test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partia
   await renew(Object.fromEntries(Object.keys(values).map((key) => [key, null])))
 })
 
-test('an altered keystore is served, also under the same path and after a restart', async () => {
+test('an altered keystore takes effect, also with an unchanged path and after a restart', async () => {
   const renewed = [issued(), issued()]
   for (const identity of renewed) {
     expect(
@@ -362,7 +371,7 @@ test('an altered keystore is served, also under the same path and after a restar
   expect(await servedSerial(at(2, 'INNER'))).toBe(serialOf(renewed[1]!))
 })
 
-test('a broker does not start with a foreign certificate on the listener between brokers', async () => {
+test('a broker does not start with an untrusted certificate on the inter-broker listener', async () => {
   await nodes[2]!.stop()
   const key = 'listener.name.inner.ssl.keystore.location'
   await expect(start(3, [`${key}=${join(folder, 'foreign.pem')}`], [])).rejects.toThrow(

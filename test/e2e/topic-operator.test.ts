@@ -49,7 +49,7 @@ async function topic(name: string) {
   return { topicId, partitions: partitions.length, configs }
 }
 
-/** The conditions of a resource, in one line. */
+/** Formats a resource's status conditions as one line. */
 function said(name: string): string {
   const lines = bench
     .get(name)
@@ -59,7 +59,7 @@ function said(name: string): string {
   return lines?.join('; ') ?? ''
 }
 
-test('a topic is made, changed and deleted with its resource, without a request too many', async () => {
+test('a topic is created, altered and deleted with its resource, without unnecessary requests', async () => {
   await bench.start()
   await bench.create('a', { config: { 'retention.ms': 5000, 'segment.ms': 60_000 } })
   const { topicId, ...made } = await topic('a')
@@ -84,7 +84,7 @@ test('a topic is made, changed and deleted with its resource, without a request 
   )
 })
 
-test('a topic that is there is adopted, and what others do to it is undone at the next resync', async () => {
+test('an existing topic is adopted, and external changes are reverted at the next resync', async () => {
   const { topicId } = await admin.createTopic({
     name: 'A_b',
     partitions: 5,
@@ -104,7 +104,7 @@ test('a topic that is there is adopted, and what others do to it is undone at th
   expect(bench.get('a')?.status?.topicId).toBe((await topic('A_b')).topicId)
 })
 
-test('values that Kafka tells in other words are not written again', async () => {
+test('config values that Kafka reports in another format are not written again', async () => {
   await bench.start()
   const config = {
     'min.cleanable.dirty.ratio': 1,
@@ -122,7 +122,7 @@ test('values that Kafka tells in other words are not written again', async () =>
   expect(bench.api.writes).toHaveLength(writes)
 })
 
-test("what Kafka refuses is told in Kafka's words, and spoils no other topic", async () => {
+test("a Kafka error appears in the resource's status and does not affect other topics", async () => {
   await bench.add('a', { replicas: 3 })
   await bench.add('b', { config: { 'no.such.key': 1 } })
   await bench.add('c', { topicName: 'not a name' })
@@ -145,7 +145,7 @@ test.each([
   [{ replicas: 2 }, 'Set it to 1, or reassign', { 'flush.ms': '4' }],
   [{ topicName: 'b' }, 'cannot rename a to b', {}],
 ])(
-  'a change to %o is not supported, and taking it back heals the resource',
+  'a change to %o is not supported, and reverting it makes the resource ready again',
   async (change, advice, configs) => {
     const spec = { topicName: 'a', partitions: 2, replicas: 1 }
     await bench.start()
@@ -158,7 +158,7 @@ test.each([
   },
 )
 
-test('configs that may not be altered are neither set nor removed, and a warning names them', async () => {
+test('non-alterable configs are neither set nor removed, and a warning lists them', async () => {
   await admin.createTopic({ name: 'a', configs: { 'segment.ms': '9' } })
   await bench.start({ alterableConfigs: ['flush.ms'] })
   await bench.create('a', { config: { 'flush.ms': 1, 'retention.ms': 2 } })
@@ -183,7 +183,7 @@ test.each([
   },
 )
 
-test('of two resources for one topic the older has it, and the other takes over when it goes', async () => {
+test('the older of two resources for one topic manages it, and the other takes over after its deletion', async () => {
   await bench.start()
   await bench.create('old', { topicName: 't' })
   await bench.create('loser', { topicName: 't', partitions: 9 })
@@ -197,7 +197,7 @@ test('of two resources for one topic the older has it, and the other takes over 
 })
 
 test.each([true, false])(
-  'a resource that is not selected deletes nothing (finalizers: %s)',
+  'deleting a resource that no longer matches the selector keeps its topic (finalizers: %s)',
   async (usesFinalizers) => {
     await bench.start({ usesFinalizers })
     await bench.create('a')
@@ -211,7 +211,7 @@ test.each([true, false])(
 )
 
 test.each([true, false])(
-  'a resource that is made anew at once gets a new topic (finalizers: %s)',
+  'a resource that is deleted and immediately recreated gets a new topic (finalizers: %s)',
   async (usesFinalizers) => {
     await bench.start({ usesFinalizers })
     await bench.create('a')
@@ -225,10 +225,10 @@ test.each([true, false])(
   },
 )
 
-test('a deletion that the watch has told is not carried out where the resource says otherwise by now', async () => {
+test('a pending topic deletion is skipped if the resource has since become unmanaged', async () => {
   await bench.start()
   await bench.create('a')
-  bench.intercept = () => Promise.reject(new Error('away'))
+  bench.intercept = () => Promise.reject(new Error('unreachable'))
   await bench.delete('a')
   const release = bench.holdEvents()
   bench.intercept = (_, call) => call()
@@ -238,7 +238,7 @@ test('a deletion that the watch has told is not carried out where the resource s
   expect([await names(), bench.all()]).toEqual([['a'], []])
 })
 
-test('without finalizers a deletion that the watch has missed leaves the topic', async () => {
+test('without finalizers, a deletion that the watch misses leaves the topic in place', async () => {
   await bench.start({ usesFinalizers: false })
   await bench.create('a')
   const release = bench.holdEvents()
@@ -249,14 +249,14 @@ test('without finalizers a deletion that the watch has missed leaves the topic',
   expect(await names()).toEqual(['a', 'b'])
 })
 
-test('a finalizer that somebody has dropped is put back', async () => {
+test('a finalizer that was removed externally is restored', async () => {
   await bench.start()
   await bench.create('a')
   await bench.patch('a', { metadata: { finalizers: null } })
   expect(bench.get('a')?.metadata.finalizers).toEqual([FINALIZER])
 })
 
-test('where topics may not be deleted the resource stays and says so, until finalizers are off', async () => {
+test('with delete.topic.enable=false the resource remains and reports the error until finalizers are disabled', async () => {
   const strict = await startInProcessNode(['delete.topic.enable=false'])
   const client = adminOf(strict)
   onTestFinished(async () => {
@@ -275,7 +275,7 @@ test('where topics may not be deleted the resource stays and says so, until fina
   expect([bench.all(), (await client.listTopics()).length]).toEqual([[], 1])
 })
 
-test('a broker that does not know a new topic yet is asked again, and no status tells of it', async () => {
+test('a topic that a broker does not know yet is retried without an error in the status', async () => {
   await bench.start()
   await bench.create('a')
   const unknown = failure(new RefusedError('Metadata', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
@@ -288,7 +288,7 @@ test('a broker that does not know a new topic yet is asked again, and no status 
   expect((await topic('a')).partitions).toBe(3)
 })
 
-test('while Kafka is away each status says so once, and all is caught up afterwards', async () => {
+test('while Kafka is unreachable each status reports it once, and all changes are applied afterwards', async () => {
   await bench.start()
   for (const name of 'ab') await bench.create(name)
   let attempts = 0
@@ -316,7 +316,7 @@ test('while Kafka is away each status says so once, and all is caught up afterwa
   ])
 })
 
-test('a thousand topics are made within 20 s, and compared and deleted, in batches of a hundred', async () => {
+test('a thousand topics are created within 20 s, then compared and deleted, in batches of a hundred', async () => {
   const all = Array.from({ length: 1000 }, (_, index) => `t${index}`)
   for (const name of all) await bench.add(name, { partitions: 1, config: { 'flush.ms': 5 } })
   const startMs = clock.monotonicMs()
@@ -328,7 +328,7 @@ test('a thousand topics are made within 20 s, and compared and deleted, in batch
   expect([await names(), bench.all(), bench.requests.length]).toEqual([[], [], 40])
 })
 
-/** Kills the operator at a call, before or after that is carried out, and starts another. */
+/** Runs a scenario that kills the operator before or after call number `killAt` and starts a new one. */
 async function storyWithKill(killAt: number, when: 'before' | 'after') {
   let calls = 0
   let killed: Promise<void> | undefined
@@ -368,7 +368,7 @@ async function storyWithKill(killAt: number, when: 'before' | 'after') {
   return { calls, end }
 }
 
-test('killed at any call, the operator ends as it does undisturbed', async () => {
+test('the operator reaches the same final state if it is killed at any call', async () => {
   const { calls, end } = await storyWithKill(0, 'before')
   expect(end).toEqual({
     topics: ['t'],

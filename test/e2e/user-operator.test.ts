@@ -95,7 +95,7 @@ async function inKafka(): Promise<string[]> {
   ].sort()
 }
 
-/** The topics that an application sees which logs in with what the Secret holds. */
+/** Returns the topics visible to a client that authenticates with the Secret's credentials. */
 async function seenWith(secret: string, jaas = bench.text(secret, 'sasl.jaas.config')) {
   const values: Record<string, string> = {
     'sasl.mechanism': mechanism,
@@ -124,7 +124,7 @@ const keysOf = (name: string): string =>
     .join(' ')
 const kafkaWrites = (): string[] => bench.requests.filter((one) => !one.startsWith('describe'))
 
-test('a user logs in with each type that it is given in turn, and nothing of the last one stays', async () => {
+test('a user can log in after each change of authentication type, and the old credentials are removed', async () => {
   await bench.start({ STRIMZI_SECRET_PREFIX: 'p-' })
   await bench.apply('a', { ...full, ...tls })
   expect(bench.status('a')).toMatchObject({
@@ -149,7 +149,7 @@ test('a user logs in with each type that it is given in turn, and nothing of the
   expect(await inKafka()).toEqual([])
 })
 
-test('a resync writes nothing, but brings back what was deleted by hand', async () => {
+test('a resync writes nothing unless it has to restore something that was deleted manually', async () => {
   await bench.start()
   await bench.apply('a', full)
   await bench.apply('b', tls)
@@ -162,7 +162,7 @@ test('a resync writes nothing, but brings back what was deleted by hand', async 
   expect(await seenWith('a')).toEqual(['t'])
 })
 
-test('an own password is waited for, works with any characters, and is followed when it changes', async () => {
+test('a user-supplied password is awaited, may contain any characters, and is updated when it changes', async () => {
   await bench.start()
   const password = { valueFrom: { secretKeyRef: { name: 'own', key: 'k' } } }
   await bench.apply('a', { ...full, authentication: { ...scram.authentication, password } })
@@ -177,7 +177,7 @@ test('an own password is waited for, works with any characters, and is followed 
   await expect(seenWith('a', old)).rejects.toThrow(ClientError)
 })
 
-test("somebody else's Secret is never changed or deleted, and a user's own comes back", async () => {
+test('a Secret that the operator does not own is never changed or deleted, and an owned Secret is restored', async () => {
   const labels = { 'samsa/managed': 'true', 'strimzi.io/cluster': 'c' }
   await bench.putSecret('payments-db', { password: 'x' })
   await bench.putSecret('c-cluster-ca-cert', { 'ca.crt': 'x' }, { labels })
@@ -186,7 +186,7 @@ test("somebody else's Secret is never changed or deleted, and a user's own comes
   await bench.start()
   for (const [name, spec] of Object.entries(foreign)) {
     await bench.apply(name, spec)
-    expect(bench.said(name)).toContain(`NotReady ForeignSecret The Secret ${name} `)
+    expect(bench.said(name)).toContain(`NotReady ForeignSecret Secret ${name} `)
     expect([await inKafka(), bench.status(name)?.secret]).toEqual([[], undefined])
     await bench.apply(name, {})
     await bench.delete('user', name)
@@ -197,7 +197,7 @@ test("somebody else's Secret is never changed or deleted, and a user's own comes
   expect(await seenWith('ok')).toEqual(['t'])
 })
 
-test('a Secret that somebody makes at the last moment wins', async () => {
+test("a Secret created externally just before the operator's own is not overwritten", async () => {
   await bench.start()
   bench.intercept = async (method, call) => {
     if (method === 'create') await bench.putSecret('a', { password: 'theirs' })
@@ -209,7 +209,7 @@ test('a Secret that somebody makes at the last moment wins', async () => {
   expect(bench.said('a')).toContain('ForeignSecret')
 })
 
-test("a template's labels come and go, and those of others stay", async () => {
+test('template labels are added and removed, and labels set by others are kept', async () => {
   await bench.start()
   const metadata = { labels: { team: 'x' }, annotations: { note: 'y' } }
   await bench.apply('a', { ...tls, template: { secret: { metadata } } })
@@ -226,7 +226,7 @@ test("a template's labels come and go, and those of others stay", async () => {
   expect(bench.secret('a')?.data).toEqual(data)
 })
 
-test('a certificate is renewed once on request, and when it is due in a window or on its last day', async () => {
+test('a certificate is renewed once on request, and when due during a maintenance window or on its last day', async () => {
   await bench.start({ STRIMZI_MAINTENANCE_TIME_WINDOWS: '* * * * * ? 1999' })
   await bench.apply('a', { authentication: { type: 'tls', validityDays: 10, renewalDays: 5 } })
   const expiry = () => new X509Certificate(bench.text('a', 'user.crt')).validToDate.getTime()
@@ -251,7 +251,7 @@ test('a certificate is renewed once on request, and when it is due in a window o
   ])
 })
 
-test('a new authority issues nothing before the brokers trust it', async () => {
+test('a new CA issues no certificates until the brokers trust it', async () => {
   await bench.start({ SAMSA_CLIENTS_CA_GENERATION: '0' })
   await bench.apply('a', tls)
   const next = createAuthority({ subject: { CN: 'next' }, nowMs: Date.now() })
@@ -266,7 +266,7 @@ test('a new authority issues nothing before the brokers trust it', async () => {
   expect(issuers).toEqual(['CN=next', 'CN=next'])
 })
 
-test('ACLs are changed by their difference, creations first, and a bad rule or a pause changes none', async () => {
+test('only differing ACLs are changed, creations first, and an invalid rule or a pause changes none', async () => {
   await bench.start()
   await bench.apply('a', may('Read', 'Write'))
   const acls = [
@@ -293,7 +293,7 @@ test('ACLs are changed by their difference, creations first, and a bad rule or a
   ])
 })
 
-test('the status says that a name is too long for a certificate, and that there is no authorizer', async () => {
+test('the status reports a name too long for a certificate, and a missing authorizer', async () => {
   const open = await startInProcessNode()
   const client = adminAt(open.address)
   onTestFinished(async () => (client.close(), open.dispose()))
@@ -307,7 +307,7 @@ test('the status says that a name is too long for a certificate, and that there 
   expect(bench.said('b')).toMatch(/^NotReady .* no authorizer/)
 })
 
-test('users without a resource are removed, but not those that are ignored or stand for many', async () => {
+test('users without a resource are removed, except ignored users and wildcard or anonymous principals', async () => {
   const kept = ['*', 'ANONYMOUS', 'CN=x,O=y', 'CN=keep-1', 'keep-2']
   const acl = {
     resourceType: 'topic',
@@ -338,7 +338,7 @@ test('users without a resource are removed, but not those that are ignored or st
   expect(await inKafka()).toEqual(before)
 })
 
-test('nothing is removed on the word of a watch that is late, or before the first list', async () => {
+test('no user is removed based on a lagging watch or before the first successful list', async () => {
   await bench.start()
   bench.holdEvents()
   await bench.add('a', full)
@@ -351,7 +351,7 @@ test('nothing is removed on the word of a watch that is late, or before the firs
   expect(await inKafka()).toEqual(['a SCRAM-SHA-512'])
 })
 
-test('a hundred users take one request of each kind', async () => {
+test('a hundred users need only one request of each kind', async () => {
   const names = Array.from({ length: 100 }, (_, at) => `u${at}`)
   for (const name of names) await bench.add(name, { ...may('Read'), quotas: full.quotas })
   await bench.start()
@@ -359,7 +359,7 @@ test('a hundred users take one request of each kind', async () => {
   expect(kafkaWrites()).toEqual(['createAcls', 'alterClientQuotas'])
 })
 
-test('it ends the same when it is killed after any call that writes', async () => {
+test('the operator reaches the same final state if it is killed after any write', async () => {
   for (let last = 1, wasKilled = true; wasKilled; last++) {
     await clear()
     await begin()

@@ -8,13 +8,16 @@ import { run, type Shell } from './shell.ts'
 const readySecondsMax = 60
 
 export interface MainJob {
-  /** From the call of the command until the node answers, whatever installs it included. */
+  /** Time from running the command until the node is ready, including any installation that the command performs. */
   readonly readyMs: number
-  /** All that `dev` said. */
+  /** Combined stdout and stderr of `samsa dev`. */
   readonly greeting: string
 }
 
-/** `samsa dev`, a record written and read, a clean end; `samsa` is how the command is called here. */
+/**
+ * Starts `samsa dev`, produces and consumes one record, and stops the node. `samsa` is the command line that runs
+ * the installed CLI.
+ */
 export async function doMainJob(shell: Shell, samsa: readonly string[]): Promise<MainJob> {
   const readyFile = join(shell.cwd, 'ready.json')
   const [command = '', ...args] = samsa
@@ -31,7 +34,7 @@ export async function doMainJob(shell: Shell, samsa: readonly string[]): Promise
   const told = await eventually(
     'samsa dev is ready',
     () => {
-      if (node.exitCode !== null) throw new Error(`samsa dev has ended: ${said}`)
+      if (node.exitCode !== null) throw new Error(`samsa dev exited before it was ready: ${said}`)
       return existsSync(readyFile) ? readFileSync(readyFile, 'utf8') : undefined
     },
     readySecondsMax * 1000,
@@ -45,7 +48,8 @@ export async function doMainJob(shell: Shell, samsa: readonly string[]): Promise
     const broker = ['--bootstrap-server', listeners.PLAINTEXT]
     await run(shell, [...samsa, 'produce', 'greetings', ...broker], 'hello\n')
     const { stdout } = await run(shell, [...samsa, 'consume', 'greetings', ...broker, '--exit'])
-    if (stdout !== 'hello\n') throw new Error(`consume printed ${JSON.stringify(stdout)}`)
+    if (stdout !== 'hello\n')
+      throw new Error(`samsa consume printed unexpected output: ${JSON.stringify(stdout)}`)
   } finally {
     process.kill(pid, 'SIGTERM')
     await ended

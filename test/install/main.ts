@@ -1,7 +1,7 @@
 /**
- * `pnpm install:test [WORD…]`: installs the package in every way that people have, with npm and pnpm, on
- * the oldest line of Node that it supports and on the newest, uses it, and prints a table; then it tries the
- * examples. Words choose rows: `git`, `pnpm`, `22`, `examples`. Needs a package registry; takes five minutes.
+ * `pnpm install:test [WORD…]`: installs the package by every supported method, with npm and pnpm, on the oldest and
+ * newest supported Node.js major version, runs a smoke test, and prints a table. Then runs the examples. Arguments
+ * filter the rows: `git`, `pnpm`, `22`, `examples`. Needs a package registry and takes about five minutes.
  */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -45,20 +45,20 @@ async function tryOut(way: Way, manager: Manager, shell: Shell, source: Source):
 
 function failed(error: Error): string {
   process.exitCode = 1
-  return `FAILS\n${error.message}`
+  return `FAILED\n${error.message}`
 }
 
 const folder = await mkdtemp(join(tmpdir(), 'samsa-install-'))
 try {
   const packing = run(shellIn(repository), [process.execPath, 'scripts/pack-samsa.ts', folder])
   const { stdout: tarball } = await packing
-  // A copy of its own: what is committed here meanwhile is for the next run.
+  // Install from a clone, so that commits made during the run do not affect it.
   const copy = join(folder, 'samsa.git')
   await run(shellIn(repository), ['git', 'clone', '--quiet', '--bare', '.', copy])
   const source = { tarball: tarball.trim(), git: `git+file://${copy}` }
   process.stdout.write(
-    '| way | with | Node | install ms | ready ms | produces | consumes | types |\n' +
-      '| --- | --- | --- | ---: | ---: | --- | --- | --- |\n',
+    '| method | package manager | Node | install ms | ready ms | produces | consumes | types |\n| --- | ' +
+      '--- | --- | ---: | ---: | --- | --- | --- |\n',
   )
   for (const version of nodes) {
     const bin = await nodeFolder(folder, version)
@@ -78,7 +78,7 @@ try {
       await mkdir(cwd, { recursive: true })
       const startedMs = performance.now()
       const outcome = await tryExample(shellIn(cwd, bin), name, source.tarball).then(
-        () => `passes in ${Math.round(performance.now() - startedMs)} ms`,
+        () => `passed in ${Math.round(performance.now() - startedMs)} ms`,
         failed,
       )
       process.stdout.write(`examples/${name}, Node ${version}: ${outcome}\n`)

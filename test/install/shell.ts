@@ -3,17 +3,20 @@ import { delimiter } from 'node:path'
 
 const secondsMax = 300
 
-/** What a package manager that runs the tests has told its scripts, and another would take for its own. */
+/**
+ * Environment variables set by the package manager that runs these tests. They would mislead a nested package
+ * manager.
+ */
 const foreign =
   /^(INIT_CWD|NODE_COMPILE_CACHE|npm_(lifecycle_.*|package_.*|command|execpath|node_execpath|config_(user_agent|local_prefix|npm_version)))$/
 
-/** A shell of somebody who has this Node, and stands in a folder. */
+/** Working directory and environment in which a simulated user runs commands. */
 export interface Shell {
   readonly cwd: string
   readonly env: NodeJS.ProcessEnv
 }
 
-/** `folders` come first in its PATH. */
+/** Creates a shell in `cwd` with `folders` at the front of its PATH. */
 export function shellIn(cwd: string, ...folders: readonly string[]): Shell {
   const own = Object.entries(process.env).filter(([name]) => !foreign.test(name))
   const path = (process.env['PATH'] ?? '')
@@ -30,7 +33,7 @@ export interface Said {
   readonly stderr: string
 }
 
-/** Rejects with all that the command said where it fails. */
+/** Runs a command. Rejects with its stdout and stderr if it fails. */
 export function run(
   { cwd, env }: Shell,
   [command = '', ...args]: readonly string[],
@@ -43,7 +46,7 @@ export function run(
       else
         reject(new Error(`${[command, ...args].join(' ')}\n${stdout}${stderr}`, { cause: error }))
     })
-    // It may end without reading any.
+    // The command may exit without reading stdin, so ignore write errors.
     child.stdin?.on('error', () => {}).end(input)
   })
 }

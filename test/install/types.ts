@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { run, type Shell } from './shell.ts'
 
-/** Uses everything that the package declares. */
+/** A program that uses every declaration the package exports. */
 const program = `import { startNode, versions, type KafkaNode } from 'samsa'
 import { startKafka, type Fault, type KafkaRecord, type TestKafka, type TestNode } from 'samsa/testing'
 
@@ -32,14 +32,14 @@ export async function main(): Promise<string[]> {
 }
 `
 
-/** How a project can be set up that installs the package. */
+/** TypeScript setup of a project that depends on the package. */
 export interface TypedProject {
   readonly type: 'module' | 'commonjs'
   readonly module: 'node16' | 'nodenext' | 'preserve'
   readonly knowsNode: boolean
 }
 
-/** With `preserve` modules are looked for as bundlers do. */
+/** All combinations of project settings. `preserve` resolves modules as bundlers do. */
 export const typedProjects: readonly TypedProject[] = (['module', 'commonjs'] as const).flatMap(
   (type) =>
     (['node16', 'nodenext', 'preserve'] as const).flatMap((module) =>
@@ -47,7 +47,10 @@ export const typedProjects: readonly TypedProject[] = (['module', 'commonjs'] as
     ),
 )
 
-/** What a strict compiler says that looks into our declarations, too; '' when all is well. */
+/**
+ * Type-checks a sample program and Samsa's declaration files in strict mode. Returns the compiler's errors, or ''
+ * if there are none.
+ */
 export async function complaintsOfTypes(
   shell: Shell,
   { type, module, knowsNode }: TypedProject,

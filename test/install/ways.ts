@@ -6,19 +6,19 @@ export type Manager = 'npm' | 'pnpm'
 
 export interface Installed {
   readonly shell: Shell
-  /** How the command is called there. */
+  /** Command line that runs the installed CLI in `shell`. */
   readonly samsa: readonly string[]
-  /** Whether programs beside it can import it. */
+  /** Whether programs in the shell's directory can import the package. */
   readonly isDependency: boolean
 }
 
 export interface Source {
   readonly tarball: string
-  /** The repository as package managers are told of it: `git+file:///…`. */
+  /** Git URL of the repository for package managers: `git+file:///…`. */
   readonly git: string
 }
 
-/** One way to come by the package, from an empty folder. */
+/** One method of installing the package, starting in an empty directory. */
 export interface Way {
   readonly name: string
   readonly install: Readonly<Record<Manager, (shell: Shell, source: Source) => Promise<Installed>>>
@@ -97,7 +97,7 @@ export const ways: readonly Way[] = [
   },
 ]
 
-/** A command that lies in a folder of the PATH. */
+/** Describes a global installation by adding its bin directory to the PATH. */
 function command({ cwd, env }: Shell, folder: string): Installed {
   const PATH = [folder, env['PATH']].join(delimiter)
   return { shell: { cwd, env: { ...env, PATH } }, samsa: ['samsa'], isDependency: false }

@@ -6,7 +6,7 @@ import { endProcess } from './end-process.ts'
 import { eventually } from './eventually.ts'
 import { programs } from './samsa-server.ts'
 
-/** What `--ready-file` tells. */
+/** Contents of the file written by `--ready-file`. */
 export interface ReadyFile {
   readonly pid: number
   readonly nodeId: number
@@ -17,32 +17,32 @@ export interface ReadyFile {
 }
 
 export interface BrokerProcessOptions {
-  /** `key=value` each. */
+  /** Config overrides, each `key=value`. */
   readonly overrides?: readonly string[]
-  /** A data folder to start on; a fresh temporary one by default. */
+  /** Data directory. Defaults to a new temporary directory. */
   readonly data?: string
-  /** Where its temporary folder is made; the system's place for such by default. */
+  /** Parent of the broker's temporary directory. Defaults to the system's temporary directory. */
   readonly below?: string
-  /** The sources as they are by default; the bundle is made anew where it is stale. */
+  /** Whether to run the sources or the bundle. Defaults to the bundle, which is rebuilt if it is stale. */
   readonly program?: keyof typeof programs
-  /** Descriptors that the process may have open (`ulimit -n`); the system's limit by default. */
+  /** Limit on open file descriptors (`ulimit -n`). Defaults to the system's limit. */
   readonly descriptorsMax?: number
-  /** Shell commands that mount what the process alone shall find; see `canMount`. */
+  /** Shell commands that mount file systems visible only to the broker process. See `canMount`. */
   readonly mounts?: string
 }
 
-/** Runs a program with mounts of its own, whoever runs it. */
+/** Command prefix that runs a program in a private mount namespace, without needing root. */
 const OWN_MOUNTS: readonly string[] = ['unshare', '--user', '--map-root-user', '--mount']
 
-/** Whether this machine lets a program have mounts of its own. */
+/** Whether this machine allows private mount namespaces. */
 export function canMount(): boolean {
   const [command = '', ...args] = OWN_MOUNTS
   return spawnSync(command, [...args, 'true']).status === 0
 }
 
 /**
- * `samsa dev` as a process of its own, on a free port and, unless told otherwise, a temporary data
- * folder that goes with it. `restart` keeps port and data, as an operator would.
+ * Runs `samsa dev` in a child process, on a free port and by default with a temporary data directory that `dispose`
+ * removes. `restart` keeps the port and the data.
  */
 export class BrokerProcess {
   readonly data: string
@@ -50,7 +50,7 @@ export class BrokerProcess {
   readonly #overrides: readonly string[]
   readonly #entry: string
   readonly #descriptorsMax: number | undefined
-  /** For the next start. */
+  /** Mount commands to run at the next start. */
   mounts: string | undefined
   #child: ChildProcess | undefined
   #port: number
@@ -88,12 +88,12 @@ export class BrokerProcess {
     return this.#ready
   }
 
-  /** What it wrote to stderr so far. */
+  /** The broker's stderr output so far. */
   get stderr(): string {
     return this.#stderr
   }
 
-  /** SIGTERM, and the exit code. */
+  /** Stops the broker with SIGTERM and returns its exit code. */
   async stop(): Promise<number | null> {
     return this.#end('SIGTERM')
   }
@@ -102,7 +102,7 @@ export class BrokerProcess {
     await this.#end('SIGKILL')
   }
 
-  /** Starts again after `stop` or `kill`, on the same port and data. */
+  /** Restarts the broker after `stop` or `kill`, with the same port and data. */
   async startAgain(): Promise<void> {
     await this.#start()
   }
@@ -112,13 +112,13 @@ export class BrokerProcess {
     await this.#start()
   }
 
-  /** Ends it whatever its state, and leaves its data where they are, for somebody to look at. */
+  /** Kills the broker and keeps its data directory for inspection. Returns the directory's path. */
   async leave(): Promise<string> {
     await this.kill()
     return this.data
   }
 
-  /** Ends it whatever its state, and removes its folder. */
+  /** Kills the broker and removes its temporary directory. */
   async dispose(): Promise<void> {
     await this.kill()
     await rm(this.#folder, { recursive: true, force: true })
@@ -127,8 +127,8 @@ export class BrokerProcess {
   async #start(): Promise<void> {
     const readyFile = join(this.#folder, 'ready.json')
     await rm(readyFile, { force: true })
-    // Monitors are for who asks for them.
-    // Auto-created topics behave as with `samsa broker start`, which the tests compare with Apache Kafka.
+    // The HTTP endpoint is off unless a test enables it. Auto-created topics behave as with `samsa broker start`,
+    // which the tests compare with Apache Kafka.
     const defaults = ['samsa.http.address=', 'samsa.auto.create.topics.wait.ms=0']
     const overrides = [...defaults, ...this.#overrides].flatMap((one) => ['-o', one])
     const words = [process.execPath, this.#entry, 'dev', '--port', String(this.#port)]

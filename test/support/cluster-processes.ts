@@ -9,15 +9,18 @@ import { freePorts } from './free-ports.ts'
 const HOST = 'localhost'
 
 export interface ClusterSetup {
-  /** More lines of a node's `server.properties`, asked for at each of its starts. */
+  /** Returns extra lines for a node's `server.properties`. Called at every start of the node. */
   readonly propertiesOf?: (node: ClusterNode) => readonly string[]
-  /** More words behind `samsa broker start FILE --format`. */
+  /** Extra arguments after `samsa broker start FILE --format`. */
   readonly words?: readonly string[]
-  /** Options of Node itself. */
+  /** Command-line options for Node.js itself. */
   readonly nodeFlags?: readonly string[]
 }
 
-/** Three nodes, each broker and controller in a process of its own, on free ports and in one folder. */
+/**
+ * A cluster of three combined broker/controller nodes, each in its own process, on free ports and under one
+ * directory.
+ */
 export class ClusterProcesses {
   readonly folder: string
   readonly nodes: readonly ClusterNode[]
@@ -40,7 +43,7 @@ export class ClusterProcesses {
     this.#running = new Map()
   }
 
-  /** Each node has these lines in its `server.properties`, too. */
+  /** Starts the cluster. The `extra` lines are added to every node's `server.properties`. */
   static async start(
     extra: readonly string[] = [],
     setup: ClusterSetup = {},
@@ -71,7 +74,7 @@ export class ClusterProcesses {
     return this.nodes.map(({ host, port }) => `${host}:${port}`).join(',')
   }
 
-  /** Of the nodes that run, by their ids. */
+  /** Process IDs of the running nodes, in node ID order. */
   get pids(): readonly number[] {
     return this.ids.flatMap((id) => this.#running.get(id)?.pid ?? [])
   }
@@ -92,13 +95,13 @@ export class ClusterProcesses {
     this.#running.set(id, server)
   }
 
-  /** With a controlled shutdown. */
+  /** Restarts a node with a controlled shutdown. */
   async restart(id: number): Promise<void> {
     await this.#running.get(id)?.stop()
     await this.start(id)
   }
 
-  /** Of all its runs. */
+  /** Returns a node's log output from all of its runs. */
   logOf(id: number): Promise<string> {
     return readFile(join(this.folder, `node-${id}`, 'samsa.log'), 'utf8')
   }

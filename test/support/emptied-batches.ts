@@ -9,7 +9,7 @@ import {
 import { eventually } from './eventually.ts'
 import type { PlainClient, TopicName } from './plain-client.ts'
 
-/** Of a topic that is cleaned at once, in small segments. */
+/** Topic config with small segments that are compacted almost immediately. */
 export const cleanedAtOnce: Readonly<Record<string, string>> = {
   'cleanup.policy': 'compact',
   'internal.segment.bytes': '16384',
@@ -17,16 +17,16 @@ export const cleanedAtOnce: Readonly<Record<string, string>> = {
   'delete.retention.ms': '100',
 }
 
-/** A producer that writes what another one soon makes superfluous. */
+/** ID of the producer whose records are all superseded by another producer's and then compacted away. */
 export const FORGOTTEN = 7001
 const SUCCESSOR = 7002
-/** Records of the first batch. */
+/** Number of records in the first batch, which compaction empties. */
 export const EMPTIED = 10
 const BATCH_RECORDS = 50
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
 
-/** One batch of an idempotent producer to partition 0; the error code. */
+/** Produces one idempotent batch to partition 0 and returns the error code. */
 export async function produceAs(
   client: PlainClient,
   topic: TopicName,
@@ -39,8 +39,8 @@ export async function produceAs(
 }
 
 /**
- * Writes records 0 to `EMPTIED` twice, by two producers, then those up to `count`, and waits until the
- * first batch has lost its records.
+ * Produces the first `EMPTIED` records with one producer, then all `count` records with another, and waits until
+ * compaction has emptied the first batch.
  */
 export async function writeEmptied(
   client: PlainClient,
@@ -57,8 +57,9 @@ export async function writeEmptied(
     const batch = some(from, Math.min(count, from + BATCH_RECORDS))
     codes.push(await produceAs(client, topic, SUCCESSOR, from, batch))
   }
-  if (codes.some((code) => code !== ErrorCode.NONE)) throw new Error(`refused: ${codes.join()}`)
-  await eventually('the first batch has no records', async () => {
+  if (codes.some((code) => code !== ErrorCode.NONE))
+    throw new Error(`produce failed with error codes ${codes.join()}`)
+  await eventually('compaction has emptied the first batch', async () => {
     const walker = new BatchWalker((await client.fetch(topic, 0, 0)).records)
     return walker.next() && walker.batch.recordsCount === 0 ? true : undefined
   })

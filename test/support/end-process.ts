@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 
-/** Sends the signal to one that still runs; resolves with the exit code, null where a signal has ended it. */
+/** Signals the process if it is still running. Resolves with its exit code, or null if a signal terminated it. */
 export async function endProcess(
   child: ChildProcess,
   signal: 'SIGKILL' | 'SIGTERM',

@@ -1,8 +1,8 @@
 const POLL_MS = 20
 
 /**
- * Waits for a condition of the outside world: polls `look` until it gives something other than
- * `undefined`, and fails with `what` after `timeoutMs`. An exception of `look` ends the wait at once.
+ * Polls `check` until it returns a value other than `undefined`. After `timeoutMs` it throws an error that names
+ * `condition`. An exception from `check` ends the wait immediately.
  */
 export async function eventually<Value>(
   what: string,
@@ -13,7 +13,8 @@ export async function eventually<Value>(
   for (;;) {
     const value = await look()
     if (value !== undefined) return value
-    if (Date.now() > deadline) throw new Error(`not within ${timeoutMs} ms: ${what}`)
+    if (Date.now() > deadline)
+      throw new Error(`timed out after ${timeoutMs} ms waiting until: ${what}`)
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }
 }

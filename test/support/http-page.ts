@@ -5,7 +5,7 @@ export interface HttpPage {
   readonly text: string
 }
 
-/** Asks for a page over any Net door, on a connection of its own; status −1 where none is there. */
+/** Sends an HTTP GET on a new connection of any Net door. The status is −1 if no HTTP response arrives. */
 export function getPage(net: Pick<Net, 'connect'>, at: Address, path: string): Promise<HttpPage> {
   return new Promise((resolve) => {
     const socket = net.connect(at)
@@ -19,7 +19,7 @@ export function getPage(net: Pick<Net, 'connect'>, at: Address, path: string): P
         resolve({ status, text: answer.slice(answer.indexOf('\r\n\r\n') + 4) })
       },
     })
-    // HTTP/1.0: the text comes as it is, and ends with the connection.
+    // HTTP/1.0 avoids chunked encoding: the body ends when the connection closes.
     socket.write([Buffer.from(`GET ${path} HTTP/1.0\r\n\r\n`)], () => {})
   })
 }

@@ -30,13 +30,13 @@ import {
 } from '@samsa/protocol'
 import { eventually } from './eventually.ts'
 
-/** A topic as requests name it: by name in older versions, by id in newer ones. */
+/** Identifies a topic in requests: by name in older versions, by ID in newer ones. */
 export interface TopicName {
   readonly name: string
   readonly topicId: Uuid
 }
 
-/** What a fetch found at an offset; `records` are whole batches, copied. */
+/** Result of a fetch from one partition. `records` is a copy of the whole batches returned. */
 export interface FetchedRecords {
   readonly errorCode: number
   readonly highWatermark: number
@@ -45,7 +45,7 @@ export interface FetchedRecords {
   readonly records: Buffer
 }
 
-/** Timestamps that ask for a log's start and for its end. */
+/** Special ListOffsets timestamps for the log start offset and the log end offset. */
 export const EARLIEST = -2n
 export const LATEST = -1n
 
@@ -53,7 +53,7 @@ const REQUEST_MS_MAX = 20_000
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 const FETCH_BYTES_MAX = 4 * 1024 * 1024
 
-/** One connection that asks what a test says, with no retries and no opinion about the answers. */
+/** A minimal client on one connection. It sends the requests a test specifies and does not retry them. */
 export class PlainClient {
   readonly connection: ClientConnection
 
@@ -77,12 +77,12 @@ export class PlainClient {
     this.connection.close()
   }
 
-  /** Sends a request of the newest version that both sides know. */
+  /** Sends a request in the newest version that both client and broker support. */
   ask<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> {
     return this.connection.send(api, this.connection.versionOf(api), request)
   }
 
-  /** Creates a topic and waits for its leaders; throws where the broker refuses. */
+  /** Creates a topic and waits for its partition leaders. Throws if the broker returns an error. */
   async createTopic(
     name: string,
     numPartitions: number,
@@ -99,14 +99,19 @@ export class PlainClient {
     const response = await this.ask(createTopicsApi, createTopicsRequest({ topics: [topic] }))
     const created = response.topics[0]
     if (created?.errorCode !== ErrorCode.NONE) {
-      throw new Error(`${name} was not created: ${created?.errorCode} ${created?.errorMessage}`)
+      throw new Error(
+        `failed to create topic ${name}: error ${created?.errorCode} ${created?.errorMessage}`,
+      )
     }
     const topicName = { name, topicId: created.topicId }
     for (let index = 0; index < numPartitions; index++) await this.leading(topicName, index)
     return topicName
   }
 
-  /** Resolves once the broker leads the partition; a Fetch would be answered by a follower as well. */
+  /**
+   * Resolves once the broker leads the partition. Polls with ListOffsets, because a follower would also serve a
+   * Fetch.
+   */
   async leading(topic: TopicName, partition: number): Promise<void> {
     await eventually(`${topic.name}-${partition} has a leader`, async () => {
       const { errorCode } = await this.#listOffsets(topic, partition, -1n)
@@ -114,24 +119,26 @@ export class PlainClient {
     })
   }
 
-  /** The offset at a timestamp, or at `EARLIEST` or `LATEST`. */
+  /** Returns the offset for a timestamp, or for `EARLIEST` or `LATEST`. */
   async offsetAt(topic: TopicName, partition: number, timestamp: bigint): Promise<number> {
     const { errorCode, offset } = await this.#listOffsets(topic, partition, timestamp)
-    if (errorCode !== ErrorCode.NONE) throw new Error(`no offset of ${topic.name}: ${errorCode}`)
+    if (errorCode !== ErrorCode.NONE)
+      throw new Error(`ListOffsets failed for topic ${topic.name}: error ${errorCode}`)
     return Number(offset)
   }
 
-  /** Deletes what is before `offset`; throws where the broker refuses. */
+  /** Deletes the records before `offset`. Throws if the broker returns an error. */
   async deleteRecords({ name }: TopicName, partitionIndex: number, offset: number): Promise<void> {
     const partition = deleteRecordsRequestTopicPartition({ partitionIndex, offset })
     const topic = deleteRecordsRequestTopic({ name, partitions: [partition] })
     const request = deleteRecordsRequest({ topics: [topic], timeoutMs: REQUEST_MS_MAX })
     const { topics } = await this.ask(deleteRecordsApi, request)
     const errorCode = topics[0]?.partitions[0]?.errorCode
-    if (errorCode !== ErrorCode.NONE) throw new Error(`no records of ${name} deleted: ${errorCode}`)
+    if (errorCode !== ErrorCode.NONE)
+      throw new Error(`DeleteRecords failed for topic ${name}: error ${errorCode}`)
   }
 
-  /** The answer for the one partition that is written to. */
+  /** Produces to one partition and returns that partition's response. */
   async produce(
     { name, topicId }: TopicName,
     index: number,
@@ -147,11 +154,12 @@ export class PlainClient {
     const request = produceRequest({ acks, timeoutMs: REQUEST_MS_MAX, topicData: [topic] })
     const response = await this.connection.send(produceApi, version, request)
     const answer = response.responses[0]?.partitionResponses[0]
-    if (answer === undefined) throw new Error(`no answer about ${name}-${index}`)
+    if (answer === undefined)
+      throw new Error(`the Produce response is missing partition ${name}-${index}`)
     return answer
   }
 
-  /** What lies at `fetchOffset` now; never waits for more. */
+  /** Fetches the records currently at `fetchOffset`, without waiting for more. */
   async fetch(
     { name, topicId }: TopicName,
     partition: number,
@@ -171,7 +179,8 @@ export class PlainClient {
     const request = fetchRequest({ maxBytes: FETCH_BYTES_MAX, topics: [topic] })
     const response = await this.connection.send(fetchApi, version, request)
     const found = response.responses[0]?.partitions[0]
-    if (found === undefined) throw new Error(`no answer about ${name}-${partition}`)
+    if (found === undefined)
+      throw new Error(`the Fetch response is missing partition ${name}-${partition}`)
     const { records, ...told } = found
     return { ...told, records: Buffer.concat([...(records?.pieces ?? [])]) }
   }
@@ -186,7 +195,8 @@ export class PlainClient {
     const request = listOffsetsRequest({ replicaId: -1, topics: [topic] })
     const { topics } = await this.ask(listOffsetsApi, request)
     const found = topics[0]?.partitions[0]
-    if (found === undefined) throw new Error(`no answer about ${name}-${partitionIndex}`)
+    if (found === undefined)
+      throw new Error(`the ListOffsets response is missing partition ${name}-${partitionIndex}`)
     return found
   }
 }

@@ -4,12 +4,12 @@ import type { Address } from '@samsa/base'
 
 const ANSWER_MS_MAX = 15_000
 
-/** A TCP connection that sends exactly what a test says and tells exactly what comes back. */
+/** A TCP connection that gives a test full control of the bytes sent and access to the bytes received. */
 export class RawConnection {
   readonly socket: Socket
   #received: Buffer
   #hasEnded: boolean
-  /** Told when something has come or the connection has ended. */
+  /** Called when data arrives or the connection closes. */
   #wake: (() => void) | undefined
 
   private constructor(socket: Socket) {
@@ -21,7 +21,7 @@ export class RawConnection {
       this.#received = Buffer.concat([this.#received, chunk])
       this.#wake?.()
     })
-    // An error is followed by a close.
+    // Node.js emits `close` after `error`, and the `close` handler wakes the waiter.
     socket.on('error', () => (this.#hasEnded = true))
     socket.on('close', () => {
       this.#hasEnded = true
@@ -29,7 +29,7 @@ export class RawConnection {
     })
   }
 
-  /** `localAddress` is where it seems to come from: Linux takes all of 127.0.0.0/8. */
+  /** Connects from the source address `localAddress`. On Linux, any address in 127.0.0.0/8 works. */
   static async open(
     { host, port }: Address,
     localAddress: string = '127.0.0.1',
@@ -48,7 +48,7 @@ export class RawConnection {
     this.socket.write(bytes)
   }
 
-  /** The next whole frame without its size; rejects when the connection ends or nothing comes. */
+  /** Returns the next frame without its size prefix. Rejects if the connection closes or the wait times out. */
   async frame(): Promise<Buffer> {
     await this.#until(() => this.#hasFrame(), 'a frame')
     const end = 4 + this.#received.readInt32BE(0)
@@ -57,15 +57,16 @@ export class RawConnection {
     return frame
   }
 
-  /** The next whole frame, or undefined when the connection ends before it. */
+  /** Returns the next frame, or undefined if the connection closes first. */
   async frameOrEnd(): Promise<Buffer | undefined> {
-    while (!this.#hasFrame() && !this.#hasEnded) await this.#change('a frame or the end')
+    while (!this.#hasFrame() && !this.#hasEnded)
+      await this.#change('a frame or the connection to close')
     return this.#hasFrame() ? this.frame() : undefined
   }
 
-  /** Resolves once the broker has closed; what it sent before is in `received`. */
+  /** Resolves once the broker closes the connection. Bytes sent before that remain in `received`. */
   async closed(): Promise<void> {
-    while (!this.#hasEnded) await this.#change('the end of the connection')
+    while (!this.#hasEnded) await this.#change('the connection to close')
   }
 
   close(): void {
@@ -84,10 +85,10 @@ export class RawConnection {
     }
   }
 
-  /** Waits with the listeners that are there: one more for each wait would stay behind on the socket. */
+  /** Waits for data or a close. Uses the constructor's listeners, because adding one per wait would leak listeners. */
   #change(what: string): Promise<void> {
     return new Promise((resolve, reject) => {
-      const error = new Error(`not within ${ANSWER_MS_MAX} ms: ${what}`)
+      const error = new Error(`timed out after ${ANSWER_MS_MAX} ms waiting for ${what}`)
       const timer = setTimeout(() => reject(error), ANSWER_MS_MAX)
       this.#wake = () => {
         clearTimeout(timer)
@@ -97,7 +98,7 @@ export class RawConnection {
   }
 }
 
-/** A frame of these bytes, size in front. */
+/** Concatenates the parts and prefixes them with their size. */
 export function framed(...parts: readonly Uint8Array[]): Buffer {
   const body = Buffer.concat(parts)
   const size = Buffer.alloc(4)
@@ -105,7 +106,7 @@ export function framed(...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat([size, body])
 }
 
-/** Request header 1, or 2 with `tags` behind it. */
+/** Encodes request header v1, or v2 if `tags` is given. */
 export function header(
   apiKey: number,
   version: number,

@@ -8,25 +8,28 @@ import { eventually } from './eventually.ts'
 
 const START_MS_MAX = 90_000
 
-/** The sources as they are, or the bundle, which is made anew where it is stale. */
+/**
+ * CLI entry points: `sources` runs the TypeScript directly, `bundle` runs the bundle and rebuilds it if it is
+ * stale.
+ */
 export const programs: Readonly<Record<'sources' | 'bundle', string>> = {
   sources: fileURLToPath(new URL('../../packages/cli/bin/samsa.mjs', import.meta.url)),
   bundle: fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url)),
 }
 
 export interface SamsaServerOptions {
-  /** Gets its `server.properties`, its log, and what it says once it is ready. */
+  /** Directory for the server's `server.properties`, log file and ready file. */
   readonly folder: string
-  /** Or the launcher of another release. */
+  /** A key of `programs`, or the path to the launcher of another Samsa release. */
   readonly program: keyof typeof programs | { readonly path: string }
   readonly properties: readonly string[]
-  /** Behind `samsa broker start FILE`. */
+  /** Extra arguments after `samsa broker start FILE`. */
   readonly words: readonly string[]
-  /** Options of Node itself. */
+  /** Command-line options for Node.js itself. */
   readonly nodeFlags?: readonly string[] | undefined
 }
 
-/** `samsa broker start FILE` as a process of its own. */
+/** Runs `samsa broker start FILE` in a child process. */
 export class SamsaServer {
   readonly #child: ChildProcess
 
@@ -50,7 +53,7 @@ export class SamsaServer {
     })
     closeSync(log)
     const isReady = async (): Promise<string | undefined> => {
-      if (child.exitCode !== null) throw new Error('Samsa has exited')
+      if (child.exitCode !== null) throw new Error('Samsa exited before it was ready')
       return readFile(ready, 'utf8').catch(() => undefined)
     }
     try {

@@ -12,23 +12,23 @@ import { framed, header, RawConnection } from './raw-connection.ts'
 const CORRELATION_ID = 1
 
 export const CLOSED = 'closed'
-/** What came back: the message as JSON, or the end of the connection. */
+/** A response as JSON, or `CLOSED` if the broker closed the connection instead. */
 export type Answered = JsonObject | typeof CLOSED
 
-/** By Kafka's name: `ListOffsets`. */
+/** Looks up an API by its Kafka name, such as `ListOffsets`. */
 export function apiOf(name: string): AnyApi {
   const api = apis.find((one) => one.name === name)
-  if (api === undefined) throw new Error(`no API is called ${name}`)
+  if (api === undefined) throw new Error(`unknown API ${name}`)
   return api
 }
 
 export function schemaOf(name: string): ApiSchema {
   const schema = apiSchemas.find((one) => one.name === name)
-  if (schema === undefined) throw new Error(`no API is called ${name}`)
+  if (schema === undefined) throw new Error(`unknown API ${name}`)
   return schema
 }
 
-/** The whole frame of a request that is written as JSON: fields it leaves out hold their defaults. */
+/** Encodes a request given as JSON into a complete frame. Omitted fields get their default values. */
 export function frameOf(name: string, version: number, request: JsonObject): Buffer {
   const api = apiOf(name)
   const writer = exactWriter()
@@ -37,7 +37,7 @@ export function frameOf(name: string, version: number, request: JsonObject): Buf
   return framed(header(api.key, version, CORRELATION_ID, tags), writer.finishBytes())
 }
 
-/** Sends a request and reads the answer to its last byte. */
+/** Sends a request on an open connection and decodes the whole response. */
 export async function askOn(
   connection: RawConnection,
   name: string,
@@ -49,7 +49,7 @@ export async function askOn(
   return frame === undefined ? CLOSED : answerOf(frame, name, version)
 }
 
-/** Asks on a connection of its own. */
+/** Sends a request on a new connection and closes the connection after the response. */
 export async function ask(
   address: Address,
   name: string,
@@ -64,15 +64,16 @@ export async function ask(
   }
 }
 
-/** The message in a frame, read to its last byte. */
+/** Decodes a response frame to JSON. Throws if any bytes are left over. */
 export function answerOf(frame: Buffer, name: string, version: number): JsonObject {
   const api = apiOf(name)
   const reader = new Reader(frame)
   const id = reader.int32()
-  if (id !== CORRELATION_ID) throw new Error(`${name} v${version}: an answer to request ${id}`)
+  if (id !== CORRELATION_ID) throw new Error(`${name} v${version}: unexpected correlation ID ${id}`)
   if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
   const response = api.response.decode(reader, version) as object
   const { bytesLeft } = reader
-  if (bytesLeft > 0) throw new Error(`${name} v${version}: ${bytesLeft} bytes behind the answer`)
+  if (bytesLeft > 0)
+    throw new Error(`${name} v${version}: ${bytesLeft} trailing bytes after the response`)
   return messageToJson(schemaOf(name).response, response, version)
 }

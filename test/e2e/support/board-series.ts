@@ -1,4 +1,4 @@
-/** Series that people's boards and alerts ask for, with the labels that they use. Facts about those boards. */
+/** A Prometheus series that a published Grafana dashboard or alert rule queries, with the labels that it uses. */
 export interface BoardSeries {
   readonly name: string
   readonly labels?: readonly string[]
@@ -25,7 +25,7 @@ const ofProcesses = named(
 )
 
 export const boards: Readonly<Record<string, readonly BoardSeries[]>> = {
-  "Strimzi's board for Kafka": [
+  "Strimzi's Kafka dashboard": [
     ...ofProcesses,
     ...ofTopics('bytesin', 'bytesout', 'messagesin', 'totalproducerequests', 'totalfetchrequests'),
     ...ofTopics('failedproducerequests', 'failedfetchrequests'),
@@ -47,7 +47,7 @@ export const boards: Readonly<Record<string, readonly BoardSeries[]>> = {
       'kafka_server_replicamanager_underreplicatedpartitions',
     ),
   ],
-  "Strimzi's board for KRaft": [
+  "Strimzi's KRaft dashboard": [
     ...ofProcesses,
     { name: 'kafka_server_raftmetrics_current_state', labels: ['current_state'] },
     ...named(
@@ -65,11 +65,11 @@ export const boards: Readonly<Record<string, readonly BoardSeries[]>> = {
       'kafka_server_raftmetrics_log_end_offset',
     ),
   ],
-  "Strimzi's board for kafka_exporter, where it asks the broker": [
+  "Strimzi's kafka_exporter dashboard (broker metrics only)": [
     { name: 'kafka_cluster_partition_atminisr', labels: ['topic'] },
     { name: 'kafka_cluster_partition_underminisr', labels: ['topic'] },
   ],
-  "Strimzi's alerts for Kafka": named(
+  "Strimzi's Kafka alert rules": named(
     'container_last_seen',
     'kafka_controller_kafkacontroller_activecontrollercount',
     'kafka_controller_kafkacontroller_offlinepartitionscount',
@@ -79,7 +79,7 @@ export const boards: Readonly<Record<string, readonly BoardSeries[]>> = {
     'kubelet_volume_stats_available_bytes',
     'kubelet_volume_stats_capacity_bytes',
   ),
-  'Boards of the community': [
+  'Community dashboards': [
     {
       name: 'kafka_network_requestmetrics_totaltimems',
       labels: ['request', 'quantile'],

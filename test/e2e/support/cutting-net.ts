@@ -1,10 +1,10 @@
 import type { Address, Listener, Net, Socket, TlsSettings } from '@samsa/base'
 
-/** A real network whose connections can be cut, as by a broken router: nobody is told beforehand. */
+/** A real network whose connections a test can drop without warning, as a failing router would. */
 export class CuttingNet implements Net {
   readonly #net: Net
   readonly #sockets: Set<Socket>
-  /** Connections made so far. */
+  /** Number of connections opened so far. */
   connects: number
 
   constructor(net: Net) {

@@ -6,18 +6,18 @@ import { createNodeDoors, type NodeDoors } from '@samsa/base/node'
 import { loneNodeConfig, startNode, type RunningNode } from '@samsa/broker'
 import { createBatchTools, formatStorage, loadNodeAccelerators } from '@samsa/broker/server'
 
-/** A node in this very process, on real sockets and a temporary folder. */
+/** A node running in the test process, with real sockets and a temporary directory. */
 export interface InProcessNode {
   readonly node: RunningNode
   readonly address: Address
   readonly controllerAddress: Address
   readonly folder: string
   readonly memory: PooledMemory
-  /** Stops it and removes its folder. */
+  /** Stops the node and removes its directory. */
   dispose(): Promise<void>
 }
 
-/** Released memory is poisoned, so that whoever uses it too long is found out. */
+/** Starts a node. By default, released buffers are overwritten with garbage to expose any use after release. */
 export async function startInProcessNode(
   overrides: readonly string[] = [],
   doors: NodeDoors = createNodeDoors(),
@@ -27,7 +27,7 @@ export async function startInProcessNode(
   try {
     return await startIn(folder, overrides, doors, memory)
   } catch (error) {
-    // Nobody gets a node to dispose of.
+    // The caller gets no node to dispose of, so remove the directory here.
     await rm(folder, { recursive: true, force: true })
     throw error
   }

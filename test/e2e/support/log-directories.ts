@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import type { PlainClient } from '../../support/plain-client.ts'
 
-/** What DescribeLogDirs says of a directory: its error, or its partitions, copies marked with a star. */
+/** DescribeLogDirs result per log directory: its error code, or its partitions, with future replicas marked by `*`. */
 export type Told = Readonly<Record<string, number | readonly string[]>>
 
 export async function describeDirectories(client: PlainClient): Promise<Told> {
@@ -23,7 +23,7 @@ export async function describeDirectories(client: PlainClient): Promise<Told> {
   )
 }
 
-/** Orders partitions into a directory; the codes of the answer. */
+/** Sends AlterReplicaLogDirs to move partitions to a log directory. Returns the error code of each partition. */
 export async function orderInto(
   client: PlainClient,
   path: string,

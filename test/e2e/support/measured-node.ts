@@ -6,7 +6,7 @@ import { ask, CLOSED } from '../../support/schema-client.ts'
 import type { Holdings, Plant, Question } from './measured-questions.ts'
 
 const MIB = 1_048_576
-/** How much more than before a node may hold once an input is dealt with. */
+/** How far each resource may exceed its baseline after the node has handled an input. */
 const allowed: Holdings = {
   heapBytes: 8 * MIB,
   residentBytes: 64 * MIB,
@@ -22,7 +22,7 @@ interface Addresses {
   readonly controllerAddress: Address
 }
 
-/** A node in a process of its own that can be asked what it holds. */
+/** A node in a separate process whose resource usage a test can measure. */
 export class MeasuredNode {
   readonly address: Address
   readonly controllerAddress: Address
@@ -36,7 +36,7 @@ export class MeasuredNode {
     this.#before = undefined
   }
 
-  /** `key=value` each. */
+  /** Starts the node. Each override is a `key=value` config. */
   static async start(overrides: readonly string[] = []): Promise<MeasuredNode> {
     const entry = new URL('measured-process.ts', import.meta.url)
     const child = fork(entry, overrides, { execArgv: ['--expose-gc'] })
@@ -45,26 +45,27 @@ export class MeasuredNode {
     return new MeasuredNode(child, started[0] as Addresses)
   }
 
-  /** What `expectUnharmed` compares with from now on. */
+  /** Records the current resource usage as the baseline for `expectHealthyWithoutLeaks`. */
   async remember(): Promise<void> {
     this.#before = await this.#holdings('collected')
   }
 
-  /** How much more memory the process has now than what was remembered, garbage included. */
+  /** Growth of the process's resident memory since the baseline, including uncollected garbage. */
   async grownBytes(): Promise<number> {
     const { residentBytes } = await this.#holdings('holdings')
     return residentBytes - (this.#before?.residentBytes ?? 0)
   }
 
   /**
-   * Whoever sent what, the node answers others and holds no more than it did: no memory, sockets,
-   * timers or files. What goes in its own time (a closed socket, a finished write) is waited for.
+   * Asserts that the node still serves requests and has not leaked memory, sockets, timers or files. Waits for
+   * resources that are released asynchronously, such as a closing socket.
    */
   async expectUnharmed(settledMsMax: number = SETTLED_MS_MAX): Promise<void> {
     const request = { clientSoftwareName: 'samsa-test', clientSoftwareVersion: '1' }
     const answer = await ask(this.address, 'ApiVersions', 3, request)
-    if (answer === CLOSED || answer['errorCode'] !== 0) throw new Error('others are not answered')
-    // With its garbage it holds more than without: a collection, the dear part, is seldom needed.
+    if (answer === CLOSED || answer['errorCode'] !== 0)
+      throw new Error('the node no longer serves ApiVersions requests')
+    // Garbage collection is slow and can only lower the usage, so force it only if the usage is over the limit.
     let excess = this.#excess(await this.#holdings('holdings'))
     if (excess === '') return
     const isSettled = async (): Promise<true | undefined> => {
@@ -72,13 +73,13 @@ export class MeasuredNode {
       return excess === '' ? true : undefined
     }
     try {
-      await eventually('the node holds what it held before', isSettled, settledMsMax)
+      await eventually("the node's resource usage is back at its baseline", isSettled, settledMsMax)
     } catch (error) {
-      throw new Error(`the node holds more than before: ${excess}`, { cause: error })
+      throw new Error(`the node leaked resources: ${excess}`, { cause: error })
     }
   }
 
-  /** Makes the node's process leak, so that the check can be checked. */
+  /** Causes a leak in the node's process, to test the leak check itself. */
   async plant(plant: Plant): Promise<void> {
     await this.#ask({ plant })
   }
@@ -91,7 +92,8 @@ export class MeasuredNode {
 
   #excess(now: Holdings): string {
     const before = this.#before
-    if (before === undefined) throw new Error('nothing was remembered to compare with')
+    if (before === undefined)
+      throw new Error('no baseline to compare with: call recordBaseline() first')
     const names = Object.keys(allowed) as (keyof Holdings)[]
     return names
       .filter((name) => now[name] > before[name] + allowed[name])

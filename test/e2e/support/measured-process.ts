@@ -6,15 +6,15 @@ import { createNodeDoors } from '@samsa/base/node'
 import { startInProcessNode } from './in-process-node.ts'
 import type { Holdings, Plant, Question } from './measured-questions.ts'
 
-/*
- * A node in a process that has nothing else to do, so that what the process holds is what the node
- * holds. Started by `MeasuredNode`, which asks by messages. Needs `--expose-gc`. Whoever imports this has
- * a node: what others need is in `measured-questions.ts`.
+/**
+ * Child process of `MeasuredNode`, controlled by IPC messages. It runs only a node, so the process's resource usage
+ * is the node's. Needs `--expose-gc`. Importing this file starts a node, so shared types are in
+ * `measured-messages.ts`.
  */
 
 const HEAP_LEAK_BYTES = 12 * 1024 * 1024
 
-// Not poisoned: that would touch memory which the node never does.
+// This pool does not overwrite released buffers: that would make memory resident that the node never touches.
 const samsa = await startInProcessNode(process.argv.slice(2), createNodeDoors(), createMemoryPool())
 const planted: unknown[] = []
 
@@ -49,7 +49,7 @@ function linkOf(descriptor: string): string | undefined {
   try {
     return readlinkSync(`/proc/self/fd/${descriptor}`)
   } catch {
-    // The one that the folder itself was read with.
+    // The descriptor that was used to list /proc/self/fd is already closed.
     return undefined
   }
 }

@@ -1,21 +1,21 @@
-/** What the process holds. */
+/** Resource usage of the measured node's process. */
 export interface Holdings {
-  /** Heap and external memory, without the blocks that the pool keeps for the next frames. */
+  /** Heap and external memory, excluding the free blocks that the memory pool keeps for reuse. */
   readonly heapBytes: number
   readonly residentBytes: number
-  /** Frames that have not been given back to the node's pool. */
+  /** Bytes of frames not yet released to the node's memory pool. */
   readonly leasedBytes: number
   readonly sockets: number
   readonly timers: number
-  /** Open files that are deleted, or open more than once: nobody needs those. */
+  /** Number of leaked file descriptors: files that are deleted or are open more than once. */
   readonly strayFiles: number
 }
 
-/** Leaks for the check to find. */
+/** Kinds of leak that a test can inject to verify the leak check. */
 export const plants = ['heap', 'socket', 'timer', 'file'] as const
 export type Plant = (typeof plants)[number]
 
-/** `collected`: once everything unreachable is gone. */
+/** IPC message to the measured process. `collected` measures resource usage after a garbage collection. */
 export type Question =
   | { readonly ask: 'holdings' | 'collected' | 'stop' }
   | { readonly plant: Plant }

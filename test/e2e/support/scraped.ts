@@ -1,4 +1,4 @@
-/** One line of a page of metrics. */
+/** One sample line of a Prometheus metrics page. */
 export interface Sample {
   readonly name: string
   readonly labels: Readonly<Record<string, string>>
@@ -10,8 +10,8 @@ const SAMPLE = /^([a-z_:][\w:]*)(?:\{(.*)\})? (\S+)$/i
 const LABEL = /([a-z_]\w*)="((?:[^"\\]|\\[\\"n])*)"(?:,|$)/gi
 
 /**
- * Reads Prometheus' text format strictly: each family in one piece, behind its HELP and TYPE, no sample
- * twice. Throws at the first line that is wrong.
+ * Parses the Prometheus text format strictly: each family must be contiguous and follow its HELP and TYPE lines,
+ * and no sample may repeat. Throws at the first invalid line.
  */
 export function parseMetrics(text: string): readonly Sample[] {
   const samples: Sample[] = []
@@ -21,7 +21,7 @@ export function parseMetrics(text: string): readonly Sample[] {
   for (const line of text.trimEnd().split('\n')) {
     const [, what, named = ''] = HEAD.exec(line) ?? []
     if (what !== undefined) {
-      if (heads.has(`${what} ${named}`)) throw new Error(`a second head: ${line}`)
+      if (heads.has(`${what} ${named}`)) throw new Error(`duplicate HELP or TYPE line: ${line}`)
       if (what === 'TYPE' && named !== family) throw new Error(`no HELP before ${line}`)
       heads.add(`${what} ${named}`)
       family = named
@@ -32,7 +32,7 @@ export function parseMetrics(text: string): readonly Sample[] {
     const id = line.slice(0, line.lastIndexOf(' '))
     const isWhole = labels.map(([label]) => label).join('') === labelText
     if (name !== family || !isWhole || Number.isNaN(Number(value)) || seen.has(id)) {
-      throw new Error(`not a sample of ${family}: ${line}`)
+      throw new Error(`invalid or duplicate sample in metric family ${family}: ${line}`)
     }
     seen.add(id)
     samples.push({

@@ -3,9 +3,9 @@ import { eventually } from '../../support/eventually.ts'
 
 const PAUSE_MS = 20
 
-/** A producer and a consumer of kafkajs that keep all partitions of a topic busy. */
+/** A kafkajs producer and consumer that put continuous load on all partitions of a topic. */
 export class SteadyLoad {
-  /** What reached the application: rejected sends, and crashes from which the consumer does not recover. */
+  /** Errors that an application would see: failed sends and unrecoverable consumer crashes. */
   readonly errors: string[] = []
   readonly acknowledged: string[] = []
   readonly read: Set<string> = new Set()
@@ -35,7 +35,7 @@ export class SteadyLoad {
     })
   }
 
-  /** Resolves once six more records are acknowledged, and these and all before them are read. */
+  /** Resolves once six more records are acknowledged and the consumer has read them and all earlier ones. */
   async progress(): Promise<void> {
     const count = this.acknowledged.length + 6
     await eventually(`${count} records are acknowledged and read`, () => {

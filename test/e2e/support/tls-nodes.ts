@@ -30,7 +30,7 @@ export function pemOf({ chain, key }: TlsIdentity): string {
   return [key, ...chain].join('\n')
 }
 
-/** With a good certificate, unless `changes` say otherwise. */
+/** Client options with a valid certificate, unless `changes` overrides it. */
 export function tlsOptions(changes: Partial<TlsSettings> = {}): Doors & ClientConnectionOptions {
   const settings: TlsSettings = {
     identity: issued(),
@@ -57,7 +57,7 @@ export async function tlsClient(
   return new PlainClient(await ClientConnection.open(address, tlsOptions(changes)))
 }
 
-/** Starts node `id`, also again; its log goes to `lines`. */
+/** Starts or restarts node `id`. Its log lines are appended to `lines`. */
 export type StartTlsNode = (
   id: number,
   overrides: readonly string[],
@@ -65,8 +65,8 @@ export type StartTlsNode = (
 ) => Promise<RunningNode>
 
 /**
- * Three nodes for this process with listeners SSL, INNER and CONTROLLER, all of which ask for certificates.
- * Node 1 is the controller. `folder` has `node.pem` and `authority.pem`.
+ * Prepares three in-process nodes with the listeners SSL, INNER and CONTROLLER, all of which require client
+ * certificates. Node 1 is the controller. `folder` must contain `node.pem` and `authority.pem`.
  */
 export async function planTlsNodes(folder: string): Promise<StartTlsNode> {
   const [controllerPort = 0] = await freePorts(1)

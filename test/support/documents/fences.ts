@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 
-/** A fenced block of a page. */
+/** A fenced code block of a Markdown page. */
 export interface Fence {
-  /** What stands behind the opening marks: `sh`, `properties`, `ts`. */
+  /** Language tag after the opening backticks: `sh`, `properties`, `ts`. */
   readonly language: string
-  /** Of the page, of its first line of text. */
+  /** Line number in the page of the block's first content line. */
   readonly line: number
   readonly text: string
 }
@@ -29,7 +29,7 @@ export interface Command {
   readonly text: string
 }
 
-/** What is typed, one after the other: without comments, and with what a backslash continues. */
+/** Splits a shell block into commands, dropping comments and joining lines continued by a backslash. */
 export function commandsOf({ text, line: first }: Fence): readonly Command[] {
   const commands: Command[] = []
   let begun = ''

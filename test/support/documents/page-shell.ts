@@ -11,7 +11,10 @@ const PORT = /(?<=localhost:)\d+/g
 const BLOCK_MS_MAX = 120_000
 const DONE = 'the block has ended'
 
-/** One bash in a folder of its own, for a page whose blocks build on each other. Its ports become free ones. */
+/**
+ * One bash session in a temporary directory, for a docs page whose code blocks depend on each other. The page's
+ * ports are replaced with free ones.
+ */
 export class PageShell {
   readonly folder: string
   readonly #ports: ReadonlyMap<string, number>
@@ -40,21 +43,21 @@ export class PageShell {
     return new PageShell(new Map(documented.map((port, index) => [port, free[index]!])))
   }
 
-  /** With the ports that stand for the page's. */
+  /** Replaces the page's ports in `text` with the ports actually in use. */
   here(text: string): string {
     return text.replaceAll(PORT, (port) => String(this.#ports.get(port)))
   }
 
-  /** Resolves with what the block has printed; rejects where one of its commands fails. */
+  /** Runs a code block and resolves with its output. Rejects if any of its commands fails. */
   async type(block: string): Promise<{ stdout: string; stderr: string }> {
     const said = Object.assign(this.#said, { stdout: '', stderr: '' })
     const typed = this.here(block).replaceAll('npx samsa', 'samsa')
     this.#shell.stdin.write(`{\n${typed}\n} < /dev/null; echo ${DONE}; echo ${DONE} >&2\n`)
     const hasEnded = (): true | undefined => {
-      if (this.#shell.exitCode !== null) throw new Error('a command has failed')
+      if (this.#shell.exitCode !== null) throw new Error('a command in the code block failed')
       return (said.stdout.includes(DONE) && said.stderr.includes(DONE)) || undefined
     }
-    await eventually('the block ends', hasEnded, BLOCK_MS_MAX).catch((error: unknown) => {
+    await eventually('the code block finishes', hasEnded, BLOCK_MS_MAX).catch((error: unknown) => {
       throw new Error(`${String(error)}\n${block}\n${said.stdout}${said.stderr}`, { cause: error })
     })
     return { stdout: said.stdout.split(DONE)[0]!, stderr: said.stderr.split(DONE)[0]! }

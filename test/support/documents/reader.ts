@@ -18,17 +18,17 @@ import type { Command, Fence } from './fences.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT'] || undefined
 
-/** A command that runs a node until it is told to stop. */
+/** Matches commands that run a node until it is stopped. */
 const startsNode = /^samsa (dev|broker start)\b/
-/** A command for the folders of a stopped node. */
+/** Matches commands that work on the log directories of a stopped node. */
 const wantsStoppedNode = /^samsa (log (verify|repair)|storage)\b/
 const DOCUMENTED = 'localhost:9092'
 const DOCUMENTED_HTTP = 'localhost:9404'
 const COMMAND_MS_MAX = 60_000
 
 /**
- * Somebody who follows a page: types its commands in a folder of their own, one after the other, with a node
- * running wherever the page does not start one itself. Ports are free ones instead of those on the page.
+ * Simulates a user following a docs page: runs its commands in order in a temporary directory, and starts a node if
+ * the page does not start one. The page's ports are replaced with free ones.
  */
 export class DocumentReader {
   readonly folder: string
@@ -38,7 +38,7 @@ export class DocumentReader {
   #nodeSaid: string
   #bootstrap: string
   #http: string
-  /** What the commands have printed since `takePrinted` was last called. */
+  /** Stdout of the commands since `takePrinted` was last called. */
   #printed: string
 
   constructor() {
@@ -57,12 +57,12 @@ export class DocumentReader {
     this.#printed = ''
   }
 
-  /** Puts a configuration file where the page says that it is. */
+  /** Writes a config file from the page under the given name, with its listener ports replaced by 0. */
   save(name: string, { text }: Fence): void {
     writeFileSync(join(this.folder, name), text.replaceAll(/(\/\/[^:\s]*):\d+/g, '$1:0'))
   }
 
-  /** Types a command; what it said where it failed, undefined where it did not. */
+  /** Runs a command. Returns its exit code and output if it fails, otherwise undefined. */
   async type({ line, text }: Command): Promise<string | undefined> {
     const typed = text
       .replace(/^npx -y pnpm@12 start\b/, 'samsa dev')
@@ -133,7 +133,7 @@ export class DocumentReader {
   }
 }
 
-/** Whether what a command begins with, or a part of its pipe, can be run here. */
+/** Returns the first program in the command's pipeline that is not available on this machine, if any. */
 export function missingTool({ text }: Command): string | undefined {
   const tools = text.split('|').map((part) => /^\s*([\w-]+)/.exec(part)?.[1] ?? '')
   return tools.find((tool) => {

@@ -22,7 +22,7 @@ function asking(
   }
 }
 
-/** A topic that is refused. */
+/** A CreateTopics request that the broker must reject. */
 const topic = (name: string, sent: string, change: JsonObject, expected: string): Input =>
   asking(
     name,
@@ -36,17 +36,17 @@ const topic = (name: string, sent: string, change: JsonObject, expected: string)
 const assigned = [{ partitionIndex: 0, brokerIds: [1] }]
 
 const names: readonly Input[] = [
-  ['is not empty', ''],
-  ['is not a dot', '.'],
-  ['is not two dots', '..'],
-  ['has no 250 letters', 'x'.repeat(250)],
-  ['has no slash', 'a/b'],
-  ['has no blank', 'a b'],
-  ['has no null byte', 'a\0b'],
-  ['has no umlaut', 'für'],
+  ['is empty', ''],
+  ['is "."', '.'],
+  ['is ".."', '..'],
+  ['has 250 characters', 'x'.repeat(250)],
+  ['contains a slash', 'a/b'],
+  ['contains a space', 'a b'],
+  ['contains a null byte', 'a\0b'],
+  ['contains an umlaut', 'für'],
 ].map(([what = '', name = '']) =>
   topic(
-    `the name of a topic ${what}`,
+    `CreateTopics rejects a name that ${what}`,
     JSON.stringify(name).slice(0, 20),
     { name },
     'INVALID_TOPIC_EXCEPTION',
@@ -54,39 +54,44 @@ const names: readonly Input[] = [
 )
 
 const topics: readonly Input[] = [
-  topic('a topic has partitions', '0 partitions', { numPartitions: 0 }, 'INVALID_PARTITIONS'),
   topic(
-    'a topic has no fewer partitions than none',
+    'CreateTopics rejects zero partitions',
+    '0 partitions',
+    { numPartitions: 0 },
+    'INVALID_PARTITIONS',
+  ),
+  topic(
+    'CreateTopics rejects a negative partition count',
     '−2 partitions',
     { numPartitions: -2 },
     'INVALID_PARTITIONS',
   ),
   topic(
-    'a topic is no larger than a request can make it',
+    'CreateTopics rejects more partitions than one request may create',
     '2^31−1 partitions',
     { numPartitions: 2_147_483_647 },
     'POLICY_VIOLATION',
   ),
   topic(
-    'a partition has replicas',
+    'CreateTopics rejects a replication factor of 0',
     '0 replicas',
     { replicationFactor: 0 },
     'INVALID_REPLICATION_FACTOR',
   ),
   topic(
-    'there are no more replicas than brokers',
+    'CreateTopics rejects more replicas than brokers',
     '2 replicas, one broker',
     { replicationFactor: 2 },
     'INVALID_REPLICATION_FACTOR',
   ),
   topic(
-    'partitions are counted or assigned, not both',
+    'CreateTopics rejects a partition count combined with an assignment',
     'a count and an assignment',
     { assignments: assigned },
     'INVALID_REQUEST',
   ),
   topic(
-    'partitions are assigned to brokers that are there',
+    'CreateTopics rejects an assignment to an unknown broker',
     'an assignment to broker 9',
     {
       numPartitions: -1,
@@ -96,8 +101,8 @@ const topics: readonly Input[] = [
     'INVALID_REPLICA_ASSIGNMENT',
   ),
   topic(
-    'partitions are assigned without gaps',
-    'an assignment of partition 1 alone',
+    'CreateTopics rejects an assignment with gaps in the partition numbers',
+    'an assignment of partition 1 only',
     {
       numPartitions: -1,
       replicationFactor: -1,
@@ -106,7 +111,7 @@ const topics: readonly Input[] = [
     'INVALID_REPLICA_ASSIGNMENT',
   ),
   topic(
-    'a partition is on a broker once',
+    'CreateTopics rejects an assignment that lists a broker twice',
     'an assignment to 1 and 1',
     {
       numPartitions: -1,
@@ -116,43 +121,43 @@ const topics: readonly Input[] = [
     'INVALID_REPLICA_ASSIGNMENT',
   ),
   topic(
-    'a topic has no configuration that nobody knows',
+    'CreateTopics rejects an unknown config',
     'nonsense=1',
     { configs: [{ name: 'nonsense', value: '1' }] },
     'INVALID_CONFIG',
   ),
   topic(
-    '__proto__ is no configuration',
+    'CreateTopics rejects a config named __proto__',
     '__proto__=1',
     { configs: [{ name: '__proto__', value: '1' }] },
     'INVALID_CONFIG',
   ),
   topic(
-    'constructor is no configuration',
+    'CreateTopics rejects a config named constructor',
     'constructor=1',
     { configs: [{ name: 'constructor', value: '1' }] },
     'INVALID_CONFIG',
   ),
   topic(
-    'a configuration has a value of its type',
+    'CreateTopics rejects a config value of the wrong type',
     'retention.ms=soon',
     { configs: [{ name: 'retention.ms', value: 'soon' }] },
     'INVALID_CONFIG',
   ),
   topic(
-    'a configuration is in its range',
+    'CreateTopics rejects a config value that is out of range',
     'retention.ms=−5',
     { configs: [{ name: 'retention.ms', value: '-5' }] },
     'INVALID_CONFIG',
   ),
   topic(
-    'a configuration has a value',
+    'CreateTopics rejects a null config value',
     'retention.ms=null',
     { configs: [{ name: 'retention.ms', value: null }] },
     'INVALID_CONFIG',
   ),
   asking(
-    'a topic is made once in a request',
+    'CreateTopics rejects a topic listed twice in one request',
     'the same topic twice',
     'CreateTopics',
     7,
@@ -163,7 +168,7 @@ const topics: readonly Input[] = [
     'INVALID_REQUEST',
   ),
   asking(
-    'a topic is made once',
+    'CreateTopics rejects a topic that already exists',
     'a topic that exists',
     'CreateTopics',
     7,
@@ -173,8 +178,8 @@ const topics: readonly Input[] = [
     'TOPIC_ALREADY_EXISTS',
   ),
   asking(
-    'a topic that differs in a dot from another collides',
-    'a.b beside a_b',
+    'CreateTopics rejects a name that differs from an existing one only in "." and "_"',
+    'col.lide while col_lide exists',
     'CreateTopics',
     7,
     async (to) => {
@@ -187,7 +192,7 @@ const topics: readonly Input[] = [
     'INVALID_TOPIC_EXCEPTION',
   ),
   asking(
-    'a request without time has timed out',
+    'CreateTopics with a timeout of 0 times out',
     'a timeout of 0',
     'CreateTopics',
     7,
@@ -195,7 +200,7 @@ const topics: readonly Input[] = [
     'REQUEST_TIMED_OUT',
   ),
   asking(
-    'a topic that nobody made is not deleted',
+    'DeleteTopics rejects an unknown topic',
     'no such topic',
     'DeleteTopics',
     6,
@@ -203,15 +208,15 @@ const topics: readonly Input[] = [
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   asking(
-    'a topic id of no topic is not deleted',
-    'an id of no topic',
+    'DeleteTopics rejects an unknown topic ID',
+    'an unknown topic ID',
     'DeleteTopics',
     6,
     () => ({ topics: [{ name: null, topicId: 'MAAAAAAAQ_-AAAAAAAAAAA' }] }),
     'UNKNOWN_TOPIC_ID',
   ),
   asking(
-    'a topic is deleted by name or by id, not both',
+    'DeleteTopics rejects a topic given by both name and ID',
     'a name and an id',
     'DeleteTopics',
     6,
@@ -231,28 +236,33 @@ const partitions = (name: string, sent: string, change: JsonObject, expected: st
   )
 
 const grown: readonly Input[] = [
-  partitions('a topic does not shrink', 'to 0 partitions', { count: 0 }, 'INVALID_PARTITIONS'),
   partitions(
-    'a topic grows',
-    'to as many partitions as there are',
+    'CreatePartitions rejects a lower partition count',
+    'to 0 partitions',
+    { count: 0 },
+    'INVALID_PARTITIONS',
+  ),
+  partitions(
+    'CreatePartitions rejects an unchanged partition count',
+    'to the current partition count',
     { count: 1 },
     'INVALID_PARTITIONS',
   ),
   partitions(
-    'a topic that nobody made does not grow',
+    'CreatePartitions rejects an unknown topic',
     'no such topic',
     { name: 'no-such-topic', count: 2 },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   partitions(
-    'new partitions are on brokers that are there',
+    'CreatePartitions rejects an assignment to an unknown broker',
     'a second partition on broker 9',
     { count: 2, assignments: [{ brokerIds: [9] }] },
     'INVALID_REPLICA_ASSIGNMENT',
   ),
   partitions(
-    'as many partitions are assigned as are new',
-    'one assignment for two',
+    'CreatePartitions rejects fewer assignments than new partitions',
+    'one assignment for two new partitions',
     { count: 3, assignments: [{ brokerIds: [1] }] },
     'INVALID_REPLICA_ASSIGNMENT',
   ),
@@ -277,25 +287,25 @@ const deleting = (name: string, sent: string, change: JsonObject, expected: stri
 
 const records: readonly Input[] = [
   deleting(
-    'records above the high watermark are not deleted',
-    'to offset 5 of 0',
+    'DeleteRecords rejects an offset above the high watermark',
+    'to offset 5 of an empty log',
     { offset: 5 },
     'OFFSET_OUT_OF_RANGE',
   ),
   deleting(
-    'records below zero are not deleted',
+    'DeleteRecords rejects a negative offset',
     'to offset −2',
     { offset: -2 },
     'OFFSET_OUT_OF_RANGE',
   ),
   deleting(
-    'records of a partition past the last one are not deleted',
+    'DeleteRecords rejects an unknown partition',
     'partition 7 of 1',
     { partitionIndex: 7 },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   asking(
-    'records of a compacted topic are not deleted',
+    'DeleteRecords rejects a compacted topic',
     'cleanup.policy=compact',
     'DeleteRecords',
     2,
@@ -341,35 +351,35 @@ const altering = (
 
 const configs: readonly Input[] = [
   altering(
-    'a configuration that nobody knows is not set',
+    'IncrementalAlterConfigs rejects an unknown config',
     'nonsense=1',
     {},
     { name: 'nonsense' },
     'INVALID_CONFIG',
   ),
   altering(
-    'a configuration is not set out of its range',
+    'IncrementalAlterConfigs rejects a value that is out of range',
     'retention.ms=−5',
     {},
     { value: '-5' },
     'INVALID_CONFIG',
   ),
   altering(
-    'a topic that nobody made is not configured',
+    'IncrementalAlterConfigs rejects an unknown topic',
     'no such topic',
     { resourceName: 'no-such-topic' },
     {},
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   altering(
-    'a broker that is not there is not configured',
+    'IncrementalAlterConfigs rejects an unknown broker',
     'broker 9',
     { resourceType: 4, resourceName: '9' },
     { name: 'log.retention.ms' },
     'INVALID_REQUEST',
   ),
   altering(
-    'there is no operation 9',
+    'IncrementalAlterConfigs rejects an unknown operation',
     'operation 9',
     {},
     { configOperation: 9 },
@@ -377,21 +387,21 @@ const configs: readonly Input[] = [
     'UNKNOWN_SERVER_ERROR',
   ),
   altering(
-    'nothing is appended to what is no list',
+    'IncrementalAlterConfigs rejects APPEND to a config that is not a list',
     'append to retention.ms',
     {},
     { configOperation: 2 },
     'INVALID_CONFIG',
   ),
   altering(
-    'there is no resource of type 77',
+    'IncrementalAlterConfigs rejects an unknown resource type',
     'type 77',
     { resourceType: 77 },
     {},
     'INVALID_REQUEST',
   ),
   asking(
-    'a topic that nobody made has no configuration',
+    'DescribeConfigs rejects an unknown topic',
     'no such topic',
     'DescribeConfigs',
     4,
@@ -401,7 +411,7 @@ const configs: readonly Input[] = [
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   asking(
-    'a broker that is not there has no configuration',
+    'DescribeConfigs rejects an unknown broker',
     'broker 9',
     'DescribeConfigs',
     4,
@@ -426,26 +436,26 @@ const credentials: readonly Input[] = [
     const sent = JSON.stringify(change)
     const upsertions = [{ ...upsertion, ...change }]
     return credential(
-      `a credential with ${sent} is not stored`,
+      `AlterUserScramCredentials rejects a credential with ${sent}`,
       sent,
       { upsertions },
       'UNACCEPTABLE_CREDENTIAL',
     )
   }),
   credential(
-    'a credential has a known mechanism',
+    'AlterUserScramCredentials rejects an unknown mechanism',
     'mechanism 3',
     { upsertions: [{ ...upsertion, mechanism: 3 }] },
     'UNSUPPORTED_SASL_MECHANISM',
   ),
   credential(
-    'a request changes a user once',
+    'AlterUserScramCredentials rejects two changes to one user',
     'both mechanisms',
     { upsertions: [upsertion, { ...upsertion, mechanism: 2 }] },
     'DUPLICATE_RESOURCE',
   ),
   credential(
-    'a credential that is not there is not deleted',
+    'AlterUserScramCredentials rejects deleting an unknown credential',
     'an unknown user',
     { deletions: [{ name: 'refused', mechanism: 1 }] },
     'RESOURCE_NOT_FOUND',

@@ -13,7 +13,7 @@ import { newTools } from '@samsa/protocol/vectors'
 
 const tools = newTools()
 
-/** As a producer sends it. */
+/** Builds a record batch as a producer would send it. */
 export function batch(fields: BatchFields = {}, values: readonly string[] = ['value']): Buffer {
   const timestamp = Date.now()
   return batchOf(
@@ -26,7 +26,7 @@ export function batchOf(fields: BatchFields, records: readonly NewRecord[]): Buf
   return Buffer.from(buildBatch(tools, fields, records))
 }
 
-/** Changed after it was made, with a checksum that is right all the same. */
+/** Returns a copy of a batch modified by `edit`, with its CRC recomputed. */
 export function edited(whole: Buffer, edit: (bytes: Buffer) => void): Buffer {
   const bytes = Buffer.from(whole)
   edit(bytes)
@@ -34,7 +34,7 @@ export function edited(whole: Buffer, edit: (bytes: Buffer) => void): Buffer {
   return bytes
 }
 
-/** A batch that says it has one record, over these bytes. */
+/** Builds a batch whose header declares one record and whose records section is `payload`. */
 export function batchOver(payload: Uint8Array, codec: number = 0): Buffer {
   const bytes = Buffer.concat([batch().subarray(0, RECORDS_OFFSET), payload])
   bytes.writeInt32BE(bytes.length - LOG_OVERHEAD, 8)
@@ -44,11 +44,11 @@ export function batchOver(payload: Uint8Array, codec: number = 0): Buffer {
 const MIB = 1_048_576
 
 /**
- * A batch of one record with so many MiB of zeroes, a thousandth of that when compressed. Made of one
- * compressed MiB again and again: to compress them all would take longer than to refuse them.
+ * Builds a gzip batch with one record of `mib` MiB of zeroes, about a thousand times smaller when compressed. One
+ * compressed MiB is repeated, because compressing it all would take longer than the broker needs to reject it.
  */
 export function zeroes(mib: number): Buffer {
-  // The last zero is the count of headers.
+  // The last zero byte is the record's header count.
   const valueBytes = mib * MIB - 1
   const value = Buffer.concat([0, 0, 0, -1, valueBytes].map(varint))
   const head = Buffer.concat([varint(value.length + valueBytes + 1), value])

@@ -8,7 +8,7 @@ const METADATA = 3
 const LIST_OFFSETS = 2
 const NO_TAGS = '00'
 
-/** One byte after another, as a hex string says. */
+/** Decodes a hex string, ignoring spaces. */
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex')
 
 function int32(value: number): Buffer {
@@ -17,7 +17,7 @@ function int32(value: number): Buffer {
   return bytes
 }
 
-/** Bytes that end their connection, without an answer. */
+/** An input that makes the broker close the connection without a response. */
 const closes = (name: string, sent: string, bytes: Uint8Array): Input => ({
   name,
   sent,
@@ -29,89 +29,113 @@ const request = (key: number, version: number, tags: string | null, body: string
   framed(header(key, version, 1, tags === null ? null : hex(tags)), hex(body))
 
 export const frameInputs: readonly Input[] = [
-  closes('a frame has no size below zero', 'a size of −1', int32(-1)),
-  closes('a frame has no size far below zero', 'a size of −2^31', int32(-2147483648)),
+  closes('a frame size of −1 closes the connection', 'a size of −1', int32(-1)),
+  closes('a frame size of −2^31 closes the connection', 'a size of −2^31', int32(-2147483648)),
   closes(
-    'a frame is no larger than socket.request.max.bytes',
+    'a frame larger than socket.request.max.bytes closes the connection',
     'a size of 104,857,601',
     int32(104_857_601),
   ),
   closes(
-    'HTTP is not spoken here',
+    'an HTTP request closes the connection',
     'GET / HTTP/1.1',
     Buffer.from('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n'),
   ),
-  closes('TLS is not spoken on a plain listener', 'a TLS hello', hex('16030100c8010000c40303')),
-  closes('an empty frame is no request', 'a size of 0', int32(0)),
-  closes('a frame of one byte is no request', 'one byte', framed(hex('00'))),
-  closes('a header does not end after its key', 'two bytes', framed(hex('0012'))),
   closes(
-    'a header does not end in its correlation id',
+    'a TLS handshake on a plaintext listener closes the connection',
+    'a TLS hello',
+    hex('16030100c8010000c40303'),
+  ),
+  closes('an empty frame closes the connection', 'a size of 0', int32(0)),
+  closes('a one-byte frame closes the connection', 'one byte', framed(hex('00'))),
+  closes(
+    'a header truncated after the API key closes the connection',
+    'two bytes',
+    framed(hex('0012')),
+  ),
+  closes(
+    'a header truncated inside the correlation ID closes the connection',
     'seven bytes',
     framed(hex('00120003000000')),
   ),
 ]
 
 export const headerInputs: readonly Input[] = [
-  closes('there is no API −1', 'API −1', request(-1, 0, null)),
-  closes('there is no API 9999', 'API 9999', request(9999, 0, null)),
-  closes('a version that is too new is not answered', 'Produce v99', request(0, 99, NO_TAGS)),
-  closes('there is no version −1', 'Metadata v−1', request(METADATA, -1, null)),
-  closes('Produce v2 is advertised, but not there', 'Produce v2', request(0, 2, null)),
-  closes('clients do not vote', 'Vote v0', request(52, 0, NO_TAGS)),
-  closes('clients do not allocate producer ids', 'AllocateProducerIds v0', request(67, 0, NO_TAGS)),
-  closes('clients do not send envelopes', 'Envelope v0', request(58, 0, NO_TAGS)),
+  closes('API key −1 closes the connection', 'API −1', request(-1, 0, null)),
+  closes('API key 9999 closes the connection', 'API 9999', request(9999, 0, null)),
   closes(
-    'a client id ends within its frame',
-    'a client id of 32,767 bytes in 1',
+    'an API version that is too new closes the connection',
+    'Produce v99',
+    request(0, 99, NO_TAGS),
+  ),
+  closes('API version −1 closes the connection', 'Metadata v−1', request(METADATA, -1, null)),
+  closes(
+    'Produce v2 closes the connection although it is advertised',
+    'Produce v2',
+    request(0, 2, null),
+  ),
+  closes('Vote on a client listener closes the connection', 'Vote v0', request(52, 0, NO_TAGS)),
+  closes(
+    'AllocateProducerIds on a client listener closes the connection',
+    'AllocateProducerIds v0',
+    request(67, 0, NO_TAGS),
+  ),
+  closes(
+    'Envelope on a client listener closes the connection',
+    'Envelope v0',
+    request(58, 0, NO_TAGS),
+  ),
+  closes(
+    'a client ID longer than its frame closes the connection',
+    'client ID length 32,767, 1 byte left',
     framed(hex('0003 0001 00000001 7fff 61')),
   ),
   closes(
-    'tagged fields are no more than a frame can hold',
+    'more tagged fields than the frame can hold close the connection',
     '2^32−1 tagged fields',
     request(METADATA, 9, 'ffffffff0f'),
   ),
   closes(
-    'a tagged field ends within its frame',
-    'a tag of 65,535 bytes in none',
+    'a tagged field longer than its frame closes the connection',
+    'a tag length of 65,535 with no bytes left',
     request(METADATA, 9, '0100ffff03'),
   ),
 ]
 
 export const bodyInputs: readonly Input[] = [
   closes(
-    'an array is no longer than what is left',
+    'an array longer than the rest of the frame closes the connection',
     '2^31−1 topics in ten bytes',
     request(METADATA, 1, null, '7fffffff 00000000000000000000'),
   ),
   closes(
-    'an array is not null where it may not be',
+    'null in a non-nullable array closes the connection',
     'topics −1',
     request(LIST_OFFSETS, 1, null, 'ffffffff ffffffff'),
   ),
   closes(
-    'a compact array is not null where it may not be',
+    'null in a non-nullable compact array closes the connection',
     'topics 0',
     request(LIST_OFFSETS, 6, NO_TAGS, 'ffffffff 00 00 00'),
   ),
   closes(
-    'an unsigned varint has five bytes at most',
+    'an unsigned varint longer than five bytes closes the connection',
     'a varint of six bytes',
     request(METADATA, 9, NO_TAGS, 'ffffffffff01 01 00 00 00 00'),
   ),
   closes(
-    'a text is not null where it may not be',
-    'a topic name of −1',
+    'null in a non-nullable string closes the connection',
+    'a topic name length of −1',
     request(METADATA, 1, null, '00000001 ffff'),
   ),
   closes(
-    'a text ends within its frame',
-    'a topic name of 32,767 bytes in 1',
+    'a string longer than its frame closes the connection',
+    'topic name length 32,767, 1 byte left',
     request(METADATA, 1, null, '00000001 7fff 61'),
   ),
   closes(
-    'bytes end within their frame',
-    'records of 2^31−1 bytes in 1',
+    'a bytes field longer than its frame closes the connection',
+    'a records length of 2^31−1 with 1 byte left',
     request(0, 3, null, 'ffff ffff 00007530 00000001 0001 61 00000001 00000000 7fffffff 00'),
   ),
 ]
@@ -119,7 +143,7 @@ export const bodyInputs: readonly Input[] = [
 const software = (name: string, version: string): Buffer =>
   Buffer.concat([name, version].map((text) => Buffer.from([text.length + 1, ...Buffer.from(text)])))
 
-/** An ApiVersions request around something odd, which is answered all the same. */
+/** An unusual ApiVersions request that still gets a response. */
 function apiVersions(
   name: string,
   sent: string,
@@ -132,7 +156,7 @@ function apiVersions(
     name,
     sent,
     expected,
-    // The answer begins with its correlation id and its error, in every version.
+    // In every version the response starts with the correlation ID and the error code.
     send: async (to) => outcomeOfCode((await to.frame(frame))?.readInt16BE(4)),
   }
 }
@@ -140,12 +164,12 @@ function apiVersions(
 const outcomeOfCode = (code: number | undefined): string =>
   code === undefined ? CLOSED : errorName(code)
 
-/** As many topics without a name or partitions as fit into six megabytes. */
+/** A ListOffsets request of six megabytes, filled with topics that have an empty name and no partitions. */
 const aMillionTopics: Input = {
-  name: 'a million topics in one request are refused, in a version without tags too',
+  name: 'a request with a million topics is rejected, even in a version without tagged fields',
   sent: 'ListOffsets v1, 1,000,001 topics',
   expected: 'INVALID_REQUEST',
-  // It reads them all and answers for the one topic that they are.
+  // Apache Kafka reads all entries and responds for a single topic, since they have the same name.
   apache: '',
   send: async (to) => {
     const count = 1_000_001
@@ -157,37 +181,37 @@ const aMillionTopics: Input = {
 
 export const apiVersionsInputs: readonly Input[] = [
   apiVersions(
-    'bytes behind a request are ignored',
+    'trailing bytes after a request are ignored',
     'and so on',
     { body: Buffer.concat([software('test', '1'), hex(NO_TAGS), Buffer.from('and so on')]) },
     'NONE',
   ),
   apiVersions(
-    'tagged fields may come twice and out of order',
+    'tagged fields may repeat and be out of order',
     'tags 5, 5, 4',
     { tags: '03 0501aa 0501bb 0401cc' },
     'NONE',
   ),
   apiVersions(
-    'a version of ApiVersions that is too new is told the right ones',
+    'an ApiVersions version that is too new returns UNSUPPORTED_VERSION',
     'ApiVersions v99',
     { version: 99, body: hex(NO_TAGS) },
     'UNSUPPORTED_VERSION',
   ),
   apiVersions(
-    'software has a name',
+    'ApiVersions rejects an empty client software name',
     'an empty name',
     { body: software('', '1') },
     'INVALID_REQUEST',
   ),
   apiVersions(
-    'the name of software has no blanks',
+    'ApiVersions rejects a client software name with a space',
     'a b',
     { body: software('a b', '1') },
     'INVALID_REQUEST',
   ),
   apiVersions(
-    'the version of software does not begin with a dash',
+    'ApiVersions rejects a client software version that starts with a dash',
     '-1',
     { body: software('ab', '-1') },
     'INVALID_REQUEST',

@@ -30,34 +30,44 @@ const refused = (name: string, sent: string, change: JsonObject, expected: strin
   asking(name, sent, 'JoinGroup', 9, joinRequest('input', change), expected)
 
 const joins: readonly Input[] = [
-  refused('a group has an id', 'an empty group id', { groupId: '' }, 'INVALID_GROUP_ID'),
   refused(
-    'a session lasts 6 s at least',
+    'JoinGroup rejects an empty group ID',
+    'an empty group id',
+    { groupId: '' },
+    'INVALID_GROUP_ID',
+  ),
+  refused(
+    'JoinGroup rejects a session timeout below 6 s',
     '5,999 ms',
     { sessionTimeoutMs: 5999 },
     'INVALID_SESSION_TIMEOUT',
   ),
   refused(
-    'a session lasts half an hour at most',
+    'JoinGroup rejects a session timeout above 30 minutes',
     '1,800,001 ms',
     { sessionTimeoutMs: 1_800_001 },
     'INVALID_SESSION_TIMEOUT',
   ),
   refused(
-    'a member that nobody knows does not join',
-    'a member id of nobody',
+    'JoinGroup rejects an unknown member ID',
+    'an unknown member ID',
     { memberId: 'nobody' },
     'UNKNOWN_MEMBER_ID',
   ),
-  refused('a new member asks for its id first', 'no member id', {}, 'MEMBER_ID_REQUIRED'),
   refused(
-    'a member speaks a protocol',
+    'JoinGroup without a member ID returns MEMBER_ID_REQUIRED',
+    'no member id',
+    {},
+    'MEMBER_ID_REQUIRED',
+  ),
+  refused(
+    'JoinGroup rejects an empty protocol list',
     'no protocols',
     { protocols: [] },
     'INCONSISTENT_GROUP_PROTOCOL',
   ),
   refused(
-    'a group has a type of protocol',
+    'JoinGroup rejects an empty protocol type',
     'an empty protocol type',
     { protocolType: '' },
     'INCONSISTENT_GROUP_PROTOCOL',
@@ -70,7 +80,7 @@ interface Member {
   readonly generationId: number
 }
 
-/** Joins a group of one's own, asks, and leaves. */
+/** An input that joins a new group, sends a request as its member, and leaves the group. */
 function asMember(
   name: string,
   sent: string,
@@ -103,20 +113,20 @@ async function join(to: Peer, groupId: string, change: JsonObject = {}): Promise
 
 const members: readonly Input[] = [
   asMember(
-    'a heartbeat of an old generation is refused',
+    'Heartbeat rejects an old generation',
     'Heartbeat, generation − 1',
     (to, member) =>
       to.outcome('Heartbeat', 4, { ...member, generationId: member.generationId - 1 }),
     'ILLEGAL_GENERATION',
   ),
   asMember(
-    'a heartbeat of somebody else is refused',
-    'Heartbeat of nobody',
+    'Heartbeat rejects an unknown member ID',
+    'Heartbeat, unknown member ID',
     (to, member) => to.outcome('Heartbeat', 4, { ...member, memberId: 'nobody' }),
     'UNKNOWN_MEMBER_ID',
   ),
   asMember(
-    'an assignment of an old generation is refused',
+    'SyncGroup rejects an old generation',
     'SyncGroup, generation − 1',
     (to, member) =>
       to.outcome('SyncGroup', 5, {
@@ -128,21 +138,21 @@ const members: readonly Input[] = [
     'ILLEGAL_GENERATION',
   ),
   asMember(
-    'an assignment of another protocol is refused',
+    "SyncGroup rejects a protocol other than the group's",
     'SyncGroup, protocol "other"',
     (to, member) =>
       to.outcome('SyncGroup', 5, { ...member, protocolType: 'consumer', protocolName: 'other' }),
     'INCONSISTENT_GROUP_PROTOCOL',
   ),
   asMember(
-    'a member of another type does not join',
+    "JoinGroup rejects a protocol type other than the group's",
     'JoinGroup, protocol type "connect"',
     (to, { groupId }) =>
       to.outcome('JoinGroup', 9, joinRequest(groupId, { protocolType: 'connect' })),
     'INCONSISTENT_GROUP_PROTOCOL',
   ),
   asMember(
-    'an offset of an old generation is refused',
+    'OffsetCommit rejects an old generation',
     'OffsetCommit, generation − 1',
     async (to, member) =>
       commit(to, {
@@ -153,26 +163,26 @@ const members: readonly Input[] = [
     'ILLEGAL_GENERATION',
   ),
   asMember(
-    'an offset of somebody outside is refused',
+    'OffsetCommit rejects a non-member if the group has members',
     'OffsetCommit without a member id',
     async (to, { groupId }) => commit(to, { groupId }),
     'UNKNOWN_MEMBER_ID',
   ),
   asMember(
-    'a group with members is not deleted',
+    'DeleteGroups rejects a group with members',
     'DeleteGroups',
     (to, { groupId }) => to.outcome('DeleteGroups', 2, { groupsNames: [groupId] }),
     'NON_EMPTY_GROUP',
   ),
   {
-    name: 'a group has no more members than group.max.size',
-    sent: 'JoinGroup of a third, two allowed',
+    name: 'JoinGroup rejects members beyond group.max.size',
+    sent: 'JoinGroup of a third member, two allowed',
     expected: 'GROUP_MAX_SIZE_REACHED',
     send: async (to) => {
       const groupId = 'input full'
       const first = await join(to, groupId)
       const joining = join(to, groupId)
-      await eventually('the first member is told to join again', async () => {
+      await eventually("the first member's heartbeat returns REBALANCE_IN_PROGRESS", async () => {
         const told = await to.outcome('Heartbeat', 4, { ...first })
         return told === 'REBALANCE_IN_PROGRESS' || undefined
       })
@@ -186,7 +196,7 @@ const members: readonly Input[] = [
   },
   {
     name: 'a static member that was replaced is fenced',
-    sent: 'Heartbeat of the first of two with one instance id',
+    sent: 'Heartbeat of the older of two members with the same instance ID',
     expected: 'FENCED_INSTANCE_ID',
     send: async (to) => {
       const groupInstanceId = 'instance'
@@ -200,7 +210,7 @@ const members: readonly Input[] = [
   },
 ]
 
-/** Commits offset 1 of a topic's partition 0. */
+/** Commits offset 1 for partition 0 of the default target topic. */
 async function commit(to: Peer, request: JsonObject, partition: JsonObject = {}): Promise<string> {
   const { name } = await to.target()
   const partitions = [{ partitionIndex: 0, committedOffset: 1, ...partition }]
@@ -222,29 +232,29 @@ const committing = (
 
 const offsets: readonly Input[] = [
   committing(
-    'a reader without a group commits to the group without a name',
+    'OffsetCommit accepts an empty group ID',
     'an empty group id',
     { groupId: '' },
     {},
     'NONE',
   ),
   committing(
-    'the metadata of an offset has 4,096 bytes at most',
+    'OffsetCommit rejects metadata longer than 4,096 bytes',
     '4,097 bytes',
     {},
     { committedMetadata: 'x'.repeat(4097) },
     'OFFSET_METADATA_TOO_LARGE',
   ),
   committing(
-    'offsets of a partition past the last one are refused',
+    'OffsetCommit rejects an unknown partition',
     'partition 7 of 1',
     {},
     { partitionIndex: 7 },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   committing(
-    'a member of a group that is not there commits nothing',
-    'generation 3 of no group',
+    'OffsetCommit rejects a member of an unknown group',
+    'generation 3 of an unknown group',
     { groupId: 'no-group', generationIdOrMemberEpoch: 3, memberId: 'nobody' },
     {},
     'GROUP_ID_NOT_FOUND',
@@ -253,39 +263,39 @@ const offsets: readonly Input[] = [
 
 const groups: readonly Input[] = [
   asking(
-    'a group that is not there has no heartbeat',
-    'Heartbeat to no group',
+    'Heartbeat rejects an unknown group',
+    'Heartbeat, unknown group',
     'Heartbeat',
     4,
     { groupId: 'no-group', memberId: 'nobody' },
     'UNKNOWN_MEMBER_ID',
   ),
   asking(
-    'nobody leaves a group that is not there',
-    'LeaveGroup of no group',
+    'LeaveGroup rejects an unknown group',
+    'LeaveGroup, unknown group',
     'LeaveGroup',
     5,
     { groupId: 'no-group', members: [{ memberId: 'nobody' }] },
     'UNKNOWN_MEMBER_ID',
   ),
   asking(
-    'a group that is not there is not deleted',
-    'DeleteGroups of no group',
+    'DeleteGroups rejects an unknown group',
+    'DeleteGroups, unknown group',
     'DeleteGroups',
     2,
     { groupsNames: ['no-group'] },
     'GROUP_ID_NOT_FOUND',
   ),
   asking(
-    'a group that is not there is not described',
-    'DescribeGroups of no group',
+    'DescribeGroups rejects an unknown group',
+    'DescribeGroups, unknown group',
     'DescribeGroups',
     6,
     { groups: ['no-group'] },
     'GROUP_ID_NOT_FOUND',
   ),
   asking(
-    'there is no coordinator of type 9',
+    'FindCoordinator rejects an unknown key type',
     'key type 9',
     'FindCoordinator',
     4,
@@ -293,7 +303,7 @@ const groups: readonly Input[] = [
     'INVALID_REQUEST',
   ),
   asking(
-    'a producer has a transactional id or none',
+    'InitProducerId rejects an empty transactional ID',
     'an empty transactional id',
     'InitProducerId',
     4,
@@ -301,7 +311,7 @@ const groups: readonly Input[] = [
     'INVALID_REQUEST',
   ),
   asking(
-    'a producer id comes with its epoch',
+    'InitProducerId rejects a producer ID without an epoch',
     'id 5 without an epoch',
     'InitProducerId',
     4,

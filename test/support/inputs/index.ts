@@ -11,23 +11,23 @@ import { voterInputs } from './voter-inputs.ts'
 export type { Input } from './input.ts'
 export { Peer } from './peer.ts'
 
-/** What the inputs want of a broker's configuration. */
+/** Broker configs that the inputs require. */
 export const inputConfigs: readonly string[] = [
   'group.initial.rebalance.delay.ms=0',
   'group.max.size=2',
 ]
 
-/** By what they are about. */
+/** All inputs, grouped by subject. */
 export const inputs: Readonly<Record<string, readonly Input[]>> = {
-  'frames that cannot be': frameInputs,
-  'headers that cannot be': headerInputs,
-  'bodies that cannot be read': bodyInputs,
-  'what surrounds a request': apiVersionsInputs,
-  'batches that cannot be stored': produceInputs,
-  'reads that cannot be': readInputs,
-  'groups that cannot be': groupInputs,
-  'names that look harmless': nameInputs,
-  'changes that cannot be': adminInputs,
-  'brokers that cannot be': lifecycleInputs,
-  'voters that cannot be': voterInputs,
+  'invalid frames': frameInputs,
+  'invalid request headers': headerInputs,
+  'malformed request bodies': bodyInputs,
+  'unusual but parsable requests': apiVersionsInputs,
+  'invalid Produce requests': produceInputs,
+  'invalid Fetch and offset lookup requests': readInputs,
+  'invalid coordinator requests': groupInputs,
+  'unusual topic and header names': nameInputs,
+  'invalid admin requests': adminInputs,
+  'invalid broker lifecycle requests': lifecycleInputs,
+  'invalid voter changes': voterInputs,
 }

@@ -2,21 +2,21 @@ import type { Peer } from './peer.ts'
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** What was sent and what came of it, for the table at the end of a run. */
+    /** The input with its expected and actual outcome, for the table printed at the end of a run. */
     input?: { readonly sent: string; readonly expected: string; readonly got: string }
   }
 }
 
-/** Something that a client should not send, and what a broker does about it. */
+/** An invalid or unusual request and the broker's expected reaction. */
 export interface Input {
-  /** A sentence: the name of its test. */
+  /** Name of the test. */
   readonly name: string
-  /** What goes over the wire, in short. */
+  /** Short description of the bytes sent. */
   readonly sent: string
-  /** In the words of `outcomeOf`. */
+  /** Expected outcome, in the format of `outcomeOf`. */
   readonly expected: string
-  /** What Apache Kafka does where that differs on purpose; docs/differences.md says why. */
+  /** Apache Kafka's outcome, if Samsa differs on purpose. docs/differences.md gives the reasons. */
   readonly apache?: string
-  /** Sends it and tells what came of it. */
+  /** Sends the input and returns the outcome. */
   readonly send: (to: Peer) => Promise<string>
 }

@@ -4,7 +4,7 @@ import type { Peer } from './peer.ts'
 
 const BROKER_ID = 70
 
-/** A broker that would be let in, but for `fields`. */
+/** Sends a BrokerRegistration request that is valid except for the overrides in `fields`. */
 async function register(to: Peer, fields: JsonObject): Promise<string> {
   const cluster = await to.ask('DescribeCluster', 0, {})
   const clusterId = cluster === 'closed' ? '' : (cluster['clusterId'] as string)
@@ -35,34 +35,34 @@ const registration = (name: string, sent: string, expected: string, fields: Json
   send: (to) => register(to, fields),
 })
 
-/** What brokers should not say of themselves. */
+/** Invalid requests from a broker to the controller. */
 export const lifecycleInputs: readonly Input[] = [
   registration(
-    'a broker of another cluster is not let in',
+    'BrokerRegistration rejects a broker of another cluster',
     'BrokerRegistration, another clusterId',
     'INCONSISTENT_CLUSTER_ID',
     { clusterId: 'kqOKPINjT-yTfHZBQ4Vb9w' },
   ),
   registration(
-    'a broker without a log directory is not let in',
+    'BrokerRegistration rejects a broker without log directories',
     'BrokerRegistration, no logDirs',
     'INVALID_REGISTRATION',
     { logDirs: [] },
   ),
   registration(
-    'a broker whose directory has a reserved id is not let in',
+    'BrokerRegistration rejects a reserved directory ID',
     'BrokerRegistration, logDirs with 16 zero bytes',
     'INVALID_REGISTRATION',
     { logDirs: ['AAAAAAAAAAAAAAAAAAAAAA'] },
   ),
   registration(
-    'a broker that does not say what it can run is not let in',
+    'BrokerRegistration rejects a broker that lists no supported features',
     'BrokerRegistration, no features',
     'INVALID_REGISTRATION',
     { features: [] },
   ),
   registration(
-    'a broker that is too old for the cluster is not let in',
+    "BrokerRegistration rejects a broker that does not support the cluster's metadata.version",
     'BrokerRegistration, metadata.version up to 29',
     'UNSUPPORTED_VERSION',
     {
@@ -70,13 +70,13 @@ export const lifecycleInputs: readonly Input[] = [
     },
   ),
   {
-    name: 'a heartbeat of an earlier life of a broker is refused',
+    name: 'BrokerHeartbeat rejects a stale broker epoch',
     sent: 'BrokerHeartbeat, brokerEpoch 0',
     expected: 'STALE_BROKER_EPOCH',
     send: (to) => to.outcome('BrokerHeartbeat', 2, { brokerId: 1, brokerEpoch: 0 }),
   },
   {
-    name: 'a broker that is not registered gets no producer ids',
+    name: 'AllocateProducerIds rejects an unregistered broker',
     sent: 'AllocateProducerIds, brokerId 70',
     expected: 'STALE_BROKER_EPOCH',
     send: (to) => to.outcome('AllocateProducerIds', 0, { brokerId: BROKER_ID }),

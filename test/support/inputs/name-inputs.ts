@@ -7,15 +7,15 @@ import { batchOf } from './batches.ts'
 import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
 
-/** Names that a JavaScript object has without having been given them. */
+/** Property names that every JavaScript object inherits from its prototype. */
 const inherited = ['__proto__', 'constructor', 'toString'] as const
 
 const topicNames: readonly Input[] = inherited.map((name) => ({
-  name: `a topic may be called ${name}`,
-  sent: 'Metadata that creates it',
+  name: `a topic may be named ${name}`,
+  sent: 'Metadata with auto topic creation',
   expected: 'NONE',
   send: (to) =>
-    eventually(`${name} is there`, async () => {
+    eventually(`topic ${name} exists`, async () => {
       const request = { topics: [{ name }], allowAutoTopicCreation: true }
       const outcome = await to.outcome('Metadata', 9, request)
       return outcome === 'NONE' ? outcome : undefined
@@ -23,7 +23,7 @@ const topicNames: readonly Input[] = inherited.map((name) => ({
 }))
 
 const notText: Input = {
-  name: 'a topic name that is no text is no name',
+  name: 'a topic name that is not valid UTF-8 is rejected',
   sent: 'the bytes ff fe fd',
   expected: 'INVALID_TOPIC_EXCEPTION',
   send: async (to) => {
@@ -34,7 +34,7 @@ const notText: Input = {
 }
 
 const headerNames: Input = {
-  name: 'headers of a record may be called as they like, twice too',
+  name: 'record header keys may be any string and may repeat',
   sent: inherited.concat('__proto__').join(', '),
   expected: inherited.concat('__proto__').join(', '),
   send: async (to) => {

@@ -2,7 +2,10 @@ import { errorName } from '@samsa/protocol'
 import type { Json } from '@samsa/protocol/schema'
 import { CLOSED, type Answered } from '../schema-client.ts'
 
-/** The names of the errors in an answer, each once, or NONE; `closed` where there was no answer. */
+/**
+ * Returns the distinct error names in a response, NONE if it has no errors, or `closed` if the connection closed
+ * instead.
+ */
 export function outcomeOf(answer: Answered): string {
   if (answer === CLOSED) return CLOSED
   const errors = new Set<string>()

@@ -5,7 +5,7 @@ import { RawConnection } from '../raw-connection.ts'
 import { apiOf, ask, CLOSED, type Answered } from '../schema-client.ts'
 import { outcomeOf } from './outcome.ts'
 
-/** A topic of one partition that inputs are aimed at. */
+/** A single-partition topic that inputs are sent to. */
 export interface Target {
   readonly name: string
   readonly topicId: string
@@ -19,18 +19,18 @@ export interface ProduceTerms {
   readonly transactionalId?: string | null
 }
 
-/** First version of Produce that names topics by their id. */
+/** First Produce version that identifies topics by ID. */
 const TOPIC_ID_VERSION = 13
 
-/** So many that none of the fifty partitions of `__consumer_offsets` is without one. */
+/** Enough groups to cover all 50 partitions of `__consumer_offsets`. */
 const GROUPS_OF_ALL_PARTITIONS = 500
 
-/** A broker that is sent bad input: Samsa or Apache Kafka. Every request has a connection of its own. */
+/** The broker that receives the inputs: Samsa or Apache Kafka. Each request uses a new connection. */
 export class Peer {
   readonly address: Address
   readonly #controllerAddress: Address
   readonly #targets: Map<string, Promise<Target>>
-  /** Those of `topic`, as they were made last. */
+  /** The most recent incarnation of each topic created by `topic`, by name. */
   readonly #topics: Map<string, Target>
 
   constructor(address: Address, controllerAddress: Address = address) {
@@ -40,12 +40,12 @@ export class Peer {
     this.#topics = new Map()
   }
 
-  /** The listener that serves the API: a broker's where both do. */
+  /** Address of the listener that serves the API. Prefers the broker listener if the controller serves it too. */
   addressFor(api: string): Address {
     return apiOf(api).listeners.includes('broker') ? this.address : this.#controllerAddress
   }
 
-  /** Sends these bytes; the first frame that comes back, or undefined when the connection ends. */
+  /** Sends raw bytes. Returns the first response frame, or undefined if the connection closes. */
   async frame(bytes: Uint8Array, to: Address = this.address): Promise<Buffer | undefined> {
     const connection = await RawConnection.open(to)
     connection.send(bytes)
@@ -54,7 +54,7 @@ export class Peer {
     return frame
   }
 
-  /** Sends bytes that nobody can answer. */
+  /** Sends malformed bytes. Returns `closed`, or the size of the response if there is one. */
   async raw(bytes: Uint8Array, to: Address = this.address): Promise<string> {
     const frame = await this.frame(bytes, to)
     return frame === undefined ? CLOSED : `${frame.length} bytes`
@@ -68,14 +68,15 @@ export class Peer {
     return outcomeOf(await this.ask(api, version, request))
   }
 
-  /** A topic with this configuration, made when it is first asked for; `use` tells two of them apart. */
+  /** Returns a topic with these configs, created on first use. `use` distinguishes topics with the same configs. */
   target(configs: Readonly<Record<string, string>> = {}, use: string = ''): Promise<Target> {
     const key = JSON.stringify([configs, use])
     let target = this.#targets.get(key)
     if (target === undefined) {
       const name = `input-${this.#targets.size}`
       target = this.#create(name, configs).then((made) => {
-        if (made === undefined) throw new Error(`${name} was made by somebody else`)
+        if (made === undefined)
+          throw new Error(`topic ${name} already exists but was not created by this client`)
         return made
       })
       this.#targets.set(key, target)
@@ -83,12 +84,13 @@ export class Peer {
     return target
   }
 
-  /** A topic of this name, made anew where it has been deleted. */
+  /** Returns the topic with this name, creating it if it does not exist or was deleted. */
   async topic(name: string): Promise<Target> {
     const made = await this.#create(name, {})
     if (made !== undefined) this.#topics.set(name, made)
     const topic = this.#topics.get(name)
-    if (topic === undefined) throw new Error(`${name} was made by somebody else`)
+    if (topic === undefined)
+      throw new Error(`topic ${name} already exists but was not created by this client`)
     return topic
   }
 
@@ -105,17 +107,17 @@ export class Peer {
     })
   }
 
-  /** Waits until the coordinator of every group is there. */
+  /** Waits until the group coordinator has loaded all partitions of `__consumer_offsets`. */
   async groupsReady(): Promise<void> {
     const groups = Array.from({ length: GROUPS_OF_ALL_PARTITIONS }, (_, index) => `g${index}`)
-    await eventually('groups have their coordinator', async () => {
+    await eventually('the group coordinator is loaded', async () => {
       const found = await this.outcome('FindCoordinator', 4, { coordinatorKeys: ['g'] })
       const described = await this.outcome('DescribeGroups', 6, { groups })
       return (found === 'NONE' && described === 'GROUP_ID_NOT_FOUND') || undefined
     })
   }
 
-  /** Undefined where there is one already. */
+  /** Creates a topic and waits for its leader. Returns undefined if the topic already exists. */
   async #create(
     name: string,
     configs: Readonly<Record<string, string>>,
@@ -125,10 +127,11 @@ export class Peer {
     const answer = await this.ask('CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 })
     const outcome = outcomeOf(answer)
     if (outcome === 'TOPIC_ALREADY_EXISTS') return undefined
-    if (answer === CLOSED || outcome !== 'NONE') throw new Error(`${name} was not made: ${outcome}`)
+    if (answer === CLOSED || outcome !== 'NONE')
+      throw new Error(`failed to create topic ${name}: ${outcome}`)
     const [{ topicId }] = answer['topics'] as [{ topicId: string }]
-    // Apache Kafka answers before it leads the topic: what is asked then is refused.
-    return eventually(`${name} is led`, async () => {
+    // Apache Kafka responds to CreateTopics before the partition has a leader, and rejects requests until it does.
+    return eventually(`topic ${name} has a leader`, async () => {
       const partitions = [{ partition: 0, partitionMaxBytes: 1 }]
       const led = await this.outcome('Fetch', 13, { topics: [{ topicId, partitions }] })
       return led === 'NONE' ? { name, topicId } : undefined

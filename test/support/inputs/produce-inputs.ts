@@ -16,14 +16,14 @@ import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
 import type { Peer, ProduceTerms } from './peer.ts'
 
-/** What the one partition of an answer says. */
+/** Returns the only partition of a Produce response. */
 function partitionOf(answer: JsonObject | typeof CLOSED): JsonObject {
   if (answer === CLOSED) return {}
   const topics = answer['responses'] as { partitionResponses: JsonObject[] }[]
   return topics[0]?.partitionResponses[0] ?? {}
 }
 
-/** A batch for a topic that has no say of its own. */
+/** An input that produces a batch to a topic with the default configs. */
 function refused(
   name: string,
   sent: string,
@@ -39,7 +39,7 @@ function refused(
   }
 }
 
-/** The same for a topic with a configuration. */
+/** An input that produces a batch to a topic with the given configs. */
 function refusedBy(
   configs: Readonly<Record<string, string>>,
   name: string,
@@ -63,56 +63,56 @@ function refusedBy(
 
 const requests: readonly Input[] = [
   refused(
-    'acks that are neither 0, 1 nor all are refused',
+    'Produce rejects acks other than 0, 1 and all',
     'acks 2',
     batch,
     'INVALID_REQUIRED_ACKS',
     { acks: 2 },
   ),
   refused(
-    'an error of a request that wants no answer closes the connection',
+    'a failed Produce with acks=0 closes the connection',
     'acks 0, no such topic',
     batch,
     CLOSED,
     { acks: 0, topic: 'no-such-topic' },
   ),
   refused(
-    'a topic that nobody made is unknown',
+    'Produce rejects an unknown topic',
     'no such topic',
     batch,
     'UNKNOWN_TOPIC_OR_PARTITION',
     { topic: 'no-such-topic' },
   ),
   refused(
-    'a partition past the last one is unknown',
+    'Produce rejects an unknown partition',
     'partition 7 of 1',
     batch,
     'UNKNOWN_TOPIC_OR_PARTITION',
     { partition: 7 },
   ),
   refused(
-    'a partition below zero is unknown',
+    'Produce rejects a negative partition',
     'partition −1',
     batch,
     'UNKNOWN_TOPIC_OR_PARTITION',
     { partition: -1 },
   ),
   refused(
-    'clients do not write to an internal topic',
+    'Produce rejects an internal topic',
     '__consumer_offsets',
     batch,
     'INVALID_TOPIC_EXCEPTION',
     { topic: '__consumer_offsets' },
   ),
   refused(
-    'a topic id of no topic is unknown',
-    'v13, an id of no topic',
+    'Produce rejects an unknown topic ID',
+    'v13, an unknown topic ID',
     batch,
     'UNKNOWN_TOPIC_ID',
     { version: 13, topic: 'MAAAAAAAQ_-AAAAAAAAAAA' },
   ),
   refused(
-    'a transactional batch needs a transactional id',
+    'Produce rejects a transactional batch without a transactional ID',
     'a transactional batch, no id',
     () => batch({ isTransactional: true, producerId: 1, producerEpoch: 0, baseSequence: 0 }),
     'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
@@ -120,51 +120,46 @@ const requests: readonly Input[] = [
 ]
 
 const batches: readonly Input[] = [
-  refused(
-    'no batch at all is an invalid record',
-    'no bytes',
-    () => Buffer.alloc(0),
-    'INVALID_RECORD',
-  ),
+  refused('Produce rejects empty records', 'no bytes', () => Buffer.alloc(0), 'INVALID_RECORD'),
   {
-    ...refused('records that are null are an invalid record', 'null', batch, 'INVALID_RECORD'),
+    ...refused('Produce rejects null records', 'null', batch, 'INVALID_RECORD'),
     send: async (to) => outcomeOf(await to.produce(null)),
     apache: 'no answer',
   },
   refused(
-    'two batches are one too many',
+    'Produce rejects two batches for one partition',
     'two batches',
     () => Buffer.concat([batch(), batch()]),
     'INVALID_RECORD',
   ),
-  refused('message format 0 is too old', 'magic 0', () => legacy(0), 'INVALID_RECORD'),
-  refused('message format 1 is too old', 'magic 1', () => legacy(1), 'INVALID_RECORD'),
+  refused('Produce rejects message format v0', 'magic 0', () => legacy(0), 'INVALID_RECORD'),
+  refused('Produce rejects message format v1', 'magic 1', () => legacy(1), 'INVALID_RECORD'),
   refused(
-    'a producer has no say in offsets',
+    'Produce rejects a non-zero base offset',
     'base offset 5',
     () => batch({ baseOffset: 5 }),
     'INVALID_RECORD',
   ),
   refused(
-    'a batch has as many records as offsets',
+    'Produce rejects a record count that does not match the last offset delta',
     'last offset delta 5, one record',
     () => batch({ lastOffsetDelta: 5 }),
     'INVALID_RECORD',
   ),
   refused(
-    'a batch has a record at least',
+    'Produce rejects a batch without records',
     'a count of 0',
     () => edited(batch(), (bytes) => bytes.writeInt32BE(0, RECORDS_COUNT_OFFSET)),
     'INVALID_RECORD',
   ),
   refused(
-    'a count below zero is refused',
+    'Produce rejects a negative record count',
     'a count of −1',
     () => edited(batch(), (bytes) => bytes.writeInt32BE(-1, RECORDS_COUNT_OFFSET)),
     'INVALID_RECORD',
   ),
   refused(
-    'a count is held against the bytes that are there',
+    'Produce rejects a record count larger than the batch can hold',
     'a count of 2^31−1',
     () =>
       edited(batch(), (bytes) => {
@@ -174,67 +169,68 @@ const batches: readonly Input[] = [
     'INVALID_RECORD',
   ),
   refused(
-    'clients do not write control batches',
+    'Produce rejects a control batch',
     'a control batch',
     () => batch({ isControl: true }),
     'INVALID_RECORD',
   ),
   refused(
-    'a producer id comes with a sequence',
+    'Produce rejects a producer ID without a sequence number',
     'a producer id, sequence −1',
     () => batch({ producerId: 1, producerEpoch: 0 }),
     'INVALID_RECORD',
   ),
   refused(
-    'a record is no longer than its batch',
-    'a length of 63 over 12 bytes',
+    'Produce rejects a record longer than its batch',
+    'a record length of 63 with 12 bytes left',
     () => edited(batch(), (bytes) => bytes.writeUInt8(126, 61)),
     'INVALID_RECORD',
   ),
   refused(
-    'a record has no fewer than zero headers',
+    'Produce rejects a negative header count',
     'a header count of −1',
     () => batchOver(Buffer.from('0c 00 00 00 01 01 01'.replaceAll(' ', ''), 'hex')),
     'INVALID_RECORD',
   ),
   refused(
-    'a header has a key',
-    'a header key of −1',
+    'Produce rejects a null header key',
+    'a header key length of −1',
     () => batchOver(Buffer.from('10 00 00 00 01 01 02 01 01'.replaceAll(' ', ''), 'hex')),
     'INVALID_RECORD',
   ),
   refused(
-    'a batch that is cut short is none',
+    'Produce rejects a truncated batch',
     'all but the last byte',
     () => batch().subarray(0, -1),
     'INVALID_RECORD',
   ),
   refused(
-    'a flipped bit is found by the checksum',
+    'the CRC detects a flipped bit',
     'one bit flipped',
     () => flipped(batch(), -1),
     'CORRUPT_MESSAGE',
   ),
   refused(
-    'a wrong checksum is found',
-    'one bit of the checksum',
+    'Produce rejects a wrong CRC',
+    'one bit of the CRC flipped',
     () => flipped(batch(), CRC_OFFSET),
     'CORRUPT_MESSAGE',
   ),
   refused(
-    'an unknown message format is corrupt',
+    'Produce rejects an unknown message format as corrupt',
     'magic 3',
     () => put(batch(), MAGIC_OFFSET, 3),
     'CORRUPT_MESSAGE',
   ),
   ...[-1, 13, 14, 48, 49].map((length) =>
     refused(
-      `a batch of length ${length} is corrupt`,
+      `Produce rejects a batch length of ${length} as corrupt`,
       `a batch length of ${length}`,
       () => {
         const bytes = batch()
         bytes.writeInt32BE(length, BATCH_LENGTH_OFFSET)
-        // What follows is read as the next batch: of length 0 then, whatever the time is.
+        // The broker reads the remaining bytes as the next batch. Zero them so that its length does not depend on
+        // the timestamp.
         return length < 0 ? bytes : bytes.fill(0, LOG_OVERHEAD + length)
       },
       'CORRUPT_MESSAGE',
@@ -244,7 +240,7 @@ const batches: readonly Input[] = [
 
 const compressed: readonly Input[] = [
   refused(
-    'zstd is younger than version 7',
+    'Produce before v7 rejects zstd',
     'v6, zstd',
     () => batch({ codec: CODEC_ZSTD }),
     'UNSUPPORTED_COMPRESSION_TYPE',
@@ -252,7 +248,7 @@ const compressed: readonly Input[] = [
   ),
   ...[5, 6, 7].map((codec) =>
     refused(
-      `nobody knows compression type ${codec}`,
+      `Produce rejects unknown compression type ${codec}`,
       `compression type ${codec}`,
       () => batchOver(Buffer.alloc(20), codec),
       'UNKNOWN_SERVER_ERROR',
@@ -260,21 +256,21 @@ const compressed: readonly Input[] = [
   ),
   ...[1, 2, 3, 4].map((codec) =>
     refused(
-      `garbage under a right checksum is refused for compression type ${codec}`,
+      `Produce rejects invalid compressed data with a valid CRC for compression type ${codec}`,
       `compression type ${codec}, garbage`,
       () => batchOver(Buffer.from('this is not what it seems'), codec),
       'UNKNOWN_SERVER_ERROR',
     ),
   ),
   refused(
-    'a batch may grow a thousandfold when it is decompressed',
+    'Produce accepts a compression ratio of 1,000',
     'gzip, a value of 20 MiB of zeroes',
     () => zeroes(20),
     'NONE',
   ),
   {
     ...refused(
-      'a batch that grows beyond 128 MiB is too large',
+      'Produce rejects a batch that decompresses to more than 128 MiB',
       'gzip, a value of 130 MiB of zeroes',
       () => zeroes(130),
       'MESSAGE_TOO_LARGE',
@@ -286,7 +282,7 @@ const compressed: readonly Input[] = [
 const limits: readonly Input[] = [
   refusedBy(
     { 'cleanup.policy': 'compact' },
-    'a compacted topic wants keys',
+    'a compacted topic rejects a record without a key',
     'the second of two records without a key',
     () =>
       batchOf({}, [
@@ -297,49 +293,52 @@ const limits: readonly Input[] = [
   ),
   refusedBy(
     { 'max.message.bytes': '1000' },
-    'a batch over max.message.bytes is too large',
+    'Produce rejects a batch larger than max.message.bytes',
     '2,000 bytes, 1,000 allowed',
     () => batch({}, ['x'.repeat(2000)]),
     'MESSAGE_TOO_LARGE',
   ),
   refusedBy(
     { 'segment.bytes': '1048576', 'max.message.bytes': '3000000' },
-    'a batch over segment.bytes fits in no segment',
+    'Produce rejects a batch larger than segment.bytes',
     '1.1 MB, segments of 1 MiB',
     () => batch({}, ['x'.repeat(1_100_000)]),
     'RECORD_LIST_TOO_LARGE',
   ),
   refusedBy(
     { 'message.timestamp.before.max.ms': '60000' },
-    'a timestamp that is too old is refused',
+    'Produce rejects a timestamp too far in the past',
     'from an hour ago, a minute allowed',
     () => batchOf({}, [{ key: null, value: null, timestamp: Date.now() - 3_600_000 }]),
     'INVALID_TIMESTAMP of record 0',
   ),
   refusedBy(
     { 'message.timestamp.after.max.ms': '60000' },
-    'a timestamp that is too far ahead is refused',
+    'Produce rejects a timestamp too far in the future',
     'from an hour ahead, a minute allowed',
     () => batchOf({}, [{ key: null, value: null, timestamp: Date.now() + 3_600_000 }]),
     'INVALID_TIMESTAMP of record 0',
   ),
   refusedBy(
     {},
-    'a producer may say LogAppendTime, and is not believed',
+    'a LogAppendTime flag set by the producer is ignored',
     'timestamp type LogAppendTime',
     () => batch({ timestampType: LOG_APPEND_TIME }),
     'NONE',
   ),
   refusedBy(
     { 'min.insync.replicas': '2' },
-    'min.insync.replicas counts no more replicas than a partition has',
+    'min.insync.replicas is capped at the replication factor',
     'acks all, min.insync.replicas 2, one replica',
     batch,
     'NONE',
   ),
 ]
 
-/** Batches of one producer to one partition, one after another; told is what came of the last. */
+/**
+ * An input that sends several batches from one producer to one partition, in order. Its outcome is that of the last
+ * batch.
+ */
 function sequence(
   name: string,
   sent: string,
@@ -368,9 +367,9 @@ function sequence(
   }
 }
 
-/** Apache Kafka has none to give for a moment after its start. */
+/** Retries InitProducerId, because Apache Kafka cannot allocate producer IDs just after startup. */
 function newProducerId(to: Peer): Promise<number> {
-  return eventually('a producer id is given', async () => {
+  return eventually('InitProducerId succeeds', async () => {
     const answer = await to.ask('InitProducerId', 4, { transactionalId: null })
     return answer === CLOSED || answer['errorCode'] !== 0 ? undefined : Number(answer['producerId'])
   })
@@ -378,7 +377,7 @@ function newProducerId(to: Peer): Promise<number> {
 
 const sequences: readonly Input[] = [
   sequence(
-    'a gap in the sequence is refused',
+    'a gap in sequence numbers is rejected',
     '0, 1, then 5',
     [
       [0, 0, 1],
@@ -388,7 +387,7 @@ const sequences: readonly Input[] = [
     'OUT_OF_ORDER_SEQUENCE_NUMBER',
   ),
   sequence(
-    'a repeated batch is told its first offset',
+    'a duplicate batch returns its original offset',
     '0–1, 2, 3, 4, 5, then 2 again',
     [
       [0, 0, 2],
@@ -401,7 +400,7 @@ const sequences: readonly Input[] = [
     'NONE at 2',
   ),
   sequence(
-    'a batch that was repeated too late is out of order',
+    'a duplicate older than the last five batches is rejected as out of order',
     '0 to 5, then 0 again',
     [
       [0, 0, 1],
@@ -415,7 +414,7 @@ const sequences: readonly Input[] = [
     'OUT_OF_ORDER_SEQUENCE_NUMBER',
   ),
   sequence(
-    'an older epoch is fenced',
+    'an older producer epoch is fenced',
     'epoch 1, then epoch 0',
     [
       [1, 0, 1],
@@ -424,7 +423,7 @@ const sequences: readonly Input[] = [
     'INVALID_PRODUCER_EPOCH',
   ),
   sequence(
-    'a new epoch begins at sequence 0',
+    'a new producer epoch must start at sequence 0',
     'epoch 0, then epoch 1 at 7',
     [
       [0, 0, 1],
@@ -433,13 +432,13 @@ const sequences: readonly Input[] = [
     'OUT_OF_ORDER_SEQUENCE_NUMBER',
   ),
   sequence(
-    'a producer whose state is gone goes on at its own sequence',
+    'a producer without state on the broker may start at any sequence',
     '7 to 14 on an empty partition',
     [[0, 7, 8]],
     'NONE at 0',
   ),
   sequence(
-    'order is kept from where such a producer went on',
+    'duplicates are detected after a producer starts at a non-zero sequence',
     '7 to 14, 15 and 16, 7 to 14 again',
     [
       [0, 7, 8],
@@ -449,7 +448,7 @@ const sequences: readonly Input[] = [
     'NONE at 0',
   ),
   sequence(
-    'a gap behind where it went on is refused',
+    'a gap is rejected after a producer starts at a non-zero sequence',
     '7 to 14, then 20',
     [
       [0, 7, 8],
@@ -458,7 +457,7 @@ const sequences: readonly Input[] = [
     'OUT_OF_ORDER_SEQUENCE_NUMBER',
   ),
   sequence(
-    'a refused batch does not move the sequence',
+    'a rejected batch does not advance the sequence',
     '7 to 14, 20, then 15',
     [
       [0, 7, 8],
@@ -479,7 +478,7 @@ function put(bytes: Buffer, at: number, value: number): Buffer {
   return bytes
 }
 
-/** One message of an old format, without a key or a value. */
+/** Builds one message in a legacy format (v0 or v1), with a null key and value. */
 function legacy(magic: number): Buffer {
   const bytes = Buffer.alloc(12 + 14 + 8 * magic)
   bytes.writeInt32BE(bytes.length - 12, 8)

@@ -10,13 +10,13 @@ const MS_MAX = 2_147_483_647
 
 interface Asked {
   readonly version?: number
-  /** Fields of the request. */
+  /** Overrides for the top-level fields of the request. */
   readonly request?: JsonObject
   readonly topic?: JsonObject
   readonly partition?: JsonObject
 }
 
-/** A Fetch from a topic with one record in it. */
+/** An input that fetches from a topic containing one record. */
 function fetching(name: string, sent: string, asked: Asked, expected: string): Input {
   return { name, sent, expected, send: async (to) => outcomeOf(await fetch(to, asked)) }
 }
@@ -29,54 +29,54 @@ async function fetch(to: Peer, { version = 12, ...asked }: Asked): Promise<JsonO
   return to.ask('Fetch', version, { maxBytes: 1000, topics, ...asked.request })
 }
 
-/** The topic, with a record at offset 0 and no other. */
+/** Returns a topic that contains exactly one record, at offset 0. */
 async function written(to: Peer): Promise<Target> {
   const target = await to.target({}, 'read')
   const [producerId, producerEpoch, baseSequence] = [1_000_000, 0, 0]
-  // Sent again, it is known to be there.
+  // The batch is idempotent, so sending it again does not add a record.
   await to.produce(batch({ producerId, producerEpoch, baseSequence }), { topic: target.name })
   return target
 }
 
 const fetches: readonly Input[] = [
   fetching(
-    'an offset past the end is out of range',
+    'Fetch rejects an offset past the log end',
     'offset 5 of 1',
     { partition: { fetchOffset: 5 } },
     'OFFSET_OUT_OF_RANGE',
   ),
   fetching(
-    'an offset below zero is out of range',
+    'Fetch rejects a negative offset',
     'offset −5',
     { partition: { fetchOffset: -5 } },
     'OFFSET_OUT_OF_RANGE',
   ),
   fetching(
-    'an offset that no log reaches is out of range, and not the end of the connection',
-    'the largest long',
+    'Fetch rejects the largest int64 offset without closing the connection',
+    'the largest int64',
     { partition: { fetchOffset: 2n ** 63n - 1n } },
     'OFFSET_OUT_OF_RANGE',
   ),
   fetching(
-    'a reader without a leader epoch is served, whatever it says instead',
+    'Fetch treats any negative leader epoch as absent',
     'leader epoch −2',
     { partition: { currentLeaderEpoch: -2 } },
     'NONE',
   ),
   fetching(
-    'a leader epoch of the future is unknown',
+    "Fetch rejects a leader epoch newer than the leader's",
     'leader epoch 9',
     { partition: { currentLeaderEpoch: 9 } },
     'UNKNOWN_LEADER_EPOCH',
   ),
   fetching(
-    'a fetch session that nobody began is not found',
+    'Fetch rejects an unknown session ID',
     'session 4711, epoch 1',
     { request: { sessionId: 4711, sessionEpoch: 1 } },
     'FETCH_SESSION_ID_NOT_FOUND',
   ),
   {
-    name: 'a fetch session knows its epoch',
+    name: 'Fetch rejects a wrong session epoch',
     sent: 'epoch 7 instead of 1',
     expected: 'INVALID_FETCH_SESSION_EPOCH',
     send: async (to) => {
@@ -88,11 +88,11 @@ const fetches: readonly Input[] = [
     },
   },
   {
-    name: 'a fetch session does not go over to another topic of the same name',
-    sent: 'epoch 1, the topic deleted and made anew',
+    name: 'a fetch session rejects a recreated topic with the same name',
+    sent: 'epoch 1, the topic deleted and recreated',
     expected: 'INCONSISTENT_TOPIC_ID',
     send: async (to) => {
-      const name = 'made-anew'
+      const name = 'recreated'
       const { topicId } = await to.topic(name)
       const partitions = [{ partition: 0, partitionMaxBytes: 1000 }]
       const topics = [{ topicId, partitions }]
@@ -108,68 +108,68 @@ const fetches: readonly Input[] = [
     },
   },
   fetching(
-    'a topic id of no topic is unknown to readers',
-    'v13, an id of no topic',
+    'Fetch rejects an unknown topic ID',
+    'v13, an unknown topic ID',
     { version: 13, topic: { topicId: NO_TOPIC } },
     'UNKNOWN_TOPIC_ID',
   ),
   fetching(
-    'a topic that nobody made cannot be read',
+    'Fetch rejects an unknown topic',
     'no such topic',
     { topic: { topic: 'no-such-topic' } },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   fetching(
-    'a partition past the last one cannot be read',
+    'Fetch rejects an unknown partition',
     'partition 7 of 1',
     { partition: { partition: 7 } },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   fetching(
-    'a partition below zero cannot be read',
+    'Fetch rejects a negative partition',
     'partition −1',
     { partition: { partition: -1 } },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   fetching(
-    'a replica that is none cannot copy',
+    'Fetch rejects a replica ID that is not a replica of the partition',
     'replica 5',
     { request: { replicaId: 5 } },
     'NOT_LEADER_OR_FOLLOWER',
   ),
   fetching(
-    'there is no isolation level 7',
+    'Fetch rejects an unknown isolation level',
     'isolation level 7',
     { request: { isolationLevel: 7 } },
     'UNKNOWN_SERVER_ERROR',
   ),
   fetching(
-    'a limit is not below zero',
+    'Fetch rejects a negative max bytes',
     'max bytes −1',
     { request: { maxBytes: -1 } },
     'UNKNOWN_SERVER_ERROR',
   ),
   fetching(
-    'a fetch that has something does not wait',
+    'Fetch responds immediately if records are available',
     'a wait of 2^31−1 ms for one byte',
     { request: { maxWaitMs: MS_MAX, minBytes: 1 } },
     'NONE',
   ),
   fetching(
-    'a fetch that fails does not wait',
+    'Fetch responds immediately on an error',
     'a wait of 2^31−1 ms at offset 5 of 1',
     { request: { maxWaitMs: MS_MAX, minBytes: 1 }, partition: { fetchOffset: 5 } },
     'OFFSET_OUT_OF_RANGE',
   ),
   fetching(
-    'a wait below zero is none',
+    'Fetch with a negative max wait responds immediately',
     'a wait of −1 ms at the end',
     { request: { maxWaitMs: -1, minBytes: 1 }, partition: { fetchOffset: 1 } },
     'NONE',
   ),
 ]
 
-/** A ListOffsets for the same topic. */
+/** An input that sends ListOffsets for a topic containing one record. */
 function listing(name: string, sent: string, asked: Asked, expected: string): Input {
   return {
     name,
@@ -192,50 +192,50 @@ const twice = { partitions: [{ timestamp: -1 }, { timestamp: -1 }] }
 
 const lists: readonly Input[] = [
   listing(
-    'a partition is asked for its offset once',
+    'ListOffsets rejects a partition listed twice',
     'partition 0 twice',
     { topic: twice },
     'INVALID_REQUEST',
   ),
   listing(
-    'a topic that nobody made has no offsets',
+    'ListOffsets rejects an unknown topic',
     'no such topic',
     { topic: { name: 'no-such-topic' } },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   listing(
-    'there is no time −99',
+    'ListOffsets rejects an unknown special timestamp',
     'time −99',
     { partition: { timestamp: -99 } },
     'UNSUPPORTED_VERSION',
   ),
   listing(
-    'the largest timestamp is younger than version 7',
+    'ListOffsets before v7 rejects MAX_TIMESTAMP',
     'v6, time −3',
     { version: 6, partition: { timestamp: -3 } },
     'UNSUPPORTED_VERSION',
   ),
   listing(
-    'a leader epoch of the future has no offsets',
+    "ListOffsets rejects a leader epoch newer than the leader's",
     'leader epoch 9',
     { partition: { currentLeaderEpoch: 9 } },
     'UNKNOWN_LEADER_EPOCH',
   ),
   listing(
-    'a leader epoch of the past has no offsets',
+    "ListOffsets rejects a leader epoch older than the leader's",
     'leader epoch −2',
     { partition: { currentLeaderEpoch: -2 } },
     'FENCED_LEADER_EPOCH',
   ),
   listing(
-    'offsets have no isolation level 7',
+    'ListOffsets rejects an unknown isolation level',
     'isolation level 7',
     { request: { isolationLevel: 7 } },
     'UNKNOWN_SERVER_ERROR',
   ),
 ]
 
-/** An OffsetForLeaderEpoch for the same topic. */
+/** An input that sends OffsetForLeaderEpoch for a topic containing one record. */
 function epochEnd(name: string, sent: string, asked: Asked, expected: string): Input {
   return {
     name,
@@ -251,19 +251,19 @@ function epochEnd(name: string, sent: string, asked: Asked, expected: string): I
 
 const epochs: readonly Input[] = [
   epochEnd(
-    'a topic that nobody made has no epochs',
+    'OffsetForLeaderEpoch rejects an unknown topic',
     'no such topic',
     { topic: { topic: 'no-such-topic' } },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
   epochEnd(
-    'whoever is ahead of the leader is told so',
+    "OffsetForLeaderEpoch rejects a current leader epoch newer than the leader's",
     'current epoch 9',
     { partition: { currentLeaderEpoch: 9 } },
     'UNKNOWN_LEADER_EPOCH',
   ),
   epochEnd(
-    'an epoch of the future has no end',
+    'OffsetForLeaderEpoch returns no error for a future epoch',
     'epoch 9',
     { partition: { leaderEpoch: 9 } },
     'NONE',

@@ -3,7 +3,10 @@ import type { Input } from './input.ts'
 
 const voter = { clusterId: null, voterId: 70, voterDirectoryId: 'LXhJPt2FVoAU9poXTy9PZw' }
 
-/** No row names an endpoint, so nothing is dialled. */
+/**
+ * Builds one input per version of AddRaftVoter and RemoveRaftVoter. No input lists an endpoint, so the node opens
+ * no connections.
+ */
 function changes(name: string, sent: string, expected: string, fields: JsonObject): Input[] {
   const added = { timeoutMs: 1000, listeners: [] }
   return (
@@ -20,12 +23,12 @@ function changes(name: string, sent: string, expected: string, fields: JsonObjec
   }))
 }
 
-/** Changes of the quorum that nobody should ask a broker for. */
+/** Invalid requests to change the voters of the KRaft quorum, sent to a broker. */
 export const voterInputs: readonly Input[] = [
-  ...changes('for another cluster is refused', 'another clusterId', 'INCONSISTENT_CLUSTER_ID', {
+  ...changes('rejects the ID of another cluster', 'another clusterId', 'INCONSISTENT_CLUSTER_ID', {
     clusterId: 'kqOKPINjT-yTfHZBQ4Vb9w',
   }),
-  ...changes('without a directory is refused', '16 zero bytes as directory', 'INVALID_REQUEST', {
+  ...changes('rejects a zero directory ID', '16 zero bytes as directory ID', 'INVALID_REQUEST', {
     voterDirectoryId: 'AAAAAAAAAAAAAAAAAAAAAA',
   }),
 ]

@@ -60,7 +60,10 @@ const creations: JsonObject[] = [
   { host: '' },
 ]
 
-/** Filters and invalid ACLs: a line for each request, with what differs from a plain one. */
+/**
+ * Sends ACL requests with various filters and invalid ACLs. Returns one line per request: the fields that differ
+ * from the base request, and the result.
+ */
 export async function aclRequests(server: SecuredServer): Promise<string[]> {
   const create = (acls: JsonObject[]): Promise<Answered> =>
     server.asSuperUser('CreateAcls', 3, { creations: acls })
@@ -87,7 +90,7 @@ function lineOf(api: string, asked: JsonObject, answer: Answered): string {
   const codes = errorCodesOf(answer)
   if (codes.length === 0)
     return [head, 'ok', ...(valuesOf(answer, /^resourceName$/) as string[]).sort()].join(' ')
-  // Only Samsa gives a reason with that code.
+  // Skip the message for UNKNOWN_SERVER_ERROR: Samsa sets one and Apache Kafka does not.
   const messages =
     codes[0] === ErrorCode.UNKNOWN_SERVER_ERROR ? [] : valuesOf(answer, /^errorMessage$/)
   return [head, codes.length, errorName(codes[0]!), ...(messages as string[]).slice(0, 1)].join(' ')

@@ -7,7 +7,7 @@ import { ABSENT, KNOWN, type Row, rows } from './rows.table.ts'
 import { errorCodesOf, type Role, type SecuredServer, valuesOf } from './secured-server.ts'
 import { users } from './users.ts'
 
-/** Every API that Samsa serves, with the kind of listener. */
+/** Every API that Samsa serves, with the type of listener that serves it. */
 export const servedApis: readonly {
   role: Role
   api: string
@@ -32,9 +32,9 @@ const FRESH = 'fresh'
 const NO_OPERATIONS = -(2 ** 31)
 
 /**
- * Sends every row as every user in its newest version, to each kind of listener that serves it. A block has the
- * answer to the user without rights, then the users that got another. The user without rights also sends the
- * oldest version, which is listed where its answer differs.
+ * Sends every row's request as every user, in the newest version, to each listener type that serves it. Each output
+ * block starts with the result for the user without ACLs, followed by the users that got a different result. The
+ * user without ACLs also sends the oldest version, which is listed if its result differs.
  */
 export async function rightsMatrix(server: SecuredServer): Promise<string[]> {
   const known = await server.prepare()
@@ -82,7 +82,7 @@ function blockOf(asking: readonly string[], cells: readonly string[]): string {
   return [cells[0], ...others.map(([cell, same]) => `  ${cell}: ${same.join(' ')}`)].join('\n')
 }
 
-/** Errors, authorized operations, and whether the answer names something that exists. */
+/** Summarizes a response: its errors, its authorized operations, and whether it names an existing resource. */
 function summaryOf(answer: Answered): string {
   if (answer === CLOSED) return CLOSED
   const errors = errorCodesOf(answer).map(errorName).join(' ')

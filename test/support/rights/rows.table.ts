@@ -4,23 +4,23 @@ import { batch } from '../inputs/batches.ts'
 import { frameOf } from '../schema-client.ts'
 import type { Names } from '../versions/requests.ts'
 
-/** The name of a topic, a group and a token's owner that exist. */
+/** Name shared by an existing topic, an existing group and the owner of a delegation token. */
 export const KNOWN = 'known'
-/** A name of nothing, and an id of nothing. */
+/** A name and a topic ID that do not exist. */
 export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw' }
 
-/** A request that every user sends. It leaves unchanged what other cells depend on. */
+/** A request that every user sends. It must not change state that other cells of the matrix depend on. */
 export interface Row {
   readonly api: string
   readonly label?: string
-  /** Sent once for each: a name that exists (the default), one that does not, or a topic made for the user. */
+  /** The request is sent once per target: an existing name (the default), a missing name, or a newly created topic. */
   readonly targets?: readonly ('known' | 'absent' | 'fresh')[]
-  /** In place of those of `filledRequest`, as far as a version has them. */
+  /** Overrides for the fields of `filledRequest`. Fields that a version lacks are dropped. */
   readonly fields?: (names: Names) => JsonObject
-  /** Where the API is served by both. */
+  /** Restricts the row to one listener type, for APIs that both brokers and controllers serve. */
   readonly only?: 'broker' | 'controller'
   readonly versionMin?: number
-  /** Users that are left out, since Samsa refuses transactions to them as well. */
+  /** Users to skip: their ACLs allow transactions, but Samsa rejects transactions for all users. */
   readonly without?: RegExp
 }
 
@@ -71,14 +71,14 @@ export const rows: readonly Row[] = [
     without: /^transactionalId_write/,
     fields: (names) => producing(names, transactional()),
   },
-  // CVE-2018-17196: a later batch must not slip past the check of the transactional id.
+  // CVE-2018-17196: a later batch must not bypass the authorization check of the transactional ID.
   {
     api: 'Produce',
     label: 'second batch transactional',
     fields: (names) => producing(names, batch(), transactional()),
   },
   { api: 'Fetch', only: 'broker', targets: both },
-  // CVE-2018-1288: a replica id is a claim that takes ClusterAction.
+  // CVE-2018-1288: fetching with a replica ID requires the ClusterAction permission.
   {
     api: 'Fetch',
     only: 'broker',
@@ -208,7 +208,8 @@ export const rows: readonly Row[] = [
   },
   { api: 'RenewDelegationToken' },
   { api: 'ExpireDelegationToken' },
-  // Apache Kafka's controllers advertise this and DescribeUserScramCredentials, and have no handler for them.
+  // Apache Kafka's controllers advertise DescribeDelegationToken and DescribeUserScramCredentials but have no
+  // handler for them.
   {
     api: 'DescribeDelegationToken',
     only: 'broker',
@@ -282,7 +283,7 @@ export const rows: readonly Row[] = [
   { api: 'AddRaftVoter', fields: otherCluster },
   { api: 'RemoveRaftVoter', fields: otherCluster },
   { api: 'UpdateRaftVoter', fields: otherCluster },
-  // Last, since a registration stays.
+  // This row comes last because the controller registration is permanent.
   {
     api: 'ControllerRegistration',
     fields: () => ({ controllerId: 99, listeners: [], features: [] }),

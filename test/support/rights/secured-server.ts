@@ -9,7 +9,7 @@ import { aclsOf, type ListenerName, PASSWORD, TOKEN_OWNER, users } from './users
 
 export type Role = 'broker' | 'controller'
 
-/** The values of all fields with a matching name, at any depth. */
+/** Returns the values of all fields whose name matches, at any depth. */
 export function valuesOf(json: Json, name: RegExp): Json[] {
   if (typeof json !== 'object' || json === null) return []
   return Object.entries(json).flatMap(([key, value]) =>
@@ -22,7 +22,7 @@ export const errorCodesOf = (answer: Answered): number[] =>
     .map(Number)
     .filter((code) => code !== 0)
 
-/** Samsa or Apache Kafka, started with `rightsProperties`. */
+/** Sends requests as different users to a Samsa or Apache Kafka server started with `authorizationProperties`. */
 export class SecuredServer implements Disposable {
   readonly #portOf: (listener: ListenerName) => number
   readonly #connections: Map<string, RawConnection> = new Map()
@@ -35,7 +35,7 @@ export class SecuredServer implements Disposable {
   async prepare(): Promise<Names> {
     await this.asSuperUser('CreateAcls', 3, { creations: users.flatMap(aclsOf) })
     await this.as(TOKEN_OWNER, 'broker', 'CreateDelegationToken', 2, {})
-    // A broker that has the topic has all that came before it in the metadata log.
+    // Once the broker has the topic, it has also applied the earlier metadata records: the ACLs and the token.
     const known = await this.createTopic(KNOWN)
     for (const api of ['Produce', 'FindCoordinator', 'OffsetCommit', 'InitProducerId']) {
       const request = {
@@ -72,7 +72,7 @@ export class SecuredServer implements Disposable {
     const connection = this.#connections.get(key) ?? (await this.#logIn(user, role))
     this.#connections.set(key, connection)
     const answer = await askOn(connection, api, version, request)
-    // It may have begun another login.
+    // SaslHandshake may have started a re-authentication, so do not reuse the connection.
     if (api === 'SaslHandshake') {
       connection.close()
       this.#connections.delete(key)
@@ -91,7 +91,8 @@ export class SecuredServer implements Disposable {
     await askOn(connection, 'SaslHandshake', 1, { mechanism: 'PLAIN' })
     const authBytes = Buffer.from(`\0${user}\0${PASSWORD}`).toString('base64')
     const answer = await askOn(connection, 'SaslAuthenticate', 2, { authBytes })
-    if (errorCodesOf(answer).length > 0) throw new Error(`${user} cannot log in`)
+    if (errorCodesOf(answer).length > 0)
+      throw new Error(`SASL authentication failed for user ${user}`)
     return connection
   }
 

@@ -31,7 +31,7 @@ const operationsOf: Readonly<Record<ResourceType, readonly Operation[]>> = {
   user: ['createTokens', 'describeTokens'],
 }
 
-/** The columns of the matrix. A user's name lists its ACLs, with `-` between them. */
+/** The users that form the columns of the authorization matrix. Each name lists the user's ACLs, separated by `-`. */
 export const users: readonly string[] = [
   'none',
   ...Object.entries(operationsOf).flatMap(([type, operations]) =>
@@ -47,10 +47,10 @@ export const users: readonly string[] = [
 ]
 
 export const PASSWORD = 'secret'
-/** Owns a delegation token, and has no ACL. */
+/** A user that owns a delegation token and has no ACLs. */
 export const TOKEN_OWNER = 'known'
 
-/** As CreateAcls takes them; each for all resources of its type. */
+/** Returns a user's ACLs in CreateAcls format. Each ACL covers all resources of its type. */
 export function aclsOf(user: string): JsonObject[] {
   if (user === 'none') return []
   return user.split('-').map((right) => {
@@ -71,11 +71,11 @@ export function aclsOf(user: string): JsonObject[] {
   })
 }
 
-/** The first two are for the super user, the others for logins. */
+/** The first two listeners are for the super user. The other two require SASL authentication. */
 export const listenerNames = ['PLAINTEXT', 'CONTROLLER', 'USERS', 'CONTROLLER_USERS'] as const
 export type ListenerName = (typeof listenerNames)[number]
 
-/** The same for Samsa and Apache Kafka. */
+/** Server properties for the authorization tests, valid for both Samsa and Apache Kafka. */
 export function rightsProperties(portOf: (listener: ListenerName) => number): string[] {
   const passwords = [...users, TOKEN_OWNER].map((user) => `user_${user}="${PASSWORD}"`).join(' ')
   const login = `org.apache.kafka.common.security.plain.PlainLoginModule required ${passwords};`

@@ -5,13 +5,16 @@ import { filledRequest } from './requests.ts'
 const TAGS = 20_000
 /** 20,000 as an unsigned varint. */
 const COUNT = Buffer.from([0xa0, 0x9c, 0x01])
-/** Tag 100, which nobody knows, without a value. */
+/** An empty tagged field with the unknown tag 100. */
 const TAG = Buffer.from([0x64, 0x00])
 
-/** Size, header 1 and the client id `test`. */
+/** Length of the size prefix plus request header v1 with the client ID `test`. */
 const HEADER_BYTES = 18
 
-/** A request without its last byte, and a size that says so; undefined where a version has no fields. */
+/**
+ * Builds a request with its last byte removed and the size prefix adjusted. Returns undefined if the version has no
+ * fields.
+ */
 export function cutShort(api: string, version: number): Buffer | undefined {
   const names = { text: 'nobody', topicId: ZERO_UUID }
   const whole = frameOf(api, version, filledRequest(api, version, names))
@@ -26,14 +29,14 @@ function resized(bytes: Uint8Array): Buffer {
 }
 
 /**
- * A request that is well formed and holds more than a node is willing to build. Undefined for versions
- * without tagged fields, where that takes megabytes.
+ * Builds a well-formed request with more tagged fields than a node will decode. Returns undefined for versions
+ * without tagged fields, which need megabytes to reach the limit.
  */
 export function tooManyTags(api: string, version: number): Buffer | undefined {
   const { flexibleSince } = apiOf(api)
   if (flexibleSince === null || version < flexibleSince) return undefined
   const frame = frameOf(api, version, {})
-  // The count of the request's own tagged fields is its last byte.
+  // The last byte of the frame is the count of the request's top-level tagged fields.
   const tags = Array.from({ length: TAGS }, () => TAG)
   return resized(Buffer.concat([frame.subarray(0, -1), COUNT, ...tags]))
 }

@@ -1,18 +1,19 @@
 import { apis, type AnyApi } from '@samsa/protocol'
 
 /**
- * APIs whose answers hang on more than one node and a topic can give: a transaction, a login, a group
- * of a newer protocol, a quorum that changes. Their tests tell a story of their own.
+ * APIs that need more than one node and a topic: transactions, SASL authentication, telemetry or a newer group
+ * protocol. They have separate tests.
  */
 const ofTheirOwn = /Txn|Transactions|^SaslAuth|Telemetry|^(Consumer|Share|Streams)Group|Share/
 /**
- * Of controllers: a quorum that changes, a request in a request, and a controller that nobody can forget. Brokers take
- * AddRaftVoter and RemoveRaftVoter too, but a story has no cluster id, so it would only hear refusals that name the
- * run's own. `inputs/voter-inputs.ts` holds every version of both to Apache Kafka's codes.
+ * Controller APIs that cannot be recorded: they change the quorum, wrap another request or register a controller
+ * permanently. Brokers also accept AddRaftVoter and RemoveRaftVoter, but the generated requests lack the cluster
+ * ID, so the responses would only be errors that quote the run's random cluster ID. `inputs/voter-inputs.ts`
+ * compares every version of both with Apache Kafka's error codes.
  */
 const ofTheQuorum = /RaftVoter|^Vote|QuorumEpoch|^FetchSnapshot|^Envelope|^ControllerRegistration/
 
-/** What `storyOf` is told of, whether Samsa serves it yet or not. */
+/** APIs whose responses `buildTranscript` can record, whether or not Samsa serves them yet. */
 export const recordableApis: readonly AnyApi[] = apis.filter(
   ({ name }) => !ofTheirOwn.test(name) && !ofTheQuorum.test(name),
 )

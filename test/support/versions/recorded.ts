@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 
 const file = new URL('apache-answers.txt', import.meta.url)
 
-/** What Apache Kafka 4.3.1 answered, by API: the lines of `storyOf`. */
+/** Reads the responses recorded from Apache Kafka 4.3.1, by API, in the line format of `buildTranscript`. */
 export function recordedStories(): ReadonlyMap<string, readonly string[]> {
   const stories = new Map<string, string[]>()
   const text = existsSync(file) ? readFileSync(file, 'utf8') : ''

@@ -8,18 +8,18 @@ import {
 import { batch } from '../inputs/batches.ts'
 import { schemaOf } from '../schema-client.ts'
 
-/** What stands where a request names something. */
+/** Values to fill into a request's string, UUID and int64 fields. */
 export interface Names {
   readonly text: string
   readonly topicId: string
-  /** In every int64, whatever its default; left to that where absent. */
+  /** Value for every int64 field. If absent, those fields keep their defaults. */
   readonly long?: bigint
 }
 
-/** Values without which a request would only say that it has no time, or want no answer. */
+/** Overrides for defaults that would make a request time out immediately or get no response. */
 const settings: Readonly<Record<string, Json>> = { timeoutMs: 10_000, acks: 1 }
 
-/** Nothing but defaults, as far as the version has fields. */
+/** Builds a request with default values, except for `timeoutMs` and `acks` if the version has them. */
 export function emptyRequest(api: string, version: number): JsonObject {
   const { fields } = schemaOf(api).request
   const set = Object.entries(settings).filter(
@@ -28,7 +28,7 @@ export function emptyRequest(api: string, version: number): JsonObject {
   return Object.fromEntries(set)
 }
 
-/** One element in each list; names where the schema has texts and ids, defaults everywhere else. */
+/** Builds a request with one element in each array, `names` in the string and UUID fields, and defaults elsewhere. */
 export function filledRequest(api: string, version: number, names: Names): JsonObject {
   return filled(schemaOf(api).request.fields, version, names)
 }
@@ -43,7 +43,7 @@ function filled(fields: Fields, version: number, names: Names): JsonObject {
   return json
 }
 
-/** Undefined where the default shall stand. */
+/** Returns the value to fill into a field, or undefined to keep its default. */
 function valueOf({ type, ...field }: Field, version: number, names: Names): Json | undefined {
   if (type.kind === 'structs') return [filled(type.shape.fields, version, names)]
   if (type.kind === 'struct') return undefined

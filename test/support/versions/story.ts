@@ -4,9 +4,9 @@ import type { Peer } from '../inputs/index.ts'
 import { type Answered, apiOf, CLOSED } from '../schema-client.ts'
 import { emptyRequest, filledRequest } from './requests.ts'
 
-/** Of no topic. */
+/** A topic ID that does not exist. */
 const NO_TOPIC = 'MAAAAAAAQ_-AAAAAAAAAAA'
-/** What differs from one run to the next, or is the machine's. */
+/** Response fields whose values depend on the run or the machine. */
 const ofTheRun = new Set(
   'clusterId host port producerId logAppendTimeMs timestamp memberId logDir totalBytes usableBytes'
     .concat(' clientInstanceId subscriptionId')
@@ -16,8 +16,8 @@ const ofTheRun = new Set(
 const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
 /**
- * Asks one API three things in each of its versions: nothing, about something that is not there, and
- * about something that is. Told as lines, each version with its answer; equal ones in a row together.
+ * Sends three requests in each version of an API: an empty one, one for a missing resource and one for an existing
+ * resource. Returns one line per version with its response, merging consecutive versions with equal responses.
  */
 export async function storyOf(
   peer: Peer,
@@ -25,7 +25,8 @@ export async function storyOf(
   versions: readonly [number, number],
 ): Promise<string[]> {
   const lines: string[] = []
-  // Names of its own: lists then tell nothing of other APIs.
+  // Each API uses its own topic and group name, so that resources created for other APIs can be filtered out of
+  // lists.
   const own = `of-api-${apiOf(api).key}`
   const kinds = {
     nothing: (version: number) => Promise.resolve(emptyRequest(api, version)),
@@ -64,7 +65,7 @@ function textOf(answer: Answered, own: string): string {
   return jsonText(masked(answer, own)).replace(UUIDS, 'UUID')
 }
 
-/** Without what is of this run, what other APIs left behind, and the order of lists. */
+/** Normalizes a response: masks run-specific values, drops resources created for other APIs, and sorts arrays. */
 function masked(json: Json, own: string): Json {
   if (json === null || typeof json !== 'object') return json
   if (Array.isArray(json)) {
@@ -86,7 +87,7 @@ const isSet = (value: Json): boolean => value !== null && value !== '' && value 
 const isKnownId = (value: Json): boolean => value === NO_TOPIC || value === ZERO_UUID
 const idOf = (value: Json): Json => (isKnownId(value) ? value : '…')
 
-/** Topics and groups of other APIs, and the node's own. */
+/** Whether a list item is an internal topic, or a topic or group created for another API. */
 function isOthers(item: Json, own: string): boolean {
   if (item === null || typeof item !== 'object' || Array.isArray(item)) return false
   const name = item['name'] ?? item['groupId'] ?? item['topicName'] ?? item['resourceName'] ?? ''
