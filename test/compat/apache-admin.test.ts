@@ -23,21 +23,21 @@ import { addressOf, BothBrokers, type Outcomes, type Side } from './support/both
 import { comparable } from './support/comparable.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka and its tools are not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
 
 const { net, clock, random, compute } = createNodeDoors()
 const batchTools = createBatchTools(loadNodeAccelerators())
 
-/** `offsets.topic.num.partitions` by default. */
+/** The default of `offsets.topic.num.partitions`. */
 const OFFSETS_PARTITIONS = 50
 
-/** Of all records: alike on both sides, and not so old that retention takes them. */
+/** Timestamp of all records: the same on both brokers, and recent enough to escape retention. */
 const timestamp = BigInt(clock.wallMs())
 
-/** A side with a connection, and a member of group `readers` that has read topic `t`. */
+/** The connections to one broker, and a member of group `readers` that has read topic `t`. */
 interface Asked {
   readonly client: PlainClient
-  /** On the listener for controllers. */
+  /** A connection to the controller listener. */
   readonly controller: PlainClient
   readonly directory: string
   readonly reader: Consumer
@@ -73,7 +73,7 @@ async function prepare(side: Side): Promise<Asked> {
     const { topics } = await client.connection.send(offsetCommitApi, 9, commit)
     return topics[0]?.partitions.every(({ errorCode }) => errorCode === 0) === true || undefined
   })
-  const directory = await eventually('all logs are there', async () => {
+  const directory = await eventually('all partition logs exist', async () => {
     const all = describeLogDirsRequest({ topics: null })
     const [only] = (await client.ask(describeLogDirsApi, all)).results
     const count = only?.topics.reduce((sum, { partitions: logs }) => sum + logs.length, 0)
@@ -98,18 +98,21 @@ const reassign = (...argv: readonly string[]): ToolStep =>
 const plan = ['--reassignment-json-file', 'FOLDER/plan.json']
 
 const tools: readonly (readonly [name: string, step: ToolStep])[] = [
-  ['tells sizes of logs', step('kafka-log-dirs', '--describe', '--topic-list', 't')],
-  ['tells the state of the quorum', step('kafka-metadata-quorum', 'describe', '--status')],
-  ['tells how far voters are', step('kafka-metadata-quorum', 'describe', '--replication')],
-  ['refuses an older metadata.version', step('kafka-features', 'downgrade', '--metadata', '3.9')],
-  ['tells where brokers are', cluster('list-endpoints')],
-  ['refuses to forget a broker that is not there', cluster('unregister', '--id', '9')],
+  ['describes log sizes', step('kafka-log-dirs', '--describe', '--topic-list', 't')],
+  ['describes the quorum status', step('kafka-metadata-quorum', 'describe', '--status')],
+  ['describes quorum replication', step('kafka-metadata-quorum', 'describe', '--replication')],
   [
-    'asks the controller where controllers are',
+    'rejects a downgrade of metadata.version',
+    step('kafka-features', 'downgrade', '--metadata', '3.9'),
+  ],
+  ['lists broker endpoints', cluster('list-endpoints')],
+  ['fails to unregister an unknown broker', cluster('unregister', '--id', '9')],
+  [
+    'lists controller endpoints via the controller',
     { ...cluster(), arguments: ['list-endpoints', '--bootstrap-controller', 'CONTROLLER'] },
   ],
   [
-    'asks the controller for the state of the quorum',
+    'describes the quorum status via the controller',
     {
       ...step('kafka-metadata-quorum'),
       arguments: ['--bootstrap-controller', 'CONTROLLER', 'describe', '--status'],
@@ -121,11 +124,11 @@ const tools: readonly (readonly [name: string, step: ToolStep])[] = [
     step('kafka-leader-election', '--election-type', 'preferred', '--all-topic-partitions'),
   ],
   [
-    'elects no leader where there is one',
+    'skips an unclean election if the partition has a leader',
     step('kafka-leader-election', '--election-type', 'unclean', '--topic', 't', '--partition', '1'),
   ],
   [
-    'plans a move to the only broker',
+    'generates a reassignment to the only broker',
     reassign(
       '--generate',
       '--topics-to-move-json-file',
@@ -134,24 +137,24 @@ const tools: readonly (readonly [name: string, step: ToolStep])[] = [
       '1',
     ),
   ],
-  ['moves partitions to where they are', reassign('--execute', ...plan)],
-  ['finds the move complete', reassign('--verify', ...plan)],
-  ['lists no move under way', reassign('--list')],
-  ['finds no move to cancel', reassign('--cancel', ...plan)],
+  ['reassigns partitions to their current replicas', reassign('--execute', ...plan)],
+  ['verifies that the reassignment is complete', reassign('--verify', ...plan)],
+  ['lists no reassignments in progress', reassign('--list')],
+  ['finds no reassignment to cancel', reassign('--cancel', ...plan)],
   [
-    'refuses a move to a broker that is not there',
+    'rejects a reassignment to an unknown broker',
     reassign('--execute', '--reassignment-json-file', 'FOLDER/away.json'),
   ],
   [
-    'tells producers of a partition',
+    'describes the producers of a partition',
     step('kafka-transactions', 'describe-producers', '--topic', 't', '--partition', '0'),
   ],
   [
-    'forgets offsets of a group',
+    'deletes offsets of a group',
     step('kafka-consumer-groups', '--delete-offsets', '--group', 'kept', '--topic', 't:1'),
   ],
   [
-    'forgets no offsets of topics that are read',
+    'fails to delete offsets of a subscribed topic',
     step('kafka-consumer-groups', '--delete-offsets', '--group', 'readers', '--topic', 't'),
   ],
 ]
@@ -165,7 +168,7 @@ const files: Readonly<Record<string, unknown>> = {
   'away.json': { partitions: [{ topic: 't', partition: 0, replicas: [2] }], version: 1 },
 }
 
-/** Ids, addresses and offsets that the tools of this page print. */
+/** Masks the IDs, addresses and offsets in the output of the tools that this file runs. */
 function ownMasked(toolStep: ToolStep, output: string): string {
   return masked(
     toolStep,
@@ -180,7 +183,7 @@ function ownMasked(toolStep: ToolStep, output: string): string {
   )
 }
 
-describe('Apache Kafka and Samsa answer alike', () => {
+describe('Apache Kafka and Samsa respond identically', () => {
   let both: BothBrokers | undefined
   let asked: Outcomes<Asked> | undefined
 
@@ -203,7 +206,7 @@ describe('Apache Kafka and Samsa answer alike', () => {
     await compute.close()
   })
 
-  test.for(questions)('asked for %s, in every version', async ([, question], { skip }) => {
+  test.for(questions)('to requests for %s, in every version', async ([, question], { skip }) => {
     skip(kit === undefined, reason)
     if (asked === undefined) throw new Error(reason)
     const answersOf = async ({ client, directory }: Asked) =>
@@ -211,15 +214,18 @@ describe('Apache Kafka and Samsa answer alike', () => {
     expect(await answersOf(asked.ours)).toEqual(await answersOf(asked.theirs))
   })
 
-  test.for(controllerQuestions)('asked for %s as controllers', async ([, question], { skip }) => {
-    skip(kit === undefined, reason)
-    if (asked === undefined) throw new Error(reason)
-    const answersOf = async ({ controller, directory }: Asked) =>
-      (await question(controller, directory)).map(comparable)
-    expect(await answersOf(asked.ours)).toEqual(await answersOf(asked.theirs))
-  })
+  test.for(controllerQuestions)(
+    'to requests for %s on the controller listener',
+    async ([, question], { skip }) => {
+      skip(kit === undefined, reason)
+      if (asked === undefined) throw new Error(reason)
+      const answersOf = async ({ controller, directory }: Asked) =>
+        (await question(controller, directory)).map(comparable)
+      expect(await answersOf(asked.ours)).toEqual(await answersOf(asked.theirs))
+    },
+  )
 
-  test('about APIs and features that both have, in every version of ApiVersions', async ({
+  test('about the APIs and features that both support, in every version of ApiVersions', async ({
     skip,
   }) => {
     skip(kit === undefined, reason)
@@ -243,7 +249,7 @@ describe('Apache Kafka and Samsa answer alike', () => {
     }
   })
 
-  test('through our own admin client, item by item', async ({ skip }) => {
+  test('through Samsa’s admin client, item by item', async ({ skip }) => {
     skip(kit === undefined, reason)
     if (both === undefined) throw new Error(reason)
     const { theirs, ours } = await both.each(({ bootstrap }) =>
@@ -252,7 +258,7 @@ describe('Apache Kafka and Samsa answer alike', () => {
     expect(comparable(ours)).toEqual(comparable(theirs))
   })
 
-  test('through a tool that describes features, about those that both have', async ({ skip }) => {
+  test('through kafka-features describe, for the features that both support', async ({ skip }) => {
     skip(kit === undefined, reason)
     if (both === undefined) throw new Error(reason)
     const describing = step('kafka-features', 'describe')
@@ -263,7 +269,7 @@ describe('Apache Kafka and Samsa answer alike', () => {
     expect(ours.output).toMatch(/metadata\.version .* FinalizedVersionLevel: 4\.3-IV0/)
   })
 
-  test('through a tool that compares replicas over and over', async ({ skip }) => {
+  test('through kafka-replica-verification', async ({ skip }) => {
     skip(kit === undefined, reason)
     if (kit === undefined || both === undefined) throw new Error(reason)
     const verifies = ({ bootstrap }: Side): Promise<string> => {

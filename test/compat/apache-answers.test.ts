@@ -11,8 +11,8 @@ import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from '../support/free-ports.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
-/** Where Apache Kafka keeps silent, it is not waited for. */
+const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
+/** Marks inputs to which Apache Kafka sends no response. These are not sent, to avoid the wait. */
 const SILENCE = 'no answer'
 
 let folder: string | undefined
@@ -32,7 +32,7 @@ afterAll(async () => {
   if (folder !== undefined) await rm(folder, { recursive: true, force: true })
 })
 
-test('the recorded answers to every version are Apache Kafka’s', async ({ skip }) => {
+test('the recorded responses for every API version match Apache Kafka’s', async ({ skip }) => {
   skip(kit === undefined, reason)
   const peer = apache
   if (peer === undefined) throw new Error(reason)
@@ -45,7 +45,7 @@ test('the recorded answers to every version are Apache Kafka’s', async ({ skip
   expect(stories).toEqual(recordedStories())
 })
 
-describe('what Samsa answers to bad input is what Apache Kafka answers', () => {
+describe('the expected responses to invalid input match Apache Kafka’s', () => {
   test.for(Object.entries(inputs))('%s', async ([, group], { skip }) => {
     skip(kit === undefined, reason)
     if (apache === undefined) throw new Error(reason)

@@ -4,12 +4,12 @@ import { masked, type ToolStep } from './support/apache-tools.ts'
 import { BothBrokers } from './support/both-brokers.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka and its tools are not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
 
 interface ConfigStep extends ToolStep {
-  /** Lines that are compared; all where absent. */
+  /** Selects the lines to compare. Default: all lines. */
   readonly only?: RegExp
-  /** Leaves out the keys that either node was started with: folders, ports, sizes. */
+  /** Omits the keys that either node was started with, such as directories, ports and sizes. */
   readonly withoutStatic?: true
 }
 
@@ -32,7 +32,7 @@ const metrics = (...argv: readonly string[]): ToolStep => ({
   arguments: ['--bootstrap-server', 'BOOTSTRAP', ...argv],
 })
 
-/** What is altered first is what the steps after it tell of, so that no constant answer passes. */
+/** Later steps describe what earlier steps altered, so that a constant response cannot pass. */
 const story: readonly (readonly [name: string, step: ConfigStep])[] = [
   [
     'alters all brokers',
@@ -42,40 +42,46 @@ const story: readonly (readonly [name: string, step: ConfigStep])[] = [
     'alters one broker',
     alter('brokers', '1', 'log.retention.ms=8000000,log.cleanup.policy=[compact,delete]'),
   ],
-  ['tells what all brokers have', tell('brokers', '--entity-default')],
-  ['tells what one broker has', tell('brokers', '--entity-name', '1')],
+  ['describes the cluster-wide broker defaults', tell('brokers', '--entity-default')],
+  ['describes one broker', tell('brokers', '--entity-name', '1')],
   [
-    'tells every config of a broker',
+    'describes every config of a broker',
     { ...tell('brokers', '--entity-name', '1', '--all'), withoutStatic: true },
   ],
-  ['refuses to change a fixed key', alter('brokers', '1', 'node.id=2')],
-  ['refuses a value that does not fit others', alter('brokers', '1', 'log.retention.ms=0')],
-  ['refuses too many threads at once', alter('brokers', '1', 'num.io.threads=100')],
-  ['takes back what a broker had', alter('brokers', '1', '', 'log.cleanup.policy')],
+  ['rejects a change to a read-only config', alter('brokers', '1', 'node.id=2')],
+  [
+    'rejects a value that conflicts with other configs',
+    alter('brokers', '1', 'log.retention.ms=0'),
+  ],
+  ['rejects too large a change of a thread count', alter('brokers', '1', 'num.io.threads=100')],
+  ['deletes a broker config', alter('brokers', '1', '', 'log.cleanup.policy')],
   ['alters a topic', alter('topics', 't', 'retention.bytes=5000000,flush.ms=9000')],
-  ['tells where a topic’s configs come from', tell('topics', '--entity-name', 't', '--all')],
+  ['describes the sources of a topic’s configs', tell('topics', '--entity-name', 't', '--all')],
   ['alters a group', alter('groups', 'g', 'consumer.session.timeout.ms=50000')],
-  ['refuses what brokers do not allow a group', alter('groups', 'g', 'share.session.timeout.ms=5')],
-  ['tells of all groups', tell('groups')],
-  ['tells every config of a group', tell('groups', '--entity-name', 'g', '--all')],
+  [
+    'rejects a group config outside the broker’s limits',
+    alter('groups', 'g', 'share.session.timeout.ms=5'),
+  ],
+  ['describes all groups', tell('groups')],
+  ['describes every config of a group', tell('groups', '--entity-name', 'g', '--all')],
   ['alters a logger', alter('broker-loggers', '1', 'root=WARN')],
   [
-    'tells the levels of loggers',
+    'describes logger levels',
     { ...tell('broker-loggers', '--entity-name', '1'), only: /^(Dynamic| root=)/ },
   ],
-  ['refuses a logger that is not there', alter('broker-loggers', '1', 'no.such=INFO')],
+  ['rejects an unknown logger', alter('broker-loggers', '1', 'no.such=INFO')],
   [
-    'subscribes to metrics of clients',
+    'creates a client metrics subscription',
     metrics('--alter', '--name', 'm', '--interval', '5000', '--match', 'client_id=a.*'),
   ],
-  ['tells of subscriptions', metrics('--describe')],
-  ['tells of a subscription as a config', tell('client-metrics', '--entity-name', 'm', '--all')],
-  ['refuses a pattern that is none', metrics('--alter', '--name', 'm', '--match', 'client_id=(')],
+  ['describes subscriptions', metrics('--describe')],
+  ['describes a subscription as a config', tell('client-metrics', '--entity-name', 'm', '--all')],
+  ['rejects an invalid pattern', metrics('--alter', '--name', 'm', '--match', 'client_id=(')],
   ['lists subscriptions', metrics('--list')],
-  ['ends a subscription', metrics('--delete', '--name', 'm')],
+  ['deletes a subscription', metrics('--delete', '--name', 'm')],
 ]
 
-/** What is compared of what both printed. */
+/** Reduces both outputs to the lines that are compared. */
 function compared(step: ConfigStep, outputs: readonly string[]): string[] {
   const all = outputs.map((output) => masked(step, output).split('\n'))
   const keyOf = (line: string): string => line.slice(0, line.indexOf('='))
@@ -90,7 +96,7 @@ function compared(step: ConfigStep, outputs: readonly string[]): string[] {
   return all.map((lines) => lines.filter(isCompared).join('\n'))
 }
 
-describe('Apache’s tools tell the same of Samsa’s configurations as of Apache Kafka’s', () => {
+describe('Apache Kafka’s config tools print the same for Samsa as for Apache Kafka', () => {
   let both: BothBrokers | undefined
 
   beforeAll(async () => {

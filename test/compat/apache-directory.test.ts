@@ -24,15 +24,18 @@ import { ToolShell } from './support/tool-shell.ts'
 import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
-/** Exit code of a JVM that a SIGTERM ended in order. */
+/** Exit code of a JVM after a graceful shutdown by SIGTERM. */
 const SIGTERM_OF_JVM = 143
 
-/** The directory's way: Samsa writes, Apache takes over a copy, Samsa takes over what Apache left. */
+/**
+ * The results of a round trip: Samsa writes a data directory, Apache Kafka runs on a copy, then Samsa runs on that
+ * copy.
+ */
 interface Journey {
   readonly story: Story
-  /** What Samsa wrote and nobody else touched. */
+  /** Path of the original directory, which only Samsa has written. */
   readonly written: string
   readonly samsa: View
   readonly samsaExit: number | null
@@ -41,12 +44,12 @@ interface Journey {
   readonly samsaAgain: View
 }
 
-/** One address for all three, since the quorum's voters know the controller by it. */
+/** All three runs use the same address, because the quorum's voter set records the controller's endpoint. */
 function listenersAt(port: number): string {
   return `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
 }
 
-/** The metadata log is cut behind snapshots while the story is written. */
+/** Makes the broker snapshot its metadata log and delete old segments while the test data is written. */
 const snapshots = [
   'metadata.log.max.record.bytes.between.snapshots=2000',
   'metadata.max.retention.bytes=1',
@@ -88,7 +91,7 @@ async function travel(tools: ToolShell, folder: string): Promise<Journey> {
   const views: View[] = []
   let story: Story | undefined
   const look = async (): Promise<void> => {
-    if (story === undefined) throw new Error('there is no story')
+    if (story === undefined) throw new Error('the test data has not been written')
     views.push(await lookAt(place, story, views.length))
   }
   const samsaExit = await onSamsa(written, port, async ({ bootstrap }) => {
@@ -102,7 +105,7 @@ async function travel(tools: ToolShell, folder: string): Promise<Journey> {
   await onSamsa(copy, port, look)
   const [samsa, apache, samsaAgain] = views
   if (story === undefined || samsa === undefined || apache === undefined) throw new Error(reason)
-  if (samsaAgain === undefined) throw new Error('there was no third look')
+  if (samsaAgain === undefined) throw new Error('the third run was not inspected')
   return { story, written, samsa, samsaExit, apache, apacheExit, samsaAgain }
 }
 
@@ -114,7 +117,7 @@ beforeAll(async () => {
 
 afterAll(() => shell?.close())
 
-describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
+describe('a Samsa data directory, moved to Apache Kafka and back', () => {
   let folder: string | undefined
   let journey: Journey | undefined
 
@@ -133,7 +136,7 @@ describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
     return journey
   }
 
-  test('is left cleanly by both', ({ skip }) => {
+  test('is shut down cleanly by both', ({ skip }) => {
     skip(kit === undefined, reason)
     expect(travelled().samsaExit).toBe(0)
     expect(travelled().apacheExit).toBe(SIGTERM_OF_JVM)
@@ -192,7 +195,7 @@ describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
     expect(samsaAgain.offsets).toBe(samsa.offsets)
   })
 
-  test('knows the last batch of an idempotent producer and lets it go on', ({ skip }) => {
+  test('deduplicates an idempotent producer’s last batch and accepts the next ones', ({ skip }) => {
     skip(kit === undefined, reason)
     const { samsa, apache, samsaAgain } = travelled()
     expect(samsa.sequence).toEqual([
@@ -225,7 +228,7 @@ describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
     )
   }
 
-  test('holds segments and indexes that kafka-dump-log finds sound', async ({ skip }) => {
+  test('has segments and indexes that pass kafka-dump-log’s checks', async ({ skip }) => {
     skip(kit === undefined, reason)
     const partitions = /^(orders|codecs|trimmed|rolled|sequenced)-\d+$/
     const logs = await dumpOf(partitions, /\.(log|index|timeindex)$/, '--deep-iteration')
@@ -237,13 +240,13 @@ describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
     const indexes = await dumpOf(partitions, /\.index$/, '--index-sanity-check')
     expectSound(indexes)
     const { lines, files } = indexes
-    // An index without entries has nothing to be checked.
+    // The tool does not check empty indexes.
     expect(lines.filter((line) => line.endsWith(' passed sanity check.'))).toHaveLength(4)
     expect(lines.filter((line) => line.endsWith(' is empty.'))).toHaveLength(files.length - 4)
     expectSound(await dumpOf(partitions, /\.index$/, '--verify-index-only'))
   })
 
-  test('holds producer snapshots that kafka-dump-log reads', async ({ skip }) => {
+  test('has producer snapshots that kafka-dump-log reads', async ({ skip }) => {
     skip(kit === undefined, reason)
     const snapshots = await dumpOf(/^sequenced-0$/, /\.snapshot$/)
     expectSound(snapshots)
@@ -253,7 +256,7 @@ describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
     )
   })
 
-  test('holds groups and offsets that kafka-dump-log decodes', async ({ skip }) => {
+  test('has groups and offsets that kafka-dump-log decodes', async ({ skip }) => {
     skip(kit === undefined, reason)
     const files = /\.(log|index|timeindex)$/
     const offsets = await dumpOf(/^__consumer_offsets-\d+$/, files, '--offsets-decoder')
@@ -263,7 +266,7 @@ describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
     expect(told).toMatch(/"group":"readers"\}\}.*"protocolType":"consumer","generation":1/)
   })
 
-  test('holds a metadata log and snapshots that kafka-dump-log decodes', async ({ skip }) => {
+  test('has a metadata log and snapshots that kafka-dump-log decodes', async ({ skip }) => {
     skip(kit === undefined, reason)
     const metadata = await dumpOf(
       /^__cluster_metadata-0$/,
@@ -273,7 +276,7 @@ describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
     expectSound(metadata)
     const told = metadata.lines.join('\n')
     expect(told).toContain('"type":"TOPIC_RECORD","version":0,"data":{"name":"orders"')
-    // The beginning of the log is gone: all of that is in a snapshot, and Apache went on from it.
+    // The start of the log was deleted, so Apache Kafka must have loaded that metadata from a snapshot.
     expect(metadata.files.some((file) => /\/0{20}\.log$/.test(file))).toBe(false)
     expect(told).toContain('SnapshotFooter')
     expect(told).toContain('"type":"BROKER_REGISTRATION_CHANGE_RECORD"')
@@ -281,11 +284,11 @@ describe('a directory of Samsa, taken over by Apache Kafka and back', () => {
   })
 })
 
-/** Batches that a client sends at once, and how many answers it waits for before the node is killed. */
+/** The number of batches that the client sends at once, and of acknowledgements before the node is killed. */
 const SENT = 2000
 const ACKNOWLEDGED_MIN = 100
 
-/** Kills the node while it is written to; answers how many records it has acknowledged. */
+/** Kills the node during writes. Returns the number of records it acknowledged. */
 async function killWhileWriting(broker: BrokerProcess, topic: string): Promise<number> {
   const client = await PlainClient.open(addressOf(broker.bootstrap))
   const topicName = await client.createTopic(topic, 1)
@@ -302,9 +305,9 @@ async function killWhileWriting(broker: BrokerProcess, topic: string): Promise<n
   return acknowledged
 }
 
-/** The voter's address in such a directory is localhost:9093, where nobody listens here. */
+/** A `samsa dev` directory records the voter's address as localhost:9093, where nothing listens in this test. */
 test(
-  'a directory of samsa dev, killed in the middle of writes, is one that Apache Kafka goes on from, and back',
+  'a samsa dev directory, killed during writes, can be moved to Apache Kafka and back',
   { timeout: MINUTES_5_MS },
   async ({ skip }) => {
     skip(kit === undefined, reason)

@@ -68,17 +68,17 @@ beforeAll(async () => {
 afterAll(() => started.disposeAsync())
 
 beforeEach(({ skip }) => {
-  skip(kit === undefined, 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set')
+  skip(kit === undefined, 'requires Apache Kafka: SAMSA_PEERS_KIT is not set')
 })
 
-test('the recorded matrix of rights is Apache Kafka’s', async () => {
-  // Samsa gets the same requests, so that the tools find the same on both afterwards.
+test('the recorded authorization matrix matches Apache Kafka’s', async () => {
+  // Samsa gets the same requests, so that both brokers have the same state for the tool tests below.
   const [answers] = await Promise.all([rightsAnswers(apache.portOf), rightsAnswers(samsa.portOf)])
   if (process.env['UPDATE_GOLDEN'] !== undefined) await writeFile(recordedRights, answers)
   expect(answers).toBe(await readFile(recordedRights, 'utf8'))
 })
 
-describe('Apache’s tools print the same against Samsa as against Apache Kafka', () => {
+describe('Apache Kafka’s security tools print the same for Samsa as for Apache Kafka', () => {
   test.for(securitySteps)('%s', async ([command, prints]) => {
     const [theirs, ours] = await Promise.all([apache.run(command), samsa.run(command)])
     expect(ours).toEqual(theirs)
@@ -86,7 +86,7 @@ describe('Apache’s tools print the same against Samsa as against Apache Kafka'
   })
 })
 
-/** What the command prints; rejects with its complaint. */
+/** Runs a `samsa` command against Apache Kafka. Resolves with its stdout, or rejects with its error output. */
 async function runSamsa(
   command: string,
   login: Omit<Access, 'authority'>,
@@ -109,7 +109,7 @@ async function runSamsa(
   return (await running).stdout
 }
 
-test('samsa commands reach Apache Kafka with SCRAM and with a certificate, and explain its refusals', async () => {
+test('samsa commands connect to Apache Kafka with SCRAM and with a certificate, and explain its errors', async () => {
   await apache.runAll(
     'kafka-configs --alter --user writer --add-config SCRAM-SHA-512=[password=secret]',
     'kafka-acls --add --allow-principal User:writer --producer --topic notes',

@@ -7,7 +7,7 @@ import { BothBrokers } from './support/both-brokers.ts'
 import { apisIn } from './support/tool-reports.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka and its tools are not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
 
 const bootstrap = ['--bootstrap-server', 'BOOTSTRAP']
 const topics = (...argv: string[]): ToolStep => ({
@@ -25,7 +25,7 @@ const groups = (...argv: string[]): ToolStep => ({
 
 const lines = Array.from({ length: 50 }, (_, index) => `h:${index}\tk${index}\tvalue ${index}`)
 
-/** The same story told to both brokers, in order: what each step prints is compared. */
+/** Steps that run in order on both brokers. The output of each step is compared. */
 const story: readonly (readonly [name: string, step: ToolStep])[] = [
   ['creates a topic', topics('--create', '--topic', 'story', '--partitions', '3')],
   [
@@ -40,30 +40,30 @@ const story: readonly (readonly [name: string, step: ToolStep])[] = [
       'retention.ms=3600000',
     ),
   ],
-  ['refuses a topic that exists', topics('--create', '--topic', 'story')],
+  ['fails to create an existing topic', topics('--create', '--topic', 'story')],
   [
-    'leaves a topic that exists when told so',
+    'ignores an existing topic with --if-not-exists',
     topics('--create', '--topic', 'story', '--if-not-exists'),
   ],
-  ['refuses a bad topic name', topics('--create', '--topic', 'bad name')],
+  ['rejects an invalid topic name', topics('--create', '--topic', 'bad name')],
   [
-    'refuses more replicas than brokers',
+    'rejects more replicas than brokers',
     topics('--create', '--topic', 'wide', '--replication-factor', '3'),
   ],
+  ['rejects an unknown config', topics('--create', '--topic', 'odd', '--config', 'nonsense=1')],
   [
-    'refuses a config that does not exist',
-    topics('--create', '--topic', 'odd', '--config', 'nonsense=1'),
-  ],
-  [
-    'refuses a config out of range',
+    'rejects a config value out of range',
     topics('--create', '--topic', 'odd', '--config', 'retention.ms=-5'),
   ],
   ['lists topics', topics('--list')],
   ['describes a topic', topics('--describe', '--topic', 'story')],
   ['describes a topic with overrides', topics('--describe', '--topics-with-overrides')],
   ['adds partitions', topics('--alter', '--topic', 'story', '--partitions', '4')],
-  ['refuses fewer partitions', topics('--alter', '--topic', 'story', '--partitions', '2')],
-  ['describes what it added', topics('--describe', '--topic', 'story')],
+  [
+    'rejects a decrease of the partition count',
+    topics('--alter', '--topic', 'story', '--partitions', '2'),
+  ],
+  ['describes the added partitions', topics('--describe', '--topic', 'story')],
   [
     'produces with keys and headers',
     {
@@ -100,9 +100,9 @@ const story: readonly (readonly [name: string, step: ToolStep])[] = [
   ['describes a group', groups('--describe', '--group', 'readers')],
   ['describes the state of a group', groups('--describe', '--group', 'readers', '--state')],
   ['describes the members of a group', groups('--describe', '--group', 'readers', '--members')],
-  ['refuses a group that does not exist', groups('--describe', '--group', 'nobody')],
+  ['fails to describe an unknown group', groups('--describe', '--group', 'nobody')],
   [
-    'plans a reset of offsets',
+    'previews an offset reset',
     groups(
       '--reset-offsets',
       '--group',
@@ -128,7 +128,7 @@ const story: readonly (readonly [name: string, step: ToolStep])[] = [
   ],
   ['describes the group after the reset', groups('--describe', '--group', 'readers')],
   ['deletes a group', groups('--delete', '--group', 'readers')],
-  ['lists no group any more', groups('--list')],
+  ['no longer lists the deleted group', groups('--list')],
   [
     'describes all configs of a topic',
     configs('--describe', '--entity-type', 'topics', '--entity-name', 'placed', '--all'),
@@ -146,11 +146,11 @@ const story: readonly (readonly [name: string, step: ToolStep])[] = [
     ),
   ],
   [
-    'describes what it altered',
+    'describes the altered configs',
     configs('--describe', '--entity-type', 'topics', '--entity-name', 'placed'),
   ],
   [
-    'refuses a bad value',
+    'rejects an invalid config value',
     configs(
       '--alter',
       '--entity-type',
@@ -162,7 +162,7 @@ const story: readonly (readonly [name: string, step: ToolStep])[] = [
     ),
   ],
   [
-    'takes a config back',
+    'deletes a topic config',
     configs(
       '--alter',
       '--entity-type',
@@ -174,11 +174,11 @@ const story: readonly (readonly [name: string, step: ToolStep])[] = [
     ),
   ],
   [
-    'tells end offsets',
+    'prints end offsets',
     { tool: 'kafka-get-offsets', arguments: [...bootstrap, '--topic', 'placed'] },
   ],
   [
-    'tells earliest offsets',
+    'prints earliest offsets',
     { tool: 'kafka-get-offsets', arguments: [...bootstrap, '--topic', 'placed', '--time', '-2'] },
   ],
   [
@@ -190,12 +190,12 @@ const story: readonly (readonly [name: string, step: ToolStep])[] = [
     },
   ],
   [
-    'tells the new start',
+    'prints the new log start offset',
     { tool: 'kafka-get-offsets', arguments: [...bootstrap, '--topic', 'placed', '--time', '-2'] },
   ],
   ['deletes a topic', topics('--delete', '--topic', 'story')],
-  ['refuses to delete it twice', topics('--delete', '--topic', 'story')],
-  ['lists what is left', topics('--list', '--exclude-internal')],
+  ['fails to delete the topic again', topics('--delete', '--topic', 'story')],
+  ['lists the remaining topics', topics('--list', '--exclude-internal')],
 ]
 
 const deleteRecords = {
@@ -203,7 +203,7 @@ const deleteRecords = {
   version: 1,
 }
 
-describe('Apache’s tools tell the same of Samsa as of Apache Kafka', () => {
+describe('Apache Kafka’s tools print the same for Samsa as for Apache Kafka', () => {
   let both: BothBrokers | undefined
 
   beforeAll(async () => {
@@ -222,7 +222,7 @@ describe('Apache’s tools tell the same of Samsa as of Apache Kafka', () => {
     expect(ours.exitCode).toBe(theirs.exitCode)
   })
 
-  test('finds the APIs that are served with Apache’s names, keys and versions, and no others', async ({
+  test('lists exactly the supported APIs, with Apache Kafka’s names, keys and versions', async ({
     skip,
   }) => {
     skip(kit === undefined, reason)

@@ -20,16 +20,16 @@ beforeAll(async () => {
 afterAll(() => shell?.close())
 
 /**
- * Whether an index is that of a segment with more than one empty batch. The time of such a batch is in the
- * index, as Apache Kafka has it too; its dump tool looks for a record of that time, and complains.
+ * Whether an index belongs to a segment with more than a single empty batch. As in Apache Kafka, an empty batch's
+ * timestamp is indexed. kafka-dump-log then finds no record with that timestamp and reports an error.
  */
 function hasRecords(index: string): boolean {
   return statSync(index.replace(/\.[a-z]+$/, '.log')).size > RECORD_BATCH_OVERHEAD
 }
 
 for (const codec of ['uncompressed', 'zstd']) {
-  test(`kafka-dump-log finds nothing wrong in a cleaned log, ${codec}`, async ({ skip }) => {
-    skip(kit === undefined, 'kafka-dump-log is not here: SAMSA_PEERS_KIT is not set')
+  test(`kafka-dump-log finds no errors in a compacted log, ${codec}`, async ({ skip }) => {
+    skip(kit === undefined, 'requires kafka-dump-log: SAMSA_PEERS_KIT is not set')
     const broker = await startBundled({ overrides: ['log.cleaner.backoff.ms=100'] })
     try {
       const [host = '', port] = broker.bootstrap.split(':')

@@ -20,7 +20,7 @@ import { FORBIDDEN_TOPIC, GRANTED, SecuredNode } from './support/secured-node.ts
 import { type Access, headerOf, keyOf, valueOf } from './judges/support/line-protocol.ts'
 
 const RECORDS = 100
-/** Some clients look again for what they could not find only after half a minute. */
+/** Some clients wait 30 seconds before they retry a failed lookup. */
 const READ_MS_MAX = 90_000
 const matrix = new Matrix()
 let cluster: ClusterUnderTest
@@ -47,7 +47,7 @@ async function send(judge: Judge, topic: string, codec: Codec, from: number, cou
   await complete(judge, judge.produceCommand(cluster.bootstrap, topic, codec, from, count))
 }
 
-/** Records by kafkajs, gzip on the wire, for a topic that has a codec of its own. */
+/** Produces gzip batches with kafkajs, for a topic that has its own `compression.type`. */
 async function sendPlain(topic: string, from: number): Promise<void> {
   const kafka = new Kafka({ brokers: [cluster.bootstrap], logLevel: logLevel.NOTHING })
   const producer = kafka.producer()
@@ -61,7 +61,7 @@ async function sendPlain(topic: string, from: number): Promise<void> {
   await producer.disconnect()
 }
 
-/** Waits until the members together have told all records of [from, to), each once and as sent. */
+/** Waits until the members together have reported every record in [from, to), each once and unchanged. */
 async function expectRecords(judge: Judge, readers: readonly Member[], from: number, to: number) {
   const recordsOf = () => readers.flatMap((reader) => reader.records)
   const read = (): readonly ToldRecord[] | undefined => {
@@ -79,7 +79,7 @@ async function expectRecords(judge: Judge, readers: readonly Member[], from: num
   for (const { key, value, header } of told) {
     const index = Number(key.slice(1))
     expect(value).toBe(valueOf(index))
-    // kcat gives all records of a run the header of the first.
+    // kcat gives all records of one invocation the header of the first record.
     expect([headerOf(index), headerOf(index - (index % RECORDS))]).toContain(header)
   }
 }
@@ -93,7 +93,10 @@ async function createTopic(topic: string, config: Readonly<Record<string, string
   await admin.disconnect()
 }
 
-/** A test that fills cells of the table; where the judge is missing it is skipped by name. */
+/**
+ * Runs a test and records its result in the given cells of the matrix. Skips it, with the reason, if the client is
+ * unavailable.
+ */
 async function step(
   judge: Judge,
   cells: readonly string[],
@@ -103,7 +106,7 @@ async function step(
 ): Promise<void> {
   const missing = await judge.missing(access)
   if (missing !== undefined) {
-    for (const cell of cells) matrix.set(judge.name, cell, 'not here')
+    for (const cell of cells) matrix.set(judge.name, cell, 'unavailable')
     skip(true, missing)
     return
   }
@@ -115,15 +118,13 @@ async function step(
 const named = judges.map((judge) => [judge.name, judge] as const)
 const unique = randomUUID().slice(0, 8)
 
-// Clients spend most of their time waiting for heartbeats and fetches, so they run side by side.
+// Clients spend most of their time waiting for heartbeats and fetches, so they run concurrently.
 describe.concurrent.each(named)('%s', (_name, judge) => {
   for (const codec of codecs) {
     if (!judge.codecs.includes(codec)) matrix.set(judge.name, codec, 'no codec')
   }
 
-  test('produces with every codec it brings along and reads all of it back in a group', ({
-    skip,
-  }) =>
+  test('produces with every codec it supports and consumes all records in a group', ({ skip }) =>
     step(judge, judge.codecs, skip, async () => {
       const topic = `${judge.name}-codecs-${unique}`
       await createTopic(topic)
@@ -136,7 +137,7 @@ describe.concurrent.each(named)('%s', (_name, judge) => {
       await member.leave()
     }))
 
-  test('reads what the broker itself compressed with each of these codecs', ({ skip }) =>
+  test('consumes records that the broker recompressed with each of these codecs', ({ skip }) =>
     step(judge, ['broker codecs'], skip, async () => {
       const topics = judge.codecs.map((codec) => `${judge.name}-topic-${codec}-${unique}`)
       for (const [turn, codec] of judge.codecs.entries()) {
@@ -150,7 +151,9 @@ describe.concurrent.each(named)('%s', (_name, judge) => {
       await member.leave()
     }))
 
-  test('steps over batches that compaction has emptied, and reads the rest once', ({ skip }) =>
+  test('skips batches that compaction has emptied, and reads the remaining records once', ({
+    skip,
+  }) =>
     step(judge, ['compacted'], skip, async () => {
       const topic = `${judge.name}-compacted-${unique}`
       const [host = '', port] = cluster.bootstrap.split(':')
@@ -180,7 +183,7 @@ describe.concurrent.each(named)('%s', (_name, judge) => {
       await send(judge, topic, 'none', 0, RECORDS)
       await expectRecords(judge, [first, second], 0, RECORDS)
       await second.leave()
-      await eventually('the one that stayed owns both again', () => owns(first, 2))
+      await eventually('the remaining member owns both partitions again', () => owns(first, 2))
       await first.leave()
       expect(first.records.length + second.records.length).toBe(RECORDS)
     }))
@@ -207,12 +210,12 @@ describe('after a restart of the broker', () => {
 
   beforeAll(async () => {
     for (const judge of judges) committed.set(judge, commit(judge))
-    // A failure belongs to the test of its client.
+    // A failure is reported by that client's own test.
     await Promise.allSettled(committed.values())
     await cluster.restart()
   })
 
-  test.concurrent.for(named)('%s goes on behind its commits', ([, judge], { skip }) =>
+  test.concurrent.for(named)('%s resumes from its committed offsets', ([, judge], { skip }) =>
     step(judge, ['restart'], skip, async () => {
       await committed.get(judge)
       expect(await sendAndRead(judge, RECORDS)).toHaveLength(RECORDS)
@@ -220,19 +223,19 @@ describe('after a restart of the broker', () => {
   )
 })
 
-/** Each client's own words for a topic that it may not write to, and for a wrong password. */
+/** The text of each client's errors for an unauthorized topic and for a wrong password. */
 const refusals: Readonly<Record<string, readonly [topic: string, password?: string]>> = {
   kafkajs: ['TOPIC_AUTHORIZATION_FAILED', 'KafkaJSSASLAuthenticationError'],
   platformatic: ['TOPIC_AUTHORIZATION_FAILED', 'AuthenticationError'],
   kcat: ['Topic authorization failed', 'SASL authentication error'],
   'confluent-kafka': ['TOPIC_AUTHORIZATION_FAILED', 'code=_AUTHENTICATION'],
-  // It tries its first connection again until its time is over, whatever the answer was.
+  // kafka-python retries its first connection until it times out, whatever the error.
   'kafka-python': ['TopicAuthorizationFailedError'],
   java: ['TopicAuthorizationException', 'SaslAuthenticationException'],
   'franz-go': ['TOPIC_AUTHORIZATION_FAILED', 'SASL_AUTHENTICATION_FAILED'],
 }
 
-describe('on a node with TLS, logins and ACLs', () => {
+describe('on a node with TLS, SASL and ACLs', () => {
   let node: SecuredNode
 
   beforeAll(async () => {
@@ -244,7 +247,7 @@ describe('on a node with TLS, logins and ACLs', () => {
     const [denied, wrongPassword] = refusals[name]!
 
     test.for(['SCRAM', 'mTLS'] as const)(
-      'creates, produces and consumes with %s, and says why it may not write elsewhere',
+      'creates, produces and consumes with %s, and reports an authorization error for another topic',
       (way, { skip }) => {
         const { bootstrap, access } = node.entrance(way)
         const run = (command: Command) => complete(judge, judge.secured(command, access))
@@ -272,10 +275,10 @@ describe('on a node with TLS, logins and ACLs', () => {
 
     if (wrongPassword === undefined) return
 
-    test('ends with its own authentication error when its password is wrong', ({ skip }) => {
+    test('fails with its authentication error if the password is wrong', ({ skip }) => {
       const { bootstrap, access } = node.entrance('SCRAM')
       const work = async (): Promise<void> => {
-        // Some producers try for ever, and `kcat -L` always waits out its time.
+        // Some producers retry forever, and `kcat -L` always waits for its full timeout.
         const command =
           name === 'kcat'
             ? judge.produceCommand(bootstrap, GRANTED.SCRAM, 'none', 0, 1)
@@ -285,7 +288,7 @@ describe('on a node with TLS, logins and ACLs', () => {
           judge.secured(command, { ...access, password: 'wrong' }),
         ).catch(String)
         expect(said).toContain(wrongPassword)
-        expect(said).toContain(`${name} ends with 1:`)
+        expect(said).toContain(`${name} exited with code 1:`)
         expect(said).not.toMatch(/timed out|Timeout(Error|Exception)/i)
       }
       return step(judge, ['wrong password'], skip, work, access)
@@ -293,7 +296,7 @@ describe('on a node with TLS, logins and ACLs', () => {
   })
 })
 
-/** True, or undefined to go on waiting, when the member's last assignment has so many partitions. */
+/** Returns true if the member's latest assignment has `count` partitions, or undefined to keep waiting. */
 function owns(member: Member, count: number): true | undefined {
   expect(member.hasExited, member.said).toBe(false)
   return member.assigned.length === count ? true : undefined

@@ -24,21 +24,21 @@ import { ToolShell } from './support/tool-shell.ts'
 import { freePorts } from '../support/free-ports.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
-/** Of the samples: a group that consumers of Apache Kafka have left. */
+/** A group in the data samples whose Apache Kafka consumers have left. */
 const GROUP = 'g-quorum'
 
-/** Who runs the three nodes, one after the other. */
+/** The implementation that runs the three nodes in each phase. */
 const turns = ['samsa', 'apache', 'samsa'] as const
 
 interface Origin {
   readonly seats: (folder: string) => Promise<Seats>
-  /** Of `samsa broker start`, the first time. */
+  /** Extra arguments for the first `samsa broker start`. */
   readonly words: readonly string[]
   readonly ending: 'stop' | 'kill'
-  /** What Apache Kafka's clients have read there. */
+  /** The sample's subdirectory that records what Apache Kafka's clients read from it. */
   readonly told?: string
 }
 
@@ -47,10 +47,10 @@ const common: readonly string[] = [
   'offsets.topic.replication.factor=3',
   'transaction.state.log.replication.factor=3',
   'transaction.state.log.min.isr=2',
-  // Records and commits are as old as the samples.
+  // Disable expiry, because the samples' records and offset commits are old.
   'log.retention.ms=-1',
   'offsets.retention.minutes=100000000',
-  // A broker that was killed registers again once its last session has ended, else after 9 seconds.
+  // A killed broker can register again only after its old session expires, by default after 9 seconds.
   'broker.session.timeout.ms=3000',
   'broker.heartbeat.interval.ms=500',
 ]
@@ -72,13 +72,13 @@ const origins: Readonly<Record<string, Origin>> = {
     seats: (folder) => sampleSeats(kit ?? '', 'quorum-killed', folder, common),
     ...{ words: [], ending: 'kill', told: 'expect-before-kill' },
   },
-  'made by Samsa': {
+  'created by Samsa': {
     seats: ownSeats,
     ...{ words: ['--format', '--cluster-id', 'cvg9ezd6_9bYPfH-GOwyRQ'], ending: 'stop' },
   },
 }
 
-/** A turn of one of them. */
+/** The cluster's state at the start and at the end of one phase. */
 interface Turn {
   readonly found: ClusterView
   readonly left: ClusterView
@@ -86,9 +86,9 @@ interface Turn {
 
 interface Journey {
   readonly turns: readonly Turn[]
-  /** What kafka-dump-log says of all logs of all nodes. */
+  /** The kafka-dump-log output for all logs of all nodes. */
   readonly dump: Dump
-  /** By partition: a hash of the log for each node that has it. */
+  /** For each partition, one hash of the log per node that has it. */
   readonly logs: ReadonlyMap<string, readonly string[]>
 }
 
@@ -121,7 +121,7 @@ async function travel(shell: ToolShell, origin: Origin, folder: string): Promise
   return { turns: all, dump, logs: await logHashes(nodeIds.map((id) => dataOf(seats, id))) }
 }
 
-describe.each(Object.keys(origins))('three directories, %s', (name) => {
+describe.each(Object.keys(origins))('the data directories of three nodes, %s', (name) => {
   const origin = origins[name]!
   let shell: ToolShell | undefined
   let folder: string | undefined
@@ -144,9 +144,9 @@ describe.each(Object.keys(origins))('three directories, %s', (name) => {
     return journey
   }
 
-  test('are on Samsa what they were on Apache Kafka', async ({ skip }) => {
+  test('have the same contents on Samsa as they had on Apache Kafka', async ({ skip }) => {
     skip(kit === undefined, reason)
-    skip(origin.told === undefined, 'Samsa has made them')
+    skip(origin.told === undefined, 'Samsa created these directories')
     const { found } = travelled().turns[0]!
     const told = await toldOf(join(kit!, 'data-samples', name, origin.told!))
     expect(found.topics.filter((line) => line.includes(' Partition: '))).toEqual(told.partitions)
@@ -159,7 +159,7 @@ describe.each(Object.keys(origins))('three directories, %s', (name) => {
     expect(found.offsets[GROUP]).toEqual(told.offsets[GROUP])
   })
 
-  test('go on being written, with all that was there', ({ skip }) => {
+  test('accept new writes and keep all existing data', ({ skip }) => {
     skip(kit === undefined, reason)
     for (const [turn, { found, left }] of travelled().turns.entries()) {
       expect(left.topics).toEqual(expect.arrayContaining([...found.topics]))
@@ -178,16 +178,14 @@ describe.each(Object.keys(origins))('three directories, %s', (name) => {
     }
   })
 
-  test('are for each what the other has left', ({ skip }) => {
+  test('look the same to each implementation as the other left them', ({ skip }) => {
     skip(kit === undefined, reason)
     const [samsa, apache, again] = travelled().turns
     expect(apache!.found).toEqual(samsa!.left)
     expect(again!.found).toEqual(apache!.left)
   })
 
-  test('hold the same logs on each node, with which kafka-dump-log finds nothing wrong', ({
-    skip,
-  }) => {
+  test('have identical logs on all nodes, in which kafka-dump-log finds no errors', ({ skip }) => {
     skip(kit === undefined, reason)
     const { dump, logs } = travelled()
     expect(dump.complaints.filter((line) => !CLEANED_GAP.test(line))).toEqual([])

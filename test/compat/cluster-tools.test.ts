@@ -10,25 +10,25 @@ import { linesOf } from './support/told-lines.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka and its tools are not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
-/** By act and command. */
+/** Tool outcomes by phase name and command. */
 type Told = ReadonlyMap<string, ReadonlyMap<string, ToolOutcome>>
 
 const properties: readonly string[] = [
   'min.insync.replicas=2',
   'offsets.topic.replication.factor=3',
-  // Leaders move when the acts say so.
+  // Leaders move only when a phase requests an election.
   'auto.leader.rebalance.enable=false',
-  // Records are as old as the sample.
+  // Disable retention, because the sample's records are old.
   'log.retention.ms=-1',
-  // A broker that was killed is fenced then, else after 9 seconds.
+  // Fence a killed broker sooner than the default of 9 seconds.
   'broker.session.timeout.ms=3000',
   'broker.heartbeat.interval.ms=500',
 ]
 
-/** All acts on a copy of the same cluster, with the same ids, records and ports. */
+/** Runs all phases on a fresh copy of the sample cluster, so that IDs, records and ports are always the same. */
 async function playAll(shell: ToolShell, who: 'apache' | 'samsa'): Promise<Told> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-cluster-tools-'))
   const own = who === 'samsa' ? ['samsa.features.tolerate=true', 'samsa.http.address='] : []
@@ -48,7 +48,7 @@ async function playAll(shell: ToolShell, who: 'apache' | 'samsa'): Promise<Told>
   }
 }
 
-describe('Apache’s tools tell the same of three nodes of Samsa as of Apache Kafka', () => {
+describe('Apache Kafka’s tools print the same for a three-node Samsa cluster as for Apache Kafka', () => {
   let theirs: Told | undefined
   let ours: Told | undefined
 

@@ -31,18 +31,18 @@ import { freePortPair } from '../support/free-ports.ts'
 import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 
 const BROKER_ID = 2
-/** Of its log directories, and their names; the metadata log lies in the first. */
+/** The IDs of the broker's log directories, also used as their names. The first holds the metadata log. */
 const directoryIds = ['KUtEX-X2MbzE8QS5XQ-Ubg', 'W1q8-9TZQXKwyqCVbQeHtA']
 
-/** A Samsa node, and a broker of Apache Kafka that has it as its controller. */
+/** A Samsa node, and an Apache Kafka broker that uses it as its controller. */
 interface Cluster {
   readonly samsa: BrokerProcess
   readonly apache: ApacheServer
   readonly client: PlainClient
-  /** Of the broker of Apache Kafka. */
+  /** A client connected to the Apache Kafka broker. */
   readonly joined: PlainClient
   readonly folder: string
 }
@@ -82,7 +82,7 @@ async function openBrokers({ client }: Cluster): Promise<number[]> {
   return brokers.map(({ brokerId }) => brokerId).sort((a, b) => a - b)
 }
 
-/** Two partitions, on the broker that has joined. */
+/** Creates a topic with two partitions on the Apache Kafka broker. */
 async function createTopic(client: PlainClient, name: string): Promise<TopicName> {
   const assignments = [0, 1].map((partitionIndex) =>
     createTopicsRequestTopicAssignment({ partitionIndex, brokerIds: [BROKER_ID] }),
@@ -106,7 +106,9 @@ afterAll(async () => {
   if (cluster !== undefined) await rm(cluster.folder, { recursive: true, force: true })
 })
 
-test('a broker of Apache Kafka registers with a Samsa controller, and serves', async ({ skip }) => {
+test('an Apache Kafka broker registers with a Samsa controller and serves clients', async ({
+  skip,
+}) => {
   skip(kit === undefined, reason)
   if (cluster === undefined) throw new Error(reason)
   const { client, joined } = cluster
@@ -118,14 +120,16 @@ test('a broker of Apache Kafka registers with a Samsa controller, and serves', a
   expect(await joined.produce(topic, 0, -1, records)).toMatchObject({ errorCode: ErrorCode.NONE })
   expect((await joined.fetch(topic, 0, 0)).records).toHaveLength(records.length)
 
-  await eventually('the controller has given it producer ids', async () => {
+  await eventually('the controller has allocated producer IDs to the broker', async () => {
     const request = initProducerIdRequest({ transactionalId: null })
     const { errorCode, producerId } = await joined.ask(initProducerIdApi, request)
     return (errorCode === ErrorCode.NONE && producerId >= 0) || undefined
   })
 })
 
-test('it loses a log directory, and what lies there has no leader any more', async ({ skip }) => {
+test('when the broker loses a log directory, the partition in it has no leader', async ({
+  skip,
+}) => {
   skip(kit === undefined, reason)
   if (cluster === undefined) throw new Error(reason)
   const { client, folder, joined } = cluster
@@ -134,18 +138,21 @@ test('it loses a log directory, and what lies there has no leader any more', asy
   const [partition, ...others] = lost.topics[0]!.partitions
   expect(others).toEqual([])
   await rm(lost.logDir, { recursive: true })
-  // It finds out when it makes a log there.
+  // The broker notices the failure when it creates a log in that directory.
   await createTopic(client, 'u')
-  const leaders = await eventually('the controller knows', async () => {
-    const request = metadataRequest({ topics: [metadataRequestTopic({ name: 't' })] })
-    const { partitions } = (await client.ask(metadataApi, request)).topics[0]!
-    const ids = partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
-    return ids.some(({ leaderId }) => leaderId < 0) ? ids.map((it) => it.leaderId) : undefined
-  })
+  const leaders = await eventually(
+    'the controller has marked the partition leaderless',
+    async () => {
+      const request = metadataRequest({ topics: [metadataRequestTopic({ name: 't' })] })
+      const { partitions } = (await client.ask(metadataApi, request)).topics[0]!
+      const ids = partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
+      return ids.some(({ leaderId }) => leaderId < 0) ? ids.map((it) => it.leaderId) : undefined
+    },
+  )
   expect(leaders).toEqual([BROKER_ID, BROKER_ID].with(partition!.partitionIndex, -1))
 })
 
-test('it is let go when it stops in order', async ({ skip }) => {
+test('the broker completes a controlled shutdown', async ({ skip }) => {
   skip(kit === undefined, reason)
   if (cluster === undefined) throw new Error(reason)
   const topics = ['t', 'u'].map((name) => deleteTopicsRequestTopic({ name }))

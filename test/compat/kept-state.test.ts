@@ -18,21 +18,21 @@ import {
 import { ToolShell } from './support/tool-shell.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
-/** A directory of Apache Kafka that Samsa had for a while. */
+/** The results of running Samsa on an Apache Kafka data directory and then switching back. */
 interface Stay {
   readonly before: ToldState
   readonly samsa: Turn
-  /** What kafka-dump-log says of all the files that Samsa left. */
+  /** The kafka-dump-log output for all files that Samsa left. */
   readonly dumps: readonly Dump[]
   readonly after: ToldState
-  /** How Apache Kafka then treats its own tenant and Samsa's. */
+  /** Produce results on Apache Kafka afterwards, for the tenant it created and for the one Samsa created. */
   readonly treatments: readonly Treatment[]
 }
 
-/** The same for both servers. */
+/** Security settings for both servers. */
 const securityProperties: readonly string[] = [
   'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT',
   'sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512',
@@ -43,7 +43,7 @@ const securityProperties: readonly string[] = [
   'delegation.token.secret.key=sample-secret',
 ]
 
-/** With security, and with patience for what is as old as the samples. */
+/** Apache Kafka's properties: security is enabled, and expiry is disabled because the samples are old. */
 function properties(data: string, { port, saslPort }: Asked): readonly string[] {
   return [
     ...combinedNode(port, data, `SASL://127.0.0.1:${saslPort}`),
@@ -54,7 +54,7 @@ function properties(data: string, { port, saslPort }: Asked): readonly string[] 
   ]
 }
 
-/** As after a crash before anything was synced: transaction indexes have to be made anew. */
+/** Simulates a crash before anything was synced, so that the transaction indexes must be rebuilt. */
 async function loseIndexes(data: string): Promise<void> {
   const indexes = await filesIn(data, /^transactional-\d$/, /\.txnindex$/)
   for (const file of [...indexes, join(data, 'recovery-point-offset-checkpoint')]) await rm(file)
@@ -70,7 +70,7 @@ async function dumpsOf(data: string, shell: ToolShell): Promise<readonly Dump[]>
   ]
 }
 
-/** Both Apache Kafka, at first, and Samsa, at last, end as `ending` says. */
+/** `ending` determines how both the first Apache Kafka run and the last Samsa run end. */
 async function stay(sample: string, ending: Ending, shell: ToolShell): Promise<Stay> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-kept-'))
   const data = join(folder, 'data')
@@ -117,19 +117,19 @@ beforeAll(async () => {
       await shell.close()
     }
   })
-  // None is left to itself when another fails.
+  // Wait for all runs before reporting a failure, so that none is left running.
   await Promise.allSettled(all)
   await Promise.all(all)
 }, MINUTES_5_MS)
 
-describe.each(Object.keys(samples))('%s, after Samsa had it', (sample) => {
+describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) => {
   function stayed(): Stay {
     const found = stays.get(sample)
     if (found === undefined) throw new Error(reason)
     return found
   }
 
-  test('has the rights, credentials, tokens and quotas that it had', ({ skip }) => {
+  test('keeps its ACLs, credentials, tokens and quotas', ({ skip }) => {
     skip(kit === undefined, reason)
     const { before, samsa, after } = stayed()
     const lines = Object.values(before.security).flat().join('\n')
@@ -140,7 +140,9 @@ describe.each(Object.keys(samples))('%s, after Samsa had it', (sample) => {
     expect(after.security).toEqual(before.security)
   })
 
-  test('has passwords, tokens, ACLs and quotas of either server in force on both', ({ skip }) => {
+  test('enforces the passwords, tokens, ACLs and quotas created by either server on both', ({
+    skip,
+  }) => {
     skip(kit === undefined, reason)
     const { samsa, treatments } = stayed()
     const admitted = 'closed: TOPIC_AUTHORIZATION_FAILED, open: NONE, throttled'
@@ -150,7 +152,7 @@ describe.each(Object.keys(samples))('%s, after Samsa had it', (sample) => {
     expect(treatments).toEqual([inForce, inForce])
   })
 
-  test('has the groups of every kind, their members, configs and offsets', ({ skip }) => {
+  test('keeps groups of every type, with their members, configs and offsets', ({ skip }) => {
     skip(kit === undefined, reason)
     const { before, samsa, after } = stayed()
     const kinds = before.groups['kafka-groups --list']!.map((line) => line.split(' ')[1])
@@ -160,7 +162,7 @@ describe.each(Object.keys(samples))('%s, after Samsa had it', (sample) => {
     expect(after.offsets).toEqual(before.offsets)
   })
 
-  test('has the transactions, and hides what they aborted or left open', ({ skip }) => {
+  test('keeps its transactions, and hides aborted and uncommitted records', ({ skip }) => {
     skip(kit === undefined, reason)
     const { before, after } = stayed()
     expect(before.transactions['kafka-transactions list']).toContain('txn-open 1 1000 Ongoing')
@@ -168,19 +170,19 @@ describe.each(Object.keys(samples))('%s, after Samsa had it', (sample) => {
     expect(after.committed).toEqual(before.committed)
   })
 
-  test('has the topics, features and configs', ({ skip }) => {
+  test('keeps its topics, features and configs', ({ skip }) => {
     skip(kit === undefined, reason)
     const { before, after } = stayed()
     expect(after.topics).toEqual(before.topics)
   })
 
-  test('has the very bytes of every log, on Samsa and afterwards', ({ skip }) => {
+  test('has byte-identical logs on Samsa and afterwards', ({ skip }) => {
     skip(kit === undefined, reason)
     const { before, samsa, after } = stayed()
     expect(samsa.first).toEqual(before.logs)
     expect(after.logs).toEqual(samsa.last)
   })
-  test('has files that kafka-dump-log finds nothing wrong with', ({ skip }) => {
+  test('has files in which kafka-dump-log finds no errors', ({ skip }) => {
     skip(kit === undefined, reason)
     for (const { files, exitCode, complaints, lines } of stayed().dumps) {
       expect(complaints.filter((line) => !CLEANED_GAP.test(line))).toEqual([])

@@ -9,9 +9,9 @@ import { ToolShell } from './support/tool-shell.ts'
 import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = "Apache Kafka's tools are not here: SAMSA_PEERS_KIT is not set"
+const reason = "requires Apache Kafka's tools: SAMSA_PEERS_KIT is not set"
 
-/** What kafka-log-dirs prints, as far as it is looked at. */
+/** The fields of the kafka-log-dirs output that this test reads. */
 interface DescribedDirectories {
   readonly brokers: readonly {
     readonly logDirs: readonly {

@@ -19,19 +19,22 @@ import { freePortPair } from '../support/free-ports.ts'
 import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 
 const OBSERVER_ID = 2
-/** The base offset and the length. */
+/** Size of a batch's base offset and length fields. */
 const BATCH_PREFIX_BYTES = 12
-/** A topic's records are a few hundred bytes: there are snapshots soon, and the log begins at one. */
+/**
+ * Each topic adds a few hundred bytes of metadata, so snapshots are taken early and the start of the log is
+ * deleted.
+ */
 const snapshots = [
   'metadata.log.max.record.bytes.between.snapshots=2000',
   'metadata.max.retention.bytes=1',
   'internal.metadata.log.segment.bytes=8000',
 ]
 
-/** A Samsa node, and a controller of Apache Kafka that knows nothing but where it is reached. */
+/** A Samsa node, and an Apache Kafka controller that is configured with only the Samsa node's address. */
 interface Followed {
   readonly samsa: BrokerProcess
   readonly apache: ApacheServer
@@ -69,9 +72,9 @@ async function started(kitPath: string): Promise<Followed> {
   return { samsa, apache, folder }
 }
 
-/** Once the observer has everything and has said so. */
+/** Waits until the leader reports that the observer has reached the high watermark. */
 function caughtUp({ samsa }: Followed): Promise<DescribeQuorumResponseTopicPartition> {
-  return eventually('the observer has the whole log', async () => {
+  return eventually('the observer has caught up', async () => {
     const controller = await PlainClient.open(addressOf(samsa.ready.listeners['CONTROLLER'] ?? ''))
     const partitions = [describeQuorumRequestTopicPartition()]
     const topics = [describeQuorumRequestTopic({ topicName: CLUSTER_METADATA, partitions })]
@@ -83,7 +86,7 @@ function caughtUp({ samsa }: Followed): Promise<DescribeQuorumResponseTopicParti
   })
 }
 
-/** All segments one behind the other, and the snapshots by name. */
+/** Reads the metadata log's concatenated segments, and its snapshots by name. */
 async function metadataOf(
   data: string,
 ): Promise<{ readonly log: Buffer; readonly snapshots: ReadonlyMap<string, Buffer> }> {
@@ -95,7 +98,7 @@ async function metadataOf(
   return { log: Buffer.concat(segments), snapshots: new Map(await ending('.checkpoint')) }
 }
 
-/** By base offset, without one that is still being written. */
+/** Returns the batches by base offset, omitting a partially written last batch. */
 function batchesOf(log: Buffer): Map<bigint, Buffer> {
   const batches = new Map<bigint, Buffer>()
   for (let at = 0, end = 0; at + BATCH_PREFIX_BYTES <= log.length; at = end) {
@@ -109,10 +112,10 @@ async function expectSameLog({ folder, samsa }: Followed): Promise<void> {
   const [ours, theirs] = [await metadataOf(samsa.data), await metadataOf(join(folder, 'data'))]
   const [[name, snapshot] = []] = theirs.snapshots
   expect(name).toMatch(/^0*[1-9]\d*-\d{10}\.checkpoint$/)
-  // It may have made room for newer ones here.
+  // Samsa may already have deleted this snapshot in favor of newer ones.
   const own = ours.snapshots.get(name ?? '')
   if (own !== undefined) expect(snapshot?.equals(own)).toBe(true)
-  // By offset, since the log goes on growing while the two are read.
+  // Compare by offset, since the log keeps growing while the two copies are read.
   const [our, their] = [batchesOf(ours.log), batchesOf(theirs.log)]
   const common = [...their.keys()].filter((offset) => our.has(offset))
   expect(common).not.toEqual([])
@@ -129,7 +132,7 @@ afterAll(async () => {
   if (followed !== undefined) await rm(followed.folder, { recursive: true, force: true })
 })
 
-test('a controller of Apache Kafka follows a node’s metadata log, from a snapshot on', async ({
+test('an Apache Kafka controller replicates Samsa’s metadata log, starting from a snapshot', async ({
   skip,
 }) => {
   skip(kit === undefined, reason)
@@ -142,7 +145,7 @@ test('a controller of Apache Kafka follows a node’s metadata log, from a snaps
   await expectSameLog(followed)
 })
 
-test('it goes on when the node has been restarted, with what comes then', async ({ skip }) => {
+test('the controller keeps replicating after the Samsa node restarts', async ({ skip }) => {
   skip(kit === undefined, reason)
   if (followed === undefined) throw new Error(reason)
   const before = await caughtUp(followed)

@@ -17,7 +17,7 @@ import { SamsaReplica } from './support/samsa-replica.ts'
 import { answersToRivals } from './support/vote-questions.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 
 const APACHE = 1
 const SAMSA = 2
@@ -27,14 +27,14 @@ interface Quorum {
   readonly folder: string
   readonly apache: ApacheServer
   readonly controller: string
-  /** By Apache Kafka, while it was the only voter. */
+  /** Apache Kafka's responses to competing candidates while it was the only voter. */
   readonly saidToRivals: readonly unknown[]
   readonly samsa: SamsaReplica
 }
 
 let quorum: Quorum | undefined
 
-/** Apache Kafka's controller leads by itself, and Samsa's replica knows where. */
+/** Starts an Apache Kafka controller as the only voter, and a Samsa replica that bootstraps from it. */
 async function started(kitPath: string): Promise<Quorum> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-voter-'))
   const port = await freePortPair()
@@ -50,7 +50,7 @@ async function started(kitPath: string): Promise<Quorum> {
     `node.id=${APACHE}`,
     `listeners=CONTROLLER://${controller}`,
     'controller.listener.names=CONTROLLER',
-    // Who is no voter any more finds the others here.
+    // A removed voter finds the quorum through this list.
     `controller.quorum.bootstrap.servers=${controller},127.0.0.1:${port + 1}`,
     `log.dirs=${logDir}`,
   ])
@@ -69,7 +69,7 @@ async function started(kitPath: string): Promise<Quorum> {
   return { folder, apache, controller, saidToRivals, samsa }
 }
 
-/** Once these are the voters, as all of them have it. */
+/** Waits until a committed voter set has exactly these IDs. */
 function votersAre({ samsa }: Quorum, ids: readonly number[]): Promise<true> {
   return eventually(`the voters are ${ids.join(', ')}`, () => {
     const { highWatermark, voters: history } = samsa.raft.state
@@ -89,7 +89,7 @@ afterAll(async () => {
   if (quorum !== undefined) await rm(quorum.folder, { recursive: true, force: true })
 })
 
-test('Samsa’s replica becomes a voter of Apache Kafka’s quorum, and leads when that leaves', async ({
+test('a Samsa replica becomes a voter in an Apache Kafka quorum, and the leader once Apache Kafka is removed', async ({
   skip,
 }) => {
   skip(kit === undefined, reason)
@@ -101,13 +101,13 @@ test('Samsa’s replica becomes a voter of Apache Kafka’s quorum, and leads wh
   const { directoryId } = latestVoters(samsa.raft.state.voters).voters[0]!
   const client = await PlainClient.open(addressOf(controller))
   const request = { clusterId: CLUSTER_ID, voterId: APACHE, voterDirectoryId: directoryId }
-  // Whatever it answers: it leads no more by the time that this is committed.
+  // Ignore the response: Apache Kafka is no longer the leader by the time its removal is committed.
   await client.ask(removeRaftVoterApi, removeRaftVoterRequest(request))
   client.close()
 
   await votersAre(quorum, [SAMSA])
-  await eventually('Samsa’s replica leads', () => samsa.raft.voterStates()[0])
-  const follower = await eventually('Apache Kafka follows it', () =>
+  await eventually('the Samsa replica is the leader', () => samsa.raft.voterStates()[0])
+  const follower = await eventually('Apache Kafka has caught up as an observer', () =>
     samsa.raft
       .observerStates()
       .find(({ logEndOffset }) => logEndOffset === samsa.raft.nextOffset()),
@@ -115,7 +115,9 @@ test('Samsa’s replica becomes a voter of Apache Kafka’s quorum, and leads wh
   expect(follower).toMatchObject({ id: APACHE, directoryId })
 })
 
-test('as the only voter it answers rivals as Apache Kafka did', async ({ skip }) => {
+test('as the only voter, Samsa responds to competing candidates as Apache Kafka did', async ({
+  skip,
+}) => {
   skip(kit === undefined, reason)
   if (quorum === undefined) throw new Error(reason)
   const client = await PlainClient.open(quorum.samsa.address)

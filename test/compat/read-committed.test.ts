@@ -8,9 +8,9 @@ import { committedOffsets, transactionalPartitions } from './support/committed-o
 import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'data directories of Apache Kafka are not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka data samples: SAMSA_PEERS_KIT is not set'
 
-/** After the last record, so many answers have to bring nothing more. */
+/** After the last expected record, this many fetches must return nothing more. */
 const EMPTY_FETCHES = 6
 
 /** `0-2,6` → 0 1 2 6. */
@@ -22,7 +22,7 @@ function offsetsIn(ranges: string): number[] {
 }
 
 interface ToldPartition {
-  /** What a Java consumer with `isolation.level=read_committed` saw. */
+  /** The offsets that a Java consumer with `isolation.level=read_committed` received. */
   readonly read_committed_offsets: string
   readonly last_stable: number
 }
@@ -34,7 +34,7 @@ async function toldOf(sample: string, expectation: string): Promise<Told> {
   return JSON.parse(text) as Told
 }
 
-/** Offsets that kafkajs hands to its application; it asks for committed records by default. */
+/** Returns the offsets that kafkajs delivers to the application. It uses read_committed by default. */
 async function consumedOffsets(bootstrap: string, count: number): Promise<Map<string, number[]>> {
   const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING })
   const consumer = kafka.consumer({ groupId: 'committed', maxWaitTimeInMs: 50 })
@@ -52,7 +52,7 @@ async function consumedOffsets(bootstrap: string, count: number): Promise<Map<st
     },
   })
   await eventually(
-    'all records came, and nothing after them',
+    'all records have arrived, followed by empty fetches',
     () => emptyFetches >= EMPTY_FETCHES || undefined,
   )
   await consumer.disconnect()
@@ -67,7 +67,7 @@ const expectedIn = (told: Told): Map<string, number[]> =>
 const countOf = (offsets: ReadonlyMap<string, readonly number[]>): number =>
   [...offsets.values()].flat().length
 
-/** A copy of what Apache Kafka left, in a folder that goes when the test ends. */
+/** Copies the sample's data into a directory that is deleted on disposal. */
 async function copyOf(sample: string): Promise<AsyncDisposable & { data: string }> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-committed-'))
   const data = join(folder, 'data')
@@ -79,7 +79,7 @@ async function copyOf(sample: string): Promise<AsyncDisposable & { data: string 
 const overrides = [
   'samsa.features.tolerate=true',
   'group.initial.rebalance.delay.ms=0',
-  // The records are as old as the samples.
+  // Disable retention, because the samples' records are old.
   'log.retention.ms=-1',
 ]
 
@@ -87,7 +87,7 @@ for (const [name, expectation] of [
   ['single-clean', 'expect'],
   ['single-killed', 'expect-before-kill'],
 ] as const) {
-  test(`a consumer of committed records sees in ${name} what it saw on Apache Kafka`, async ({
+  test(`a read_committed consumer reads the same records from ${name} as on Apache Kafka`, async ({
     skip,
   }) => {
     skip(kit === undefined, reason)

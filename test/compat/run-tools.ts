@@ -1,7 +1,7 @@
 /**
- * `pnpm compat:tools`: Apache Kafka's own tools on a node that runs as `pnpm start` runs it: those that
- * measure and verify, then kafka-dump-log on what the node left. Prints a row a tool and exits 1 when
- * something did not hold. Two minutes; SAMSA_PEERS_KIT names the folder of the kit.
+ * `pnpm compat:tools`: runs Apache Kafka's performance and verification tools against a node started as by `pnpm
+ * start`, then kafka-dump-log on the node's files. Prints one row per check and exits with 1 on a failure. Takes
+ * two minutes. SAMSA_PEERS_KIT must point to the kit's directory.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -40,12 +40,12 @@ async function carryOut(check: ToolCheck, tally: Tally, signal: AbortSignal): Pr
   }
 }
 
-/** SIGTERM, and an end in order; whoever does not end is left to the caller's `dispose`. */
+/** Stops the broker with SIGTERM and checks that it exits cleanly. If it hangs, the caller's `dispose` kills it. */
 async function stopCleanly(broker: BrokerProcess): Promise<string> {
   const started = performance.now()
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
-    const give = (): void => reject(new Error(`not within ${STOP_MS_MAX} ms`))
+    const give = (): void => reject(new Error(`the broker did not stop within ${STOP_MS_MAX} ms`))
     timer = setTimeout(give, STOP_MS_MAX)
   })
   try {
@@ -56,7 +56,7 @@ async function stopCleanly(broker: BrokerProcess): Promise<string> {
   const alarms = broker.stderr
     .split('\n')
     .filter((line) => /"level":"(warn|error|fatal)"/.test(line))
-  expectSame('log lines that warn', alarms.join('\n'), '')
+  expectSame('warnings and errors in the log', alarms.join('\n'), '')
   return `${Math.round(performance.now() - started)} ms`
 }
 
@@ -67,11 +67,11 @@ async function main(kit: string): Promise<void> {
   const tally: Tally = { passed: 0, failed: 0 }
   const broker = await BrokerProcess.start({ program: 'bundle' })
   try {
-    say(row('tool', 'what has to hold', 'figure', ''))
+    say(row('tool', 'check', 'result', ''))
     const place = { kit, bootstrap: broker.bootstrap, data: broker.data, signal }
     for (const check of checksOfClients(place)) await carryOut(check, tally, signal)
     const run = (): Promise<string> => stopCleanly(broker)
-    const stop = { tool: 'SIGTERM', checked: 'exit code 0, nothing in the log warns', run }
+    const stop = { tool: 'SIGTERM', checked: 'exit code 0, no warnings in the log', run }
     await carryOut(stop, tally, signal)
     for (const check of checksOfFiles(place)) await carryOut(check, tally, signal)
   } catch (error) {
@@ -86,7 +86,7 @@ async function main(kit: string): Promise<void> {
 
 const kit = process.env['SAMSA_PEERS_KIT']
 if (kit === undefined || !existsSync(join(kit, 'kafka'))) {
-  process.stderr.write('SAMSA_PEERS_KIT does not name the kit with Apache Kafka’s tools.\n')
+  process.stderr.write('SAMSA_PEERS_KIT must point to the kit with Apache Kafka’s tools.\n')
   process.exit(1)
 }
 await main(kit)

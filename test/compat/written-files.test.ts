@@ -29,7 +29,7 @@ import { dumpBy } from './support/dump-log.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
-const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
+const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTE_MS = 60_000
 const CODECS = 5
 const TOPIC_ID = 'EjRWeJCrze9-3LoJh2VDIQ'
@@ -37,7 +37,7 @@ const TOPIC_ID = 'EjRWeJCrze9-3LoJh2VDIQ'
 let folder = ''
 let shell: ToolShell | undefined
 
-/** A partition with every kind of batch and of file, in several segments. */
+/** Writes a partition with several segments and every kind of batch and file. */
 async function writePartition(directory: string): Promise<void> {
   const doors = createNodeDoors()
   const tools = createBatchTools(loadNodeAccelerators())
@@ -97,7 +97,7 @@ test.for([
   ['txnindex', '--deep-iteration'],
   ['snapshot', '--deep-iteration'],
   ['checkpoint', '--cluster-metadata-decoder'],
-])('kafka-dump-log finds every .%s sound with %s', async ([kind, flag], { skip }) => {
+])('kafka-dump-log finds no errors in any .%s file with %s', async ([kind, flag], { skip }) => {
   skip(shell === undefined, reason)
   const names = await readdir(folder, { recursive: true })
   const files = names.filter((name) => name.endsWith(`.${kind}`)).map((name) => join(folder, name))
@@ -108,9 +108,9 @@ test.for([
   expect(lines.filter((line) => line.startsWith('Dumping '))).toHaveLength(files.length)
 })
 
-test('kafka-metadata-shell looks into a snapshot of the metadata', async ({ skip }) => {
+test('kafka-metadata-shell reads a metadata snapshot', async ({ skip }) => {
   skip(shell === undefined, reason)
-  // By itself: the tool takes the lock of the directory that a snapshot lies in.
+  // Write the snapshot outside a partition directory, because the tool locks the directory that contains it.
   const snapshot = {
     id: { offset: offset(9), epoch: leaderEpoch(3) },
     lastContainedLogTimestampMs: 5,
@@ -130,8 +130,8 @@ test('kafka-metadata-shell looks into a snapshot of the metadata', async ({ skip
     tool: 'kafka-metadata-shell',
     arguments: ['--snapshot', file, 'ls', 'image/topics/byName'],
   }
-  // It writes to the terminal, past what the shell of tools hears.
+  // Run a separate process: this tool writes directly to the terminal, which `ToolShell` does not capture.
   const outcome = await runTool(kit!, step, { bootstrap: '', folder })
-  // Another thread of the tool logs the snapshot's footer, before the answer or after it.
+  // Another thread of the tool logs the snapshot's footer, before or after the result.
   expect(outcome.output.split('\n').map((line) => line.trim())).toContain('seen')
 })

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Apache's own Java clients as a judge; see support/line-protocol.ts. */
+/** The test client for Apache Kafka's Java clients; see support/line-protocol.ts. */
 public class Judge {
     public static void main(String[] arguments) throws Exception {
         Properties properties = new Properties();
@@ -71,7 +71,7 @@ public class Judge {
             try {
                 System.in.read();
             } catch (IOException ignored) {
-                // The test has gone: stop as well.
+                // The test process has exited, so stop too.
             }
             isStopped.set(true);
         });

@@ -16,26 +16,26 @@ import org.slf4j.LoggerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Runs Apache Kafka's command-line tools one after the other in one virtual machine, since starting
- * one costs more than most tools do. A line in: {"main": class, "arguments": [...], "stdin": text}.
- * A line out: {"exitCode": n, "output": text}, both streams of the tool in the order of writing.
+ * Runs Apache Kafka's command-line tools sequentially in one JVM, because starting a JVM takes longer
+ * than most tools do. Each input line is {"main": class, "arguments": [...], "stdin": text}. Each
+ * output line is {"exitCode": n, "output": text}, with the tool's stdout and stderr interleaved.
  */
 public class ToolShell {
-    /** Where a tool ends: it unwinds, and what it still does on the way does not count. */
+    /** Thrown when a tool exits. Any output while the stack unwinds is ignored. */
     private static final class Ended extends Error {
         Ended() {
             super("the tool has ended", null, false, false);
         }
     }
 
-    private static ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private static ByteArrayOutputStream output = new ByteArrayOutputStream();
     private static Integer exitCode;
-    private static int saidAtExit;
+    private static int outputSizeAtExit;
 
     private static synchronized void end(int code) {
         if (exitCode == null) {
             exitCode = code;
-            saidAtExit = said.size();
+            outputSizeAtExit = output.size();
         }
         throw new Ended();
     }
@@ -43,30 +43,30 @@ public class ToolShell {
     public static void main(String[] unused) throws Exception {
         ObjectMapper json = new ObjectMapper();
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-        PrintStream answers = System.out;
+        PrintStream responses = System.out;
         PrintStream errors = System.err;
-        // Binds the log to the real stderr, so that the first tool's output is like that of the others.
+        // Binds the logger to the real stderr, so that it does not write into the first tool's output.
         LoggerFactory.getLogger(ToolShell.class);
         Exit.setExitProcedure((code, message) -> end(code));
         Exit.setHaltProcedure((code, message) -> end(code));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
             JsonNode command = json.readTree(line);
-            said = new ByteArrayOutputStream();
+            output = new ByteArrayOutputStream();
             exitCode = null;
-            PrintStream stream = new PrintStream(said, true, UTF_8);
+            PrintStream stream = new PrintStream(output, true, UTF_8);
             System.setIn(new ByteArrayInputStream(command.path("stdin").asText("").getBytes(UTF_8)));
             System.setOut(stream);
             System.setErr(stream);
             int returned = run(command);
             System.setOut(errors);
             System.setErr(errors);
-            int length = exitCode == null ? said.size() : saidAtExit;
-            Map<String, Object> answer = new LinkedHashMap<>();
-            answer.put("exitCode", exitCode == null ? returned : exitCode);
-            answer.put("output", new String(said.toByteArray(), 0, length, UTF_8));
-            answers.println(json.writeValueAsString(answer));
+            int length = exitCode == null ? output.size() : outputSizeAtExit;
+            Map<String, Object> response = new LinkedHashMap<>();
+            response.put("exitCode", exitCode == null ? returned : exitCode);
+            response.put("output", new String(output.toByteArray(), 0, length, UTF_8));
+            responses.println(json.writeValueAsString(response));
         }
-        // Threads and shutdown hooks that tools have left must not keep it alive.
+        // Halt, so that threads and shutdown hooks left by tools cannot keep the JVM alive.
         Runtime.getRuntime().halt(0);
     }
 

@@ -1,4 +1,4 @@
-"""confluent-kafka (librdkafka) as a judge; see support/line-protocol.ts."""
+"""The confluent-kafka (librdkafka) test client; see support/line-protocol.ts."""
 
 import json
 import sys
@@ -21,7 +21,7 @@ def value_of(index):
 
 
 def raise_failed_login(error):
-    """librdkafka reports it, and would try again."""
+    """Raises on an authentication error, which librdkafka would only report and then retry."""
     if error.code() == KafkaError._AUTHENTICATION:
         raise KafkaException(error)
 

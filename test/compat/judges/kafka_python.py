@@ -1,4 +1,4 @@
-"""kafka-python as a judge; see support/line-protocol.ts."""
+"""The kafka-python test client; see support/line-protocol.ts."""
 
 import json
 import os
@@ -58,24 +58,24 @@ def produce(codec, first, count):
     emit({"done": True})
 
 
-# One consumer in fifty of 3.0.12 never gets a partition, with Apache Kafka as well: it goes round without
-# asking for anything. The program begins anew then.
+# With kafka-python 3.0.12, one consumer in fifty never gets a partition, also against Apache Kafka:
+# it loops without sending requests. This program then starts over.
 JOIN_SECONDS_MAX = 8
 
 
-class Told(ConsumerRebalanceListener):
+class AssignmentListener(ConsumerRebalanceListener):
     has_partitions = False
 
     def on_partitions_revoked(self, revoked):
         pass
 
     def on_partitions_assigned(self, assigned):
-        Told.has_partitions = Told.has_partitions or len(assigned) > 0
+        AssignmentListener.has_partitions = AssignmentListener.has_partitions or len(assigned) > 0
         emit({"assigned": sorted(partition.partition for partition in assigned)})
 
 
 def begin_anew_without_partitions():
-    if not Told.has_partitions:
+    if not AssignmentListener.has_partitions:
         os.execv(sys.executable, [sys.executable, *sys.argv])
 
 
@@ -93,7 +93,7 @@ def member(group):
         session_timeout_ms=10000,
         heartbeat_interval_ms=500,
     )
-    consumer.subscribe(topic.split(","), listener=Told())
+    consumer.subscribe(topic.split(","), listener=AssignmentListener())
     while not stop.is_set():
         for partition, messages in consumer.poll(timeout_ms=100).items():
             for message in messages:

@@ -10,11 +10,11 @@ import {
   valueOf,
 } from './support/line-protocol.ts'
 
-// kafkajs 2.2.4 as a judge: it brings gzip only; other codecs are plug-ins of other people.
+// The kafkajs 2.2.4 test client. kafkajs includes only gzip; other codecs are third-party plugins.
 const { command, bootstrap, topic, codec, from, count, group } = judgeArguments()
 const [ssl, login] = [tlsOptions(), loginOptions()]
 const kafka = new Kafka({
-  clientId: 'judge',
+  clientId: 'test-client',
   brokers: [bootstrap],
   logLevel: logLevel.NOTHING,
   ...(ssl && { ssl }),
@@ -46,7 +46,7 @@ if (command === 'create') {
     sessionTimeout: 10_000,
     heartbeatInterval: 500,
     rebalanceTimeout: 10_000,
-    // It leaves a group once its last fetch is answered, 5 s later by default.
+    // kafkajs leaves a group only after its last fetch returns, by default after 5 s.
     maxWaitTimeInMs: 300,
   })
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {

@@ -17,17 +17,17 @@ import {
   valueOf,
 } from './support/line-protocol.ts'
 
-// @platformatic/kafka as a judge: every codec, classic groups.
+// The @platformatic/kafka test client: all codecs, classic groups.
 const { command, bootstrap, topic, codec, from, count, group } = judgeArguments()
 const [tls, login] = [tlsOptions(), loginOptions()]
 const connection = {
-  clientId: 'judge',
+  clientId: 'test-client',
   bootstrapBrokers: [bootstrap],
   ...(tls && { tls }),
   ...(login && { sasl: { mechanism: 'SCRAM-SHA-512' as const, ...login } }),
 }
 
-// The broker's words lie deep in the causes of its errors.
+// The broker's message is nested deep in the causes of this library's errors.
 inspect.defaultOptions.depth = 20
 
 if (command === 'create') {

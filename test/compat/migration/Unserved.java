@@ -20,8 +20,9 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 
 /**
- * Clients of what Samsa does not serve: `Unserved BOOTSTRAP FOLDER`. A line in is a command, a line out what came of
- * it: the values read, "done", or the exception. Readers of groups go on until they have seen the value named.
+ * Clients for the features that Samsa does not support: `Unserved BOOTSTRAP DIRECTORY`. Each input line is a command.
+ * Each output line is its result: the values read, "done", or the exception. Group consumers read until they have seen
+ * the value named in the command.
  */
 public class Unserved {
     private static final String TOPIC = "kept";

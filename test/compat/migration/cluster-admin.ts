@@ -13,7 +13,7 @@ import { HOST, type MixedCluster, type Seat } from './mixed-cluster.ts'
 
 export const WAIT_MS_MAX = 60_000
 
-/** With a client of its own, which knows no broker that has gone. */
+/** Calls `use` with a new admin client, which has no stale addresses of stopped brokers. */
 export async function withAdmin<Value>(
   { brokers }: MixedCluster,
   use: (admin: Admin) => Promise<Value>,
@@ -24,7 +24,7 @@ export async function withAdmin<Value>(
   return use(admin).finally(() => admin.close())
 }
 
-/** On one connection to this very broker, or to this controller. */
+/** Calls `use` with a single connection to the broker or controller on `port`. */
 export async function withClient<Value>(
   port: number,
   use: (client: PlainClient) => Promise<Value>,
@@ -33,7 +33,7 @@ export async function withClient<Value>(
   return use(client).finally(() => client.close())
 }
 
-/** The active controller, once all these controllers name the same one, and it is one of them. */
+/** Waits until all the given controllers agree that one of them is the active controller, and returns it. */
 export function activeController(controllers: readonly Seat[]): Promise<Seat> {
   const request = describeClusterRequest({ endpointType: 2 })
   const look = async (): Promise<Seat | undefined> => {
@@ -53,7 +53,7 @@ interface PartitionState {
   readonly isrNodes: readonly number[]
 }
 
-/** Waits until every broker says so of every partition. */
+/** Waits until `holds` is true for every partition in every broker's metadata. */
 async function whenAllPartitions(
   { brokers }: MixedCluster,
   what: string,
@@ -69,12 +69,12 @@ async function whenAllPartitions(
           undefined
         )
       }
-      return eventually(`${what}, says broker ${id}`, look, WAIT_MS_MAX)
+      return eventually(`${what} according to broker ${id}`, look, WAIT_MS_MAX)
     })
   }
 }
 
-/** Every node that runs has the metadata that was committed before. */
+/** Waits until every running node has replicated the metadata that was committed before the call. */
 export async function whenInformed(cluster: MixedCluster): Promise<void> {
   await withAdmin(cluster, async (admin) => {
     const { highWatermark } = await admin.describeQuorum()
@@ -83,11 +83,11 @@ export async function whenInformed(cluster: MixedCluster): Promise<void> {
       const current = [...voters, ...observers].filter((it) => it.logEndOffset >= highWatermark)
       return cluster.seats.every(({ id }) => current.some((it) => it.replicaId === id)) || undefined
     }
-    await eventually('all nodes have the metadata', look, WAIT_MS_MAX)
+    await eventually('all nodes have caught up with the metadata log', look, WAIT_MS_MAX)
   })
 }
 
-/** All nodes have the metadata, and all replicas are in sync. */
+/** Waits until all nodes have caught up with the metadata log and all replicas are in sync. */
 export async function whenWhole(cluster: MixedCluster): Promise<void> {
   await whenInformed(cluster)
   await whenAllPartitions(
@@ -98,7 +98,7 @@ export async function whenWhole(cluster: MixedCluster): Promise<void> {
   )
 }
 
-/** Moves every partition, or those of the topics named, to these brokers, and makes the first one lead them. */
+/** Reassigns all partitions, or those of the given topics, to `replicas`, and elects the first replica as leader. */
 export async function placePartitions(
   cluster: MixedCluster,
   replicas: readonly number[],
@@ -120,12 +120,12 @@ export async function placePartitions(
   })
   await whenAllPartitions(
     cluster,
-    `broker ${replicas[0]} leads`,
+    `broker ${replicas[0]} is the leader`,
     ({ leaderId }, topic) => isLeftOut(topic) || leaderId === replicas[0],
   )
 }
 
-/** For a cluster of three brokers: this one leads every partition, or those of the topics named. */
+/** Makes `leader` the leader of all partitions, or those of the given topics. Requires a cluster of three brokers. */
 export function leadBy(
   cluster: MixedCluster,
   leader: number,
@@ -135,7 +135,10 @@ export function leadBy(
   return placePartitions(cluster, [leader, ...others], topics)
 }
 
-/** Once nobody writes: waits until each partition is the same bytes on three brokers, and counts them. */
+/**
+ * Waits until each partition is byte-identical on three brokers, and returns the number of partitions. Call after
+ * all writes have stopped.
+ */
 export async function whenReplicasEqual(cluster: MixedCluster): Promise<number> {
   const partitions = partitionsOf(await withAdmin(cluster, (admin) => admin.listTopics()))
   const directories = cluster.brokers.map(({ id }) => cluster.dataOf(id))

@@ -31,8 +31,8 @@ const timeoutMs = 15_000
 const config = { name: 'retention.ms', value: '86400123' }
 
 /**
- * Creates, alters and deletes a topic through one broker, which has to ask the active controller for each, as for a
- * producer id. Every broker has to show each change.
+ * Creates, alters and deletes a topic, and requests a producer ID, through one broker, which must contact the
+ * active controller for each. Checks that every broker sees each topic change.
  */
 export async function changeTopicThrough(
   cluster: MixedCluster,
@@ -56,14 +56,14 @@ export async function changeTopicThrough(
     await create(client, name)
     await everywhere('is created', async (it) => (await partitionCount(it, name)) === 1)
     await alter(client, name)
-    await everywhere('has grown', async (it) => (await partitionCount(it, name)) === 2)
-    await everywhere('is altered', (it) => hasConfig(it, name))
+    await everywhere('has two partitions', async (it) => (await partitionCount(it, name)) === 2)
+    await everywhere('has the new config', (it) => hasConfig(it, name))
     const topics = [deleteTopicsRequestTopic({ name })]
     accepted(
       (await client.ask(deleteTopicsApi, deleteTopicsRequest({ topics, timeoutMs }))).responses,
     )
     await everywhere('is deleted', async (it) => (await partitionCount(it, name)) === 0)
-    await eventually(`broker ${broker.id} hands out a producer id`, async () => {
+    await eventually(`broker ${broker.id} assigns a producer ID`, async () => {
       const request = initProducerIdRequest({ transactionalId: null })
       return (
         (await client.ask(initProducerIdApi, request)).errorCode === ErrorCode.NONE || undefined
@@ -110,5 +110,6 @@ async function hasConfig(client: PlainClient, resourceName: string): Promise<boo
 }
 
 function accepted([answer]: readonly { readonly errorCode: number }[]): void {
-  if (answer?.errorCode !== ErrorCode.NONE) throw new Error(`refused: ${JSON.stringify(answer)}`)
+  if (answer?.errorCode !== ErrorCode.NONE)
+    throw new Error(`request rejected: ${JSON.stringify(answer)}`)
 }

@@ -4,7 +4,10 @@ import type { Load } from './load.ts'
 import type { MixedCluster, Program } from './mixed-cluster.ts'
 import { lowerFeatures, type Scene, type Step, turnNode, underLoad } from './steps.ts'
 
-/** An empty Samsa broker joins Apache Kafka's controllers; then those are Samsa, and an empty Apache broker joins. */
+/**
+ * An empty Samsa broker joins a cluster with Apache Kafka controllers. The controllers then switch to Samsa, and an
+ * empty Apache Kafka broker joins.
+ */
 export const join: Scene = (cluster, step) =>
   underLoad(cluster, step, async (load) => {
     await lowerFeatures(cluster, step)
@@ -24,9 +27,9 @@ async function fillNewBroker(
     const seat = await cluster.addBroker(program)
     await whenWhole(cluster)
     await changeTopicThrough(cluster, seat, `through-${seat.id}`)
-    return `node ${seat.id}; topics change through it`
+    return `node ${seat.id}; it forwards topic changes`
   })
-  await step('  all partitions move onto it, and it leads', async () => {
+  await step('  all partitions are reassigned to it as leader', async () => {
     const replicas = [cluster.brokers.at(-1)!.id, ...others]
     await placePartitions(cluster, replicas)
     await load.whenGoingOnUnder(program)

@@ -11,7 +11,10 @@ const TOPIC = 'load'
 const GROUP = 'load'
 const PARTITIONS = 3
 
-/** Idempotent producers of Java and kafkajs with acks=all, and a group of Java that commits; all recorded. */
+/**
+ * Recorded client load: idempotent Java and kafkajs producers with acks=all, and a Java consumer group that
+ * commits.
+ */
 export class Load {
   readonly #cluster: MixedCluster
   readonly #recorded: RecordedLoad
@@ -28,7 +31,10 @@ export class Load {
     this.#consumer = new JavaConsumer(kit, recorded.recorder('consumer'), bootstrap, GROUP, TOPIC)
   }
 
-  /** The clients run while `work` does. Gives the checker's figures, and throws where it finds an anomaly. */
+  /**
+   * Runs the clients for the duration of `work`. Returns the history checker's summary, or throws if it finds an
+   * anomaly.
+   */
   static async during(cluster: MixedCluster, work: (load: Load) => Promise<void>): Promise<string> {
     await withAdmin(cluster, (admin) =>
       admin.createTopic({ name: TOPIC, partitions: PARTITIONS, replicationFactor: 3 }),
@@ -41,7 +47,7 @@ export class Load {
       await work(load)
       await load.whenProgressed()
     } catch (error) {
-      // kafkajs may retry for minutes.
+      // Do not wait for kafkajs, which may retry for minutes.
       await Promise.all([load.#java.stop(), load.#consumer.stop()])
       throw error
     }
@@ -52,13 +58,13 @@ export class Load {
     return this.#java.acknowledged + this.#recorded.acknowledged
   }
 
-  /** Both producers get records acknowledged from now on, and the group commits beyond today's ends. */
+  /** Waits until both producers have new acknowledgements and the group has committed past the current end offsets. */
   async whenProgressed(): Promise<void> {
     const producers = [this.#java, this.#recorded]
     const before = producers.map(({ acknowledged }) => acknowledged)
     const hasWritten = (): true | undefined =>
       producers.every(({ acknowledged }, at) => acknowledged > before[at]!) || undefined
-    await eventually('both producers go on', hasWritten, WAIT_MS_MAX)
+    await eventually('both producers make progress', hasWritten, WAIT_MS_MAX)
     await withAdmin(this.#cluster, async (admin) => {
       const places = Array.from({ length: PARTITIONS }, (_, partition) => ({
         topic: TOPIC,
@@ -70,18 +76,21 @@ export class Load {
         const beyond = offsets.filter(({ offset, partition }) => offset > ends[partition]!)
         return beyond.length === PARTITIONS || undefined
       }
-      await eventually('the group goes on', look, WAIT_MS_MAX)
+      await eventually('the group makes progress', look, WAIT_MS_MAX)
     })
   }
 
-  /** After a change of leaders. Apache's new coordinator tells older offsets until its high watermark has caught up. */
+  /**
+   * Waits for progress after a leader change. A new Apache Kafka coordinator returns stale offsets until its high
+   * watermark catches up, so only Samsa's are recorded at once.
+   */
   async whenGoingOnUnder(program: Program): Promise<void> {
     if (program === 'Samsa') await this.#recordOffsets()
     await this.whenProgressed()
     await this.#recordOffsets()
   }
 
-  /** The checker holds what the coordinator tells against the commits that were confirmed before. */
+  /** Records the coordinator's offsets, which the checker compares with earlier acknowledged commits. */
   #recordOffsets(): Promise<void> {
     return recordOffsets(this.#recorded.kafka, this.#witness, GROUP, TOPIC, PARTITIONS)
   }

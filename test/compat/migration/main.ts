@@ -1,7 +1,8 @@
 /**
- * `pnpm compat:migration [--separate] [--dynamic] [--keep] [SCENE…]`: nodes of Apache Kafka and of Samsa in one
- * cluster, by the steps of docs/operations/migrating.md. Each scene begins with a new cluster of Apache Kafka. Prints
- * each step as it ends, then a table and `N passed, N failed`; exits 1 when a scene has failed, and leaves its data.
+ * `pnpm compat:migration [--separate] [--dynamic] [--keep] [SCENARIO…]`: runs Apache Kafka and Samsa nodes in one
+ * cluster, following docs/operations/migrating.md. Each scenario starts with a new Apache Kafka cluster. Prints
+ * each step as it ends, then a table and `N passed, N failed`. If a scenario fails, keeps its data and exits with
+ * 1.
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -20,7 +21,7 @@ const scenes: Readonly<Record<string, Scene>> = { roll, join, unserved }
 const options = ['--separate', '--dynamic', '--keep']
 
 const columns: Columns = [
-  ['scene', 8],
+  ['scenario', 8],
   ['steps', 5],
   ['seconds', 7],
   ['outcome', 0],
@@ -52,7 +53,7 @@ async function play(kit: string, name: string, layout: Layout, keeps: boolean): 
     steps++
     say(`${secondsSince(startMs).padStart(6)} s  ${what.padEnd(46)}  ${told ?? ''}`.trimEnd())
   }
-  // A node that is frozen, or has lost its quorum, would outlive the command.
+  // Kill the nodes on interrupt: one that is frozen or has lost its quorum would outlive this command.
   const abandon = (): void => void cluster.kill().finally(() => process.exit(130))
   for (const signal of ['SIGINT', 'SIGTERM'])
     process.removeAllListeners(signal).once(signal, abandon)
@@ -73,19 +74,20 @@ async function play(kit: string, name: string, layout: Layout, keeps: boolean): 
 
 function refuse(reason: string): never {
   const usage = [...options, ...Object.keys(scenes)].map((word) => `[${word}]`).join(' ')
-  process.stderr.write(`${reason}: pnpm compat:migration ${usage}\n`)
+  process.stderr.write(`${reason}. Usage: pnpm compat:migration ${usage}\n`)
   process.exit(2)
 }
 
 const words = process.argv.slice(2).filter((word) => word !== '--')
 const named = words.filter((word) => !options.includes(word))
 const unknown = named.find((word) => !Object.hasOwn(scenes, word))
-if (unknown !== undefined) refuse(`${unknown} is neither a scene nor an option`)
+if (unknown !== undefined) refuse(`unknown scenario or option ${unknown}`)
 const kit =
-  process.env['SAMSA_PEERS_KIT'] ?? refuse('SAMSA_PEERS_KIT has to name the kit with Apache Kafka')
+  process.env['SAMSA_PEERS_KIT'] ??
+  refuse('SAMSA_PEERS_KIT must point to the kit with Apache Kafka')
 const layout = { isSeparate: words.includes('--separate'), isDynamic: words.includes('--dynamic') }
 
-// The verifiable clients then start as fast as the servers.
+// Give the verifiable clients the same fast-start JVM options as the servers.
 process.env['KAFKA_JVM_PERFORMANCE_OPTS'] ??= (await ServerClasses.of(kit)).options.join(' ')
 await refreshBundle()
 const outcomes: Outcome[] = []

@@ -7,25 +7,25 @@ import type { ToolShell } from '../support/tool-shell.ts'
 
 export const HOST = '127.0.0.1'
 export const CLUSTER_ID = 'bWlncmF0aW9uLXRvLXNhbQ'
-/** Of the voters, in their order. */
+/** The directory IDs of the voters, in voter order. */
 const directoryIds = ['KUtEX-X2MbzE8QS5XQ-Ubg', 'W1q8-9TZQXKwyqCVbQeHtA', 'cvg9ezd6_9bYPfH-GOwyRQ']
 
 export type Program = 'Apache' | 'Samsa'
 
 export interface Layout {
-  /** Three controllers and three brokers, instead of three nodes that are both. */
+  /** Use three controllers and three brokers instead of three combined nodes. */
   readonly isSeparate: boolean
-  /** The voters stand in the metadata log (KIP-853). */
+  /** Use a dynamic quorum, whose voters are stored in the metadata log (KIP-853). */
   readonly isDynamic: boolean
 }
 
-/** A node's id, ports and folder, whichever program runs it. */
+/** A node's ID, roles and ports, which stay the same whichever program runs it. */
 export interface Seat {
   readonly id: number
   readonly isBroker: boolean
   readonly isController: boolean
   readonly hasTwoDirectories: boolean
-  /** For clients; controllers listen on the next one. */
+  /** The client port. The controller listener uses the next port. */
   readonly port: number
 }
 
@@ -34,7 +34,10 @@ interface Running {
   readonly server: ApacheServer | SamsaServer
 }
 
-/** Nodes that Apache Kafka and Samsa run in turn, on the same `server.properties` and the same directories. */
+/**
+ * A cluster whose nodes can each switch between Apache Kafka and Samsa, with the same `server.properties` and data
+ * directories.
+ */
 export class MixedCluster {
   readonly kit: string
   readonly folder: string
@@ -52,7 +55,10 @@ export class MixedCluster {
     this.#running = new Map()
   }
 
-  /** Apache Kafka formats all nodes, at its default feature levels unless `formatWords` name others. */
+  /**
+   * Formats all nodes with Apache Kafka and starts them. Uses its default feature levels unless `formatArgs` sets
+   * others.
+   */
   async found(program: Program = 'Apache', formatWords: readonly string[] = []): Promise<void> {
     const { isSeparate } = this.#layout
     for (let count = 0; count < 3; count++) await this.#addSeat(!isSeparate, true)
@@ -63,7 +69,7 @@ export class MixedCluster {
     await Promise.all(starts)
   }
 
-  /** Controllers come first. */
+  /** The running nodes, controllers first. */
   get seats(): readonly Seat[] {
     return this.#seats.filter(({ id }) => this.#running.has(id))
   }
@@ -80,7 +86,7 @@ export class MixedCluster {
     return this.brokers.map(({ port }) => `${HOST}:${port}`).join(',')
   }
 
-  /** Of a node that runs. */
+  /** Returns the program of a running node. */
   programOf(id: number): Program {
     return this.#running.get(id)!.program
   }
@@ -89,7 +95,7 @@ export class MixedCluster {
     return join(this.#folderOf(id), 'data')
   }
 
-  /** A broker on an empty directory, which its own program formats. */
+  /** Adds a broker on an empty directory, which `program` formats. */
   async addBroker(program: Program, hasTwoDirectories: boolean = false): Promise<Seat> {
     const seat = await this.#addSeat(true, false, hasTwoDirectories)
     if (program === 'Apache') await this.#format(seat.id)
@@ -97,7 +103,7 @@ export class MixedCluster {
     return seat
   }
 
-  /** `words` go behind `samsa broker start FILE`. */
+  /** Starts a node. For Samsa, `args` are appended to `samsa broker start FILE`. */
   async start(id: number, program: Program, words: readonly string[] = []): Promise<void> {
     const [folder, properties] = [this.#folderOf(id), this.#propertiesOf(id)]
     const server = await (program === 'Apache'
@@ -106,31 +112,31 @@ export class MixedCluster {
     this.#running.set(id, { program, server })
   }
 
-  /** In order; throws where the node had failed, or does not end well. */
+  /** Stops a node gracefully. Throws if it had already failed or exits with an unexpected code. */
   async stop(id: number): Promise<void> {
     const { program, server } = this.#running.get(id)!
     const exitCode = await server.stop()
     await this.#forget(id)
     if (exitCode !== (program === 'Apache' ? 143 : 0)) {
-      throw new Error(`${program} on node ${id} has ended with ${exitCode}`)
+      throw new Error(`${program} on node ${id} exited with code ${exitCode}`)
     }
   }
 
-  /** The node's process stands still while `wait` runs. */
+  /** Keeps the node's process stopped with SIGSTOP while `wait` runs. */
   async whileFrozen(id: number, wait: () => Promise<unknown>): Promise<void> {
     const { pid } = this.#running.get(id)!.server
     process.kill(pid, 'SIGSTOP')
     await wait().finally(() => process.kill(pid, 'SIGCONT'))
   }
 
-  /** Of all runs of the program on the node. */
+  /** Returns the log output of all runs of `program` on the node. */
   async logOf(id: number, program: Program): Promise<string> {
     const ended = await readFile(this.#logFileOf(id, program), 'utf8').catch(() => '')
     const server = this.#running.get(id)?.server
     return program === 'Apache' && server instanceof ApacheServer ? ended + server.log : ended
   }
 
-  /** What one of Apache Kafka's tools prints; throws where it fails. */
+  /** Runs an Apache Kafka tool and returns its output. Throws if it fails. */
   tool(tool: string, words: string): Promise<string> {
     return this.#run(tool, ['--bootstrap-server', this.bootstrap, ...words.split(' ')])
   }
@@ -149,7 +155,7 @@ export class MixedCluster {
   async #run(tool: string, words: readonly string[]): Promise<string> {
     const side = { bootstrap: '', controller: '', folder: '' }
     const { exitCode, output } = await this.#shell.run({ tool, arguments: words }, side)
-    if (exitCode !== 0) throw new Error(`${tool} ends with ${exitCode}: ${output}`)
+    if (exitCode !== 0) throw new Error(`${tool} exited with code ${exitCode}: ${output}`)
     return output
   }
 
@@ -209,7 +215,7 @@ export class MixedCluster {
       'offsets.topic.num.partitions=3',
       'transaction.state.log.num.partitions=1',
       'share.coordinator.state.topic.num.partitions=1',
-      // Both programs then start from the other's snapshots, and fetch them.
+      // Snapshot often, so that each program has to load and fetch the other's snapshots.
       'metadata.log.max.record.bytes.between.snapshots=5000',
       'metadata.log.segment.ms=3000',
       'metadata.max.retention.ms=1000',

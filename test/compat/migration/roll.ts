@@ -11,10 +11,10 @@ import {
   underLoad,
 } from './steps.ts'
 
-/** Who follows a leader is chance: one in two, at worst. */
+/** Elections are random: at worst, the other program wins one in two. */
 const ELECTIONS_MAX = 30
 
-/** Every node becomes Samsa, and then Apache Kafka again. */
+/** Switches every node to Samsa, one at a time, and then back to Apache Kafka. */
 export const roll: Scene = (cluster, step) =>
   underLoad(cluster, step, async (load) => {
     await lowerFeatures(cluster, step)
@@ -29,7 +29,10 @@ export const roll: Scene = (cluster, step) =>
     await raiseFeatures(cluster, step)
   })
 
-/** Controllers before brokers, and the active one first: it has the most to hand over. */
+/**
+ * Picks the next node to switch: controllers before brokers, and the active controller first, because it has the
+ * most state to hand over.
+ */
 async function nextSeat(cluster: MixedCluster, program: Program): Promise<Seat | undefined> {
   const seats = [await activeController(cluster.controllers), ...cluster.seats]
   return seats.find(({ id }) => cluster.programOf(id) !== program)
@@ -42,15 +45,15 @@ async function tryStage(
   turned: Seat,
 ): Promise<void> {
   if (turned.isController && oneOfEach(cluster, cluster.controllers).length > 1) {
-    await step('  the quorum passes, topics change', () => passQuorum(cluster))
+    await step('  controller failover and topic changes', () => passQuorum(cluster))
   } else {
-    await step('  topics change', () => changeTopics(cluster))
+    await step('  topic changes', () => changeTopics(cluster))
   }
-  if (turned.isBroker) await step('  partitions pass', () => passPartitions(cluster, load))
+  if (turned.isBroker) await step('  partition leader changes', () => passPartitions(cluster, load))
   else await load.whenProgressed()
 }
 
-/** A node of each program that runs one of these. */
+/** Returns one of the given nodes for each program that is running on them. */
 function oneOfEach(cluster: MixedCluster, seats: readonly Seat[]): readonly Seat[] {
   return [...new Map(seats.map((seat) => [cluster.programOf(seat.id), seat])).values()]
 }
@@ -61,12 +64,15 @@ async function changeTopics(cluster: MixedCluster): Promise<string> {
   return `through ${brokers.map(({ id }) => cluster.programOf(id)).join(' and ')}`
 }
 
-/** Until each program has taken over from the other; topics change under each of them. */
+/** Forces elections until each program has taken over from the other, and changes topics under each. */
 async function passQuorum(cluster: MixedCluster): Promise<string> {
   let leader = await activeController(cluster.controllers)
   const leaders = [cluster.programOf(leader.id)]
   for (let passes = 0; passes < 2;) {
-    if (leaders.length > ELECTIONS_MAX) throw new Error(`only these have led: ${leaders.join(' ')}`)
+    if (leaders.length > ELECTIONS_MAX)
+      throw new Error(
+        `too many elections without a failover in both directions; the leaders were: ${leaders.join(' ')}`,
+      )
     await depose(cluster, leader)
     await whenWhole(cluster)
     leader = await activeController(cluster.controllers)
@@ -78,7 +84,10 @@ async function passQuorum(cluster: MixedCluster): Promise<string> {
   return leaders.join(' > ')
 }
 
-/** Samsa is restarted, and so resigns. A JVM takes long to start: it is frozen, and resigns when it is replaced. */
+/**
+ * Forces the active controller to resign. Samsa is restarted. Apache Kafka starts slowly, so it is frozen until
+ * another controller is elected.
+ */
 async function depose(cluster: MixedCluster, { id }: Seat): Promise<void> {
   const others = cluster.controllers.filter((seat) => seat.id !== id)
   if (cluster.programOf(id) === 'Apache')
@@ -87,7 +96,10 @@ async function depose(cluster: MixedCluster, { id }: Seat): Promise<void> {
   await cluster.start(id, 'Samsa')
 }
 
-/** All partitions, the group's too, go from one program to the other and back; clients go on under each leader. */
+/**
+ * Moves the leadership of all partitions, including `__consumer_offsets`, to the other program and back. Clients
+ * must make progress under each leader.
+ */
 async function passPartitions(cluster: MixedCluster, load: Load): Promise<string> {
   const [one, other] = oneOfEach(cluster, cluster.brokers)
   const leaders = other === undefined ? [one!] : [one!, other, one!]

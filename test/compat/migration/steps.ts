@@ -3,13 +3,13 @@ import { whenInformed, whenReplicasEqual, whenWhole } from './cluster-admin.ts'
 import { Load } from './load.ts'
 import type { MixedCluster, Program } from './mixed-cluster.ts'
 
-/** Runs one step of a scene. What `work` gives is shown beside it; where it throws, the scene ends. */
+/** Runs one step of a scenario and prints it with the result of `work`. If `work` throws, the scenario ends. */
 export type Step = (what: string, work: () => Promise<string | void>) => Promise<void>
 
-/** Gets a running cluster of Apache Kafka. */
+/** A migration scenario. It receives a running Apache Kafka cluster. */
 export type Scene = (cluster: MixedCluster, step: Step) => Promise<void>
 
-/** Apache Kafka's defaults of the features that Samsa has at level 0 only. */
+/** Apache Kafka's default levels of the features that Samsa supports only at level 0. */
 const defaultLevels = [
   'group.version=1',
   'share.version=1',
@@ -28,9 +28,9 @@ export function lowerFeatures(cluster: MixedCluster, step: Step): Promise<void> 
 
 export function raiseFeatures(cluster: MixedCluster, step: Step): Promise<void> {
   return step('kafka-features upgrade', async () => {
-    // Refused until the last controller that has come back has registered anew.
+    // The upgrade is rejected until the last restarted controller has registered again.
     const upgrade = `upgrade --feature ${defaultLevels.join(' --feature ')}`
-    await eventually('the levels rise', () =>
+    await eventually('the feature upgrade succeeds', () =>
       cluster.tool('kafka-features', upgrade).catch(() => undefined),
     )
     await whenInformed(cluster)
@@ -38,19 +38,19 @@ export function raiseFeatures(cluster: MixedCluster, step: Step): Promise<void> 
   })
 }
 
-/** Stops a node, starts the program in its place, and waits until the next one may go. */
+/** Stops a node, restarts it with `program`, and waits until it is safe to stop the next node. */
 export function turnNode(
   cluster: MixedCluster,
   step: Step,
   id: number,
   program: Program,
 ): Promise<void> {
-  return step(`node ${id} becomes ${program}`, async () => {
+  return step(`node ${id} switches to ${program}`, async () => {
     await cluster.stop(id)
     await cluster.start(id, program)
     await whenWhole(cluster)
     await cluster.tool('kafka-metadata-quorum', 'describe --replication')
-    await eventually('kafka-topics names no partition', async () => {
+    await eventually('kafka-topics lists no under-replicated partitions', async () => {
       const told = await cluster.tool('kafka-topics', '--describe --under-replicated-partitions')
       return !told.includes('Partition:') || undefined
     })
@@ -58,7 +58,7 @@ export function turnNode(
   })
 }
 
-/** Clients work meanwhile; afterwards their history is judged, and the replicas are compared. */
+/** Runs `work` under client load, then checks the clients' history and compares the replicas. */
 export async function underLoad(
   cluster: MixedCluster,
   step: Step,
@@ -71,7 +71,7 @@ export async function underLoad(
 
 export function compareReplicas(cluster: MixedCluster, step: Step): Promise<void> {
   return step(
-    'replicas are the same bytes',
+    'replicas are byte-identical',
     async () => `${await whenReplicasEqual(cluster)} partitions`,
   )
 }

@@ -9,7 +9,7 @@ import type { MixedCluster } from './mixed-cluster.ts'
 
 const source = fileURLToPath(new URL('Unserved.java', import.meta.url))
 
-/** Java's clients of transactions and of consumer, share and streams groups; `Unserved.java` has the commands. */
+/** Java clients for transactions and for consumer, share and streams groups. See `Unserved.java` for the commands. */
 export class UnservedClients implements Disposable {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #answers: AsyncIterator<string>
@@ -37,14 +37,15 @@ export class UnservedClients implements Disposable {
     this.#child.stdin.write(`${command}\n`)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), WAIT_MS_MAX)
     const answer = await this.#answers.next().finally(() => clearTimeout(timer))
-    if (answer.done === true) throw new Error(`no answer to "${command}"`)
+    if (answer.done === true) throw new Error(`no response to "${command}"`)
     return answer.value
   }
 
-  /** Gives the answer, and throws where it is another one. */
+  /** Sends a command and returns its response. Throws if the response is not `expected`. */
   async expect(command: string, expected: string): Promise<string> {
     const answer = await this.ask(command)
-    if (answer !== expected) throw new Error(`"${command}" gives "${answer}", not "${expected}"`)
+    if (answer !== expected)
+      throw new Error(`"${command}" returned "${answer}", expected "${expected}"`)
     return answer
   }
 

@@ -25,12 +25,15 @@ interface Play {
   readonly cluster: MixedCluster
   readonly clients: UnservedClients
   readonly step: Step
-  /** A broker of each program, while the cluster is mixed. */
+  /** The ID of a broker that runs Apache Kafka while the cluster is mixed. `samsa` is one that runs Samsa. */
   readonly apache: number
   readonly samsa: number
 }
 
-/** A cluster that uses what Samsa lacks goes there and back against the advice: what fails, and that nothing is lost. */
+/**
+ * Migrates a cluster that uses features Samsa lacks to Samsa and back, against the documented advice. Checks what
+ * fails and that no data is lost.
+ */
 export const unserved: Scene = async (cluster, step) => {
   using clients = await UnservedClients.start(cluster)
   const [apache, , samsa] = cluster.brokers.map(({ id }) => id) as [number, number, number]
@@ -47,7 +50,7 @@ export const unserved: Scene = async (cluster, step) => {
 }
 
 async function useEverything({ clients, cluster, step }: Play): Promise<void> {
-  await step('transactions, and groups of every kind', async () => {
+  await step('transactions and groups of every type', async () => {
     await withAdmin(cluster, (admin) =>
       admin.createTopic({ name: TOPIC, partitions: 1, replicationFactor: 3 }),
     )
@@ -67,7 +70,7 @@ async function useEverything({ clients, cluster, step }: Play): Promise<void> {
     await clients.do('begin b', 'commit')
     await clients.expect('consume classic converted b', 'b')
   })
-  await step('the checks before a migration find them', async () => {
+  await step('the pre-migration checks find them', async () => {
     const groups = await cluster.tool('kafka-groups', '--list')
     const kinds = ['converted +Classic', 'modern +Consumer', 'shared +Share', 'streamed +Streams']
     for (const kind of kinds) matched(groups, new RegExp(kind))
@@ -81,52 +84,52 @@ async function useEverything({ clients, cluster, step }: Play): Promise<void> {
 
 async function startAtDefaultLevels({ cluster, samsa, step }: Play): Promise<void> {
   const refusal = (words: readonly string[]): Promise<string> =>
-    cluster.start(samsa, 'Samsa', words).then(() => 'it has started', String)
+    cluster.start(samsa, 'Samsa', words).then(() => 'the node started', String)
   await cluster.stop(samsa)
-  await step('Samsa refuses the default levels', async () =>
+  await step('Samsa rejects the default feature levels', async () =>
     matched(await refusal([]), /\S+ finalized at level \d/),
   )
-  await step('Apache refuses a Samsa that tolerates them', async () =>
+  await step('Apache rejects a Samsa that tolerates them', async () =>
     matched(await refusal(TOLERANT), /cannot join the cluster: [^.]+/),
   )
   await lowerFeatures(cluster, step)
-  await step(`node ${samsa}, which has missed that, becomes Samsa`, async () => {
+  await step(`node ${samsa} missed that and switches to Samsa`, async () => {
     await cluster.start(samsa, 'Samsa', TOLERANT)
     await whenWhole(cluster)
     await cluster.stop(samsa)
     await cluster.start(samsa, 'Samsa')
     await whenWhole(cluster)
-    return 'tolerant for one start'
+    return 'with samsa.features.tolerate for one start'
   })
 }
 
 async function transactBesideSamsa({ apache, clients, cluster, samsa, step }: Play): Promise<void> {
   const { port } = cluster.brokers.find(({ id }) => id === apache)!
-  await step('Apache refuses an id from before the lowering', async () => {
+  await step('Apache rejects a pre-downgrade transaction ID', async () => {
     await leadBy(cluster, apache)
     const request = initProducerIdRequest({
       transactionalId: 'writer',
       transactionTimeoutMs: 60_000,
     })
     await withClient(port, (client) =>
-      eventually('the id is refused', async () => {
+      eventually('the transactional ID is rejected', async () => {
         const { errorCode } = await client.ask(initProducerIdApi, request)
         return errorCode === ErrorCode.UNSUPPORTED_VERSION || undefined
       }),
     )
     return 'UNSUPPORTED_VERSION'
   })
-  await step('Samsa follows: transactions work', async () => {
+  await step('Samsa as follower: transactions work', async () => {
     await whenAnswered(clients, 'init late', 'done')
     await clients.do('begin aborted', 'abort', 'begin c', 'commit')
     await whenAnswered(clients, 'read', 'a b c')
   })
-  await step('Samsa leads: a commit does not arrive', async () => {
+  await step('Samsa as leader: a commit stays pending', async () => {
     await clients.do('begin d')
     await leadBy(cluster, samsa, [TOPIC])
     await clients.do('commit')
     await eventually(
-      'the coordinator has tried',
+      'the coordinator has tried to write the markers',
       async () =>
         (await cluster.logOf(apache, 'Apache')).includes(
           'TransactionMarkerRequestCompletionHandler',
@@ -139,52 +142,55 @@ async function transactBesideSamsa({ apache, clients, cluster, samsa, step }: Pl
     )
     return matched(transactionStates[0]!.transactionState, /PrepareCommit/)
   })
-  await step('Samsa leads: a transaction cannot write', async () => {
+  await step('Samsa as leader: a transaction cannot write', async () => {
     await whenAnswered(clients, 'init other', 'done')
     return clients.expect('begin refused', 'TransactionalIdAuthorizationException')
   })
 }
 
 async function askSamsaAlone({ clients, step }: Play): Promise<void> {
-  await step('read_committed ends before what is open', () => clients.expect('read', 'a b c'))
-  await step('a transactional producer', () =>
+  await step('read_committed stops at the open transaction', () => clients.expect('read', 'a b c'))
+  await step('a transactional producer fails', () =>
     clients.expect('init other', 'TransactionalIdAuthorizationException'),
   )
-  await step('a member of a consumer group', () =>
+  await step('a consumer-protocol member fails', () =>
     clients.expect('consume consumer modern c', 'UnsupportedVersionException'),
   )
-  await step('a classic member of that group', () =>
+  await step('a classic member of that group fails', () =>
     clients.expect('consume classic modern c', 'InconsistentGroupProtocolException'),
   )
-  await step('a member of the converted group goes on', () =>
+  await step('a member of the converted group continues', () =>
     clients.expect('consume classic converted c', 'c'),
   )
 }
 
 async function findEverything({ apache, clients, cluster, samsa, step }: Play): Promise<void> {
-  await step('a new coordinator delivers the commit', async () => {
+  await step('a new coordinator completes the commit', async () => {
     for (const id of [apache, samsa]) await leadBy(cluster, id, ['__transaction_state'])
     return whenAnswered(clients, 'read', 'a b c d')
   })
-  await step('transactions and all groups go on', async () => {
+  await step('transactions and all groups resume', async () => {
     await clients.do('init writer', 'begin e', 'commit')
     for (const reader of ['consume consumer modern', 'share shared', 'stream streamed']) {
       await clients.expect(`${reader} e`, 'b c d e')
     }
     await clients.expect('consume consumer converted e', 'd e')
-    return 'each from where it was'
+    return 'each from its previous position'
   })
 }
 
-/** Markers are written after a commit is answered, and a producer finds its coordinator only by asking Apache Kafka. */
+/**
+ * Repeats a command until it returns `response`. Markers are written after the commit response, and a producer
+ * finds its coordinator only if it happens to query an Apache Kafka broker.
+ */
 function whenAnswered(clients: UnservedClients, command: string, answer: string): Promise<string> {
-  return eventually(`"${command}" gives "${answer}"`, async () =>
+  return eventually(`"${command}" returns "${answer}"`, async () =>
     (await clients.ask(command)) === answer ? answer : undefined,
   )
 }
 
 function matched(text: string, pattern: RegExp): string {
   const found = pattern.exec(text)
-  if (found === null) throw new Error(`${String(pattern)} is not in: ${text}`)
+  if (found === null) throw new Error(`${String(pattern)} not found in: ${text}`)
   return found[0]
 }

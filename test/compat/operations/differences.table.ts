@@ -1,18 +1,18 @@
 export interface Difference {
   readonly command: RegExp
-  /** Its row in docs/differences.md, in short. */
+  /** A short form of the difference's row in docs/differences.md. */
   readonly why: string
-  /** What each cluster has to print in place of the other's words. */
+  /** The output that each cluster must print, instead of both printing the same. */
   readonly apache: RegExp
   readonly samsa: RegExp
-  /** Apache Kafka does it, and Samsa refuses. */
+  /** The command succeeds on Apache Kafka and fails on Samsa. */
   readonly isRefusedBySamsa?: true
 }
 
 export const differences: readonly Difference[] = [
   {
     command: /upgrade (--release-version 4\.|--feature group\.version=1)/,
-    why: 'Samsa has no level of group.version',
+    why: 'Samsa does not support group.version',
     apache: /group.version can be upgraded to 1/,
     samsa: /for feature \w+\.version\. Local controller \d does not support this feature/,
     isRefusedBySamsa: true,
@@ -26,7 +26,7 @@ export const differences: readonly Difference[] = [
   },
   ...['UnsupportedVersion', 'Timeout', 'DuplicateVoter', 'VoterNotFound'].map((error) => ({
     command: /(add|remove)-controller/,
-    why: 'the same error, in words that say what to do',
+    why: 'the same error, with a message that says what to do',
     apache: new RegExp(`errors\\.${error}Exception`),
     samsa: new RegExp(`errors\\.${error}Exception`),
   })),

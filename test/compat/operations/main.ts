@@ -1,7 +1,7 @@
 /**
- * `pnpm compat:operations`: Apache Kafka's tools raise feature levels, move partitions and change voters, first on a
- * cluster of Apache Kafka, then on one of Samsa. Prints a line for each command, then `N passed, N failed`; exits 1
- * where exit codes or output differ other than on purpose, and leaves the data.
+ * `pnpm compat:operations`: uses Apache Kafka's tools to upgrade features, reassign partitions and change voters,
+ * first on an Apache Kafka cluster and then on a Samsa cluster. Prints one line per command, then `N passed, N
+ * failed`. If exit codes or output differ unintentionally, keeps the data and exits with 1.
  */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -18,7 +18,7 @@ function say(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-/** Ends early where the cluster cannot be brought to the next command. */
+/** Yields the outcome of each command. Ends early if the setup for the next command fails. */
 async function* outcomesOn(kit: string, program: Program): AsyncGenerator<ToolOutcome> {
   const own = join(folder, program.toLowerCase())
   await mkdir(own)
@@ -32,7 +32,7 @@ async function* outcomesOn(kit: string, program: Program): AsyncGenerator<ToolOu
   try {
     yield* play(stage)
   } catch (error) {
-    say(`the story has ended early: ${error instanceof Error ? error.stack : String(error)}`)
+    say(`the scenario ended early: ${error instanceof Error ? error.stack : String(error)}`)
   } finally {
     await stage.kill()
     await shell.close()
@@ -41,7 +41,7 @@ async function* outcomesOn(kit: string, program: Program): AsyncGenerator<ToolOu
 
 const peersKit = process.env['SAMSA_PEERS_KIT']
 if (peersKit === undefined) {
-  process.stderr.write('SAMSA_PEERS_KIT has to name the kit with Apache Kafka\n')
+  process.stderr.write('SAMSA_PEERS_KIT must point to the kit with Apache Kafka\n')
   process.exit(2)
 }
 const folder = await mkdtemp(join(tmpdir(), 'samsa-operations-'))

@@ -2,7 +2,10 @@ import { whenWhole } from '../migration/cluster-admin.ts'
 import type { Stage } from './stage.ts'
 import { type Deed, done, refused, shows, type Step } from './steps.ts'
 
-/** Apache Kafka lets a megabyte pass every 11 s however low the rate is: this many keep a move under way. */
+/**
+ * Enough records to keep a throttled reassignment in progress: Apache Kafka lets 1 MB through every 11 s, however
+ * low the rate.
+ */
 const RECORDS = 16
 const RECORD_BYTES = 500_000
 const [FIRST, SECOND] = ['FOLDER/node-4/data', 'FOLDER/node-4/data-2']
@@ -25,7 +28,7 @@ function plan(name: string, partition: number, replicas: readonly number[], more
   return (stage) => stage.write(`${name}.json`, JSON.stringify({ version: 1, partitions }))
 }
 
-/** A batch for each record, so that logs have the same size on both clusters. */
+/** Produces one batch per record, so that the logs have the same size on both clusters. */
 async function fill(stage: Stage): Promise<void> {
   const words = `--num-records ${RECORDS} --record-size ${RECORD_BYTES} --throughput -1`
   const { exitCode, output } = await stage.run(
@@ -43,7 +46,7 @@ const beginning: readonly Step[] = [
   done('kafka-topics BOOT --alter --topic orders --partitions 2 --replica-assignment 1:2:3,2:3:1'),
   done('kafka-topics BOOT --create --topic __consumer_offsets --replica-assignment 3:1:2,1:2:3'),
   whole,
-  // The cordon also decides where broker 4 puts what it gets.
+  // The cordon also determines which directory broker 4 uses for new replicas.
   refused(broker(4, '--alter --add-config cordoned.log.dirs=FOLDER/elsewhere')),
   done(broker(4, `--alter --add-config cordoned.log.dirs=${SECOND}`)),
   shows(broker(4, '--describe'), /cordoned/),
@@ -122,7 +125,7 @@ const directories: readonly Step[] = [
   done(withPlan('cancel', 'disk')),
   shows(`${DIRECTORIES} --broker-list 4`, /^(?![^]*"isFuture":true)/),
   done(withPlan('execute', 'disk', `--replica-alter-log-dirs-throttle ${FAST}`)),
-  // While Apache Kafka swaps the copy in, the tool takes the move for cancelled.
+  // Retry, because the tool reports the move as cancelled while Apache Kafka swaps in the future replica.
   shows(withPlan('verify', 'disk'), /completed successfully/),
   shows(broker(4, '--describe'), UNTHROTTLED),
   done(`${DIRECTORIES} --broker-list 4`),
@@ -131,7 +134,10 @@ const directories: readonly Step[] = [
   refused(`${DIRECTORIES} --broker-list 9`),
 ]
 
-/** As in docs/operations/moves.md. The tool places by chance, so nothing tells later where the partitions are. */
+/**
+ * Drains broker 3 as in docs/operations/moves.md. The generated plan is random, so no later step may print replica
+ * placement.
+ */
 const emptying: readonly Step[] = [
   (stage) =>
     stage.write(
@@ -150,7 +156,7 @@ const emptying: readonly Step[] = [
   ),
 ]
 
-/** Leaves broker 3 empty. */
+/** The reassignment steps. They leave broker 3 without replicas. */
 export const moves: readonly Step[] = [
   ...beginning,
   ...refusals,

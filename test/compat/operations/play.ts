@@ -11,7 +11,7 @@ const story: readonly Step[] = [...releases, ...moves, ...voters]
 
 export const askings: readonly Asking[] = story.filter((step) => typeof step !== 'function')
 
-/** What the tools print at each of `askings`. Throws where the cluster cannot be brought to the next one. */
+/** Yields the outcome of each of `commandSteps`. Throws if the setup for the next command fails. */
 export async function* play(stage: Stage): AsyncGenerator<ToolOutcome> {
   for (const step of story) {
     if (typeof step === 'function') await step(stage)
@@ -27,7 +27,7 @@ async function ask(stage: Stage, { command, until }: Asking): Promise<ToolOutcom
     outcome = await stage.run(command)
     return until.test(outcome.output) || undefined
   }
-  // What was printed instead fails the step, and tells more than the timeout does.
+  // Ignore the timeout: the unexpected output fails the step and is more informative.
   await eventually(command, look).catch(() => undefined)
   return outcome
 }

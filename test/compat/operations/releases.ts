@@ -1,14 +1,17 @@
 import { done, refused, shows, type Step } from './steps.ts'
 
 const ELIGIBLE = 'eligible.leader.replicas.version'
-/** The table of docs/operations/releases.md. */
+/** The metadata.version levels that add record types or fields, from the table in docs/operations/releases.md. */
 const levelsWithRecords = [8, 11, 13, 14, 15, 17, 23, 30]
 
 const features = (words: string): string => `kafka-features BOOT ${words}`
 const finalized = (feature: string, level: string): Step =>
   shows(features('describe'), new RegExp(`${feature} .*FinalizedVersionLevel: ${level} `))
 
-/** Rises level by level, and asks at each for the way back. From 15 on, controllers have to register first. */
+/**
+ * Upgrades metadata.version level by level, with a dry-run downgrade at each. From level 15, the controllers must
+ * register first.
+ */
 function climb(from: number, to: number): readonly Step[] {
   return Array.from({ length: to - from }, (_, at) => from + at + 1).flatMap((level) => {
     const back = features(`downgrade --feature metadata.version=${level - 1} --dry-run`)
@@ -21,7 +24,7 @@ function climb(from: number, to: number): readonly Step[] {
   })
 }
 
-/** From a static quorum at release 3.3 to voters in the log at 4.3. */
+/** Upgrades from a static quorum at release 3.3 to a dynamic quorum at 4.3. */
 export const releases: readonly Step[] = [
   (stage) => stage.found('3.3'),
   finalized('metadata.version', '3.3-IV3'),

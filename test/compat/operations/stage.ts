@@ -10,7 +10,10 @@ import type { ToolShell } from '../support/tool-shell.ts'
 const NEW_CONTROLLER = 5
 const NO_SIDE = { bootstrap: '', controller: '', folder: '' }
 
-/** Nodes 1 to 3 are brokers and a static quorum. Broker 4 and controller 5 come later. One program runs them all. */
+/**
+ * A cluster whose nodes all run one program. Nodes 1 to 3 are brokers and form a static quorum. Broker 4 and
+ * controller 5 are added later.
+ */
 export class Stage {
   readonly program: Program
   readonly cluster: MixedCluster
@@ -30,7 +33,7 @@ export class Stage {
     this.#lastOutput = ''
   }
 
-  /** Of the last command, as it was printed. */
+  /** The unmasked output of the last command. */
   get lastOutput(): string {
     return this.#lastOutput
   }
@@ -40,7 +43,7 @@ export class Stage {
     for (const { id, port } of this.cluster.seats) await this.#learn(id, port)
   }
 
-  /** With the log directories `data` and `data-2`. */
+  /** Adds a broker with the log directories `data` and `data-2`. */
   async addBroker(): Promise<void> {
     const { id, port } = await this.cluster.addBroker(this.program, true)
     await this.#learn(id, port)
@@ -60,7 +63,7 @@ export class Stage {
     ]
     await mkdir(join(this.cluster.folder, `node-${id}`))
     await this.write(`node-${id}/server.properties`, properties.join('\n'))
-    // Later releases begin with feature levels that Samsa lacks.
+    // Later releases default to feature levels that Samsa does not support.
     await this.run(
       `kafka-storage format -t ${CLUSTER_ID} -c FOLDER/node-${id}/server.properties --no-initial-controllers --release-version 3.9`,
     )
@@ -75,17 +78,20 @@ export class Stage {
       : SamsaServer.start({ folder, program: 'bundle', properties, words: [] }))
   }
 
-  /** Into the cluster's folder, for which `FOLDER` stands in the text. */
+  /** Writes a file in the cluster's directory, replacing `FOLDER` in the text with that directory. */
   write(name: string, text: string): Promise<void> {
     const { folder } = this.cluster
     return writeFile(join(folder, name), text.replaceAll('FOLDER', folder))
   }
 
-  /** Folders, ports and directory ids are told by names that are the same for every cluster. */
+  /**
+   * Runs a command. In its output, paths, ports and directory IDs are replaced by names that are the same for every
+   * cluster.
+   */
   async run(command: string): Promise<ToolOutcome> {
     const [tool = '', ...words] = this.#filled(command).split(' ')
     const step = { tool, arguments: words }
-    // This tool never ends by itself.
+    // This tool never exits on its own.
     const { exitCode, output } =
       tool === 'kafka-replica-verification'
         ? {
@@ -112,7 +118,7 @@ export class Stage {
 
   #named(output: string): string {
     let text = output.replaceAll(this.cluster.folder, 'FOLDER')
-    // As long as an id, so that columns stay where they are.
+    // The replacement has the length of an ID, so that columns stay aligned.
     for (const [id, directoryId] of this.#directoryIds) {
       text = text.replaceAll(directoryId, `directory-of-node-000${id}`)
     }
@@ -122,7 +128,7 @@ export class Stage {
     )
   }
 
-  /** The names of a node's ports and directory, for `#named`. */
+  /** Remembers a node's ports and directory ID for `#maskOutput`. */
   async #learn(id: number, port: number): Promise<void> {
     this.#portNames.set(port, `BROKER-${id}`).set(port + 1, `CONTROLLER-${id}`)
     const text = await readFile(join(this.cluster.dataOf(id), 'meta.properties'), 'utf8')

@@ -1,20 +1,27 @@
 import type { Stage } from './stage.ts'
 
 /**
- * Words of one of Apache Kafka's tools. `BOOT` and `QUORUM` stand for the options that name the brokers and a
- * controller, `FOLDER` for the cluster's folder, `DIRECTORY-N` for the id of the metadata directory of node N.
+ * The command line of an Apache Kafka tool. Placeholders: `BOOT` and `QUORUM` are the bootstrap options for the
+ * brokers and for a controller, `FOLDER` is the cluster's directory, and `DIRECTORY-N` is the ID of node N's
+ * metadata directory.
  */
 export type Command = string
 
 export interface Asking {
   readonly command: Command
-  /** On Apache Kafka, so that a story which has gone astray does not pass by failing on both clusters. */
+  /**
+   * Whether the command must fail on Apache Kafka. Prevents a broken scenario from passing by failing on both
+   * clusters.
+   */
   readonly isRefused: boolean
-  /** The command is repeated until it prints this: nodes hear of a change later than who has asked for it. */
+  /**
+   * The command is repeated until its output matches, because nodes learn of a change after the client that
+   * requested it.
+   */
   readonly until?: RegExp
 }
 
-/** What is done to the cluster between two commands. */
+/** An action on the cluster between two commands. */
 export type Deed = (stage: Stage) => Promise<unknown>
 
 export type Step = Asking | Deed

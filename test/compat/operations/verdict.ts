@@ -5,11 +5,14 @@ import type { Asking } from './steps.ts'
 
 export interface Verdict {
   readonly hasPassed: boolean
-  /** Why it has failed, or how the clusters differ on purpose. */
+  /** The reason for the failure, or the intentional difference between the clusters. */
   readonly remarks: readonly string[]
 }
 
-/** kafka-log-dirs prints directories by the hash of their paths, and `linesOf` names them by their place. */
+/**
+ * Sorts the directories: kafka-log-dirs prints them in hash order, and `normalizeLines` identifies them by
+ * position.
+ */
 function withDirectoriesInOrder(json: string): string {
   const told = JSON.parse(json) as { brokers: { logDirs: { logDir: string }[] }[] }
   for (const { logDirs } of told.brokers) {
@@ -19,8 +22,8 @@ function withDirectoriesInOrder(json: string): string {
 }
 
 /**
- * Without how deep a stack is, who leads the quorum, who joined an ISR first, how far a copy is, and what the tool
- * has chosen by chance.
+ * Masks what varies between runs: stack depth, the quorum leader, ISR order, the progress of future replicas, and
+ * the tool's random choices.
  */
 function masked({ exitCode, output }: ToolOutcome): readonly string[] {
   const text = output
@@ -37,7 +40,7 @@ function masked({ exitCode, output }: ToolOutcome): readonly string[] {
   return [`exit code ${exitCode}`, ...linesOf({ exitCode, output: text })]
 }
 
-/** Of one command on the two clusters. */
+/** Compares the outcomes of one command on the two clusters. */
 export function verdictOf(asking: Asking, apache: ToolOutcome, samsa: ToolOutcome): Verdict {
   const [theirs, ours] = [masked(apache), masked(samsa)]
   const failed = (why: string, hides: boolean = false): Verdict => {
@@ -51,7 +54,7 @@ export function verdictOf(asking: Asking, apache: ToolOutcome, samsa: ToolOutcom
     return { hasPassed: false, remarks }
   }
   if ((apache.exitCode !== 0) !== asking.isRefused || asking.until?.test(apache.output) === false) {
-    return failed('Apache Kafka has not done what the story expects')
+    return failed('Apache Kafka did not behave as the scenario expects')
   }
   const difference = differences.find(
     (row) => row.command.test(asking.command) && row.apache.test(apache.output),
@@ -62,6 +65,6 @@ export function verdictOf(asking: Asking, apache: ToolOutcome, samsa: ToolOutcom
   }
   const exitCode = difference.isRefusedBySamsa === true ? 1 : apache.exitCode
   return samsa.exitCode === exitCode && difference.samsa.test(samsa.output)
-    ? { hasPassed: true, remarks: [`differs on purpose: ${difference.why}`] }
-    : failed(`expected to differ otherwise: ${difference.why}`)
+    ? { hasPassed: true, remarks: [`intentional difference: ${difference.why}`] }
+    : failed(`the output does not match the expected difference: ${difference.why}`)
 }

@@ -29,7 +29,7 @@ function comesAndGoes(through: Through): readonly Step[] {
   ]
 }
 
-/** Controller 5 takes the place of node 3, which then leaves the cluster. */
+/** Controller 5 replaces node 3 as a voter, and node 3 then leaves the cluster. */
 export const voters: readonly Step[] = [
   done('kafka-metadata-quorum BOOT describe --replication'),
   refused(add('BOOT', 4)),

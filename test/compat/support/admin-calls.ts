@@ -2,7 +2,7 @@ import { Admin, type ClusterOptions, type Outcome } from '@samsa/client'
 
 type Told = readonly (readonly [call: string, answer: unknown])[]
 
-/** The value, or the code of the error with what the broker says of it. */
+/** Returns the value, or the error code and the broker's message. */
 function told(outcome: Outcome<unknown>): unknown {
   if (outcome.ok) return outcome.value
   const { errorCode, message } = outcome.failure
@@ -14,8 +14,8 @@ function toldEach(outcomes: ReadonlyMap<unknown, Outcome<unknown>>): unknown {
 }
 
 /**
- * What our admin client is answered when some items are right and others wrong. Leaves nothing behind; topic `t` and
- * group `readers`, which reads it, are there.
+ * Calls Samsa's admin client with a mix of valid and invalid items and returns the results. Deletes what it
+ * creates. Requires topic `t` and group `readers`, which reads it.
  */
 export async function callAdmin(options: ClusterOptions): Promise<Told> {
   const admin = new Admin(options)

@@ -65,7 +65,7 @@ const logDirs = (topics: Parts | null) => () =>
       ) ?? null,
   })
 
-/** `DIRECTORY` stands for the node's own. */
+/** `DIRECTORY` in `path` is replaced with the node's log directory. */
 const place = (path: string, name: string, partitions: readonly number[]) => (directory: string) =>
   alterReplicaLogDirsRequest({
     dirs: [
@@ -158,8 +158,8 @@ const levels =
     })
 
 /**
- * What both brokers are asked, by what is asked for. Topic `t` has partitions 0 and 1 with records,
- * group `kept` has offsets of both, group `readers` a member that reads `t`.
+ * Named probes that are sent to both brokers. They require topic `t` with records in partitions 0 and 1, group
+ * `kept` with offsets for both, and group `readers` with a member that reads `t`.
  */
 export const questions: readonly (readonly [what: string, question: Question])[] = [
   [
@@ -175,7 +175,7 @@ export const questions: readonly (readonly [what: string, question: Question])[]
     ),
   ],
   [
-    'replicas to lie in a directory',
+    'moves of replicas between log directories',
     inEveryVersion(
       alterReplicaLogDirsApi,
       place('DIRECTORY', 't', [0, 1]),
@@ -200,7 +200,7 @@ export const questions: readonly (readonly [what: string, question: Question])[]
     ),
   ],
   [
-    'offsets of groups to be forgotten',
+    'deletion of group offsets',
     inEveryVersion(
       offsetDeleteApi,
       forget('readers', [['t', [0, 7]]]),
@@ -241,7 +241,7 @@ export const questions: readonly (readonly [what: string, question: Question])[]
     ),
   ],
   [
-    'unclean elections, and a kind that does not exist',
+    'unclean elections and an unknown election type',
     async ({ connection }) => {
       const answers: unknown[] = []
       for (const electionType of [1, 5]) {
@@ -252,7 +252,7 @@ export const questions: readonly (readonly [what: string, question: Question])[]
     },
   ],
   [
-    'moves of partitions',
+    'partition reassignments',
     inEveryVersion(
       alterPartitionReassignmentsApi,
       move({
@@ -271,7 +271,7 @@ export const questions: readonly (readonly [what: string, question: Question])[]
     ),
   ],
   [
-    'moves under way',
+    'reassignments in progress',
     inEveryVersion(listPartitionReassignmentsApi, moves(null), moves([]), moves([['t', [0, 7]]])),
   ],
   [
@@ -289,7 +289,7 @@ export const questions: readonly (readonly [what: string, question: Question])[]
     ),
   ],
   [
-    'brokers that are not there to be forgotten',
+    'unregistration of unknown brokers',
     inEveryVersion(
       unregisterBrokerApi,
       () => unregisterBrokerRequest({ brokerId: 9 }),
@@ -300,7 +300,7 @@ export const questions: readonly (readonly [what: string, question: Question])[]
 
 const endpoints = (endpointType: number) => () => describeClusterRequest({ endpointType })
 
-/** What controllers answer themselves (KIP-919), as well as brokers do. */
+/** Named probes for the controller listener (KIP-919). */
 export const controllerQuestions: readonly (readonly [what: string, question: Question])[] = [
   [
     'controllers of the cluster',
@@ -314,7 +314,9 @@ export const controllerQuestions: readonly (readonly [what: string, question: Qu
     },
   ],
   ...questions.filter(([what]) =>
-    ['the metadata quorum', 'elections', 'moves of partitions', 'feature levels'].includes(what),
+    ['the metadata quorum', 'elections', 'partition reassignments', 'feature levels'].includes(
+      what,
+    ),
   ),
   ...quorumQuestions,
   ...lifecycleQuestions,

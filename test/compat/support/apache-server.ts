@@ -9,10 +9,13 @@ import { ServerClasses } from './server-classes.ts'
 const START_MS_MAX = 90_000
 const STOP_MS_MAX = 60_000
 const logging = fileURLToPath(new URL('apache-server.log4j2.properties', import.meta.url))
-/** Before, partitions may still lose the leaders that the last run has left. */
+/**
+ * The log line that marks a completed start. Until then, partitions may still lose the leaders they had in the
+ * previous run.
+ */
 const STARTED = 'Kafka Server started'
 
-/** A combined node, a quorum by itself, that listens on `port` and, for controllers, on the next one. */
+/** Properties of a single combined node that listens for clients on `port` and for controllers on the next port. */
 export function combinedNode(
   port: number,
   data: string,
@@ -28,13 +31,13 @@ export function combinedNode(
     `log.dirs=${data}`,
     'offsets.topic.replication.factor=1',
     'group.initial.rebalance.delay.ms=0',
-    // A broker that was killed registers again once its last session has ended, else after 9 seconds.
+    // A killed broker can register again only after its old session expires, by default after 9 seconds.
     'broker.session.timeout.ms=1000',
     'broker.heartbeat.interval.ms=200',
   ]
 }
 
-/** Apache Kafka on a directory that is formatted already: `kafka-server-start FILE`. */
+/** An Apache Kafka process on an already formatted directory: `kafka-server-start FILE`. */
 export class ApacheServer {
   readonly #child: ChildProcess
   readonly #classes: ServerClasses
@@ -46,7 +49,7 @@ export class ApacheServer {
     this.#said = said
   }
 
-  /** Writes `properties` to `folder`, starts on them and waits until the broker takes part. */
+  /** Writes `properties` to a file in `directory`, starts the server and waits until it has started. */
   static async start(
     kit: string,
     folder: string,
@@ -70,7 +73,7 @@ export class ApacheServer {
     const server = new ApacheServer(child, classes, said)
     try {
       const isStarted = (): true | undefined => {
-        if (child.exitCode !== null) throw new Error('Apache Kafka has exited')
+        if (child.exitCode !== null) throw new Error('Apache Kafka exited during startup')
         return said.join('').includes(STARTED) || undefined
       }
       await eventually('Apache Kafka has started', isStarted, START_MS_MAX)
@@ -85,12 +88,12 @@ export class ApacheServer {
     return this.#child.pid!
   }
 
-  /** Its warnings and errors so far. */
+  /** The server's warnings and errors so far. */
   get log(): string {
     return this.#said.join('')
   }
 
-  /** SIGTERM, and the exit code; 143 is a JVM that ended in order. */
+  /** Sends SIGTERM and returns the exit code, which is 143 for a graceful JVM shutdown. */
   stop(): Promise<number | null> {
     return this.#end('SIGTERM')
   }

@@ -7,13 +7,13 @@ import { ServerClasses } from './server-classes.ts'
 const run = promisify(execFile)
 const TOOL_MS_MAX = 90_000
 
-/** One run of one of Apache's command-line tools, the same for every broker. */
+/** One invocation of an Apache Kafka command-line tool, independent of the broker it runs against. */
 export interface ToolStep {
   readonly tool: string
-  /** `BOOTSTRAP` stands for the broker's address, `FOLDER` for a folder of this side. */
+  /** `BOOTSTRAP` is replaced with the broker's address, and `FOLDER` with the directory for its files. */
   readonly arguments: readonly string[]
   readonly stdin?: string
-  /** True where a tool prints in the order of a Java hash map or of arrival. */
+  /** True if the output order is arbitrary: that of a Java hash map, or of arrival. */
   readonly isUnordered?: boolean
 }
 
@@ -22,7 +22,7 @@ export interface ToolOutcome {
   readonly output: string
 }
 
-/** Runs a tool of the kit; rejects when `signal` ends it, never for the tool's own failure. */
+/** Runs a tool from the kit. Rejects if `signal` aborts it, but not if the tool fails. */
 export async function runTool(
   kit: string,
   step: ToolStep,
@@ -47,7 +47,7 @@ export async function runTool(
   return { exitCode: exitCode ?? -1, output: said.join('') }
 }
 
-/** Runs a tool that never ends by itself until it prints what `pattern` matches; answers that. */
+/** Runs a tool that never exits until its output matches `pattern`, and returns the match. */
 export async function untilToolPrints(
   kit: string,
   { tool, arguments: argv }: ToolStep,
@@ -66,7 +66,7 @@ export async function untilToolPrints(
   child.kill('SIGKILL')
   await closed.finally(() => clearTimeout(timer))
   const found = pattern.exec(said)
-  if (found === null) throw new Error(`${tool} has not printed ${pattern.source}: ${said}`)
+  if (found === null) throw new Error(`${tool} did not print ${pattern.source}: ${said}`)
   return found[0]
 }
 
@@ -76,10 +76,10 @@ interface Place {
   readonly classes: ServerClasses
 }
 
-/** A real Apache Kafka of one node, started and stopped by the kit. */
+/** A single-node Apache Kafka that the kit starts and stops. */
 export class ApacheKafka {
   readonly bootstrap: string
-  /** Its listener as a controller. */
+  /** Address of the controller listener. */
   readonly controller: string
   readonly #kit: string
   readonly #folder: string
@@ -114,7 +114,7 @@ export class ApacheKafka {
         String(basePort),
         '--heap',
         '512m',
-        // Without what the kit sets by itself.
+        // Clear the value that the kit sets by default.
         '--config',
         'min.insync.replicas=',
       ].concat(config.flatMap((entry) => ['--config', entry])),
@@ -135,7 +135,7 @@ export class ApacheKafka {
     return new ApacheKafka({ kit, folder, classes }, { bootstrap, controller })
   }
 
-  /** Its data go with it, so an orderly end only serves the archive of classes. */
+  /** Stops the server and deletes its data. A graceful stop is needed only to write the JVM class archive. */
   async stop(): Promise<void> {
     const verb = this.#classes.isBeingMade ? 'stop' : 'kill'
     await run(join(this.#kit, 'kafka'), ['server', verb, '--dir', this.#folder, '--remove'], {
@@ -145,7 +145,7 @@ export class ApacheKafka {
   }
 }
 
-/** What a step printed, without what must differ between two brokers: ids, times, ports, hosts. */
+/** Masks the parts of a step's output that always differ between two brokers: IDs, times, ports and hosts. */
 export function masked(step: ToolStep, output: string): string {
   const lines = maskedLines(output)
   return (step.isUnordered === true ? lines.sort() : lines).join('\n').trim()
@@ -166,7 +166,7 @@ function maskedLines(output: string): string[] {
     .filter((line) => !isNoise(line))
 }
 
-/** What a JVM says of itself, and the log lines of the tools. */
+/** Whether a line is a JVM message or one of the tool's log lines. */
 function isNoise(line: string): boolean {
   return /^(OpenJDK|SLF4J|WARNING: |\[TIME|TIME\S* (WARN|INFO|ERROR)|\[?20\d\d-)/.test(line)
 }

@@ -10,19 +10,19 @@ import { startBundled } from './bundled-node.ts'
 
 export interface Side {
   readonly bootstrap: string
-  /** The listener for controllers. */
+  /** Address of the controller listener. */
   readonly controller: string
-  /** The same for both: where steps find their files. */
+  /** The directory with the steps' input files, shared by both brokers. */
   readonly folder: string
 }
 
-/** What Apache Kafka and Samsa make of the same thing. */
+/** The outcomes of the same action on Apache Kafka (`theirs`) and on Samsa (`ours`). */
 export interface Outcomes<Outcome> {
   readonly theirs: Outcome
   readonly ours: Outcome
 }
 
-/** Apache Kafka and Samsa side by side, one fresh node each, with the tools to ask them. */
+/** One fresh Apache Kafka node, one fresh Samsa node, and Apache Kafka's tools to run against both. */
 export class BothBrokers {
   readonly apache: Side
   readonly samsa: Side
@@ -53,7 +53,7 @@ export class BothBrokers {
     return new BothBrokers(folder, apache, await startBundled(), await ToolShell.start(kit))
   }
 
-  /** Does the same to both, one after the other. */
+  /** Runs `work` on Apache Kafka, then on Samsa. */
   async each<Outcome>(work: (side: Side) => Promise<Outcome>): Promise<Outcomes<Outcome>> {
     const theirs = await work(this.apache)
     return { theirs, ours: await work(this.samsa) }

@@ -5,13 +5,13 @@ import { programs } from '../../support/samsa-server.ts'
 
 let refreshed: Promise<unknown> | undefined
 
-/** Makes a stale bundle anew, before nodes that start together each try to. */
+/** Rebuilds the bundle if it is stale, so that nodes starting together do not all try to. */
 export async function refreshBundle(): Promise<void> {
   refreshed ??= promisify(execFile)(process.execPath, [programs.bundle, '--version'])
   await refreshed
 }
 
-/** These tests start dozens of nodes, and the bundle starts much faster than the sources. */
+/** Starts a broker from the bundle, which is much faster than from the sources. These tests start dozens of nodes. */
 export async function startBundled(options: BrokerProcessOptions = {}): Promise<BrokerProcess> {
   await refreshBundle()
   return BrokerProcess.start({ ...options, program: 'bundle' })

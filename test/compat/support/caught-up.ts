@@ -27,8 +27,9 @@ const filter = {
 }
 
 /**
- * Apache Kafka confirms a change before its broker has applied it. A broker that has seen a later ACL come and go
- * has applied it. `port` admits super users in plain text.
+ * Waits until the broker has applied all earlier metadata changes, by creating and deleting a marker ACL. Apache
+ * Kafka acknowledges a change before its broker applies it. `port` must be a plaintext listener with super user
+ * access.
  */
 export async function caughtUp(port: number): Promise<void> {
   const address = { host: '127.0.0.1', port }

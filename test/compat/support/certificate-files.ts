@@ -9,11 +9,14 @@ export interface CertificateFiles {
   readonly authority: string
   /** The client's key and certificate. */
   readonly identity: string
-  /** For Samsa and Apache Kafka alike. SSL listeners ask for certificates, SASL_SSL listeners do not. */
+  /**
+   * Properties for both Samsa and Apache Kafka. SSL listeners require client certificates; SASL_SSL listeners do
+   * not.
+   */
   readonly serverProperties: readonly string[]
 }
 
-/** A new authority with a node and a client, as PEM files in `folder`. */
+/** Creates a CA, a node certificate and a client certificate, as PEM files in `directory`. */
 export async function writeCertificates(folder: string): Promise<CertificateFiles> {
   const nowMs = Date.now()
   const issuer = createAuthority({ subject: { CN: 'authority' }, nowMs })

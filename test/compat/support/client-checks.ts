@@ -68,7 +68,11 @@ async function produceVerifiably(place: Place): Promise<string> {
     new Set(successes.map(({ value }) => value)).size,
     written.messages,
   )
-  expectSame('offsets given', new Set(successes.map(({ offset }) => offset)).size, written.messages)
+  expectSame(
+    'distinct offsets',
+    new Set(successes.map(({ offset }) => offset)).size,
+    written.messages,
+  )
   const summary = events.find(({ name }) => name === 'tool_data')
   expectSame('sent', summary?.['sent'], written.messages)
   expectSame('acked', summary?.['acked'], written.messages)
@@ -101,26 +105,26 @@ async function measureLatency(place: Place): Promise<string> {
   const records = ['--num-records', String(ROUND_TRIPS), '--record-size', String(RECORD_BYTES)]
   const argv = ['--topic', 'latency', '--producer-acks', 'all', ...records]
   const { averageMs, p99Ms } = latencyReport(await tool(place, 'kafka-e2e-latency', argv))
-  return `${averageMs.toFixed(2)} ms on average, ${p99Ms} ms 99th`
+  return `${averageMs.toFixed(2)} ms on average, p99 ${p99Ms} ms`
 }
 
 async function askApis(place: Place): Promise<string> {
   const apis = apisIn(await tool(place, 'kafka-broker-api-versions', []))
   const served = [...apis].filter(([, said]) => said !== 'UNSUPPORTED')
   const useless = served.filter(([, said]) => !said.includes('[usable: '))
-  expectSame('served but not usable', useless.join(), '')
+  expectSame('APIs supported but not usable', useless.join(), '')
   expectSame('Produce(0)', apis.get('Produce(0)'), '0 to 13 [usable: 13]')
   return `${served.length} APIs`
 }
 
 async function createTopics(place: Place): Promise<string> {
-  // A topic that is made by its first use has every client warn that it is not there yet.
+  // Create the topics first: with auto-creation, every client would log an unknown-topic warning.
   for (const topic of written.topics)
     await tool(place, 'kafka-topics', ['--create', '--topic', topic])
   return `${written.topics.length} topics`
 }
 
-/** In this order on a running node. */
+/** The checks that need a running node. They must run in this order. */
 export function checksOfClients(place: Place): readonly ToolCheck[] {
   const check = (name: string, checked: string, run: (place: Place) => Promise<string>) => ({
     tool: name,
@@ -128,14 +132,18 @@ export function checksOfClients(place: Place): readonly ToolCheck[] {
     run: () => run(place),
   })
   return [
-    check('kafka-topics', 'creates what the others use', createTopics),
+    check('kafka-topics', 'creates the topics for the other tools', createTopics),
     producing(place, 'plain', 'none'),
     producing(place, 'zstd', 'zstd'),
     consuming(place, 'plain'),
     consuming(place, 'zstd'),
-    check('kafka-verifiable-producer', '10,000 sent, acknowledged, told', produceVerifiably),
-    check('kafka-verifiable-consumer', '10,000 consumed, committed in a group', consumeVerifiably),
+    check('kafka-verifiable-producer', '10,000 records sent and acknowledged', produceVerifiably),
+    check(
+      'kafka-verifiable-consumer',
+      '10,000 records consumed and committed in a group',
+      consumeVerifiably,
+    ),
     check('kafka-e2e-latency', '5,000 round trips, acks=all', measureLatency),
-    check('kafka-broker-api-versions', 'all that is served is usable', askApis),
+    check('kafka-broker-api-versions', 'every supported API is usable', askApis),
   ]
 }

@@ -2,7 +2,7 @@ import type { Access } from '../judges/support/line-protocol.ts'
 
 export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
 
-/** `key=value` for each value that is there. */
+/** Formats each defined value as `key=value`. */
 export function settingsOf(values: object): readonly string[] {
   return Object.entries(values).flatMap(([key, value]) =>
     value === undefined ? [] : [`${key}=${value}`],
@@ -51,7 +51,7 @@ export interface ScramLogin {
   readonly isToken?: boolean
 }
 
-/** The Java client's, for a listener without TLS. */
+/** Java client properties for a SCRAM login on a listener without TLS. */
 export function loginProperties({
   username,
   password,
@@ -66,12 +66,12 @@ export function loginProperties({
   }
 }
 
-/** The same as the text of a `--command-config` file. */
+/** Formats the login properties as a `--command-config` file. */
 export function loginFile(login: ScramLogin): string {
   return settingsOf(loginProperties(login)).join('\n')
 }
 
-/** With the token that `kafka-delegation-tokens --create` has printed. */
+/** Builds a login from the output of `kafka-delegation-tokens --create`. */
 export function tokenLogin(output: string): ScramLogin {
   const [, username, password] = /^(\S+) +(\S{86}==) /m.exec(output) ?? []
   if (username === undefined || password === undefined) throw new Error(`no token in: ${output}`)

@@ -16,17 +16,17 @@ import type { Act } from './cluster-steps.ts'
 import { nodeIds, type Seats, type ThreeServers } from './three-servers.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** Topics of the sample without transactions, and how many records they have. */
+/** The sample's non-transactional topics and their total number of records. */
 const plain = { topics: ['moving', 'two-replicas'], records: 27 }
 
-/** Node 1, which is always there, is asked. */
+/** The cluster that a phase runs on. Tools connect to node 1, which is never stopped. */
 export interface Stage {
   readonly cluster: ThreeServers
   readonly seats: Seats
   readonly shell: ToolShell
 }
 
-/** What each command of the act prints. */
+/** Runs a phase and returns the outcome of each of its commands. */
 export async function play(stage: Stage, act: Act): Promise<ReadonlyMap<string, ToolOutcome>> {
   const { seats, shell } = stage
   const bootstrap = `127.0.0.1:${seats.ports[0]}`
@@ -57,8 +57,8 @@ async function begin(cluster: ThreeServers, { first }: Act): Promise<void> {
 }
 
 /**
- * Once each node knows who is there, and all of those are in sync; each leads what it should, if that is wanted.
- * A tool asks any broker, and one that has just started may be the last to hear of an election.
+ * Waits until every running node sees the same brokers and ISRs and, if the phase requires it, the preferred
+ * leaders. Tools query any broker, and one that has just started may be the last to learn of an election.
  */
 async function settled({ ports }: Seats, { first, isBalanced }: Act): Promise<void> {
   const isAway = first !== undefined && first[0] !== 'start'
@@ -76,7 +76,7 @@ async function settled({ ports }: Seats, { first, isBalanced }: Act): Promise<vo
   }
 }
 
-/** Asks for an election where leaders are to be balanced and are not. */
+/** Checks one node's metadata. Requests a preferred leader election if leaders must be balanced and are not. */
 async function isSettled(
   client: PlainClient,
   present: readonly number[],

@@ -1,14 +1,15 @@
-/** What becomes of a cluster of three nodes, and what Apache's tools are asked then. */
+/** One phase of the three-node test: a change to the cluster, followed by Apache Kafka tool commands. */
 export interface Act {
-  /** Ends or starts a node; nothing else is asked before the cluster has settled. */
+  /** Stops, kills or starts a node. The commands run after the cluster has settled. */
   readonly first?: readonly ['stop' | 'kill' | 'start', node: number]
-  /** Leaders are where they belong before anything is asked. */
+  /** Elect the preferred leaders before the commands run. */
   readonly isBalanced?: true
-  /** Meanwhile a client reads two topics in the group `members`. */
+  /** Keep a consumer of two topics in group `members` while the commands run. */
   readonly hasMember?: true
   /**
-   * Words of a command; `BOOT` stands for the address of a broker, `CONTROLLER` for that of a controller. What
-   * changes metadata comes last: brokers of Apache Kafka hear of it later than who has asked.
+   * Command lines. `BOOT` is replaced with a broker's bootstrap option, and `CONTROLLER` with a controller's
+   * address. Commands that change metadata come last, because Apache Kafka's brokers apply a change after
+   * acknowledging it.
    */
   readonly commands: readonly string[]
 }
@@ -27,7 +28,7 @@ const groups: readonly string[] = [
   'kafka-consumer-groups BOOT --describe --group readers --state',
 ]
 
-/** Of a group with a member. */
+/** Commands for a group that has a member. */
 const members: readonly string[] = [
   'kafka-consumer-groups BOOT --describe --group members --offsets --verbose',
   'kafka-consumer-groups BOOT --describe --group members --members --verbose',
@@ -61,7 +62,7 @@ const reset = (how: string): string =>
 const ALL = '--all-topic-partitions'
 const consume = 'kafka-console-consumer BOOT --topic two-replicas --group readers --from-beginning'
 
-/** On the topics of the sample `quorum-clean`, by the name of the act. */
+/** The phases by name. They use the topics of the `quorum-clean` sample. */
 export const acts: Readonly<Record<string, Act>> = {
   'with all nodes': {
     isBalanced: true,
@@ -111,5 +112,5 @@ export const acts: Readonly<Record<string, Act>> = {
       'kafka-topics BOOT --delete --topic lone',
     ],
   },
-  'with all nodes in the end': { first: ['start', 2], isBalanced: true, commands: reports },
+  'with all nodes at the end': { first: ['start', 2], isBalanced: true, commands: reports },
 }

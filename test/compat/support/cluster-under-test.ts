@@ -1,9 +1,9 @@
 import { startBundled } from './bundled-node.ts'
 
-/** The broker that the judges judge: Samsa, or whatever `SAMSA_COMPAT_BOOTSTRAP` names. */
+/** The broker that the third-party clients run against: Samsa, or the one at `SAMSA_COMPAT_BOOTSTRAP`. */
 export interface ClusterUnderTest {
   readonly bootstrap: string
-  /** Restarts it; false where it is somebody else's process. */
+  /** Restarts the broker. Returns false, and does nothing, for an external broker. */
   restart(): Promise<boolean>
   dispose(): Promise<void>
 }

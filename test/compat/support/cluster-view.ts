@@ -5,23 +5,23 @@ import { eventually } from '../../support/eventually.ts'
 import { addressOf } from './both-brokers.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** What can be seen of a cluster, but for who leads. */
+/** The observable state of a cluster, excluding leadership. */
 export interface ClusterView {
-  /** kafka-topics --describe: ids, configs, replicas, all of them in sync. */
+  /** The output of `kafka-topics --describe` once all replicas are in sync: IDs, configs and replicas. */
   readonly topics: readonly string[]
-  /** Configs that are set for all brokers. */
+  /** The dynamic broker configs. */
   readonly configs: readonly string[]
   /** Node and directory id of each voter of the metadata quorum. */
   readonly voters: readonly string[]
-  /** By `<topic>-<partition>`: offset, timestamp, key and value of each record that is committed. */
+  /** The offset, timestamp, key and value of each committed record, by `<topic>-<partition>`. */
   readonly records: Readonly<Record<string, readonly string[]>>
-  /** By group: partition, offset and metadata. */
+  /** The partition, offset and metadata of each commit, by group. */
   readonly offsets: Readonly<Record<string, readonly string[]>>
 }
 
-/** Commits by hand, in each turn. */
+/** The group whose offsets each phase commits through the admin client. */
 export const HAND = 'by-hand'
-/** Each turn writes so many records to each partition of clients. */
+/** The number of records that each phase writes to each non-internal partition. */
 export const RECORDS_PER_TURN = 5
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
@@ -32,7 +32,7 @@ function optionsOf(bootstrap: string) {
   return { net, clock, random, bootstrap: addresses, clientId: 'cluster-view', tools }
 }
 
-/** Once all replicas are in sync. */
+/** Waits until all replicas are in sync, then reads the cluster's state. */
 export async function viewCluster(
   shell: ToolShell,
   bootstrap: string,
@@ -53,7 +53,7 @@ export async function viewCluster(
     return {
       topics: (await ask('kafka-topics', '--describe')).map(comparable).toSorted(),
       configs: await ask('kafka-configs', ...'--describe --entity-type brokers'.split(' ')),
-      // Who leads comes first.
+      // Sorted, because the tool prints the leader first.
       voters: voters.toSorted(),
       records: await recordsOf(admin, bootstrap),
       offsets: Object.fromEntries(offsets) as ClusterView['offsets'],
@@ -63,7 +63,7 @@ export async function viewCluster(
   }
 }
 
-/** To every partition of clients, with acks=all, and a topic and commits besides. */
+/** Creates a topic, writes to every non-internal partition with acks=all, and commits offsets. */
 export async function writeTurn(bootstrap: string, turn: number): Promise<void> {
   const admin = new Admin(optionsOf(bootstrap))
   const producer = new Producer(optionsOf(bootstrap))
@@ -126,7 +126,7 @@ async function recordsOf(admin: Admin, bootstrap: string): Promise<ClusterView['
   return found
 }
 
-/** A tool's output without what it is padded with. */
+/** Runs a tool and returns its non-empty lines, with whitespace normalized. */
 async function linesOf(
   shell: ToolShell,
   bootstrap: string,
@@ -135,12 +135,12 @@ async function linesOf(
 ): Promise<readonly string[]> {
   const step = { tool, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...words] }
   const { exitCode, output } = await shell.run(step, { bootstrap, controller: '', folder: '' })
-  if (exitCode !== 0) throw new Error(`${tool} ends with ${exitCode}: ${output}`)
+  if (exitCode !== 0) throw new Error(`${tool} exited with code ${exitCode}: ${output}`)
   const lines = output.split('\n').map((line) => line.replaceAll(/\s+/g, ' ').trim())
   return lines.filter((line) => line !== '')
 }
 
-/** Without the leader, and in order: configs come as a hash map has them, members in sync as they have joined. */
+/** Removes the leader, and sorts the configs (printed in hash order) and the ISR (printed in join order). */
 function comparable(line: string): string {
   return line
     .replace(/Leader: \d+ /, '')

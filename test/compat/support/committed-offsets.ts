@@ -4,7 +4,7 @@ import { Consumer } from '@samsa/client'
 import { createChecksum, createCompression } from '@samsa/protocol'
 import { addressOf } from './both-brokers.ts'
 
-/** Of the samples, those that transactions were written to: committed, aborted and left open. */
+/** The samples' partitions that contain committed, aborted and open transactions. */
 export const transactionalPartitions: readonly string[] = [
   'transactional-0',
   'transactional-1',
@@ -16,7 +16,7 @@ function partitionOf(name: string): TopicPartition {
   return { topic: name.slice(0, dash), partition: Number(name.slice(dash + 1)) }
 }
 
-/** Offsets that our own consumer of committed records gives on its way to the last stable offsets. */
+/** Returns the offsets that Samsa's read_committed consumer delivers up to the last stable offsets. */
 export async function committedOffsets(
   bootstrap: string,
   lastStableOffset: (partition: string) => number,

@@ -1,6 +1,6 @@
 import { ZERO_UUID } from '@samsa/base'
 
-/** What two brokers cannot have in common, by the names of the fields. */
+/** Names of the fields whose values always differ between two brokers. */
 const own: ReadonlySet<string> = new Set([
   'clusterId',
   'highWatermark',
@@ -18,8 +18,8 @@ const own: ReadonlySet<string> = new Set([
 ])
 
 /**
- * An answer without what is a broker's own: of that only whether there is any. Lists are in an order
- * of their own, since Apache Kafka often takes them out of hash maps.
+ * Normalizes a response for comparison. Broker-specific fields are reduced to whether they are set. Arrays are
+ * sorted, because Apache Kafka often builds them from hash maps.
  */
 export function comparable(answer: unknown): unknown {
   if (Array.isArray(answer)) {
@@ -37,5 +37,5 @@ export function comparable(answer: unknown): unknown {
 
 function isThere(value: unknown): string {
   const isAbsent = value === '' || value === ZERO_UUID || (typeof value === 'number' && value < 0)
-  return isAbsent ? 'absent' : 'there'
+  return isAbsent ? 'absent' : 'present'
 }

@@ -16,7 +16,7 @@ import { codecs } from './judge.ts'
 import { alterResources } from './resource-configs.ts'
 
 export const GROUP = 'readers'
-/** Of `orders` the group has read everything, of `trimmed` nothing. */
+/** The number of records in `orders`. The group has read all of them, and none of `trimmed`. */
 export const ORDERS = 60
 export const CODEC_RECORDS = 40
 export const TRIMMED_RECORDS = 30
@@ -25,24 +25,24 @@ export const ROLLED_BATCHES = 300
 const ROLLED_VALUE_BYTES = 10_000
 const IN_FLIGHT_MAX = 8
 
-/** One idempotent producer, which goes on wherever the directory goes. */
+/** An idempotent producer that continues its sequence on each broker that runs on the directory. */
 export interface Sequence {
   readonly topic: TopicName
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-/** The topics of the story, all that is needed to look at them, and how to go on. */
+/** The test data's topics, their expected contents, and the idempotent producer's state. */
 export interface Story {
   readonly topics: readonly { readonly topic: TopicName; readonly partitions: number }[]
-  /** What the console consumer prints of `orders`, `codecs` and `trimmed`, sorted. */
+  /** The expected console consumer output for `orders`, `codecs` and `trimmed`, sorted. */
   readonly recordLines: readonly string[]
   readonly sequence: Sequence
 }
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
 
-/** Fills a broker: configs, keys, headers, codecs, segments, sequences, commits and deletions. */
+/** Writes test data to a broker: configs, keys, headers, codecs, segments, sequences, commits and deletions. */
 export async function writeStory(client: PlainClient, bootstrap: string): Promise<Story> {
   const orders = await client.createTopic('orders', 3, { 'retention.ms': '864000000' })
   const byCodec = await client.createTopic('codecs', codecs.length)
@@ -72,7 +72,7 @@ export async function writeStory(client: PlainClient, bootstrap: string): Promis
   }
 }
 
-/** Appends the batch of that sequence number; answers error code and base offset. */
+/** Appends the batch with the given sequence number. Returns the error code and base offset. */
 export async function appendInSequence(
   client: PlainClient,
   { topic, producerId, producerEpoch }: Sequence,
@@ -94,7 +94,7 @@ async function beginSequence(client: PlainClient, topic: TopicName): Promise<Seq
   return { topic, producerId, producerEpoch }
 }
 
-/** By kafkajs, idempotently, with keys and headers. */
+/** Writes records with keys and headers using an idempotent kafkajs producer. */
 async function writeOrders(bootstrap: string): Promise<readonly string[]> {
   const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING })
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 })
@@ -118,7 +118,7 @@ async function writeOrders(bootstrap: string): Promise<readonly string[]> {
   return lines
 }
 
-/** By kafkajs: a member reads everything, commits it and leaves. */
+/** Consumes and commits all of `orders` with a kafkajs group member, which then leaves. */
 async function commitOrders(bootstrap: string): Promise<void> {
   const kafka = new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING })
   const consumer = kafka.consumer({ groupId: GROUP })
@@ -140,7 +140,7 @@ async function commitOrders(bootstrap: string): Promise<void> {
   await consumer.disconnect()
 }
 
-/** One partition for each codec. */
+/** Writes one partition for each codec. */
 async function writeCodecs(client: PlainClient, topic: TopicName): Promise<readonly string[]> {
   const lines: string[] = []
   for (const [partition, codec] of codecs.entries()) {
@@ -157,7 +157,7 @@ async function writeTrimmed(client: PlainClient, topic: TopicName): Promise<read
   return numbers.map((at) => lineOf('trimmed', 0, at))
 }
 
-/** Some segments, with entries in their indexes. */
+/** Writes enough to fill several segments and their indexes. */
 async function writeRolled(client: PlainClient, topic: TopicName): Promise<void> {
   let open: Promise<unknown>[] = []
   for (let at = 0; at < ROLLED_BATCHES; at++) {
@@ -172,7 +172,7 @@ async function writeRolled(client: PlainClient, topic: TopicName): Promise<void>
   await Promise.all(open)
 }
 
-/** Records 0, 1, 2, … in batches of ten. */
+/** Writes records 0, 1, 2, … in batches of ten. */
 async function append(
   client: PlainClient,
   topic: TopicName,
@@ -189,11 +189,12 @@ async function append(
     }))
     const batch = buildBatch(tools, { codec }, records)
     const { errorCode } = await client.produce(topic, partition, -1, batch)
-    if (errorCode !== ErrorCode.NONE) throw new Error(`${topic.name} answers ${errorCode}`)
+    if (errorCode !== ErrorCode.NONE)
+      throw new Error(`Produce to ${topic.name} returned error code ${errorCode}`)
   }
 }
 
-/** As the console consumer prints it. */
+/** Formats a record as the console consumer prints it. */
 function lineOf(topic: string, partition: number, offset: number): string {
   const told = [`Partition:${partition}`, `Offset:${offset}`, `h:header ${offset}`]
   return [...told, `key ${offset}`, `${topic} ${partition} ${offset}`].join('\t')

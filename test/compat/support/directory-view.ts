@@ -4,18 +4,18 @@ import { type LogView, viewLogs } from './log-views.ts'
 import { resourceConfigs } from './resource-configs.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** All that can be seen of a story on a broker, whoever runs it. */
+/** The test data as read from a running broker, either Samsa or Apache Kafka. */
 export interface View {
-  /** kafka-topics --describe, topic ids and configs included. */
+  /** The output of `kafka-topics --describe`, including topic IDs and configs. */
   readonly topics: string
-  /** What is set for brokers, groups and client metrics. */
+  /** The configs set for brokers, groups and client metrics. */
   readonly configs: readonly string[]
-  /** kafka-console-consumer, sorted. */
+  /** The output of kafka-console-consumer, sorted. */
   readonly recordLines: readonly string[]
-  /** kafka-consumer-groups --describe. */
+  /** The output of `kafka-consumer-groups --describe`. */
   readonly offsets: string
   readonly logs: Readonly<Record<string, LogView>>
-  /** What the idempotent producer is answered for its last batch again and for the next two. */
+  /** The responses to the idempotent producer's retry of its last batch and to its next two batches. */
   readonly sequence: readonly (readonly [errorCode: number, baseOffset: number])[]
 }
 
@@ -25,7 +25,7 @@ export interface Place {
   readonly port: number
 }
 
-/** Looks at a running broker with Apache's tools and with a client; `turn` counts the looks. */
+/** Inspects a running broker with Apache Kafka's tools and a client. `run` counts the inspections, from 0. */
 export async function lookAt(place: Place, story: Story, turn: number): Promise<View> {
   const client = await PlainClient.open({ host: '127.0.0.1', port: place.port })
   try {
@@ -44,7 +44,7 @@ export async function lookAt(place: Place, story: Story, turn: number): Promise<
   }
 }
 
-/** Each turn writes two batches after those of the turn before, and tries that one's last again. */
+/** Resends the last batch of the previous run, if any, then writes two new batches. */
 async function goOn(client: PlainClient, story: Story, turn: number): Promise<View['sequence']> {
   const answers = []
   for (const sequence of [2 * turn - 1, 2 * turn, 2 * turn + 1].filter((it) => it >= 0)) {
@@ -71,6 +71,6 @@ async function tool(place: Place, name: string, argv: readonly string[]): Promis
   const step = { tool: name, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...argv] }
   const side = { bootstrap: `127.0.0.1:${place.port}`, controller: '', folder: place.folder }
   const { exitCode, output } = await place.shell.run(step, side)
-  if (exitCode !== 0) throw new Error(`${name} ends with ${exitCode}: ${output}`)
+  if (exitCode !== 0) throw new Error(`${name} exited with code ${exitCode}: ${output}`)
   return output.trim()
 }

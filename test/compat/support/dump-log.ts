@@ -4,24 +4,24 @@ import { runTool, type ToolOutcome } from './apache-tools.ts'
 import type { ToolShell } from './tool-shell.ts'
 
 /**
- * What kafka-dump-log says when something is wrong; its exit code stays 0. Of every segment that does
- * not begin at offset 0 it says that its first offset follows −1, whoever wrote it.
+ * Matches the lines in which kafka-dump-log reports a problem; its exit code stays 0. For any segment that does not
+ * start at offset 0, it also reports that the first offset follows −1, which is harmless.
  */
 const COMPLAINT =
   /isvalid: false|mismatch|\d is followed by|exception|error|not found|could not|unknown|invalid/i
 const FIRST_OFFSET = /^ *-1 is followed by \d+$/
-/** Said of what the cleaner has taken whole batches from. */
+/** Matches the offset gaps that kafka-dump-log reports where the cleaner has removed whole batches. */
 export const CLEANED_GAP: RegExp = /^ *\d+ is followed by \d+$/
 
 export interface Dump {
   readonly files: readonly string[]
   readonly exitCode: number
-  /** Lines that complain of a file. */
+  /** The lines that report a problem in a file. */
   readonly complaints: readonly string[]
   readonly lines: readonly string[]
 }
 
-/** Files of the partitions' folders below `data` that match; each kind of file there is. */
+/** Lists the files under `data` whose partition directory matches `partitions` and whose name matches `files`. */
 export async function filesIn(
   data: string,
   partitions: RegExp,
@@ -47,7 +47,7 @@ export async function dump(
   return judged(files, await runTool(kit, step, { bootstrap: '', folder: '' }))
 }
 
-/** The same by the tools that run already. */
+/** Like `dump`, but in an already running tool JVM. */
 export async function dumpBy(
   shell: ToolShell,
   files: readonly string[],
@@ -57,10 +57,10 @@ export async function dumpBy(
   return judged(files, await shell.run(step, { bootstrap: '', controller: '', folder: '' }))
 }
 
-/** What the tool has said of the files. */
+/** Parses the tool's output and extracts the reported problems. */
 function judged(files: readonly string[], { exitCode, output }: ToolOutcome): Dump {
   const lines = output.split('\n')
-  // What a record holds is not what the tool says of it.
+  // Ignore record payloads, which may contain any of these words.
   const complaints = lines.filter(
     (line) => COMPLAINT.test(line.replace(/ payload: .*/, '')) && !FIRST_OFFSET.test(line),
   )

@@ -2,7 +2,7 @@ import { dump, filesIn, type Dump } from './dump-log.ts'
 import { expectSame, written, type Place, type ToolCheck } from './tool-check.ts'
 import { recordsInBatches } from './tool-reports.ts'
 
-/** Dumps the files; throws where the tool complains, or passes one over. */
+/** Dumps the matching files. Throws if the tool reports a problem or skips a file. */
 async function sound(
   place: Place,
   partitions: RegExp,
@@ -10,22 +10,22 @@ async function sound(
   ...flags: readonly string[]
 ): Promise<Dump> {
   const found = await filesIn(place.data, partitions, files)
-  if (found.length === 0) throw new Error(`there is no file ${files} of ${partitions}`)
+  if (found.length === 0) throw new Error(`no file matches ${files} in ${partitions}`)
   const dumped = await dump(place.kit, found, ...flags)
-  expectSame('complaints', dumped.complaints.slice(0, 3).join('\n'), '')
+  expectSame('reported problems', dumped.complaints.slice(0, 3).join('\n'), '')
   expectSame('exit code', dumped.exitCode, 0)
   const heads = dumped.lines.filter((line) => line.startsWith('Dumping '))
   expectSame('files dumped', heads.length, found.length)
   return dumped
 }
 
-/** Throws unless one line tells all of it. */
+/** Throws unless a single line contains all of `texts`. */
 function expectTold({ lines }: Dump, ...texts: readonly string[]): void {
   if (lines.some((line) => texts.every((text) => line.includes(text)))) return
-  throw new Error(`no line tells ${texts.join(' and ')}`)
+  throw new Error(`no line contains ${texts.join(' and ')}`)
 }
 
-/** On the files that the node left. */
+/** The checks of the stopped node's files. */
 export function checksOfFiles(place: Place): readonly ToolCheck[] {
   const check = (checked: string, run: () => Promise<string>): ToolCheck => ({
     tool: 'kafka-dump-log',
@@ -41,7 +41,7 @@ export function checksOfFiles(place: Place): readonly ToolCheck[] {
       check(`batches, .index and .timeindex of ${topic}`, async () => {
         const { lines } = await sound(place, new RegExp(`^${topic}-0$`), files)
         const batches = lines.filter((line) => line.includes(` compresscodec: ${codec} `))
-        expectSame('records in sound batches', recordsInBatches(batches), written.records)
+        expectSame('records in valid batches', recordsInBatches(batches), written.records)
         return `1,000,000 records in ${batches.length.toLocaleString('en')} batches`
       }),
     ),

@@ -13,12 +13,12 @@ const COMPILE_MS_MAX = 60_000
 
 const names = ['Judge', 'ToolShell'] as const
 
-/** Of this process, where two may ask at once. */
+/** Cached per process, so that concurrent callers compile only once. */
 let words: Promise<readonly string[]> | undefined
 
 /**
- * The kit's words for `java … NAME`, a program of `judges/` with the jars of Apache Kafka. It is compiled when
- * its text is new, as Java would do at every start otherwise.
+ * Returns the kit arguments that run a Java program from `judges/` with Apache Kafka's jars. The program is
+ * compiled once per source change, instead of at every start.
  */
 export async function javaProgram(
   kit: string,
@@ -41,10 +41,10 @@ async function compiled(kit: string): Promise<readonly string[]> {
     const made = `${classes}.${randomUUID()}`
     const compiler = ['-m', 'jdk.compiler/com.sun.tools.javac.Main', '-cp', classPath, '-d', made]
     await run(kafka, ['java', ...compiler, ...sources], { timeout: COMPILE_MS_MAX })
-    // Another run may have been faster.
+    // Another run may have compiled the same classes first.
     await rename(made, classes).catch(() => rm(made, { recursive: true }))
   }
   const { options } = await ServerClasses.of(kit)
-  // The archive wants the jars first.
+  // The class archive requires the jars to come first in the class path.
   return ['java', ...options, '-cp', `${classPath}:${classes}`]
 }

@@ -7,7 +7,7 @@ import type { ToolOutcome } from './apache-tools.ts'
 export type Codec = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 export const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
-/** A record as a member told it, after its commit. */
+/** A record that a group member reported after committing it. */
 export interface ToldRecord {
   readonly partition: number
   readonly offset: number
@@ -16,15 +16,15 @@ export interface ToldRecord {
   readonly header: string
 }
 
-/** Somebody else's client, as programs that speak the line protocol (judges/support). */
+/** A third-party client, wrapped in a program that speaks the line protocol in `judges/support`. */
 export interface Judge {
-  /** Name and version, for the table. */
+  /** The client's name in the result matrix. */
   readonly name: string
-  /** Why it cannot judge here; undefined when it can. */
+  /** Returns why the client cannot run on this machine, or undefined if it can. */
   missing(access?: Access): Promise<string | undefined>
-  /** Codecs that the client brings along. */
+  /** The codecs that the client includes. */
   readonly codecs: readonly Codec[]
-  /** Has its admin client create a topic of two partitions. */
+  /** Returns the command that creates a topic with two partitions through the client's admin API. */
   createCommand(bootstrap: string, topic: string): Command
   produceCommand(
     bootstrap: string,
@@ -34,13 +34,13 @@ export interface Judge {
     count: number,
   ): Command
   memberCommand(bootstrap: string, topic: string, group: string): Command
-  /** The command for a listener with TLS. */
+  /** Adds the settings for a TLS listener to a command. */
   secured(command: Command, access: Access): Command
-  /** Runs a command to its end, where there is a cheaper way than a process for each. */
+  /** Runs a command to completion. Provided by clients that have a cheaper way than one process per command. */
   run?(command: Command): Promise<ToolOutcome>
-  /** Turns what a member prints into the protocol's lines, where the client cannot itself. */
+  /** Converts a member's output to line protocol objects. Provided by clients that do not speak the protocol. */
   readLine?(line: string, stream: 'stdout' | 'stderr'): unknown
-  /** How a member is asked to leave: by a line on stdin, or by SIGTERM. */
+  /** How to make a member leave its group: a line on stdin, or SIGTERM. */
   readonly leavesBy?: 'stdin' | 'SIGTERM'
 }
 
@@ -53,10 +53,10 @@ export interface Command {
 
 const COMMAND_MS_MAX = 60_000
 
-/** Runs a command to its end; rejects with what it said when it failed. */
+/** Runs a command to completion. Rejects with its output if it fails. */
 export async function complete(judge: Judge, command: Command): Promise<void> {
   const { exitCode, output } = await (judge.run?.(command) ?? run(command))
-  if (exitCode !== 0) throw new Error(`${judge.name} ends with ${exitCode}: ${output}`)
+  if (exitCode !== 0) throw new Error(`${judge.name} exited with code ${exitCode}: ${output}`)
 }
 
 async function run(command: Command): Promise<ToolOutcome> {
@@ -71,10 +71,10 @@ async function run(command: Command): Promise<ToolOutcome> {
   return { exitCode: code ?? -1, output: said.join('') + (signal ?? '') }
 }
 
-/** A running member of a group. */
+/** A running consumer group member. */
 export class Member {
   readonly records: ToldRecord[] = []
-  /** Partitions of its last assignment. */
+  /** The partitions of the member's latest assignment. */
   assigned: readonly number[] = []
   readonly #judge: Judge
   readonly #child: ChildProcess
@@ -103,7 +103,7 @@ export class Member {
     return this.#said
   }
 
-  /** Leaves the group and ends. */
+  /** Makes the member leave the group and exit. */
   async leave(): Promise<void> {
     if (this.hasExited) return
     const exited = once(this.#child, 'exit')

@@ -14,17 +14,17 @@ const program = (name: string): string =>
   fileURLToPath(new URL(`../judges/${name}`, import.meta.url))
 const kit = process.env['SAMSA_PEERS_KIT']
 
-/** Undefined when the command works, else that `what` is not here. */
+/** Returns undefined if the command succeeds, or else a message that `what` is unavailable. */
 async function works(what: string, file: string, ...argv: string[]): Promise<string | undefined> {
   try {
     await run(file, argv, { timeout: 240_000 })
     return undefined
   } catch (error) {
-    return `${what} is not here: ${(error as Error).message.split('\n')[0]}`
+    return `${what} is unavailable: ${(error as Error).message.split('\n')[0]}`
   }
 }
 
-/** Done for the first test that wants it. */
+/** Memoizes `work`, so that it runs for the first test that needs it. */
 function once<Value>(work: () => Promise<Value>): () => Promise<Value> {
   let done: Promise<Value> | undefined
   return () => (done ??= work())
@@ -37,7 +37,7 @@ function appending(settings: (access: Access) => readonly string[]): Judge['secu
   })
 }
 
-/** A client with a program of its own, started as `file … create|produce|member …`. */
+/** Defines a client that has its own program, run as `file … create|produce|member …`. */
 function judgeOf(
   name: string,
   file: string,
@@ -80,7 +80,7 @@ const confluent: Judge = {
   ),
   secured: appending(librdkafkaSettings),
 }
-/** lz4, snappy and zstd of kafka-python are packages that it does not bring. */
+/** kafka-python needs extra packages for lz4, snappy and zstd. */
 const kafkaPython = judgeOf(
   'kafka-python',
   python,
@@ -89,10 +89,10 @@ const kafkaPython = judgeOf(
   ['none', 'gzip'],
 )
 
-/** Known once `buildJava` is done. */
+/** Filled in by `buildJava`. */
 const javaWords: string[] = []
 
-/** Undefined once Judge.java can be started, else why it cannot. */
+/** Compiles Judge.java. Returns undefined on success, or else the reason it cannot run. */
 async function buildJava(): Promise<string | undefined> {
   if (kit === undefined) return 'SAMSA_PEERS_KIT is not set'
   const missing = await works('Java with the kit', join(kit, 'kafka'), 'install')
@@ -101,7 +101,7 @@ async function buildJava(): Promise<string | undefined> {
     javaWords.push(...(await javaProgram(kit, 'Judge')))
     return undefined
   } catch (error) {
-    return `a Java compiler is not here: ${(error as Error).message.split('\n')[0]}`
+    return `a Java compiler is unavailable: ${(error as Error).message.split('\n')[0]}`
   }
 }
 
@@ -116,10 +116,10 @@ const java: Judge = {
   },
 }
 
-/** Go links it again only when it is stale. */
+/** A fixed path, so that Go relinks the program only if it is stale. */
 const goProgram = fileURLToPath(new URL('../../../node_modules/.cache/go/judge', import.meta.url))
 
-/** Builds franz-go's program; undefined once it is there, else why it is not. */
+/** Builds the franz-go program. Returns undefined on success, or else the reason it failed. */
 async function buildGo(): Promise<string | undefined> {
   const environment = { ...process.env, HOME: homedir() }
   const options = { cwd: program('go'), timeout: 150_000, env: environment }
@@ -127,20 +127,20 @@ async function buildGo(): Promise<string | undefined> {
     await run('go', ['build', '-o', goProgram, '.'], options)
     return undefined
   } catch (error) {
-    return `Go with franz-go is not here: ${(error as Error).message.split('\n')[0]}`
+    return `Go with franz-go is unavailable: ${(error as Error).message.split('\n')[0]}`
   }
 }
 
 const franzGo = judgeOf('franz-go', goProgram, [], buildGo)
 
-/** Releases what the judges keep between commands. */
+/** Releases the resources that the test clients keep between commands. */
 export async function closeJudges(): Promise<void> {
   await (await javaShell)?.close()
   javaShell = undefined
 }
 
 const kcatMissing = once(() => works('kcat', 'kcat', '-V'))
-/** Known once `kcatScramMissing` is done. */
+/** Filled in by `kcatScramMissing`. */
 const kcatScramEnvironment: Record<string, string> = {}
 
 async function kcatHasScram(): Promise<boolean> {
@@ -149,7 +149,10 @@ async function kcatHasScram(): Promise<boolean> {
   return version.localeCompare('2.6.1', 'en', { numeric: true }) >= 0
 }
 
-/** Kafka 4 refuses the SCRAM of librdkafka before 2.6.1. An older kcat runs on the library of confluent-kafka. */
+/**
+ * Kafka 4 rejects the SCRAM exchange of librdkafka before 2.6.1, so an older kcat is run with confluent-kafka's
+ * librdkafka.
+ */
 const kcatScramMissing = once(async () => {
   if (await kcatHasScram()) return undefined
   const find =
@@ -158,7 +161,7 @@ const kcatScramMissing = once(async () => {
   kcatScramEnvironment['LD_PRELOAD'] = found?.stdout.trim() ?? ''
   return (await kcatHasScram())
     ? undefined
-    : 'librdkafka 2.6.1 or later, which kcat needs for SCRAM, is not here'
+    : 'kcat needs librdkafka 2.6.1 or later for SCRAM, which is unavailable'
 })
 
 const kcatFormat = '%p|%o|%k|%s|%h\\n'
@@ -177,12 +180,12 @@ const kcat: Judge = {
     ],
     environment: access.username === undefined ? {} : kcatScramEnvironment,
   }),
-  // It has no admin client: its request for metadata creates the topic.
+  // kcat has no admin client, so its Metadata request auto-creates the topic.
   createCommand: (bootstrap, topic) => ({
     file: 'kcat',
     arguments: ['-L', '-b', bootstrap, '-t', topic],
   }),
-  // One header serves all records of a run: the first record's.
+  // kcat sets one header for all records of an invocation, so use the first record's.
   produceCommand: (bootstrap, topic, codec, from, count) => ({
     file: 'kcat',
     arguments: [

@@ -26,7 +26,7 @@ import {
 import type { PlainClient } from '../../support/plain-client.ts'
 import type { Question } from './question.ts'
 
-/** Of a broker that there is not. */
+/** The ID of a broker that does not exist. */
 const BROKER_ID = 70
 const OTHER_CLUSTER = 'kqOKPINjT-yTfHZBQ4Vb9w'
 const DIRECTORY = uuid('LXhJPt2FVoAU9poXTy9PZw')
@@ -36,7 +36,7 @@ const SECOND_LIFE = uuid('W1q8-9TZQXKwyqCVbQeHtA')
 const feature = (name: string, minSupportedVersion: number, maxSupportedVersion: number) =>
   brokerRegistrationRequestFeature({ name, minSupportedVersion, maxSupportedVersion })
 
-/** All that Apache Kafka finalizes by itself. */
+/** All features that Apache Kafka finalizes by default. */
 const features = [
   feature('metadata.version', 7, 30),
   ...['group', 'transaction', 'share', 'streams', 'eligible.leader.replicas', 'kraft'].map((name) =>
@@ -46,11 +46,11 @@ const features = [
 
 const listener = brokerRegistrationRequestListener({ name: 'PLAINTEXT', host: 'h', port: 9092 })
 
-/** Registers broker 70 again and again, and forgets it in the end. */
+/** Acts as broker 70: registers, sends heartbeats and unregisters. */
 class PretendedBroker {
   readonly #client: PlainClient
   readonly #clusterId: string
-  /** Epochs that it was given, in order. */
+  /** The broker epochs that the controller has assigned, in order. */
   readonly #epochs: number[]
 
   private constructor(client: PlainClient, clusterId: string) {
@@ -69,7 +69,7 @@ class PretendedBroker {
     return this.#epochs.at(-1) ?? -1
   }
 
-  /** The error code, and which of its lives it is. */
+  /** Returns the error code and the index of the assigned broker epoch. */
   async register(
     fields: Partial<BrokerRegistrationRequest> = {},
     version: number = 4,
@@ -127,7 +127,7 @@ const registrations: Question = async (client) => {
   const answers: unknown[] = []
   for (let version = 0; version <= brokerRegistrationApi.versionMaxStable; version++) {
     for (const fields of asked) {
-      // Left over from the move away from ZooKeeper: no place for it in v0.
+      // Version 0 has no field for the ZooKeeper migration flag.
       if (version === 0 && fields.isMigratingZkBroker === true) continue
       answers.push([version, asked.indexOf(fields), await broker.register(fields, version)])
     }
@@ -136,7 +136,7 @@ const registrations: Question = async (client) => {
   return answers
 }
 
-/** Fenced, serving, and down; a second process with its node id in between. */
+/** Takes a broker through the fenced, unfenced and shut down states, while a second incarnation tries to register. */
 const heartbeats: Question = async (client) => {
   const broker = await PretendedBroker.of(client)
   const answers: unknown[] = [await broker.beat({ brokerEpoch: 1 })]
@@ -155,7 +155,7 @@ const heartbeats: Question = async (client) => {
       await broker.beat({ wantShutDown: true }, version),
       await broker.beat({ wantShutDown: true }, version),
     )
-    // Another process could register now with Samsa, and with Apache Kafka when the session is over.
+    // Unregister: Samsa would accept a new incarnation now, but Apache Kafka only after the session expires.
     await broker.forget()
     answers.push(await broker.beat({}, version))
   }
@@ -201,14 +201,14 @@ const producerIds: Question = async (client) => {
       ...fields,
     })
     const answer = await client.connection.send(allocateProducerIdsApi, 0, request)
-    // Where the block begins is the cluster's own.
+    // The start of the block differs between clusters.
     answers.push({ ...answer, producerIdStart: answer.producerIdStart % 1000 })
   }
   await broker.forget()
   return answers
 }
 
-/** Of controller 1 itself, as nobody can be forgotten. */
+/** Registers the existing controller 1, because controllers cannot be unregistered. */
 const controllers: Question = async ({ connection }) => {
   const request = controllerRegistrationRequest({
     controllerId: 1,
@@ -220,11 +220,11 @@ const controllers: Question = async ({ connection }) => {
   return [await connection.send(controllerRegistrationApi, 0, request)]
 }
 
-/** What brokers and controllers say of themselves. */
+/** Named probes for the requests that brokers and controllers send about themselves. */
 export const lifecycleQuestions: readonly (readonly [what: string, question: Question])[] = [
-  ['registrations of brokers', registrations],
-  ['heartbeats of brokers', heartbeats],
-  ['places of replicas', directories],
-  ['blocks of producer ids', producerIds],
-  ['registrations of controllers', controllers],
+  ['broker registrations', registrations],
+  ['broker heartbeats', heartbeats],
+  ['replica directory assignments', directories],
+  ['producer ID blocks', producerIds],
+  ['controller registrations', controllers],
 ]

@@ -4,8 +4,8 @@ import { basename, dirname } from 'node:path'
 import { filesIn } from './dump-log.ts'
 
 /**
- * By partition of brokers: a hash of the whole log for each data directory that has it. Nodes begin their segments
- * where they like.
+ * Returns, for each partition except the metadata log, one hash per data directory that has it. The hash covers the
+ * whole log, because replicas roll segments at different offsets.
  */
 export async function logHashes(
   directories: readonly string[],

@@ -7,11 +7,11 @@ export interface LogView {
   readonly logStartOffset: number
   readonly highWatermark: number
   readonly lastStableOffset: number
-  /** Of all bytes from the first batch to the end. */
+  /** Hash of all bytes from the first batch to the high watermark. */
   readonly sha256: string
 }
 
-/** A topic and how many partitions it has. */
+/** A topic and its partition count. */
 export interface SizedTopic {
   readonly topic: TopicName
   readonly partitions: number
@@ -26,7 +26,7 @@ export async function allTopics(client: PlainClient): Promise<readonly SizedTopi
   }))
 }
 
-/** Every partition of the topics, by `<topic>-<partition>`. */
+/** Reads every partition of the topics. The result is keyed by `<topic>-<partition>`. */
 export async function viewLogs(
   client: PlainClient,
   topics: readonly SizedTopic[],
@@ -54,12 +54,12 @@ async function viewLog(client: PlainClient, topic: TopicName, index: number): Pr
   return { logStartOffset, highWatermark, lastStableOffset, sha256: sha256.digest('hex') }
 }
 
-/** Offset after the last of some whole batches. */
+/** Returns the offset after the last batch. `records` must contain only complete batches. */
 function endOf(records: Buffer): number {
   let end = -1
   for (let at = 0; at < records.length; at += 12 + records.readInt32BE(at + 8)) {
     end = Number(records.readBigInt64BE(at)) + records.readInt32BE(at + 23) + 1
   }
-  if (end < 0) throw new Error('nothing was read')
+  if (end < 0) throw new Error('the fetch returned no records')
   return end
 }

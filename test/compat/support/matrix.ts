@@ -1,5 +1,5 @@
-/** What came of one step with one client: printed as a table at the end of the run. */
-export type Cell = 'ok' | 'FAILED' | 'no codec' | 'not here'
+/** The result of one test with one client, shown in a table at the end of the run. */
+export type Cell = 'ok' | 'FAILED' | 'no codec' | 'unavailable'
 
 export class Matrix {
   readonly #rows: Map<string, Map<string, Cell>>

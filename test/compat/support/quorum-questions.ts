@@ -20,7 +20,7 @@ import {
 import type { PlainClient } from '../../support/plain-client.ts'
 import type { Question } from './question.ts'
 
-/** Where the metadata log stands: no two clusters have that in common. */
+/** The state of the metadata log, which differs between any two clusters. */
 interface Quorum {
   readonly epoch: number
   readonly highWatermark: number
@@ -48,7 +48,7 @@ function fetch(
   return fetchRequest({ topics: [fetchRequestTopic({ topicId, partitions })], ...rest })
 }
 
-/** What both have in their logs is their own: only whether there is any is told. */
+/** Log contents differ between clusters, so only the presence of records is compared. */
 const fetches: Question = async (client) => {
   const { epoch, highWatermark } = await quorumOf(client)
   const asked = { currentLeaderEpoch: epoch, fetchOffset: highWatermark, lastFetchedEpoch: epoch }
@@ -67,7 +67,7 @@ const fetches: Question = async (client) => {
     fetchRequest(),
   ]
   const answers: unknown[] = []
-  // Versions that know topics by name alone.
+  // These versions identify topics only by name.
   for (let version = fetchApi.versionMin; version < 13; version++) {
     const topics = [
       fetchRequestTopic({ topic: CLUSTER_METADATA, partitions: [fetchRequestTopicPartition()] }),
@@ -90,7 +90,7 @@ const fetches: Question = async (client) => {
   return answers
 }
 
-/** Codes only: the words are everybody's own. */
+/** Compares only error codes, because the messages differ. */
 const removals: Question = async (client) => {
   const { directoryId } = await quorumOf(client)
   const codes: unknown[] = []
@@ -138,9 +138,9 @@ const updates: Question = async (client) => {
   return answers
 }
 
-/** What replicas of the metadata log ask of a leader; nothing of it changes anything. */
+/** Named probes for the requests that metadata log replicas send to the leader. None of them changes state. */
 export const quorumQuestions: readonly (readonly [what: string, question: Question])[] = [
   ['the metadata log', fetches],
-  ['voters to be removed', removals],
-  ['where voters are', updates],
+  ['voter removals', removals],
+  ['voter endpoint updates', updates],
 ]

@@ -9,17 +9,17 @@ import {
 } from '@samsa/protocol'
 import type { PlainClient } from '../../support/plain-client.ts'
 
-/** Resources besides topics that have configs in the metadata, and what is set for them. */
+/** Config changes for the non-topic resources whose configs are stored in the metadata. */
 const changes: readonly (readonly [type: number, name: string, key: string, value: string])[] = [
   [4, '', 'message.max.bytes', '3000000'],
   [4, '1', 'log.flush.interval.ms', '60000'],
   [16, 'subscription', 'interval.ms', '5000'],
   [32, 'readers', 'consumer.session.timeout.ms', '50000'],
 ]
-/** ConfigSource of what the broker was started with, and of defaults. */
+/** The ConfigSource values of static broker configs and of defaults. */
 const notSet: readonly number[] = [4, 5]
 
-/** Sets them all; throws where the broker refuses. */
+/** Applies all of `changes`. Throws if the broker rejects one. */
 export async function alterResources(client: PlainClient): Promise<void> {
   const resources = changes.map(([resourceType, resourceName, name, value]) =>
     incrementalAlterConfigsRequestResource({
@@ -34,7 +34,7 @@ export async function alterResources(client: PlainClient): Promise<void> {
   if (refused !== undefined) throw new Error(refused.errorMessage ?? String(refused.errorCode))
 }
 
-/** All that is set for these resources, as the broker tells: `4 "" message.max.bytes=3000000`. */
+/** Returns the dynamic configs of these resources, formatted like `4 "" message.max.bytes=3000000`. */
 export async function resourceConfigs(client: PlainClient): Promise<readonly string[]> {
   const resources = changes.map(([resourceType, resourceName]) =>
     describeConfigsRequestResource({ resourceType, resourceName, configurationKeys: null }),

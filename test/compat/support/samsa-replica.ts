@@ -24,21 +24,21 @@ export interface SamsaReplicaOptions {
   readonly folder: string
   readonly clusterId: string
   readonly port: number
-  /** Where the quorum is found, `host:port`. */
+  /** The quorum's bootstrap address, as `host:port`. */
   readonly bootstrap: string
-  /** It asks for a vote by itself. */
+  /** Whether the replica adds itself to the voters. */
   readonly isJoining: boolean
 }
 
 const listenerName = 'CONTROLLER'
 
-/** Samsa's replica of a metadata log, without the rest of a node, on real doors. */
+/** A Samsa metadata log replica without the rest of a node, using real I/O. */
 export class SamsaReplica {
   readonly raft: RaftNode
   readonly #log: OwnedPartitionLog
   readonly #listener: QuorumListener
   readonly #wheel: Wheel
-  /** Resolves when it takes no part any more. */
+  /** Resolves if the replica fails and stops participating in the quorum. */
   readonly failed: Promise<Error>
 
   private constructor(
@@ -73,7 +73,7 @@ export class SamsaReplica {
       topicId: METADATA_TOPIC_ID,
       config: defaultLogConfig,
     })
-    // Whoever listens knows its address before it is a replica.
+    // The listener is opened first, because the Raft node needs its address.
     const late: { raft?: RaftNode } = {}
     const listener = await QuorumListener.open({
       ...doors,
@@ -101,7 +101,7 @@ export class SamsaReplica {
         isJoining,
         electionTimeoutMs: 1000,
         electionBackoffMsMax: 1000,
-        // Three of them pass before it asks for a vote.
+        // The replica waits three fetch timeouts before it requests to become a voter.
         fetchTimeoutMs: 1000,
         requestTimeoutMs,
         retryBackoffMs: 20,

@@ -31,19 +31,22 @@ export type Ending = 'stop' | 'kill'
 type Logs = Readonly<Record<string, LogView>>
 
 export interface Turn {
-  /** As Samsa found them. */
+  /** The logs as Samsa found them. */
   readonly first: Logs
   readonly offsets: Answers
-  /** As Samsa left them. */
+  /** The logs as Samsa left them. */
   readonly last: Logs
-  /** Made on Samsa. */
+  /** The tenant created on Samsa. */
   readonly tenant: Tenant
-  /** After a restart: what the tools list, and how it treats Apache Kafka's tenant and its own. */
+  /**
+   * The security state that the tools list after a restart. `produceResults` has the results for Apache Kafka's
+   * tenant and for Samsa's.
+   */
   readonly security: Answers
   readonly treatments: readonly Treatment[]
 }
 
-/** What Samsa takes over from Apache Kafka. */
+/** The data directory and state that Samsa takes over from Apache Kafka. */
 export interface Handover {
   readonly data: string
   readonly groupIds: readonly string[]
@@ -58,14 +61,14 @@ const TOPICS_MAX = 100
 const overrides: readonly string[] = [
   'listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,SASL://127.0.0.1:0',
   'samsa.features.tolerate=true',
-  // Records and commits are as old as the samples.
+  // Disable expiry, because the samples' records and offset commits are old.
   'log.retention.ms=-1',
   'offsets.retention.minutes=100000000',
-  // What Apache Kafka wrote of the metadata goes, and lives on in snapshots.
+  // Delete the metadata log segments that Apache Kafka wrote, so that their contents survive only in snapshots.
   'metadata.log.max.record.bytes.between.snapshots=2000',
   'metadata.max.retention.bytes=1',
   'internal.metadata.log.segment.bytes=4000',
-  // Each append begins a segment; those before are cleaned or deleted at once.
+  // Each append rolls a segment, and older segments are compacted or deleted immediately.
   'log.roll.ms=1',
   'log.cleaner.min.cleanable.ratio=0.01',
   'log.cleaner.backoff.ms=100',
@@ -73,9 +76,9 @@ const overrides: readonly string[] = [
 ]
 
 /**
- * Samsa takes a directory over, is written to and ends, starts again, and ends as `last` says.
- * Meanwhile the metadata log is cut behind a snapshot that is newer than all that was in it, and
- * `__consumer_offsets` is cleaned.
+ * Runs Samsa on an Apache Kafka data directory: writes to it, restarts, and finally ends as `last` specifies. In
+ * between, all of Apache Kafka's metadata log segments are deleted after a snapshot, and `__consumer_offsets` is
+ * compacted.
  */
 export async function samsaTurn(
   { data, groupIds, tenant: theirs, securityProperties, tools }: Handover,
@@ -95,7 +98,7 @@ export async function samsaTurn(
     const tenant = await createTenant(asked(), `${ADDED}-tenant`)
     const metadataEnd = await metadataEndOf(client)
     await write(client, topics.find(({ topic }) => topic.name === 'epochs')!.topic)
-    await eventually('retention leaves the active segment alone', async () => {
+    await eventually('retention has deleted all but the active segment', async () => {
       return (await segmentsOf(data, `${ADDED}-retained-0`)).length === 1 || undefined
     })
     client.close()
@@ -124,7 +127,10 @@ async function metadataEndOf(client: PlainClient): Promise<number> {
   return topics[0]!.partitions[0]!.highWatermark
 }
 
-/** To a topic of Apache's, and to topics that are then cleaned, shortened and deleted from. */
+/**
+ * Writes to a topic that Apache Kafka created, and to new topics that undergo compaction, retention and
+ * DeleteRecords.
+ */
 async function write(client: PlainClient, known: TopicName): Promise<void> {
   const topic = (name: string, configs: Readonly<Record<string, string>>): Promise<TopicName> =>
     client.createTopic(`${ADDED}-${name}`, 1, configs)
@@ -146,18 +152,19 @@ async function commit(client: PlainClient, { name, topicId }: TopicName): Promis
     const request = offsetCommitRequest({ groupId, topics })
     const answer = await client.ask(offsetCommitApi, request)
     const errorCode = answer.topics[0]?.partitions[0]?.errorCode
-    if (errorCode !== ErrorCode.NONE) throw new Error(`${groupId} commits: ${errorCode}`)
+    if (errorCode !== ErrorCode.NONE)
+      throw new Error(`offset commit of ${groupId} returned error code ${errorCode}`)
   }
 }
 
-/** Creates topics until the metadata log begins behind `end`. */
+/** Creates topics until the metadata log's start offset is past `end`. */
 async function cutMetadata(client: PlainClient, data: string, end: number): Promise<void> {
   for (let count = 0; count < TOPICS_MAX; count++) {
     await client.createTopic(`${ADDED}-${count}`, 5)
     const starts = await segmentsOf(data, '__cluster_metadata-0')
     if (Math.min(...starts) > end) return
   }
-  throw new Error(`the metadata log still begins before ${end}`)
+  throw new Error(`the metadata log still starts at or before offset ${end}`)
 }
 
 async function segmentsOf(data: string, partition: string): Promise<readonly number[]> {
@@ -165,13 +172,13 @@ async function segmentsOf(data: string, partition: string): Promise<readonly num
   return names.filter((name) => name.endsWith('.log')).map((name) => parseInt(name, 10))
 }
 
-/** Resolves once groups' offsets and our compacted topic are cleaned up to their active segments. */
+/** Waits until `__consumer_offsets` and the added compacted topic are compacted up to their active segments. */
 async function cleaned(data: string): Promise<void> {
   const partitions = [0, 1, 2, 3].map((index) => `__consumer_offsets-${index}`)
   for (const partition of [...partitions, `${ADDED}-compacted-0`]) {
     const active = Math.max(...(await segmentsOf(data, partition)))
     const entry = `\n${partition.replace(/-(\d+)$/, ' $1')} ${active}\n`
-    await eventually(`${partition} is cleaned`, async () => {
+    await eventually(`${partition} is compacted`, async () => {
       const text = await readFile(join(data, 'cleaner-offset-checkpoint'), 'utf8')
       return text.includes(entry) || undefined
     })

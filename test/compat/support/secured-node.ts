@@ -14,9 +14,12 @@ import { startBundled } from './bundled-node.ts'
 
 type Way = 'SCRAM' | 'mTLS'
 
-/** The user of each way in. It may create, write and read topics, and join groups, that begin with its name. */
+/**
+ * The user for each authentication method. It may create, write and read topics, and join groups, that are prefixed
+ * with its name.
+ */
 export const GRANTED: Readonly<Record<Way, string>> = { SCRAM: 'alice', mTLS: CERTIFIED_USER }
-/** Users may only describe it. */
+/** A topic that the users may only describe. */
 export const FORBIDDEN_TOPIC = 'forbidden'
 
 const PASSWORD = 'alice-secret'

@@ -6,12 +6,12 @@ import { caughtUp } from './caught-up.ts'
 import { loginFile, SCRAM_MODULE, type ScramLogin, tokenLogin } from './client-settings.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** Beside those of the matrix of rights; each is named after its protocol. */
+/** Listeners in addition to those of the authorization matrix. Each is named after its security protocol. */
 const furtherListeners = ['SASL_PLAINTEXT', 'SASL_SSL', 'SSL'] as const
 export const securedListeners: readonly string[] = [...listenerNames, ...furtherListeners]
 export type PortOf = (listener: string) => number
 
-/** `rightsProperties`, with listeners for SCRAM and TLS. */
+/** Extends `rightsProperties` with listeners for SCRAM and TLS. */
 export function securedProperties(portOf: PortOf): readonly string[] {
   const addresses = furtherListeners.map((name) => `${name}://127.0.0.1:${portOf(name)}`)
   const further: Readonly<Record<string, readonly string[]>> = {
@@ -33,10 +33,10 @@ export function securedProperties(portOf: PortOf): readonly string[] {
 const CHANGES = / --(add|remove|alter|create|renew|expire) /
 const HOUR_MS = 3_600_000
 
-/** Samsa or Apache Kafka with listeners PLAINTEXT and SASL_PLAINTEXT, as Apache's tools reach it. */
+/** Runs Apache Kafka's tools against the PLAINTEXT and SASL_PLAINTEXT listeners of a Samsa or Apache Kafka broker. */
 export class SecuredSide {
   readonly portOf: PortOf
-  /** The one that was created last. */
+  /** The most recently created delegation token. */
   token: ScramLogin | undefined
   readonly #shell: ToolShell
   readonly #folder: string
@@ -69,11 +69,11 @@ export class SecuredSide {
     }
   }
 
-  /** Rejects when one of them fails. */
+  /** Runs the commands in order. Rejects if one fails. */
   async runAll(...commands: readonly string[]): Promise<void> {
     for (const command of commands) {
       const { exitCode, output } = await this.run(command)
-      if (exitCode !== 0) throw new Error(`${command} ends with ${exitCode}: ${output}`)
+      if (exitCode !== 0) throw new Error(`${command} exited with code ${exitCode}: ${output}`)
     }
   }
 
@@ -88,7 +88,10 @@ export class SecuredSide {
   }
 }
 
-/** Sorted, since much comes out of hash maps. Without stack frames and tokens' secrets; dates as hours from now. */
+/**
+ * Normalizes output for comparison: removes stack frames and token secrets, shows dates as hours from now, and
+ * sorts lines, many of which are in hash order.
+ */
 function comparable(output: string): string {
   return (
     output
@@ -106,7 +109,7 @@ function comparable(output: string): string {
         /(?<=ClusterAuthorizationException: )Request Request\(.*/g,
         'Cluster authorization failed.',
       )
-      // The entries of an ACL stay with their resource.
+      // Keep ACL entries together with their resource.
       .split(/\n(?! \(principal)/)
       .map((block) =>
         block

@@ -1,6 +1,6 @@
 /**
- * A command, and a part of what it prints. `as NAME` at its end logs in with SCRAM; without that the super user runs
- * it. `HMAC` and the login `token` stand for the token that was created last.
+ * A command and a substring of its expected output. A trailing `as NAME` logs in with SCRAM; otherwise the super
+ * user runs it. `HMAC` and the login `token` refer to the most recently created token.
  */
 export type SecurityStep = readonly [command: string, prints: string]
 
@@ -123,7 +123,7 @@ const tokens: readonly SecurityStep[] = [
   ['kafka-delegation-tokens --describe as alice', 'Total number'],
 ]
 
-/** In this order. */
+/** The steps must run in this order. */
 export const securitySteps: readonly SecurityStep[] = [
   ...credentials,
   ...quotas,

@@ -5,18 +5,18 @@ import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 
-/** What starts fastest. */
+/** JVM options for the fastest startup. */
 const quickly: readonly string[] = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
-/** Else a JVM says that it does without an archive. */
+/** Suppresses the JVM's warning about a missing class archive. */
 const quietly: readonly string[] = ['-Xlog:disable', '-Xlog:all=error:stderr']
 
 /**
- * Apache Kafka's classes as a JVM keeps them for its later starts, which then take half as long. The first
- * server that ends in order leaves them with the kit's jars, and they go with those.
+ * A JVM class data sharing archive of Apache Kafka's classes, which halves the startup time. The first server that
+ * stops gracefully writes it next to the kit's jars, and it is deleted with them.
  */
 export class ServerClasses {
   readonly #path: string
-  /** What the server that starts now is to leave; undefined when there is an archive already. */
+  /** The temporary path to which this server writes the archive. Undefined if an archive already exists. */
   readonly #made: string | undefined
 
   private constructor(folder: string) {
@@ -30,23 +30,26 @@ export class ServerClasses {
     return new ServerClasses(stdout.trim())
   }
 
-  /** Whether the server has to end in order, to leave the archive. */
+  /** Whether the server must stop gracefully in order to write the archive. */
   get isBeingMade(): boolean {
     return this.#made !== undefined
   }
 
-  /** Of a JVM that uses the archive, where there is one. */
+  /** JVM options that use the archive if it exists. */
   get options(): readonly string[] {
     return [...quickly, ...quietly, `-XX:SharedArchiveFile=${this.#path}`]
   }
 
-  /** Of a server, which makes the archive where there is none. */
+  /** JVM options for a server, which creates the archive if it does not exist. */
   get serverOptions(): readonly string[] {
     if (this.#made === undefined) return this.options
     return [...quickly, ...quietly, `-XX:ArchiveClassesAtExit=${this.#made}`]
   }
 
-  /** Once the server has ended; one that was killed has left nothing, or half of it. */
+  /**
+   * Call after the server has exited. Keeps the archive only after a graceful stop, because a killed server may
+   * leave a partial one.
+   */
   async keep(hasEndedInOrder: boolean): Promise<void> {
     if (this.#made === undefined || !existsSync(this.#made)) return
     await (hasEndedInOrder ? rename(this.#made, this.#path) : rm(this.#made))

@@ -21,10 +21,10 @@ export interface Tenant {
   readonly token: ScramLogin
 }
 
-/** What comes of a Produce to both topics, by way of logging in. */
+/** The result of producing to both of a tenant's topics, for each login method. */
 export type Treatment = Readonly<Record<'password' | 'token' | 'wrongPassword', string>>
 
-/** The last with names of topics. */
+/** The last version that identifies topics by name. */
 const PRODUCE_VERSION = 12
 
 export async function createTenant(

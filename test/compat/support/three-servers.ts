@@ -4,14 +4,14 @@ import { SamsaServer } from '../../support/samsa-server.ts'
 import { ApacheServer } from './apache-server.ts'
 import { refreshBundle } from './bundled-node.ts'
 
-/** Nodes 1, 2 and 3, each broker and controller, whoever runs them. */
+/** The directories, ports and properties of combined nodes 1, 2 and 3, for either Samsa or Apache Kafka. */
 export interface Seats {
-  /** Each node has a folder `node<id>` there, and its data in that. */
+  /** Contains a directory `node<id>` for each node, with its data inside. */
   readonly folder: string
-  /** By node, from node 1 on. */
+  /** Client ports, starting with node 1. */
   readonly ports: readonly number[]
   readonly controllerPorts: readonly number[]
-  /** Lines of `server.properties` beside those that a node needs. */
+  /** Additional lines for `server.properties`. */
   readonly properties: readonly string[]
 }
 
@@ -26,8 +26,8 @@ export function bootstrapOf({ ports }: Seats): string {
 }
 
 /**
- * Copies of a sample's directories. The nodes listen where they did when it was made: its metadata log names the
- * voters by these ports.
+ * Copies a sample's data directories. The nodes must use the sample's original ports, because its metadata log
+ * records them as the voters' endpoints.
  */
 export async function sampleSeats(
   kit: string,
@@ -71,7 +71,7 @@ interface Server {
 
 type Start = (id: number) => Promise<Server>
 
-/** Three processes that are one cluster. */
+/** A cluster of three processes. */
 export class ThreeServers {
   readonly #start: Start
   readonly #running: Map<number, Server>
@@ -87,7 +87,7 @@ export class ThreeServers {
     )
   }
 
-  /** `words` go behind `samsa broker start`. */
+  /** `args` are appended to `samsa broker start`. */
   static async samsa(seats: Seats, words: readonly string[] = []): Promise<ThreeServers> {
     await refreshBundle()
     return ThreeServers.#startAll(async (id) =>
@@ -109,12 +109,12 @@ export class ThreeServers {
     return cluster
   }
 
-  /** The first time, or again after `stopNode` or `killNode`. */
+  /** Starts a node, initially or after `stopNode` or `killNode`. */
   async startNode(id: number): Promise<void> {
     this.#running.set(id, await this.#start(id))
   }
 
-  /** In order; the others go on. */
+  /** Stops one node gracefully. */
   async stopNode(id: number): Promise<void> {
     await this.#running.get(id)?.stop()
   }
@@ -123,14 +123,17 @@ export class ThreeServers {
     await this.#running.get(id)?.kill()
   }
 
-  /** One after the other, as long as there is a majority; the last one has nobody who would let it go. */
+  /**
+   * Stops nodes gracefully while there is a majority. The last node is killed, because a controlled shutdown needs
+   * a quorum.
+   */
   async stop(): Promise<void> {
     await this.stopNode(3)
     await this.stopNode(2)
     await this.killNode(1)
   }
 
-  /** All at once. */
+  /** Kills all nodes at once. */
   async kill(): Promise<void> {
     await Promise.all(nodeIds.map((id) => this.killNode(id)))
   }

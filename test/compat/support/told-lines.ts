@@ -1,10 +1,10 @@
 import { type ToolOutcome } from './apache-tools.ts'
 
-/** Of these Samsa has no level yet (docs/coverage.md). */
+/** Features that Samsa does not support yet (docs/coverage.md). */
 const PLANNED = /^Feature: (group|share|streams|transaction)\.version /
 const STACK_FRAME = /^\s*at \S+\(/
 
-/** Its size depends on when the cleaner was there. */
+/** The size of `__consumer_offsets` depends on when the cleaner last ran. */
 const CLEANED = /("__consumer_offsets-\d+","size":)\d+/
 
 interface ToldDirectories {
@@ -15,8 +15,8 @@ interface ToldDirectories {
 }
 
 /**
- * Lines of a tool that asked a cluster, in order, since much of it comes as a hash map has it. Without what two
- * runs cannot have in common: new ids, times, temporary folders, how long the metadata log is and who leads it.
+ * Returns a tool's output lines, sorted because many are in hash order. Masks what differs between runs: new IDs,
+ * times, temporary directories, and the length and leader of the metadata log.
  */
 export function linesOf({ output }: ToolOutcome): readonly string[] {
   return output
@@ -39,7 +39,7 @@ function masked(line: string): string {
     .replace(/(?<= for partitions ).*/, (list) => list.split(', ').toSorted().join(', '))
 }
 
-/** Of kafka-log-dirs: a line for each partition of each directory. */
+/** Converts kafka-log-dirs output to one line per directory and per partition. */
 function partitionsOf(json: string): readonly string[] {
   const { brokers } = JSON.parse(json) as ToldDirectories
   return brokers.flatMap(({ broker, logDirs }) =>

@@ -15,9 +15,9 @@ interface Group {
   readonly offsets: Readonly<Record<string, { readonly offset: number; readonly metadata: string }>>
 }
 
-/** What Apache Kafka's clients were told of a cluster, in the words of `ClusterView`. */
+/** The state that Apache Kafka's clients recorded for a sample cluster, in the format of `ClusterView`. */
 export interface ToldSample {
-  /** Name and id of each topic, and what is set for it. */
+  /** The name and ID of each topic, with its configs. */
   readonly topics: readonly (readonly [topic: string, configs: readonly string[]])[]
   readonly partitions: readonly string[]
   readonly voters: readonly string[]
@@ -25,7 +25,7 @@ export interface ToldSample {
   readonly offsets: Readonly<Record<string, readonly string[]>>
 }
 
-/** Reads the files that lie beside a sample's data. */
+/** Reads the expectation files stored next to a sample's data. */
 export async function toldOf(folder: string): Promise<ToldSample> {
   const read = async (file: string): Promise<unknown> =>
     JSON.parse(await readFile(join(folder, file), 'utf8'))

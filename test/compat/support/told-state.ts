@@ -15,21 +15,21 @@ import { committedOffsets } from './committed-offsets.ts'
 import { allTopics, type LogView, viewLogs } from './log-views.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** A server on one of Apache Kafka's data samples, and the tools to ask it. */
+/** A server running on one of the Apache Kafka data samples, and the tools to query it. */
 export interface Asked {
   readonly shell: ToolShell
-  /** Where the tools find their files. */
+  /** The directory with the tools' input files. */
   readonly folder: string
   readonly port: number
-  /** The listener that wants SCRAM credentials. */
+  /** The port of the listener that requires SCRAM. */
   readonly saslPort: number
 }
 
 export type Answers = Readonly<Record<string, readonly string[]>>
 
-/** All that Apache Kafka tells of a directory, but for what is named after `ADDED`. */
+/** Everything that Apache Kafka reports about a data directory, except resources prefixed with `ADDED`. */
 export interface ToldState {
-  /** Lines of each command. */
+  /** The output lines of each command. */
   readonly security: Answers
   readonly topics: Answers
   readonly transactions: Answers
@@ -37,19 +37,19 @@ export interface ToldState {
   /** Committed offsets of each group, with epochs and metadata. */
   readonly offsets: Answers
   readonly logs: Readonly<Record<string, LogView>>
-  /** What a consumer of committed records gets. */
+  /** The offsets that a read_committed consumer receives. */
   readonly committed: ReadonlyMap<string, readonly number[]>
 }
 
-/** Begins the names of all that Samsa adds. */
+/** The name prefix of all resources that are created on Samsa. */
 export const ADDED = 'by-samsa'
-/** Groups that fall into every partition of `__consumer_offsets`. */
+/** Group IDs that together map to every partition of `__consumer_offsets`. */
 export const addedGroups: readonly string[] = Array.from(
   { length: 16 },
   (_, at) => `${ADDED}-${at}`,
 )
 
-/** In the samples; the passwords open the door only while the credentials are what they were. */
+/** The samples' users and their mechanisms. Their logins succeed only if the credentials were preserved. */
 const users = { alice: 'SCRAM-SHA-256', bob: 'SCRAM-SHA-512' }
 const transactionalIds: readonly string[] = ['txn-one', 'txn-two', 'txn-compacted', 'txn-open']
 
@@ -81,7 +81,7 @@ const groups: readonly string[] = [
   ),
 ]
 
-/** Gives alice a delegation token that bob may renew: those of the samples have long expired. */
+/** Creates a delegation token for alice that bob may renew. The samples' own tokens have expired. */
 export async function createToken(asked: Asked): Promise<void> {
   for (const [user, mechanism] of Object.entries(users)) {
     const login = { username: user, password: `${user}-secret`, mechanism }
@@ -89,7 +89,7 @@ export async function createToken(asked: Asked): Promise<void> {
   }
   const options = '--max-life-time-period -1 --renewer-principal User:bob'
   await ask(asked, `kafka-delegation-tokens --create ${options} --command-config FOLDER/alice`)
-  await eventually('bob knows the token', async () => {
+  await eventually('bob can see the token', async () => {
     const lines = await ask(asked, tokensAs('bob'))
     return lines.some((line) => line.includes('[User:bob]')) || undefined
   })
@@ -119,18 +119,18 @@ export async function toldState(asked: Asked): Promise<ToldState> {
   }
 }
 
-/** ACLs, credentials, quotas and tokens, as the tools list them. */
+/** Lists ACLs, credentials, quotas and tokens with the tools. */
 export function securityOf(asked: Asked): Promise<Answers> {
   return askAll(asked, security)
 }
 
-/** Aborts the transaction that a producer left open years ago; its partitions have to be free of it. */
+/** Aborts the sample's open transaction and waits until its partitions have no open transaction. */
 export async function endTransaction(asked: Asked): Promise<void> {
   await ask(asked, 'kafka-transactions forceTerminateTransaction --transactionalId txn-open')
   const client = await PlainClient.open({ host: '127.0.0.1', port: asked.port })
   const { topic } = (await allTopics(client)).find((it) => it.topic.name === 'transactional')!
   for (const partition of [0, 1]) {
-    await eventually(`nothing is open in transactional-${partition}`, async () => {
+    await eventually(`transactional-${partition} has no open transaction`, async () => {
       const { lastStableOffset, highWatermark } = await client.fetch(topic, partition, 0)
       return lastStableOffset === highWatermark || undefined
     })
@@ -138,7 +138,7 @@ export async function endTransaction(asked: Asked): Promise<void> {
   client.close()
 }
 
-/** Until then Apache's tools are told of those groups and transactions that have been read. */
+/** Waits for the coordinators to load. Until then, the tools list only the groups and transactions loaded so far. */
 async function coordinatorsReady(client: PlainClient): Promise<void> {
   const wanted = addedGroups.map((groupId) => offsetFetchRequestGroup({ groupId, topics: null }))
   const ids = describeTransactionsRequest({ transactionalIds: [...transactionalIds] })
@@ -156,19 +156,19 @@ async function askAll(asked: Asked, commands: readonly string[]): Promise<Answer
   return answers
 }
 
-/** Each line once and sorted, since much is told in the order of a hash map. */
+/** Runs a command and returns its distinct lines, sorted because many are in hash order. */
 async function ask(asked: Asked, command: string): Promise<readonly string[]> {
   const [tool = '', ...rest] = command.split(' ')
   const port = command.includes('--command-config') ? asked.saslPort : asked.port
   const side = { bootstrap: `127.0.0.1:${port}`, controller: '', folder: asked.folder }
   const step = { tool, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...rest] }
   const { exitCode, output } = await asked.shell.run(step, side)
-  if (exitCode !== 0) throw new Error(`${command} ends with ${exitCode}: ${output}`)
+  if (exitCode !== 0) throw new Error(`${command} exited with code ${exitCode}: ${output}`)
   const lines = output.split('\n').map(comparable)
   return [...new Set(lines)].filter((line) => line !== '' && !line.includes(ADDED)).toSorted()
 }
 
-/** Without how far the metadata is, how long ago something was, and the order of credentials. */
+/** Removes the metadata epoch and elapsed times, and normalizes the order of credentials. */
 function comparable(line: string): string {
   return line
     .replaceAll(/\s+/g, ' ')
@@ -178,7 +178,7 @@ function comparable(line: string): string {
     .replace(/(SCRAM-SHA-512=\S+), (SCRAM-SHA-256=\S+)/, '$2, $1')
 }
 
-/** What groups have committed, whoever is asked. */
+/** Fetches the committed offsets of the groups, from either Samsa or Apache Kafka. */
 export async function offsetsOf(
   client: PlainClient,
   groupIds: readonly string[],

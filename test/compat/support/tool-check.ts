@@ -1,4 +1,4 @@
-/** What the checks write, and read again. */
+/** The data that the checks write and read back. */
 export const written = {
   records: 1_000_000,
   messages: 10_000,
@@ -9,9 +9,9 @@ export const written = {
 /** One row of the table. */
 export interface ToolCheck {
   readonly tool: string
-  /** What has to hold. */
+  /** A description of what is checked. */
   readonly checked: string
-  /** Gives the figure that the tool tells; throws where something does not hold. */
+  /** Returns the result to show in the table. Throws if the check fails. */
   run(): Promise<string>
 }
 
@@ -23,7 +23,8 @@ export interface Place {
   readonly signal: AbortSignal
 }
 
-/** Throws unless the two are the same. */
+/** Throws unless the two values are identical. */
 export function expectSame(what: string, found: unknown, wanted: unknown): void {
-  if (found !== wanted) throw new Error(`${what}: ${String(found)} instead of ${String(wanted)}`)
+  if (found !== wanted)
+    throw new Error(`${what}: expected ${String(wanted)}, found ${String(found)}`)
 }

@@ -1,11 +1,11 @@
-/** What Apache's tools print, read as figures. A reader that does not find its figures throws. */
+/** Throughput parsed from a tool's output. The parsers in this file throw if the numbers are missing. */
 
 export interface Rate {
   readonly records: number
   readonly recordsPerSecond: number
 }
 
-/** Summary of kafka-producer-perf-test: its last line, the only one with percentiles. */
+/** Parses the summary of kafka-producer-perf-test: its last line, the only one with percentiles. */
 export function producerReport(output: string): Rate & { readonly averageMs: number } {
   const summary =
     /^(\d+) records sent, ([\d.]+) records\/sec .*?, ([\d.]+) ms avg latency, .* 99\.9th/m
@@ -13,7 +13,7 @@ export function producerReport(output: string): Rate & { readonly averageMs: num
   return { records, recordsPerSecond, averageMs }
 }
 
-/** The row that kafka-consumer-perf-test prints below its heads. */
+/** Parses the row that kafka-consumer-perf-test prints below its header. */
 export function consumerReport(output: string): Rate {
   const lines = output.split('\n').map((line) => line.split(', '))
   const at = lines.findIndex(([head]) => head === 'start.time')
@@ -24,7 +24,7 @@ export function consumerReport(output: string): Rate {
   return report
 }
 
-/** kafka-e2e-latency prints whole milliseconds as percentiles. */
+/** Parses the output of kafka-e2e-latency, whose percentiles are whole milliseconds. */
 export function latencyReport(output: string): {
   readonly averageMs: number
   readonly p99Ms: number
@@ -39,7 +39,7 @@ export interface ToolEvent {
   readonly [field: string]: unknown
 }
 
-/** The verifiable tools tell everything as JSON, an event a line. */
+/** Parses the output of the verifiable tools: one JSON event per line. */
 export function eventsIn(output: string): readonly ToolEvent[] {
   return output
     .split('\n')
@@ -47,13 +47,13 @@ export function eventsIn(output: string): readonly ToolEvent[] {
     .map((line) => JSON.parse(line) as ToolEvent)
 }
 
-/** Of kafka-broker-api-versions: what it says of each API by `Name(key)`. */
+/** Parses the output of kafka-broker-api-versions into each API's version text, keyed by `Name(key)`. */
 export function apisIn(output: string): ReadonlyMap<string, string> {
   const lines = output.matchAll(/^\s+(\w+\(\d+\)): (.*?),?$/gm)
   return new Map(Array.from(lines, ([, api = '', said = '']) => [api, said]))
 }
 
-/** Records in the batches that kafka-dump-log found sound. */
+/** Counts the records in the batches that kafka-dump-log reports as valid. */
 export function recordsInBatches(lines: readonly string[]): number {
   return lines.reduce((sum, line) => {
     const [, count] = /^baseOffset: .* count: (\d+) .* isvalid: true$/.exec(line) ?? []
@@ -61,7 +61,10 @@ export function recordsInBatches(lines: readonly string[]): number {
   }, 0)
 }
 
-/** Lines in which a client complains of a broker; a JVM's warnings of itself are written otherwise. */
+/**
+ * Returns a client's warning, error and exception lines. The JVM's own warnings have another format and do not
+ * match.
+ */
 export function alarmsIn(output: string): readonly string[] {
   return output.split('\n').filter((line) => /\b(WARN|ERROR|FATAL)\b|Exception\b/.test(line))
 }
@@ -74,5 +77,5 @@ function numbers(output: string, pattern: RegExp): [number, number, number] {
 }
 
 function unreadable(output: string): Error {
-  return new Error(`the tool printed no figures: ${output.slice(-500)}`)
+  return new Error(`the tool's output contains no results: ${output.slice(-500)}`)
 }

@@ -8,7 +8,7 @@ import { javaProgram } from './java-program.ts'
 
 const STEP_MS_MAX = 90_000
 
-/** What stands for `BOOTSTRAP`, `CONTROLLER` and `FOLDER` in a step. */
+/** The values for the `BOOTSTRAP`, `CONTROLLER` and `FOLDER` placeholders in a step. */
 export interface ToolSide {
   readonly bootstrap: string
   readonly controller: string
@@ -16,11 +16,11 @@ export interface ToolSide {
 }
 
 /**
- * Apache Kafka's command-line tools in one virtual machine, one after the other: a tool costs a tenth
- * of what it does in a process of its own.
+ * Runs Apache Kafka's command-line tools sequentially in one JVM, which is ten times faster than a process per
+ * tool.
  */
 export class ToolShell {
-  /** Closed by one test and warm for the next. They end with this process, when their stdin does. */
+  /** Closed shells, kept warm for the next test. They exit with this process, when their stdin closes. */
   static readonly #idle: ToolShell[] = []
   readonly #child: ChildProcessWithoutNullStreams
   /** Main class of each tool. */
@@ -54,7 +54,7 @@ export class ToolShell {
     return new ToolShell(child, new Map(classes))
   }
 
-  /** Runs a tool or a main class when those before it have ended; rejects where the virtual machine is gone. */
+  /** Runs a tool or main class after the earlier ones have finished. Rejects if the JVM has exited. */
   run(step: ToolStep, side: ToolSide): Promise<ToolOutcome> {
     const outcome = this.#last.then(() => this.#run(step, side))
     this.#last = outcome.catch(() => undefined)
@@ -75,11 +75,11 @@ export class ToolShell {
     this.#child.stdin.write(`${JSON.stringify(command)}\n`)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), STEP_MS_MAX)
     const answer = await this.#answers.next().finally(() => clearTimeout(timer))
-    if (answer.done === true) throw new Error(`the tools' virtual machine has ended in ${tool}`)
+    if (answer.done === true) throw new Error(`the tool JVM exited while running ${tool}`)
     return JSON.parse(answer.value) as ToolOutcome
   }
 
-  /** Leaves the virtual machine to the next `start`. */
+  /** Releases the JVM for reuse by the next `start`. */
   async close(): Promise<void> {
     await this.#last
     const hasEnded =

@@ -59,7 +59,7 @@ function end(
   return endQuorumEpochRequest({ topics, ...rest })
 }
 
-/** In which epoch who is asked leads. */
+/** Returns the leader epoch of the connected node. */
 async function epochOf({ connection }: PlainClient): Promise<number> {
   const partitions = [fetchRequestTopicPartition({ currentLeaderEpoch: 0, lastFetchedEpoch: 0 })]
   const topics = [fetchRequestTopic({ topicId: METADATA_TOPIC_ID, partitions })]
@@ -68,8 +68,8 @@ async function epochOf({ connection }: PlainClient): Promise<number> {
 }
 
 /**
- * What a leader that is the only voter, node `id`, says to those that want to lead in its place, in every
- * version. It leads in the same epoch afterwards.
+ * Sends competing election requests, in every version, to node `id`, the leader and only voter, and returns its
+ * responses. Checks that its epoch is unchanged afterwards.
  */
 export async function answersToRivals(
   client: PlainClient,
@@ -115,15 +115,15 @@ export async function answersToRivals(
     end({ leaderEpoch: epoch, leaderId: STRANGER }, { clusterId: OTHER_CLUSTER }),
     end({ leaderEpoch: epoch, leaderId: STRANGER, partitionIndex: 1 }),
   )
-  // Whether there would be a vote.
+  // A pre-vote.
   const last = voteApi.versionMaxStable
   const asking = vote({ ...standing, lastOffsetEpoch: epoch, preVote: true })
   answers.push(ownMasked(await client.connection.send(voteApi, last, asking), id))
-  if ((await epochOf(client)) !== epoch) throw new Error('the leader has changed')
+  if ((await epochOf(client)) !== epoch) throw new Error('the leader epoch has changed')
   return answers
 }
 
-/** Two leaders have neither id nor epoch nor address in common. */
+/** Masks the ID, epoch and address, which differ between two leaders. */
 function ownMasked(answer: unknown, id: number): unknown {
   const text = JSON.stringify(answer, (key, value: unknown) => {
     if (key === 'leaderEpoch' || key === 'port' || key === 'host') return 'OWN'

@@ -8,14 +8,14 @@ import { promisify } from 'node:util'
 const root = fileURLToPath(new URL('../../../', import.meta.url))
 const run = promisify(execFile)
 
-/** Samsa as it was at a commit of this repository. */
+/** A build of Samsa at an earlier commit of this repository. */
 export interface EarlierRelease {
-  /** Of its launcher. */
+  /** Path of the release's launcher. */
   readonly path: string
   readonly servesClusters: boolean
 }
 
-/** Installs and bundles it in `folder`; needs the repository's history and a registry. */
+/** Installs and bundles the revision in `directory`. Needs the Git history and an npm registry. */
 export async function buildRelease(revision: string, folder: string): Promise<EarlierRelease> {
   const archive = `${folder}.tar`
   await mkdir(folder, { recursive: true })

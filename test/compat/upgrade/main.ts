@@ -1,6 +1,6 @@
 /**
- * `pnpm compat:upgrade [REVISION…]`: builds Samsa as it was at these commits, and upgrades its nodes to the working
- * tree under load. Ends with `N passed, N failed`; exits 1 when a scene has failed, and leaves its data.
+ * `pnpm compat:upgrade [REVISION…]`: builds Samsa at these commits and upgrades its nodes to the working tree under
+ * load. Ends with `N passed, N failed`. If a scenario fails, keeps its data and exits with 1.
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -10,7 +10,7 @@ import { buildRelease } from './earlier-release.ts'
 import { MixedReleases } from './mixed-releases.ts'
 import { growAlone, rollThree } from './scenes.ts'
 
-/** The first commit whose directories every later one opens, and an early one that serves clusters. */
+/** The first commit whose data directories all later ones can open, and an early commit that supports clusters. */
 const REVISIONS = ['f1d8d11f', '3679a6c2']
 
 function say(line: string): void {
@@ -32,9 +32,9 @@ try {
   }
 } catch (error) {
   say(
-    `${String(error)}\nHistories, logs and data are left in ${folder}\n\n${passed} passed, 1 failed`,
+    `${String(error)}\nHistories, logs and data are kept in ${folder}\n\n${passed} passed, 1 failed`,
   )
-  // Clients of a scene that has failed go on trying.
+  // Exit explicitly, because the clients of a failed scenario keep retrying.
   process.exit(1)
 }
 await rm(folder, { recursive: true })

@@ -11,7 +11,7 @@ export const nodeIds: readonly number[] = [1, 2, 3]
 const HOST = 'localhost'
 const WHOLE_MS_MAX = 120_000
 
-/** Up to three nodes on fixed ports, each of the release that it was last started with. */
+/** Up to three nodes on fixed ports, each of which can run a different release. */
 export class MixedReleases {
   readonly folder: string
   readonly admin: Admin
@@ -39,7 +39,7 @@ export class MixedReleases {
     return { host: HOST, port: this.#ports[nodeIds.length + id - 1]! }
   }
 
-  /** Stops the node first, where it runs. */
+  /** Starts a node, stopping it first if it is running. */
   async start(
     id: number,
     { program, properties, words }: Omit<SamsaServerOptions, 'folder'>,
@@ -60,7 +60,7 @@ export class MixedReleases {
     this.#running.set(id, await SamsaServer.start({ folder, program, properties: own, words }))
   }
 
-  /** Resolves once all nodes that were started serve, no partition moves, and all replicas are in sync. */
+  /** Waits until all started nodes are active brokers and all replicas are in sync. */
   async whole(): Promise<void> {
     const look = async (): Promise<true | undefined> => {
       const { brokers } = await this.admin.describeCluster()
@@ -71,7 +71,7 @@ export class MixedReleases {
     await eventually('all replicas are in sync', look, WHOLE_MS_MAX)
   }
 
-  /** Resolves with the number of partitions, once each is the same bytes on all three nodes. */
+  /** Waits until each partition is byte-identical on all three nodes, and returns the number of partitions. */
   equalReplicas(): Promise<number> {
     const look = async (): Promise<number | undefined> => {
       const logs = await logHashes(nodeIds.map((id) => join(this.folder, `node-${id}`, 'data')))
@@ -79,10 +79,10 @@ export class MixedReleases {
         hashes.length === nodeIds.length && new Set(hashes).size === 1
       return [...logs.values()].every(isEqual) ? logs.size : undefined
     }
-    return eventually('all replicas are the same bytes', look)
+    return eventually('all replicas are byte-identical', look)
   }
 
-  /** Lines that any node has logged as an error. */
+  /** Returns the error and fatal log lines of all nodes. */
   async errors(): Promise<readonly string[]> {
     const paths = [...this.#running.keys()].map((id) => join(this.folder, `node-${id}/samsa.log`))
     const logs = await Promise.all(paths.map((path) => readFile(path, 'utf8')))

@@ -22,7 +22,7 @@ const newCluster = (): readonly string[] => [
   `--cluster-id=${randomBytes(16).toString('base64url')}`,
 ]
 
-/** A single node of the earlier release is upgraded, grows into a cluster of three, and that is restarted. */
+/** Upgrades a single node of the earlier release, grows it into a three-node cluster, and restarts each node. */
 export const growAlone: Scene = async (nodes, earlier, say) => {
   const { admin } = nodes
   const { host, port } = nodes.controllerOf(1)
@@ -36,7 +36,7 @@ export const growAlone: Scene = async (nodes, earlier, say) => {
     const today = { program: TODAY, properties, words: [] } as const
     await step('node 1 is upgraded', () => nodes.start(1, today))
     for (const id of nodeIds.slice(1)) {
-      await step(`node ${id} joins, and gets a vote`, async () => {
+      await step(`node ${id} joins and becomes a voter`, async () => {
         await nodes.start(id, { ...today, words: [...format, '--no-initial-controllers'] })
         const { observers } = await admin.describeQuorum()
         const observer = observers.find(({ replicaId }) => replicaId === id)!
@@ -51,13 +51,13 @@ export const growAlone: Scene = async (nodes, earlier, say) => {
       for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
       const hasEnded = async (): Promise<true | undefined> =>
         (await admin.listPartitionReassignments()).length === 0 || undefined
-      await eventually('the moves end', hasEnded)
+      await eventually('the reassignments complete', hasEnded)
     })
     for (const id of nodeIds) await step(`node ${id} is restarted`, () => nodes.start(id, today))
   })
 }
 
-/** Three nodes of the earlier release are upgraded one at a time, taken back, and upgraded again. */
+/** Upgrades three nodes of the earlier release one at a time, rolls them back, and upgrades them again. */
 export const rollThree: Scene = async (nodes, earlier, say) => {
   const voters = nodeIds.map((id) => {
     const { host, port } = nodes.controllerOf(id)
@@ -69,7 +69,7 @@ export const rollThree: Scene = async (nodes, earlier, say) => {
   await underLoad(nodes, nodeIds.length, say, async (step) => {
     for (const program of [TODAY, earlier, TODAY] as const) {
       for (const id of nodeIds) {
-        const what = `node ${id} is ${program === TODAY ? 'upgraded' : 'taken back'}`
+        const what = `node ${id} is ${program === TODAY ? 'upgraded' : 'rolled back'}`
         await step(what, () => nodes.start(id, { program, properties, words: [] }))
       }
     }
@@ -78,7 +78,7 @@ export const rollThree: Scene = async (nodes, earlier, say) => {
 
 type Step = (what: string, work: () => Promise<void>) => Promise<void>
 
-/** A producer and a group that commits work before and after each step. */
+/** Runs the steps with a producer and a consumer group, and waits for producer progress before and after each step. */
 async function underLoad(
   nodes: MixedReleases,
   replicationFactor: number,
@@ -105,7 +105,7 @@ async function underLoad(
   })
   await Promise.all([load.stop(), consumer.stop()])
   say(await load.judge())
-  say(`${await nodes.equalReplicas()} partitions are the same bytes on all nodes`)
+  say(`${await nodes.equalReplicas()} partitions are byte-identical on all nodes`)
   const errors = await nodes.errors()
   if (errors.length > 0) throw new Error(`nodes have logged errors:\n${errors.join('\n')}`)
 }

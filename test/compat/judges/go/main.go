@@ -1,4 +1,4 @@
-// franz-go as a judge; see ../support/line-protocol.ts.
+// The franz-go test client; see ../support/line-protocol.ts.
 package main
 
 import (
@@ -107,7 +107,7 @@ func member(bootstrap, topic, group string) {
 		stop()
 	}()
 	owned := map[string]int32{}
-	tell := func() {
+	emitAssignment := func() {
 		partitions := []int32{}
 		for _, partition := range owned {
 			partitions = append(partitions, partition)
@@ -128,7 +128,7 @@ func member(bootstrap, topic, group string) {
 					owned[fmt.Sprint(name, partition)] = partition
 				}
 			}
-			tell()
+			emitAssignment()
 		}),
 		kgo.OnPartitionsRevoked(func(_ context.Context, _ *kgo.Client, lost map[string][]int32) {
 			for name, partitions := range lost {
@@ -136,7 +136,7 @@ func member(bootstrap, topic, group string) {
 					delete(owned, fmt.Sprint(name, partition))
 				}
 			}
-			tell()
+			emitAssignment()
 		}),
 		kgo.BlockRebalanceOnPoll(),
 	)

@@ -2,17 +2,20 @@ import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 
 /**
- * What every judge understands, whatever its language:
+ * The line protocol that every test client implements, in any language:
  *
- *     judge create  BOOTSTRAP TOPIC                    with two partitions, by its admin client
- *     judge produce BOOTSTRAP TOPIC CODEC FROM COUNT   records FROM … FROM+COUNT−1, then {"done":true}
- *     judge member  BOOTSTRAP TOPIC[,TOPIC…] GROUP     joins, commits each record, prints JSON lines,
- *                                                      and leaves when a line comes on its stdin
+ *     CLIENT create  BOOTSTRAP TOPIC                    creates two partitions with its admin API
+ *     CLIENT produce BOOTSTRAP TOPIC CODEC FROM COUNT   sends records FROM … FROM+COUNT−1, then
+ *                                                       prints {"done":true}
+ *     CLIENT member  BOOTSTRAP TOPIC[,TOPIC…] GROUP     joins, commits each record, prints JSON lines,
+ *                                                       and leaves when it reads a line on stdin
  *
- * A member prints `{"assigned":[0,1]}` for each assignment and one line for each record, after its
- * commit; last `{"stopped":true}`. A judge that fails prints its client's error and exits with another code than 0.
+ * A member prints `{"assigned":[0,1]}` for each assignment, one line for each record after
+ * committing it, and finally `{"stopped":true}`. On failure, a test client prints the library's
+ * error and exits with a non-zero code.
  *
- * Settings follow as `key=value`: the client's own properties for Java and librdkafka, else the fields of `Access`.
+ * Settings follow as `key=value`: native client properties for Java and librdkafka, and the fields
+ * of `Access` for the others.
  */
 export interface JudgeArguments {
   readonly command: string
@@ -37,13 +40,13 @@ export function judgeArguments(): JudgeArguments {
   }
 }
 
-/** How a client gets into a listener with TLS. */
+/** The credentials that a client uses for a TLS listener. */
 export interface Access {
-  /** PEM file of the authority to trust. */
+  /** PEM file of the CA to trust. */
   readonly authority: string
   /** PEM file with the client's key and certificate. */
   readonly identity?: string
-  /** For SCRAM-SHA-512. */
+  /** The SCRAM-SHA-512 user name. */
   readonly username?: string
   readonly password?: string
 }
@@ -68,7 +71,7 @@ export function emit(line: Readonly<Record<string, unknown>>): void {
   process.stdout.write(`${JSON.stringify(line)}\n`)
 }
 
-/** Leaves the group in an orderly way once the first line comes in, then ends the process. */
+/** On the first line of stdin, leaves the group cleanly and exits the process. */
 export function onStop(leave: () => Promise<void>): void {
   createInterface({ input: process.stdin }).once('line', () => {
     void leave().then(() => {
@@ -79,6 +82,6 @@ export function onStop(leave: () => Promise<void>): void {
 }
 
 export const keyOf = (index: number): string => `k${index}`
-/** Long and regular enough that every codec has something to do. */
+/** A value that is long and repetitive enough for every codec to compress it. */
 export const valueOf = (index: number): string => `v${index}-${'samsa '.repeat(30)}`
 export const headerOf = (index: number): string => `h${index}`
