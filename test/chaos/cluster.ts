@@ -1,9 +1,9 @@
 /**
- * `pnpm chaos:cluster [KILLS]`: three nodes, each a process of its own, are ended by SIGKILL in turn and
- * started again, 30 times, while producers write with acks=all and groups read and commit: those of kafkajs
- * and, where SAMSA_PEERS_KIT names the kit with Apache Kafka, those of Java. What they were told is then
- * judged as `pnpm check:history` does. Prints a row a kill, and `N passed, N failed`; exits 1 when anything
- * failed, and leaves the histories and the data.
+ * `pnpm chaos:cluster [KILLS]`: kills the three node processes of a cluster in rotation with SIGKILL and restarts
+ * them, 30 times by default. Meanwhile producers write with acks=all, and consumer groups read and commit. The
+ * clients are kafkajs and, if SAMSA_PEERS_KIT points to the kit with Apache Kafka, the Java clients. Their
+ * histories are then checked as by `pnpm check:history`. Prints one row per kill and `N passed, N failed`. On
+ * failure, exits with 1 and keeps the histories and the data.
  */
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
@@ -23,7 +23,7 @@ import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 const KILLS = 30
 const PARTITIONS = 6
 const TOPICS = ['kafkajs', 'java'] as const
-/** Load between a node's return and the next kill. */
+/** Time under load between a node's recovery and the next kill. */
 const QUIET_MS = 1500
 const AWAY_MS = 1000
 
@@ -143,7 +143,7 @@ class Campaign {
     const admin = this.#kafka.admin()
     await admin.connect()
     await eventually(
-      'all replicas are in sync again',
+      'all replicas are back in the ISR',
       async () => {
         const { topics } = await admin.fetchTopicMetadata({ topics: [...TOPICS] })
         const isWhole = topics.every(({ partitions }) =>
@@ -164,13 +164,13 @@ async function main(kills: number): Promise<void> {
   try {
     await campaign.run(kills)
     const { counts } = await judge(campaign.histories, say)
-    if (counts.size > 0) failure = 'clients were told what is not so'
+    if (counts.size > 0) failure = 'the client histories contain anomalies'
   } catch (error) {
     failure = String(error)
   }
   await cluster.stop()
   if (failure === undefined) await cluster.remove()
-  else say(`\n${failure}\nHistories, logs and data are left in ${cluster.folder}`)
+  else say(`\n${failure}\nHistories, logs and data are kept in ${cluster.folder}`)
   say(failure === undefined ? `\n${kills} passed, 0 failed` : '\n0 passed, 1 failed')
   process.exit(failure === undefined ? 0 : 1)
 }
@@ -179,7 +179,7 @@ const [killsText = String(KILLS)] = process.argv.slice(2).filter((word) => word 
 const kills = Number(killsText)
 if (!(Number.isSafeInteger(kills) && kills > 0)) {
   process.stderr.write(
-    `KILLS is a whole number above 0, not ${killsText}: pnpm chaos:cluster [KILLS]\n`,
+    `KILLS must be a positive integer, not ${killsText}. Usage: pnpm chaos:cluster [KILLS]\n`,
   )
   process.exit(2)
 }

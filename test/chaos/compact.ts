@@ -1,9 +1,8 @@
 /**
- * `pnpm chaos:compact [MINUTES]`: SIGKILL of a broker again and again, for ten minutes on the same data,
- * while small segments roll, are compacted, and are deleted by size and by age. Four of five kills come
- * the moment one of these is seen. Prints a row a kill, then what has happened in all, and
- * `N passed, N failed`; exits 1 when anything failed, or when something never happened. A failure leaves
- * the seed to try again with: `CHAOS_SEED=N`.
+ * `pnpm chaos:compact [MINUTES]`: repeatedly kills a broker with SIGKILL and restarts it on the same data, for ten
+ * minutes by default, while small segments are rolled, compacted, and deleted by size and by age. Four out of five
+ * kills are triggered by one of these events. Prints one row per kill, the event totals and `N passed, N failed`.
+ * Exits with 1 on a failure or if an expected event never occurred. Repeat a run with the printed `CHAOS_SEED=N`.
  */
 import { Prng } from '@samsa/testkit'
 import { housekeepingPlan } from './support/campaign-plans.ts'
@@ -37,7 +36,7 @@ function say(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-/** What has to have happened by the end, and how often it has. */
+/** Counts the events that must each occur at least once during a run. */
 class Occurrences {
   readonly #counts: Map<string, number>
 
@@ -53,7 +52,7 @@ class Occurrences {
     this.set(what, (this.#counts.get(what) ?? 0) + count)
   }
 
-  /** How many never happened. */
+  /** Prints the counts and returns the number of events that never occurred. */
   report(): number {
     for (const [what, count] of this.#counts) say(`${String(count).padStart(10)}  ${what}`)
     return [...this.#counts.values()].filter((count) => count === 0).length
@@ -64,14 +63,14 @@ function note(occurrences: Occurrences, campaign: KillCampaign, report: KillRepo
   const { rolls, cleanedSegments, deletedSegments } = campaign.storageCounts
   const { cleanedPartitions, deletingPartitions, straddlingPartitions, compacted: left } = report
   occurrences.add('records acknowledged', report.acknowledgedRecords)
-  occurrences.set('commits of a group', report.committed + 1)
+  occurrences.set('offset commits', report.committed + 1)
   occurrences.set('segments rolled', rolls)
-  occurrences.set('segments written anew by compaction', cleanedSegments)
+  occurrences.set('segments rewritten by compaction', cleanedSegments)
   occurrences.set('segments deleted by retention', deletedSegments)
-  occurrences.set('records that compaction has left out', left.compactedRecords)
-  occurrences.set('keys whose tombstone is gone too', left.forgottenKeys)
-  occurrences.add('records under way at the kills', report.unacknowledgedRecords)
-  occurrences.add('kills between two segments', Math.min(1, straddlingPartitions))
+  occurrences.set('records removed by compaction', left.compactedRecords)
+  occurrences.set('keys whose tombstone was removed', left.forgottenKeys)
+  occurrences.add('records in flight at a kill', report.unacknowledgedRecords)
+  occurrences.add('kills during a segment roll', Math.min(1, straddlingPartitions))
   occurrences.add('kills during a compaction', Math.min(1, cleanedPartitions))
   occurrences.add('kills before deleted files were removed', Math.min(1, deletingPartitions))
 }
@@ -122,11 +121,11 @@ async function main(minutes: number, seed: number): Promise<void> {
     await campaign.dispose()
   } catch (error) {
     failed++
-    say(`\n${String(error)}\nThe broker's data are left in ${await campaign.leave()}`)
+    say(`\n${String(error)}\nThe broker's data is kept in ${await campaign.leave()}`)
   }
   say('')
   const neverHappened = occurrences.report()
-  // What failed early had no time for everything.
+  // A run that failed early is not expected to have seen every event.
   if (failed === 0) failed += neverHappened
   say(`\n${passed} passed, ${failed} failed`)
   process.exitCode = failed > 0 ? 1 : 0
@@ -137,8 +136,8 @@ const seedText = process.env['CHAOS_SEED'] ?? String(Date.now() % 1_000_000)
 const [minutes, seed] = [Number(minutesText), Number(seedText)]
 if (!(minutes > 0 && Number.isSafeInteger(seed))) {
   process.stderr.write(
-    `MINUTES is a number above 0 and CHAOS_SEED a whole number, not ${minutesText} and ` +
-      `${seedText}: pnpm chaos:compact [MINUTES]\n`,
+    `MINUTES must be a positive number and CHAOS_SEED an integer, not ${minutesText} and ${seedText}. ` +
+      'Usage: pnpm chaos:compact [MINUTES]\n',
   )
   process.exit(2)
 }

@@ -1,8 +1,8 @@
 /**
- * `pnpm chaos:kill [KILLS]`: SIGKILL of a broker under produce load and commits, 20 times on the same
- * data, half of them the moment a segment begins. Prints a row a kill, then what has to hold of all of
- * them, and `N passed, N failed`; exits 1 when anything failed. A failure leaves the seed to try again
- * with: `CHAOS_SEED=N`.
+ * `pnpm chaos:kill [KILLS]`: kills a broker with SIGKILL during produce load and offset commits and restarts it on
+ * the same data, 20 times by default. Half of the kills are triggered by a segment roll. Prints one row per kill,
+ * the checks over the whole run and `N passed, N failed`. Exits with 1 on a failure. Repeat a run with the printed
+ * `CHAOS_SEED=N`.
  */
 import { Prng } from '@samsa/testkit'
 import { rollingPlan } from './support/campaign-plans.ts'
@@ -11,7 +11,7 @@ import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 
 const KILLS = 20
 const UNACKNOWLEDGED_RECORDS_MIN = 1_000
-/** Of every four kills at least one must fall between two segments. */
+/** At least one kill in four must straddle a segment roll. */
 const STRADDLING_PART = 1 / 4
 const AFTER_MS_MAX = 600
 
@@ -60,7 +60,7 @@ async function killOnce(
     const isEnough = report.unacknowledgedRecords >= UNACKNOWLEDGED_RECORDS_MIN
     tally[isEnough ? 'passed' : 'failed']++
     if (report.straddlingPartitions > 0) tally.straddling++
-    const outcome = isEnough ? 'ok' : 'FAIL: too little unacknowledged'
+    const outcome = isEnough ? 'ok' : 'FAIL: too few records in flight'
     say(tableRow(columns, [kill, name, ...told(report), outcome]))
   } catch (error) {
     tally.failed++
@@ -79,13 +79,15 @@ async function main(kills: number, seed: number): Promise<void> {
     for (let kill = 1; kill <= kills; kill++) await killOnce(campaign, kill, random, tally)
     const straddlingMin = Math.ceil(kills * STRADDLING_PART)
     tally[tally.straddling >= straddlingMin ? 'passed' : 'failed']++
-    say(`\n${tally.straddling} kills straddled a roll; at least ${straddlingMin} have to`)
+    say(
+      `\n${tally.straddling} kills straddled a segment roll; at least ${straddlingMin} are required`,
+    )
     say(`${await campaign.sweep()} acknowledged records read again after the last kill`)
     tally.passed++
     await campaign.dispose()
   } catch (error) {
     if (tally.failed === 0) tally.failed++
-    say(`\n${String(error)}\nThe broker's data are left in ${await campaign.leave()}`)
+    say(`\n${String(error)}\nThe broker's data is kept in ${await campaign.leave()}`)
   }
   say(`\n${tally.passed} passed, ${tally.failed} failed`)
   process.exitCode = tally.failed > 0 ? 1 : 0
@@ -97,8 +99,8 @@ const kills = Number(killsText)
 const seed = Number(seedText)
 if (!(Number.isSafeInteger(kills) && kills > 0 && Number.isSafeInteger(seed))) {
   process.stderr.write(
-    `KILLS is a whole number above 0 and CHAOS_SEED a whole number, not ${killsText} and ` +
-      `${seedText}: pnpm chaos:kill [KILLS]\n`,
+    `KILLS must be a positive integer and CHAOS_SEED an integer, not ${killsText} and ${seedText}. Usage: ` +
+      'pnpm chaos:kill [KILLS]\n',
   )
   process.exit(2)
 }

@@ -1,7 +1,7 @@
 /**
- * `pnpm chaos:load [--rounds N] [--seconds S] [CASE…]`: clients that misbehave, one kind after the other,
- * while a healthy client produces and fetches. Quiet and loaded stretches take turns. Prints a row a case
- * as it ends, the table once more, and `N passed, N failed`; exits 1 when anything failed.
+ * `pnpm chaos:load [--rounds N] [--seconds S] [CASE…]`: runs misbehaving clients, one kind at a time, while a
+ * healthy client produces and fetches. Measurement windows with and without the misbehaving client alternate.
+ * Prints a row as each case ends, then the whole table and `N passed, N failed`. Exits with 1 on a failure.
  */
 import { parseArgs } from 'node:util'
 import { judge, columns, type CaseReport } from './load/case-report.ts'
@@ -44,7 +44,7 @@ async function main(wanted: readonly LoadCase[], options: Options): Promise<void
   let failed = 0
   const campaign = await LoadCampaign.start()
   try {
-    // The first requests of a process are slow for reasons of their own.
+    // Warm up: the first requests of a process are slow regardless of load.
     await campaign.window(undefined, WARM_UP_MS)
     say(row(columns))
     for (const one of wanted) {
@@ -72,7 +72,7 @@ const unknown = positionals.find((name) => !cases.some((one) => one.name === nam
 if (unknown !== undefined || !(Number.isSafeInteger(rounds) && rounds > 0 && windowMs > 0)) {
   const known = cases.map(({ name }) => name).join(', ')
   process.stderr.write(
-    `pnpm chaos:load [--rounds N] [--seconds S] [CASE…]: N and S are numbers above 0, cases are ${known}\n`,
+    `Usage: pnpm chaos:load [--rounds N] [--seconds S] [CASE…]. N and S must be positive numbers. Cases: ${known}\n`,
   )
   process.exit(2)
 }

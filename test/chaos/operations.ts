@@ -1,8 +1,8 @@
 /**
- * `pnpm chaos [--minutes M] [--seed S]`: three voters and a spare node, each a process, live through one fault
- * after the other while clients write and read, and partitions and voters move. Prints a row a fault, then
- * what it all came to, and `N passed, N failed`; exits 1 when anything failed, and leaves the evidence. Needs
- * Linux with user namespaces: network and mounts are the campaign's own.
+ * `pnpm chaos [--minutes M] [--seed S]`: injects one fault after another into three voters and a spare node, each a
+ * separate process, while clients produce and consume, partitions are reassigned and voters change. Prints one row
+ * per fault, a summary and `N passed, N failed`. On failure, exits with 1 and keeps the history, logs and data.
+ * Requires Linux with user namespaces, because the run has its own network and mounts.
  */
 import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
@@ -32,9 +32,10 @@ function refuse(why: string): never {
   process.exit(2)
 }
 
-/** This process goes on as the same command, with mounts and a loopback that nobody else has. */
+/** Re-executes this command with private mounts and a private loopback interface. */
 function enterNamespaces(): never {
-  if (!canMount()) refuse('pnpm chaos needs namespaces, and unshare cannot make them here.')
+  if (!canMount())
+    refuse('pnpm chaos requires Linux namespaces, but unshare cannot create them on this machine.')
   const unshare = ['unshare', '--user', '--map-root-user', '--mount', '--net']
   const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--in-namespaces']
   return process.execve!('/usr/bin/env', ['env', ...unshare, ...self], process.env)
@@ -50,13 +51,13 @@ function summarize(
     names.reduce((sum, name) => sum + (counts.get(name) ?? 0), 0)
   const rows: readonly (readonly [string, number | string])[] = [
     ...campaign.struck,
-    ['faults in all', campaign.faults],
+    ['total faults', campaign.faults],
     ...[...seen].sort(([one], [other]) => one.localeCompare(other)),
     ['records acknowledged', acknowledged],
     ['records lost', count('lost-write', 'unseen', 'vanished')],
-    ['records doubled', count('duplicate')],
-    ['anomalies in all', count(...counts.keys())],
-    ['replicas equal', areReplicasEqual ? 'yes' : 'not shown'],
+    ['records duplicated', count('duplicate')],
+    ['total anomalies', count(...counts.keys())],
+    ['replicas equal', areReplicasEqual ? 'yes' : 'unknown'],
   ]
   say('')
   for (const [what, value] of rows) say(`${String(value).padStart(9)}  ${what}`)
@@ -76,25 +77,27 @@ async function main(minutes: number, seed: number): Promise<never> {
   const outcome = await Promise.race([ended.then(() => undefined, String), interrupt])
   if (outcome === 'interrupted') {
     await cluster.dispose(false)
-    say(`\nInterrupted after ${campaign.faults} faults; nothing was judged.`)
+    say(`\nInterrupted after ${campaign.faults} faults; the history was not checked.`)
     process.exit(INTERRUPTED)
   }
-  // What is still under way after a failure must not change the evidence.
+  // Stop the nodes, so that operations still running after a failure cannot change the data.
   await cluster.halt()
   const report = await judge([cluster.history.path], say)
   const failure =
-    outcome ?? (report.counts.size > 0 ? 'Clients were told what is not so' : undefined)
+    outcome ?? (report.counts.size > 0 ? 'The client history contains anomalies' : undefined)
   summarize(cluster, campaign, report, outcome === undefined)
   await cluster.dispose(failure !== undefined)
   if (failure !== undefined)
-    say(`\n${failure}\nHistory, logs and data are left in ${cluster.folder}`)
+    say(`\n${failure}\nHistory, logs and data are kept in ${cluster.folder}`)
   say(failure === undefined ? `\n${campaign.faults} passed, 0 failed` : '\n0 passed, 1 failed')
   process.exit(failure === undefined ? 0 : 1)
 }
 
 const [minutes, seed] = [Number(values.minutes), Number(values.seed)]
 if (!(minutes > 0) || !Number.isSafeInteger(seed)) {
-  refuse('Minutes are above 0, and a seed is a whole number: pnpm chaos [--minutes M] [--seed S]')
+  refuse(
+    '--minutes must be positive and --seed an integer. Usage: pnpm chaos [--minutes M] [--seed S]',
+  )
 }
 if (!values['in-namespaces']) enterNamespaces()
 await main(minutes, seed)

@@ -1,8 +1,8 @@
 /**
- * `pnpm chaos:outage [--rounds N] [--partitions N] [--seed S]`: three nodes, each a process of its own, get
- * SIGKILL at the same moment while kafkajs writes with acks=all and a group reads. They restart in random
- * order, one of them with its disk wiped or rolled back to the outage before. Prints a row for each round,
- * checks the clients' history as `pnpm check:history` does, and ends with `N passed, N failed`.
+ * `pnpm chaos:outage [--rounds N] [--partitions N] [--seed S]`: kills all three node processes at once with SIGKILL
+ * while kafkajs writes with acks=all and a group reads. The nodes restart in random order, one of them with its
+ * disk wiped or rolled back to the previous outage. Prints one row per round, checks the clients' history as `pnpm
+ * check:history` does, and ends with `N passed, N failed`.
  */
 import { execFile } from 'node:child_process'
 import { rename, rm } from 'node:fs/promises'
@@ -45,7 +45,7 @@ class Campaign {
   readonly #cluster: ClusterProcesses
   readonly #random: Prng
   readonly #admin: Admin
-  /** The node whose disk the next round damages; `#snapshot` has its disk as of the last outage. */
+  /** The node whose disk the next round damages. The `snapshot` directory holds its disk as of the last outage. */
   #victim: number | undefined
 
   constructor(cluster: ClusterProcesses, seed: number) {
@@ -128,7 +128,7 @@ class Campaign {
     return [order.join(' '), readyMs, leadersMs, elapsedMs()]
   }
 
-  /** Asks every node, since the one that started first may not have applied the last registration yet. */
+  /** Queries every node, since the one that started first may not have applied the last registration yet. */
   async #whenAll(what: string, holds: (partition: PartitionDescription) => boolean): Promise<void> {
     for (const { host, port } of this.#cluster.nodes) {
       const admin = new Admin({ ...createNodeDoors(), bootstrap: [{ host, port }], clientId: what })
@@ -162,7 +162,7 @@ async function main(rounds: number, partitions: number, seed: number): Promise<v
   }
   await cluster.stop()
   if (failure === undefined) await cluster.remove()
-  else say(`\n${failure}\nHistories, logs and data are left in ${cluster.folder}`)
+  else say(`\n${failure}\nHistories, logs and data are kept in ${cluster.folder}`)
   say(failure === undefined ? `\n${rounds} passed, 0 failed` : '\n0 passed, 1 failed')
   process.exit(failure === undefined ? 0 : 1)
 }
@@ -177,7 +177,7 @@ const { values } = parseArgs({
 })
 const numbers = [values.rounds, values.partitions, values.seed].map(Number)
 if (!numbers.every((number) => Number.isSafeInteger(number) && number > 0)) {
-  process.stderr.write('--rounds, --partitions and --seed take whole numbers above 0\n')
+  process.stderr.write('--rounds, --partitions and --seed must be positive integers\n')
   process.exit(2)
 }
 await main(numbers[0]!, numbers[1]!, numbers[2]!)

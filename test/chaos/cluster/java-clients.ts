@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline'
 import type { Recorder } from './recorder.ts'
 
 const RECORDS_PER_SECOND = 200
-/** Sent when the producer was stopped, with no word of it. */
+/** Upper bound on the records that were in flight, and never reported, when the producer stopped. */
 const UNTOLD_RECORDS_MAX = 1000
 
 interface Place {
@@ -32,7 +32,7 @@ type Event =
     }
   | { readonly name: 'startup_complete' }
 
-/** One of Apache Kafka's verifiable clients, which tell what happens to them in lines of JSON. */
+/** One of Apache Kafka's verifiable clients, which report their events as JSON lines. */
 class JavaClient {
   readonly #child: ChildProcess
   readonly #ended: Promise<unknown>
@@ -60,7 +60,7 @@ class JavaClient {
   }
 }
 
-/** Java's producer, idempotent and with acks=all as it comes. */
+/** The Java producer with its defaults: idempotent, acks=all. */
 export class JavaProducer {
   readonly #client: JavaClient
   readonly #recorder: Recorder
@@ -90,7 +90,10 @@ export class JavaProducer {
     return this.#acknowledged.length
   }
 
-  /** It numbers its records: what it has sent is known from what was acknowledged. */
+  /**
+   * Stops the producer and writes its history. Records are numbered, so the sent ones can be inferred from the
+   * acknowledged ones.
+   */
   async stop(): Promise<void> {
     await this.#client.stop()
     const topic = this.#topic
@@ -112,7 +115,7 @@ export class JavaProducer {
   }
 }
 
-/** Java's consumer in a group; it commits after each poll. */
+/** A Java consumer in a group. Commits after each poll. */
 export class JavaConsumer {
   readonly #client: JavaClient
 

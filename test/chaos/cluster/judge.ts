@@ -1,7 +1,7 @@
 import { describe, HistoryChecker, type HistoryReport } from '@samsa/testkit/history'
 import { mergedHistory } from '../../history/history-files.ts'
 
-/** Holds the files against each other as `pnpm check:history` does, and says what it finds. */
+/** Checks the history files together, as `pnpm check:history` does, and prints the findings. */
 export async function judge(
   histories: readonly string[],
   say: (line: string) => void,

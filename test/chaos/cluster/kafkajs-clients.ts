@@ -5,7 +5,7 @@ import { type Recorder } from './recorder.ts'
 const BATCH_RECORDS = 5
 const PAUSE_MS = 10
 
-/** Writes to one partition after the other until it is stopped, and records what it is told. */
+/** Writes to the partitions round-robin until stopped, and records the outcome of each send. */
 export class RecordedProducer {
   readonly #producer: Producer
   readonly #recorder: Recorder
@@ -64,12 +64,12 @@ export class RecordedProducer {
       this.#recorder.tell({ kind: 'send', topic, partition, value, acks: -1, isIdempotent: true })
     }
     try {
-      const [told] = await this.#producer.send({
+      const [metadata] = await this.#producer.send({
         topic,
         acks: -1,
         messages: values.map((value) => ({ value, partition })),
       })
-      const base = Number(told!.baseOffset)
+      const base = Number(metadata!.baseOffset)
       for (const [at, value] of values.entries()) {
         const offset = base < 0 ? -1 : base + at
         this.#recorder.tell({ kind: 'acknowledged', topic, partition, value, offset })
@@ -83,7 +83,7 @@ export class RecordedProducer {
   }
 }
 
-/** A member of a group, which commits after each batch. */
+/** A consumer group member that commits after each batch. */
 export class RecordedConsumer {
   readonly #consumer: Consumer
   readonly #recorder: Recorder
@@ -111,7 +111,7 @@ export class RecordedConsumer {
       recorder.tell({ kind: 'assigned', group, partitions })
       for (const place of partitions) recorder.tell({ kind: 'position', ...place, offset: -1 })
     })
-    // A commit of a member that is about to rejoin resolves unsent; this tells of answers.
+    // A commit just before a rejoin resolves without being sent. This event fires only on a response.
     this.#consumer.on(this.#consumer.events.COMMIT_OFFSETS, ({ payload }) => {
       for (const { partitions } of payload.topics) {
         for (const { offset, partition } of partitions) {
@@ -137,7 +137,7 @@ export class RecordedConsumer {
           await this.#consumer.commitOffsets([{ topic, partition, offset: String(offset) }])
           await given.heartbeat()
         } catch (error) {
-          // The batch comes once more.
+          // The batch will be delivered again.
           recorder.tell({ kind: 'position', topic, partition, offset: -1 })
           throw error
         }
@@ -150,7 +150,7 @@ export class RecordedConsumer {
   }
 }
 
-/** What the group would go on from, as anybody is told; asked until there is an answer. */
+/** Fetches and records the group's committed offsets, retrying until the request succeeds. */
 export async function recordOffsets(
   kafka: Kafka,
   recorder: Recorder,
@@ -163,7 +163,7 @@ export async function recordOffsets(
   const places = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }))
   const told = await eventually(`the offsets of group ${group}`, () => {
     for (const place of places) recorder.tell({ kind: 'offsetAsked', group, ...place })
-    // A new coordinator says that it is loading them.
+    // A new coordinator returns an error while it loads the offsets.
     return admin.fetchOffsets({ groupId: group, topics: [topic] }).catch(() => undefined)
   })
   for (const { offset, partition } of told[0]!.partitions) {
@@ -173,7 +173,7 @@ export async function recordOffsets(
   await admin.disconnect()
 }
 
-/** Reads the whole topic once nobody writes any more. */
+/** Reads the whole topic. Call after all producers have stopped. */
 export async function readToEnd(kafka: Kafka, recorder: Recorder, topic: string): Promise<void> {
   const admin = kafka.admin()
   await admin.connect()

@@ -8,14 +8,14 @@ import { Recorder } from './recorder.ts'
 const PROGRESS_MS_MAX = 120_000
 
 export interface LoadOptions {
-  /** Gets the histories. */
+  /** Directory for the history files. */
   readonly folder: string
   readonly bootstrap: string
   readonly topic: string
   readonly partitions: number
 }
 
-/** An idempotent producer of kafkajs with acks=all, whose history is judged against what is read in the end. */
+/** An idempotent kafkajs producer with acks=all. Its history is checked against a final read of the topic. */
 export class RecordedLoad {
   readonly kafka: Kafka
   readonly #options: LoadOptions
@@ -42,25 +42,28 @@ export class RecordedLoad {
     return this.#producer.acknowledged
   }
 
-  /** For another client, whose history is judged too. */
+  /** Creates a recorder for another client, whose history is included in the check. */
   recorder(client: string): Recorder {
     const recorder = new Recorder(join(this.#options.folder, `${client}.history`), client)
     this.#recorders.push(recorder)
     return recorder
   }
 
-  /** Resolves once each partition has got more records. */
+  /** Resolves once every partition has received more records. */
   async progress(): Promise<void> {
     const count = this.#producer.acknowledged + 10 * this.#options.partitions
     const look = (): true | undefined => this.#producer.acknowledged > count || undefined
-    await eventually('the producer goes on', look, PROGRESS_MS_MAX)
+    await eventually('the producer makes progress', look, PROGRESS_MS_MAX)
   }
 
   stop(): Promise<void> {
     return this.#producer.stop()
   }
 
-  /** After `stop`. Resolves with the checker's last line, and rejects with all that it says of an anomaly. */
+  /**
+   * Checks the histories; call after `stop`. Resolves with the checker's summary line, or rejects with its full
+   * output if there is an anomaly.
+   */
   async judge(): Promise<string> {
     await readToEnd(this.kafka, this.recorder('reader'), this.#options.topic)
     const lines: string[] = []

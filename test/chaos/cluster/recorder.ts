@@ -4,7 +4,10 @@ import { lineOf, type Operation } from '@samsa/testkit/history'
 type WithoutClient<Kind> = Kind extends Operation ? Omit<Kind, 'client' | 'atMs'> : never
 type Told = WithoutClient<Operation>
 
-/** A history as a file, for `pnpm check:history`: of one client, unless operations name theirs. */
+/**
+ * Writes a history file for `pnpm check:history`. An operation belongs to this recorder's client unless it names
+ * its own.
+ */
 export class Recorder {
   readonly path: string
   readonly #client: string

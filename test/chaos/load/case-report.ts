@@ -13,14 +13,14 @@ export const columns: readonly string[] = [
   'quiet p99 ms',
   'loaded p99 ms',
   'ratio',
-  'felt p99 ms',
+  'total p99 ms',
   'max ms',
   'broker cores',
   'KB each',
   'outcome',
 ]
 
-/** A healthy client may wait so many times longer than without the load. */
+/** Maximum ratio of the healthy client's p99 latency under load to its p99 latency without load. */
 const RATIO_MAX = 2
 
 function quantile(sorted: readonly number[], fraction: number): number {
@@ -34,7 +34,7 @@ function median(values: readonly number[]): number {
   return quantile(rising(values), 0.5)
 }
 
-/** The median of the stretches: one in which the machine itself stood still does not decide. */
+/** Takes the median over the windows, so that one window in which the machine stalled does not decide the result. */
 function latencyMs(
   windows: readonly WindowFigures[],
   fraction: number,
@@ -44,8 +44,8 @@ function latencyMs(
 }
 
 /**
- * Whoever misbehaves does so on the same few processors. The time in which the broker or the healthy
- * client could have gone on, and had none, is not what the broker makes others wait.
+ * Latency minus the time that the broker or the healthy client waited for a CPU. The misbehaving client shares the
+ * same few CPUs, and that wait is not the broker's fault.
  */
 const ownMs = ({ ms, clientWaitedMs, brokerWaitedMs }: Latency): number =>
   Math.max(0, ms - clientWaitedMs - brokerWaitedMs)
@@ -59,7 +59,7 @@ export function judge({ case: which, quiet, loaded }: CaseReport): {
   const quietMs = latencyMs(quiet, 0.99, ownMs)
   const loadedMs = latencyMs(loaded, 0.99, ownMs)
   const ratio = loadedMs / quietMs
-  // Others on the machine make the same work take longer, never shorter.
+  // Use the minimum: other processes on the machine can only increase the CPU time for the same work.
   const coresOf = (windows: readonly WindowFigures[]): number =>
     Math.min(...windows.map(({ brokerCores }) => brokerCores))
   const cores = coresOf(loaded) - coresOf(quiet)

@@ -3,13 +3,13 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { eventually } from '../../support/eventually.ts'
 
-/** A program beside this file that says when it is under way. */
+/** Forks a program in this directory and waits for its first message, which signals that it has started. */
 export async function startChild(program: string, args: readonly string[]): Promise<ChildProcess> {
   const child = fork(fileURLToPath(new URL(program, import.meta.url)), [...args])
   let isUnderWay = false
   child.once('message', () => (isUnderWay = true))
-  await eventually(`${program} ${args[0]} is under way`, () => {
-    if (child.exitCode !== null) throw new Error(`${program} ${args[0]} ended by itself`)
+  await eventually(`${program} ${args[0]} has started`, () => {
+    if (child.exitCode !== null) throw new Error(`${program} ${args[0]} exited unexpectedly`)
     return isUnderWay || undefined
   })
   return child

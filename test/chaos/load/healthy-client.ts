@@ -1,7 +1,7 @@
 /**
- * Started by `pnpm chaos:load` with a broker's port and process: a client that produces a record and
- * fetches it a hundred times a second each, on two connections, without waiting for earlier answers. At
- * every message it is told, it answers with what the requests begun since the last one have taken.
+ * The healthy client of `pnpm chaos:load`. Its arguments are the broker's port and process ID. Sends 100 Produce
+ * and 100 Fetch requests per second, on two connections, without waiting for earlier responses. Replies to each
+ * message from its parent with the latencies of the requests started since the previous message.
  */
 import { buildBatch, createChecksum, createCompression, ErrorCode } from '@samsa/protocol'
 import { eventually } from '../../support/eventually.ts'
@@ -11,12 +11,12 @@ import { ProcessorWait } from './processor-wait.ts'
 const INTERVAL_MS = 5
 const RECORD_BYTES = 1_000
 
-/** What one request took. */
+/** The latency of one request. */
 export interface Latency {
   readonly ms: number
-  /** For so long of it this client was ready to go on and had no processor … */
+  /** Part of `ms` during which this client was runnable but waiting for a CPU. */
   readonly clientWaitedMs: number
-  /** … and for so long the broker. */
+  /** Part of `ms` during which the broker was runnable but waiting for a CPU. */
   readonly brokerWaitedMs: number
 }
 
@@ -45,7 +45,8 @@ async function timed(ask: () => Promise<{ readonly errorCode: number }>): Promis
   current.underWay++
   const { errorCode } = await ask()
   current.underWay--
-  if (errorCode !== ErrorCode.NONE) throw new Error(`a healthy client got error ${errorCode}`)
+  if (errorCode !== ErrorCode.NONE)
+    throw new Error(`the healthy client received error code ${errorCode}`)
   const ms = performance.now() - startedMs
   current.latencies.push({
     ms,
@@ -69,11 +70,11 @@ setInterval(() => {
 async function tell(): Promise<void> {
   const ended = window
   window = newWindow()
-  await eventually('all are answered', () => (ended.underWay === 0 ? true : undefined))
+  await eventually('all requests have completed', () => (ended.underWay === 0 ? true : undefined))
   process.send?.(ended.latencies)
 }
 
 process.on('message', () => void tell())
-// Whoever started it is gone.
+// Exit when the parent process is gone.
 process.on('disconnect', () => process.exit(0))
-process.send?.('under way')
+process.send?.('started')

@@ -11,11 +11,11 @@ import type { Latency } from './healthy-client.ts'
 import { cpuMsOf, descriptorsOf, residentBytesOf } from './process-figures.ts'
 import { SHARED_PARTITIONS, type Target } from './target.ts'
 
-/** What became of one stretch of time. */
+/** The measurements of one time window. */
 export interface WindowFigures {
-  /** Of the healthy client's requests. */
+  /** Latencies of the healthy client's requests. */
   readonly latencies: readonly Latency[]
-  /** As a part of one core. */
+  /** The broker's CPU usage as a fraction of one core. */
   readonly brokerCores: number
   readonly residentBytes: number
 }
@@ -24,7 +24,7 @@ const FULL_BYTES = 256 * 1024 * 1024
 const RECORD_BYTES = 900_000
 const ROOM_BYTES_MIN = 2 ** 31
 
-/** A broker, a healthy client of it, and whoever misbehaves at it. */
+/** Runs a broker, a healthy client and the misbehaving clients. */
 export class LoadCampaign {
   readonly #broker: BrokerProcess
   readonly #target: Target
@@ -45,7 +45,7 @@ export class LoadCampaign {
     return new LoadCampaign(broker, target, await startChild('healthy-client.ts', words))
   }
 
-  /** Measures for `ms` while somebody misbehaves, or nobody does. */
+  /** Measures for `ms` while the given misbehaviour runs, or without one if it is undefined. */
   async window(misbehaviour: string | undefined, ms: number): Promise<WindowFigures> {
     const culprit =
       misbehaviour === undefined
@@ -55,7 +55,7 @@ export class LoadCampaign {
       return await this.#measure(ms)
     } finally {
       if (culprit !== undefined) await endChild(culprit)
-      await eventually('the connections are gone', () =>
+      await eventually('the broker has closed the connections', () =>
         descriptorsOf(this.#broker.pid) <= this.#descriptorsAtRest + 5 ? true : undefined,
       )
     }
@@ -79,12 +79,15 @@ export class LoadCampaign {
   async #latencies(): Promise<readonly Latency[]> {
     let latencies: readonly Latency[] | undefined
     this.#healthy.once('message', (told) => (latencies = told as readonly Latency[]))
-    this.#healthy.send('tell')
-    return eventually('the healthy client tells', () => latencies)
+    this.#healthy.send('report')
+    return eventually('the healthy client reports its latencies', () => latencies)
   }
 }
 
-/** A disk that others keep busy would make everybody wait: Linux lends memory, where there is enough. */
+/**
+ * Prefers Linux's in-memory file system if it has enough space, because a disk that other processes keep busy would
+ * distort the latencies.
+ */
 async function memoryFolder(): Promise<string> {
   const folder = '/dev/shm'
   const room = await statfs(folder).then(
@@ -94,7 +97,7 @@ async function memoryFolder(): Promise<string> {
   return room > ROOM_BYTES_MIN ? folder : tmpdir()
 }
 
-/** Makes the topics that somebody will misbehave at. */
+/** Creates the topics that the misbehaving clients use. */
 async function prepare(broker: BrokerProcess): Promise<Target> {
   const [host = '', port = ''] = broker.bootstrap.split(':')
   const address = { host, port: Number(port) }
@@ -107,7 +110,8 @@ async function prepare(broker: BrokerProcess): Promise<Target> {
   const batch = buildBatch(tools, {}, [record])
   for (let sentBytes = 0; sentBytes < FULL_BYTES; sentBytes += batch.length) {
     const { errorCode } = await client.produce(full, 0, 1, batch)
-    if (errorCode !== ErrorCode.NONE) throw new Error(`filling failed with error ${errorCode}`)
+    if (errorCode !== ErrorCode.NONE)
+      throw new Error(`filling the topic failed with error code ${errorCode}`)
   }
   client.close()
   return { ...address, full, idle, shared }

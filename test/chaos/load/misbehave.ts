@@ -1,6 +1,6 @@
 /**
- * Started by `pnpm chaos:load`, at the lowest priority: misbehaves as its argument says until it is
- * ended.
+ * The misbehaving client of `pnpm chaos:load`. Runs the misbehaviour named by its argument, at the lowest priority,
+ * until it is killed.
  */
 import { setPriority } from 'node:os'
 import { misbehaviours, type MisbehaviourName } from './misbehaviours.ts'
@@ -10,7 +10,7 @@ const [name = '', targetText = '{}'] = process.argv.slice(2)
 const misbehaviour = misbehaviours[name as MisbehaviourName]
 
 setPriority(19)
-// Whoever started it is gone.
+// Exit when the parent process is gone.
 process.on('disconnect', () => process.exit(0))
 await misbehaviour(JSON.parse(targetText) as Target)
-process.send?.('under way')
+process.send?.('started')

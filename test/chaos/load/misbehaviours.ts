@@ -3,7 +3,7 @@ import { fetchFrame, hello, metadataFrame, produceFrame, repeatableBatch } from 
 import { RawPeer } from './raw-peer.ts'
 import { SHARED_PARTITIONS, type Target } from './target.ts'
 
-/** Resolves once it is under way; it goes on until its process ends. */
+/** Resolves once the misbehaviour has started. It continues until its process exits. */
 type Misbehaviour = (target: Target) => Promise<void>
 
 export type MisbehaviourName =
@@ -23,19 +23,19 @@ const PIPELINED = 1_000
 const IDLE = 10_000
 const CONSUMERS = 1_000
 const CONNECTS_PER_SECOND = 1_000
-/** The largest request that a broker takes by default, its size not counted. */
+/** The broker's default maximum request size, excluding the size prefix. */
 const FRAME_BYTES_MAX = 104_857_600
 const SIZE_BYTES = 4
-/** Ports of one address are few. */
+/** Spreads connections over several loopback addresses, because one address has too few ports. */
 const localAddressOf = (index: number): string => `127.0.0.${2 + (index % 8)}`
 
-/** Calls `begin` again whenever what it began has ended. */
+/** Runs `count` tasks and restarts each one when it calls `again`. */
 function always(count: number, begin: (index: number, again: () => void) => void): void {
   const beginAt = (index: number): void => begin(index, () => setImmediate(beginAt, index))
   for (let index = 0; index < count; index++) beginAt(index)
 }
 
-/** Opens that many connections, a few at a time, and says hello on each. */
+/** Opens `count` connections, a few at a time, and sends ApiVersions on each. */
 async function connectAll(
   target: Target,
   count: number,
@@ -59,7 +59,7 @@ async function connectAll(
   while (greeted < count) await after(10)
 }
 
-/** A thousand requests in one write; the next thousand when all are answered. */
+/** Sends 1,000 requests in one write, and the next 1,000 once all responses have arrived. */
 async function pipelines(target: Target): Promise<void> {
   const burst = Buffer.concat(Array<Buffer>(PIPELINED).fill(metadataFrame(target.idle)))
   let answered = 0
@@ -73,7 +73,7 @@ async function pipelines(target: Target): Promise<void> {
   while (answered < PIPELINED) await after(10)
 }
 
-/** Ask for everything there is and read nothing. */
+/** Fetches the whole partition and never reads the responses. */
 async function slowReaders(target: Target): Promise<void> {
   const burst = Buffer.concat(Array<Buffer>(20).fill(fetchFrame(target.full, {})))
   always(50, (_, again) => {
@@ -84,7 +84,7 @@ async function slowReaders(target: Target): Promise<void> {
   await after(500)
 }
 
-/** A byte a second; the frame deadline ends them, and they come back. */
+/** Sends one byte per second, and reconnects when the broker's frame deadline closes the connection. */
 async function slowSenders(target: Target): Promise<void> {
   const frame = metadataFrame(target.idle)
   always(1_000, (index, again) => {
@@ -97,7 +97,7 @@ async function slowSenders(target: Target): Promise<void> {
   await after(2_000)
 }
 
-/** Say that they are done while a fetch of theirs waits, and never close. */
+/** Half-closes each connection while its fetch is parked, and keeps the other direction open for a while. */
 async function halfOpenPeers(target: Target): Promise<void> {
   const waiting = fetchFrame(target.idle, { waitMs: 600_000, minBytes: 1 })
   always(100, (index, again) => {
@@ -119,7 +119,7 @@ async function idleConnections(target: Target): Promise<void> {
   await connectAll(target, IDLE, () => {})
 }
 
-/** Connect, say hello, leave: a thousand times a second, from several addresses. */
+/** Connects, sends ApiVersions and disconnects, 1,000 times per second, from several addresses. */
 async function connectsAndLeaves(target: Target): Promise<void> {
   const startedMs = performance.now()
   let begun = 0
@@ -134,7 +134,7 @@ async function connectsAndLeaves(target: Target): Promise<void> {
   await after(500)
 }
 
-/** Requests as large as they may be, one after the other, whose batch is far too large. */
+/** Repeatedly sends requests of the maximum size whose batch is far too large. */
 async function largestFrames(target: Target): Promise<void> {
   const overhead = produceFrame(target.idle, [Buffer.alloc(2 ** 21 + 100)]).length - 2 ** 21 - 100
   const batch = Buffer.alloc(FRAME_BYTES_MAX + SIZE_BYTES - overhead)
@@ -145,8 +145,9 @@ async function largestFrames(target: Target): Promise<void> {
 }
 
 /**
- * Requests as large as they may be and without a fault: one batch of 100 MB, and ninety-nine of 1 MB for a
- * partition each. They have producer and sequence, so they are looked at each time and written once.
+ * Sends valid requests of the maximum size: one with a single 100 MB batch, and one with a 1 MB batch for each of
+ * 99 partitions. The batches have a producer ID and sequence, so they are validated every time but appended only
+ * once.
  */
 async function fullFrames(target: Target): Promise<void> {
   const { shared } = target
@@ -156,7 +157,7 @@ async function fullFrames(target: Target): Promise<void> {
   await sendAgainAndAgain(target, [one, many])
 }
 
-/** One connection for each frame, which is sent again as soon as it is answered. */
+/** Opens one connection per frame and resends the frame after each response. */
 async function sendAgainAndAgain(target: Target, frames: readonly Buffer[]): Promise<void> {
   let answered = 0
   always(frames.length, (index, again) => {
@@ -171,7 +172,7 @@ async function sendAgainAndAgain(target: Target, frames: readonly Buffer[]): Pro
   while (answered < frames.length) await after(10)
 }
 
-/** Ask for 2 GB again and again, and read what comes. */
+/** Repeatedly fetches with a 2 GB limit and reads the responses. */
 async function greedyConsumers(target: Target): Promise<void> {
   const wanted = fetchFrame(target.full, {})
   always(2, (_, again) => {
@@ -182,7 +183,7 @@ async function greedyConsumers(target: Target): Promise<void> {
   await after(500)
 }
 
-/** Leave in the middle of a request, over and over. */
+/** Repeatedly disconnects in the middle of a request. */
 async function quitters(target: Target): Promise<void> {
   const half = produceFrame(target.idle, [Buffer.alloc(1_000_000)]).subarray(0, 500_000)
   always(10, (index, again) => {
@@ -192,7 +193,7 @@ async function quitters(target: Target): Promise<void> {
   await after(500)
 }
 
-/** Consumers as they should be, each waiting 500 ms at a time for records that never come. */
+/** Well-behaved consumers that long-poll an empty partition for 500 ms at a time. */
 async function waitingConsumers(target: Target): Promise<void> {
   const first = fetchFrame(target.idle, { waitMs: 500, minBytes: 1, sessionEpoch: 0 })
   const epochs = new Map<RawPeer, number>()
@@ -200,9 +201,9 @@ async function waitingConsumers(target: Target): Promise<void> {
     const epoch = epochs.get(peer) ?? 0
     epochs.set(peer, epoch + 1)
     if (epoch === 0) return peer.send(first)
-    // Behind correlation id, tags, throttle time and error code.
+    // The session ID follows the correlation ID, tagged fields, throttle time and error code.
     const sessionId = frame.readInt32BE(11)
-    // There are only so many sessions: others ask in full every time.
+    // The fetch session cache is limited: consumers without a session send a full fetch every time.
     if (sessionId === 0) return peer.send(first)
     peer.send(fetchFrame(target.idle, { waitMs: 500, minBytes: 1, sessionId, sessionEpoch: epoch }))
   })

@@ -2,10 +2,7 @@ import { openSync, readSync } from 'node:fs'
 
 const NS_PER_MS = 1_000_000
 
-/**
- * How long a process' main thread has been ready to run while others had the processors, in all (Linux).
- * One look costs 3 µs.
- */
+/** Total time that a process's main thread has been runnable but waiting for a CPU (Linux). One read takes 3 µs. */
 export class ProcessorWait {
   readonly #file: number
   readonly #bytes: Buffer
@@ -17,7 +14,7 @@ export class ProcessorWait {
 
   get waitedMs(): number {
     const count = readSync(this.#file, this.#bytes, 0, this.#bytes.length, 0)
-    // Time on a processor, time waited for one, how often it got one.
+    // The fields of schedstat are: time on a CPU, time waiting for a CPU, number of time slices.
     return Number(this.#bytes.toString('latin1', 0, count).split(' ')[1]) / NS_PER_MS
   }
 }

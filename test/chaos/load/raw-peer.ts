@@ -4,18 +4,18 @@ import type { Target } from './target.ts'
 export interface PeerOptions {
   readonly target: Target
   readonly localAddress?: string
-  /** An answer has come, without its size; the bytes are only good during the call. */
+  /** Called with each response, without its size prefix. The bytes are valid only during the call. */
   readonly onFrame?: (frame: Buffer) => void
   readonly onClose?: () => void
 }
 
 const PREFIX_BYTES = 4
 
-/** A connection that does as it is told; answers are counted and looked at, not kept. */
+/** A connection that sends arbitrary bytes. Responses are passed to `onFrame` and not retained. */
 export class RawPeer {
   readonly socket: Socket
   readonly #onFrame: (frame: Buffer) => void
-  /** Of an answer that has come in part: what is there while it is short, and what is missing. */
+  /** The bytes received so far of an incomplete short response. For a long one, `#missingBytes` counts what remains. */
   #begun: Buffer
   #missingBytes: number
 
@@ -31,7 +31,7 @@ export class RawPeer {
       ...(localAddress === undefined ? {} : { localAddress }),
     })
     this.socket.on('data', (bytes: Buffer) => this.#take(bytes))
-    // An error is followed by a close.
+    // A close event always follows an error.
     this.socket.on('error', () => {})
     this.socket.on('end', () => this.socket.end())
     this.socket.on('close', () => onClose?.())
@@ -47,7 +47,7 @@ export class RawPeer {
       const skipped = Math.min(rest.length, this.#missingBytes)
       this.#missingBytes -= skipped
       rest = rest.subarray(skipped)
-      // The end of a long answer: nobody looks into those.
+      // End of a long response. No caller inspects its content, so it was not buffered.
       if (skipped > 0 && this.#missingBytes === 0) this.#onFrame(this.#begun)
       if (rest.length === 0) return
       const all = this.#begun.length > 0 ? Buffer.concat([this.#begun, rest]) : rest
@@ -62,5 +62,5 @@ export class RawPeer {
   }
 }
 
-/** Longer answers are not kept until they are whole. */
+/** Responses of this size or more are not buffered. */
 const SHORT_BYTES = 65_536

@@ -22,14 +22,14 @@ import {
 } from '@samsa/protocol'
 import type { TopicName } from '../../support/plain-client.ts'
 
-/** Topics by name; the versions before ids. */
+/** These versions identify topics by name, not by ID. */
 const FETCH_VERSION = 12
 const PRODUCE_VERSION = 9
 const INT32_MAX = 2_147_483_647
-/** Far from those that the broker hands out. */
+/** Far above the producer IDs that the broker assigns. */
 const PRODUCER_ID = 1_000_000_000n
 
-/** A request as it goes over the wire, size and header included. */
+/** Encodes a request for the wire, including size prefix and header. */
 function frameOf<Request>(api: Api<Request, unknown>, version: number, request: Request): Buffer {
   const writer = new Writer()
   writer.beginFrame()
@@ -55,10 +55,10 @@ export const metadataFrame = ({ name }: TopicName): Buffer =>
 export interface FetchTerms {
   readonly waitMs: number
   readonly minBytes: number
-  /** Of the answer and of its one partition. */
+  /** Size limit of both the response and its only partition. */
   readonly bytesMax: number
   readonly sessionId: number
-  /** 0 asks for a session, −1 for none; a later one names nothing that changed. */
+  /** 0 requests a fetch session and −1 none. A higher epoch is an incremental fetch without changes. */
   readonly sessionEpoch: number
   readonly offset: number
 }
@@ -72,7 +72,7 @@ export const fetchTerms: FetchTerms = {
   offset: 0,
 }
 
-/** Of partition 0; an incremental one (`sessionEpoch` above 0) names no partition. */
+/** Encodes a fetch of partition 0. An incremental fetch (`sessionEpoch` above 0) lists no partitions. */
 export function fetchFrame({ name: topic }: TopicName, terms: Partial<FetchTerms>): Buffer {
   const { waitMs, minBytes, bytesMax, sessionId, sessionEpoch, offset } = {
     ...fetchTerms,
@@ -95,7 +95,7 @@ export function fetchFrame({ name: topic }: TopicName, terms: Partial<FetchTerms
   return frameOf(fetchApi, FETCH_VERSION, request)
 }
 
-/** Batches for partitions from `first` on, one each. */
+/** Encodes a Produce request with one batch per partition, starting at partition `first`. */
 export function produceFrame(
   { name }: TopicName,
   batches: readonly Uint8Array[],
@@ -112,7 +112,7 @@ export function produceFrame(
   )
 }
 
-/** Records of 1 kB that a log takes once: sent again they are known. */
+/** Builds an idempotent batch of 1 kB records, which the log appends once and then treats as a duplicate. */
 export function repeatableBatch(recordsCount: number): Uint8Array {
   const tools = { checksum: createChecksum(), compression: createCompression() }
   const record = { key: null, value: Buffer.alloc(1_000, 1), timestamp: Date.now() }

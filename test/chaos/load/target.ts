@@ -2,14 +2,14 @@ import type { TopicName } from '../../support/plain-client.ts'
 
 export const SHARED_PARTITIONS = 100
 
-/** Where to misbehave. */
+/** The broker and topics that the misbehaving clients use. */
 export interface Target {
   readonly host: string
   readonly port: number
-  /** With a few hundred MB in its partition 0. */
+  /** A topic with a few hundred MB in partition 0. */
   readonly full: TopicName
-  /** Nobody writes to it. */
+  /** A topic that stays empty. */
   readonly idle: TopicName
-  /** Takes batches as large as requests may be, in each of its `SHARED_PARTITIONS`. */
+  /** A topic with `SHARED_PARTITIONS` partitions that accepts batches up to the maximum request size. */
   readonly shared: TopicName
 }

@@ -19,10 +19,10 @@ const START_MS_MAX = 90_000
 const PROGRESS_MS_MAX = 90_000
 const FAULT_MS_MAX = 7000
 const REST_MS_MAX = 1500
-/** A broker is replaced during one fault of so many. */
+/** A broker is replaced during one in this many faults. */
 const REPLACEMENT_FAULTS = 12
 const PRODUCERS = ['producer1', 'producer2'] as const
-/** Of a producer. Longer runs write more slowly, so that there are never more than some 11 MB. */
+/** A producer's longest pause. Longer runs write more slowly, so that the data never exceeds about 11 MB. */
 const pauseMsMaxOf = (minutes: number): number => 500 * Math.max(1, minutes / 30)
 
 const columns: Columns = [
@@ -30,14 +30,14 @@ const columns: Columns = [
   ['at s', 5],
   ['kind', 17],
   ['node', 4],
-  ['as', 20],
+  ['role', 20],
   ['for ms', 6],
-  ['whole ms', 8],
+  ['recovery ms', 11],
   ['acknowledged', 12],
   ['', 0],
 ]
 
-/** Each item once in any order, again and again: a short run has them all. */
+/** Yields all items in random order, then repeats, so that even a short run covers every item. */
 function* dealt<Item>(items: readonly Item[], random: Prng): Generator<Item, never> {
   for (;;) {
     const left = [...items]
@@ -45,15 +45,18 @@ function* dealt<Item>(items: readonly Item[], random: Prng): Generator<Item, nev
   }
 }
 
-/** Load, moves and faults on a cluster of processes. The seed gives kinds, roles and lengths of the faults. */
+/**
+ * Runs client load, reassignments and faults against a cluster of processes. The seed determines the kind, target
+ * role and duration of each fault.
+ */
 export class Campaign {
-  /** By kind. */
+  /** Number of injected faults, by kind. */
   readonly struck: Map<string, number>
   readonly #cluster: ProcessCluster
   readonly #seed: number
   readonly #say: (line: string) => void
   readonly #watch: OffsetWatch
-  /** When what was acknowledged last had been sent, by producer. */
+  /** Send time of the most recently acknowledged record, by producer. */
   readonly #progress: Map<string, number>
 
   constructor(cluster: ProcessCluster, seed: number, say: (line: string) => void) {
@@ -69,11 +72,11 @@ export class Campaign {
     return [...this.struck.values()].reduce((sum, count) => sum + count, 0)
   }
 
-  /** Throws what was broken, other than what the history shows. */
+  /** Throws on any violation other than history anomalies, which are checked separately. */
   async run(minutes: number): Promise<void> {
     const cluster = this.#cluster
     for (const node of cluster.nodes) node.start()
-    await cluster.whole('after its start', START_MS_MAX)
+    await cluster.whole('after startup', START_MS_MAX)
     const configs = { 'max.message.bytes': `${BATCH_BYTES_MAX}`, 'segment.bytes': '1048576' }
     const topic = { name: TOPIC, partitions: PARTITIONS, replicationFactor: 3, configs }
     await cluster.admin.createTopic(topic)
@@ -110,7 +113,7 @@ export class Campaign {
     const startMs = performance.now()
     const strike = async (): Promise<void> => {
       const kind = kinds.next().value
-      // Some nodes are back before anybody misses them.
+      // Some faults are so short that the node is back before the cluster notices.
       const lastsMs = plan.chance(0.25) ? plan.integer(500) : plan.between(1000, FAULT_MS_MAX)
       const random = new Prng(plan.word())
       await cluster.operator.pass(plan.integer(REST_MS_MAX))
@@ -121,8 +124,8 @@ export class Campaign {
       const last = (): Promise<void> => cluster.operator.pass(lastsMs)
       const note = (await faults[kind]!({ cluster, node, random, last })) ?? ''
       const healedMs = performance.now()
-      cluster.tell(`${node.name} is well again`)
-      await operations.whole(`after fault ${this.faults}, ${kind} at ${node.name}`)
+      cluster.tell(`${node.name}: the fault has ended`)
+      await operations.whole(`after fault ${this.faults}, ${kind} on ${node.name}`)
       const wholeMs = Math.round(performance.now() - healedMs)
       await this.#proceed(healedMs)
       node.onFailure = undefined
@@ -135,15 +138,13 @@ export class Campaign {
       else {
         const node = plan.pick(cluster.nodes)
         await operations.replace(node, strike)
-        this.#say(
-          `${node.name} was emptied and unregistered; node ${node.id} is filled in its place`,
-        )
+        this.#say(`${node.name} was drained, unregistered and replaced by node ${node.id}`)
       }
     }
   }
 
   #proceed(sinceMs: number): Promise<void> {
-    return this.#cluster.eventually('all producers get on', PROGRESS_MS_MAX, () =>
+    return this.#cluster.eventually('all producers make progress', PROGRESS_MS_MAX, () =>
       PRODUCERS.find((name) => (this.#progress.get(name) ?? -1) < sinceMs),
     )
   }

@@ -6,20 +6,20 @@ import type { NodeFiles } from '../../sim/cluster/operated-node.ts'
 
 const VOLUME_BYTES = 512 * 1024 * 1024
 const SECTOR_BYTES = 512
-/** What a volume is shrunk to has this much room, for what is written meanwhile; a file takes the rest. */
+/** Free space left when a volume is shrunk, to allow for concurrent writes. A filler file then takes it up. */
 const SLACK_BYTES = 16 * 1024 * 1024
 const FILLER = 'filler'
 
-/** What becomes of the bytes of a file that were not synced. */
+/** The ways in which a simulated power loss treats the unsynced bytes of a file. */
 export const powerCutImages = ['dropped', 'torn', 'zeroed'] as const
 export type PowerCutImage = (typeof powerCutImages)[number]
 
 const mount = (...words: readonly string[]): void => void execFileSync('mount', words)
 
-/** The volumes of a node: in memory, and mounted for the campaign alone. */
+/** The volumes of a node: tmpfs mounts that are private to the run. */
 export class Disks implements NodeFiles {
   readonly directories: readonly string[]
-  /** Written by `sync-journal.ts`. */
+  /** Path of the journal that `sync-journal.ts` writes. */
   readonly journal: string
   readonly #volumes: readonly string[]
 
@@ -45,14 +45,14 @@ export class Disks implements NodeFiles {
     for (const directory of this.directories) fs.rmSync(directory, { recursive: true, force: true })
   }
 
-  /** Nodes keep them for their operator to delete. */
+  /** Deletes stray partition directories, which nodes leave for an administrator to remove. */
   removeStrays(): void {
     for (const stray of fs.globSync(this.directories.map((directory) => `${directory}/*-stray`))) {
       fs.rmSync(stray, { recursive: true })
     }
   }
 
-  /** Leaves no room on a volume, until the returned function is called. */
+  /** Keeps a volume full until the returned function is called. */
   fill(index: number): () => void {
     const volume = this.#volumes[index]!
     const filler = join(volume, FILLER)
@@ -67,7 +67,7 @@ export class Disks implements NodeFiles {
       }
     }
     takeRoom()
-    // Replicas that move away make room.
+    // Keep filling, because replicas that are reassigned to other brokers free up space.
     const timer = setInterval(takeRoom, 100)
     return () => {
       clearInterval(timer)
@@ -77,8 +77,8 @@ export class Disks implements NodeFiles {
   }
 
   /**
-   * For a node that is down: takes from its files what was not synced, and returns how many bytes that were.
-   * Names stay as they are, and so do bytes that were written over synced ones.
+   * Simulates a power loss on a stopped node: discards the unsynced bytes of its files and returns their number.
+   * File names and overwrites of synced bytes are not rolled back.
    */
   cutPower(image: PowerCutImage, random: Prng): number {
     const synced = this.#syncedBytes()
@@ -100,7 +100,7 @@ export class Disks implements NodeFiles {
     return lostBytes
   }
 
-  /** Copies what the volumes hold to where it outlasts them. */
+  /** Copies the contents of the volumes to directories that survive unmounting. */
   keep(): void {
     for (const [index, directory] of this.directories.entries()) {
       const copy = `${this.#volumes[index]}-kept`

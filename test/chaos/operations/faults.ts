@@ -10,14 +10,14 @@ export interface Blow {
   readonly cluster: ProcessCluster
   readonly node: NodeProcess
   readonly random: Prng
-  /** Resolves when the fault has lasted long enough. */
+  /** Resolves when the fault's duration has elapsed. */
   readonly last: () => Promise<void>
 }
 
-/** Harms a node, and resolves when nothing keeps it from working any more: with what else there is to say. */
+/** Injects a fault into a node. Resolves when the fault has ended, with an optional note for the table. */
 type Fault = (blow: Blow) => Promise<string | undefined>
 
-/** `change` is done to it while it is down. */
+/** Kills the node, applies `change` while it is down, and restarts it. */
 async function down({ last, node }: Blow, change?: () => unknown): Promise<undefined> {
   await node.kill()
   await change?.()
@@ -31,7 +31,7 @@ async function troubled({ cluster, last }: Blow, trouble: Trouble): Promise<unde
   cluster.links.set()
 }
 
-/** Only one node at a time loses data, and only while all replicas are in sync: no more is promised. */
+/** Only one node at a time loses data, and only while all replicas are in sync. Samsa guarantees no more than that. */
 export const faults: Readonly<Record<string, Fault>> = {
   SIGKILL: (blow) => down(blow),
   async 'SIGKILL of all'({ cluster: { nodes }, last }) {
@@ -50,13 +50,14 @@ export const faults: Readonly<Record<string, Fault>> = {
     node.signal('SIGCONT')
     return undefined
   },
-  'cut both ways': (blow) => troubled(blow, (...ends) => (ends.includes(blow.node.id) ? CUT : 0)),
-  async 'cut one way'(blow) {
+  'two-way partition': (blow) =>
+    troubled(blow, (...ends) => (ends.includes(blow.node.id) ? CUT : 0)),
+  async 'one-way partition'(blow) {
     const isDeaf = blow.random.chance(0.5)
     await troubled(blow, (from, to) => ((isDeaf ? to : from) === blow.node.id ? CUT : 0))
-    return isDeaf ? 'it does not hear' : 'it is not heard'
+    return isDeaf ? 'inbound traffic blocked' : 'outbound traffic blocked'
   },
-  async 'cut from one node'(blow) {
+  async 'partial partition'(blow) {
     const { cluster, node, random } = blow
     const other = random.pick(cluster.nodes.filter((one) => one !== node))
     await troubled(blow, (...ends) => (ends.includes(node.id) && ends.includes(other.id) ? CUT : 0))
@@ -74,14 +75,14 @@ export const faults: Readonly<Record<string, Fault>> = {
     const makeRoom = node.files.fill(index)
     await last()
     makeRoom()
-    if (!hasMetadata) return 'one of partitions'
-    // It may be on its way out still.
+    if (!hasMetadata) return 'partition data disk'
+    // The node may still be exiting.
     node.onFailure = () => node.start()
-    if (node.isRunning) return 'that of the metadata'
+    if (node.isRunning) return 'metadata disk'
     node.start()
-    return 'that of the metadata: the node stopped'
+    return 'metadata disk: the node stopped'
   },
-  async 'power cut'(blow) {
+  async 'power loss'(blow) {
     const { node, random } = blow
     const image = random.pick(powerCutImages)
     let lostBytes = 0

@@ -2,14 +2,14 @@ import { once } from 'node:events'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import type { Address } from '@samsa/base'
 
-/** Whoever is no node. */
+/** The ID used for any sender that is not a node. */
 export const CLIENTS = 0
 const CLIENT_ID_AT = 14
 
-/** How much later bytes from one end reach the other, in ms; infinite where they do not. Ends are node ids. */
+/** Returns the delay in ms between two node IDs, or infinity if the link is blocked. */
 export type Trouble = (from: number, to: number) => number
 
-/** Nodes say who they are in the client id of their first request. */
+/** Identifies the sending node by the client ID in its first request. */
 function senderOf(frame: Buffer): number {
   if (frame.length < CLIENT_ID_AT) return CLIENTS
   const end = CLIENT_ID_AT + frame.readInt16BE(CLIENT_ID_AT - 2)
@@ -17,11 +17,14 @@ function senderOf(frame: Buffer): number {
   return Number(/^(?:broker|raft-client)-(\d+)/.exec(clientId)?.[1] ?? CLIENTS)
 }
 
-/** One direction of a connection. Like TCP it loses nothing: what a cut holds up arrives when that heals. */
+/**
+ * One direction of a connection. Like TCP it loses nothing: bytes held during a network partition arrive when it
+ * heals.
+ */
 class Direction {
   readonly #to: Socket
   readonly #delayMs: () => number
-  /** Null ends the connection. */
+  /** Data waiting for delivery. Null bytes close the connection. */
   readonly #held: { readonly atMs: number; readonly bytes: Buffer | null }[]
   #timer: NodeJS.Timeout | undefined
 
@@ -52,18 +55,21 @@ class Direction {
   }
 }
 
-/** Proxies on loopback, at the addresses that nodes advertise: all that nodes hear passes through here. */
+/** Loopback proxies at the nodes' advertised addresses. All traffic to the nodes passes through them. */
 export class Links {
   readonly #directions: Set<Direction> = new Set()
   #trouble: Trouble = () => 0
 
-  /** In place of the trouble before. */
+  /** Replaces the current delays. Without an argument, heals all links. */
   set(trouble: Trouble = () => 0): void {
     this.#trouble = trouble
     for (const direction of this.#directions) direction.pass()
   }
 
-  /** Close it when the node ends, so that others are refused as its own port would. */
+  /**
+   * Opens a proxy. Close it when the node exits, so that connections are refused as they would be on the node's own
+   * port.
+   */
   async open(id: number, advertised: Address, listener: Address): Promise<Server> {
     const server = createServer({ noDelay: true }, (socket) => this.#join(socket, id, listener))
     await once(server.listen(advertised.port, advertised.host), 'listening')

@@ -14,12 +14,12 @@ import { endProcess } from '../../support/end-process.ts'
 import { Disks } from './disks.ts'
 import type { Links } from './links.ts'
 
-/** Numbered from 1: the first voters, and a spare one for partitions and votes to go to. */
+/** Machine numbers, from 1: the initial voters, plus a spare that can take over partitions or become a voter. */
 export const MACHINES: readonly number[] = Array.from({ length: VOTERS_MIN + 1 }, (_, at) => at + 1)
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 const STOP_MS_MAX = 60_000
 
-/** The campaign has a network of its own, so all ports are free. */
+/** The run has its own network namespace, so all ports are free. */
 const at = (base: number, machine: number): Address => ({ host: '127.0.0.1', port: base + machine })
 export const addressOf = (machine: number): Address => at(9000, machine)
 const controllerAddressOf = (machine: number): Address => at(9100, machine)
@@ -28,13 +28,13 @@ const textOf = ({ host, port }: Address): string => `${host}:${port}`
 
 export interface NodePlace {
   readonly folder: string
-  /** The bundle that is run. */
+  /** Path of the bundle to run. */
   readonly program: string
   readonly links: Links
   fail(error: Error): void
 }
 
-/** A broker and controller as a process behind proxies, through all its lives. */
+/** A combined broker and controller that runs as a process behind proxies, across all its restarts. */
 export class NodeProcess implements OperatedNode {
   id: number
   readonly name: string
@@ -42,7 +42,7 @@ export class NodeProcess implements OperatedNode {
   readonly controllerAddress: Address
   readonly directories: readonly string[]
   readonly files: Disks
-  /** Set while it may end by itself: a node stops that finds no room for metadata. */
+  /** Set while the node is allowed to exit on its own: a node stops when its metadata disk is full. */
   onFailure: (() => void) | undefined
   readonly #place: NodePlace
   readonly #folder: string
@@ -85,7 +85,7 @@ export class NodeProcess implements OperatedNode {
     const hook = fileURLToPath(new URL('sync-journal.ts', import.meta.url))
     const command = [process.execPath, '--import', hook, this.#place.program, ...words]
     const log = openSync(join(this.#folder, 'samsa.log'), 'a')
-    // No node outlives the campaign, however that ends.
+    // The parent-death signal ensures that no node outlives the run.
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
       stdio: ['ignore', 'ignore', log],
       env: { ...process.env, SAMSA_SYNC_JOURNAL: this.files.journal },
@@ -101,23 +101,23 @@ export class NodeProcess implements OperatedNode {
       if (this.#child !== child) return
       this.#child = undefined
       if (this.onFailure !== undefined) this.onFailure()
-      else this.#place.fail(new Error(`${this.name} has ended: ${code ?? signal}`))
+      else this.#place.fail(new Error(`${this.name} exited unexpectedly: ${code ?? signal}`))
     })
   }
 
   async stop(): Promise<void> {
-    const late = new Error(`${this.name} does not stop in ${STOP_MS_MAX} ms`)
+    const late = new Error(`${this.name} did not stop within ${STOP_MS_MAX} ms`)
     const timer = setTimeout(() => this.#place.fail(late), STOP_MS_MAX)
     const code = await this.#end('SIGTERM')
     clearTimeout(timer)
-    if (code !== 0) throw new Error(`${this.name} is stopped in order, and exits with ${code}`)
+    if (code !== 0) throw new Error(`${this.name} exited with code ${code} after a graceful stop`)
   }
 
   async kill(): Promise<void> {
     await this.#end('SIGKILL')
   }
 
-  /** Kills it; a fault that is under way neither starts nor wipes it any more. */
+  /** Kills the node permanently: a fault in progress can no longer restart or wipe it. */
   retire(): Promise<void> {
     this.#isRetired = true
     return this.kill()
@@ -166,11 +166,11 @@ export class NodeProcess implements OperatedNode {
       'min.insync.replicas=2',
       'samsa.http.address=',
       ...quickProperties,
-      // The start of the metadata log is deleted, so that a new disk begins with a snapshot.
+      // Delete old metadata log segments, so that a node with a new disk must fetch a snapshot.
       'metadata.log.max.record.bytes.between.snapshots=20000',
       'metadata.log.segment.ms=30000',
       'metadata.max.retention.ms=60000',
-      // A replica that has moved away leaves its room soon.
+      // Free the space of reassigned replicas quickly.
       'log.segment.delete.delay.ms=1000',
     ]
   }

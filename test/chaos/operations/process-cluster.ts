@@ -15,7 +15,7 @@ import { addressOf, MACHINES, NodeProcess } from './node-process.ts'
 
 const cli = fileURLToPath(new URL('../../../packages/cli/', import.meta.url))
 
-/** A copy of the bundle: nodes start again and again, and sources may change meanwhile. */
+/** Copies the bundle, because nodes restart many times and the sources may change during the run. */
 function copyProgram(folder: string): string {
   execFileSync(process.execPath, [programs.bundle, '--version'], { stdio: 'ignore' })
   const filter = (path: string): boolean => !path.endsWith('.map')
@@ -29,14 +29,14 @@ function placeOf(seed: number, name: string, record: LifePlace['record']): LifeP
   return { random: Prng.of(seed, name), bootstrap, nowMs: () => performance.now(), record }
 }
 
-/** Nodes as processes, clients around them, and a folder with all that both have said. */
+/** Node processes, their clients, and a directory with the logs and history of both. */
 export class ProcessCluster extends OperatedCluster<NodeProcess> {
   readonly folder: string
   readonly nodes: readonly NodeProcess[]
   readonly links: Links
-  /** Of all clients, in the order in which it happened. */
+  /** The operations of all clients, in chronological order. */
   readonly history: Recorder
-  /** Rejects with the first thing that must not happen. */
+  /** Rejects with the first failure. */
   readonly failed: Promise<never>
   readonly fail: (error: Error) => void
   acknowledged: number
@@ -66,12 +66,12 @@ export class ProcessCluster extends OperatedCluster<NodeProcess> {
     this.nodes = MACHINES.map((machine) => new NodeProcess(machine, place))
   }
 
-  /** Into the file `story`. */
+  /** Appends a line to the run's event log, the file `story`. */
   tell(what: string): void {
     appendFileSync(join(this.folder, 'story'), `${new Date().toISOString()} ${what}\n`)
   }
 
-  /** Starts a client; the returned function has it end its work. */
+  /** Starts a client. The returned function stops it and waits for it to finish. */
   client(name: string, work: (life: ClientLife) => Promise<void>): () => Promise<void> {
     const place = placeOf(this.#seed, name, (operation) => {
       if (operation.kind === 'acknowledged') this.acknowledged++
@@ -87,12 +87,12 @@ export class ProcessCluster extends OperatedCluster<NodeProcess> {
     }
   }
 
-  /** Ends all nodes for good. */
+  /** Kills all nodes permanently. */
   async halt(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.retire()))
   }
 
-  /** Of the folder either nothing is left, or everything. */
+  /** Deletes the run's directory, or keeps all of it if `keepsEvidence` is set. */
   async dispose(keepsEvidence: boolean): Promise<void> {
     await this.halt()
     for (const { files } of this.nodes) {

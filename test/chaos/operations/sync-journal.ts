@@ -1,6 +1,6 @@
 /**
- * `node --import …/sync-journal.ts` with SAMSA_SYNC_JOURNAL=FILE: the process notes there how much of each file
- * a power cut would leave, as lines of `device:inode synced|cut bytes`.
+ * Preloaded with `node --import …/sync-journal.ts` and SAMSA_SYNC_JOURNAL=FILE. Records in FILE how much of each
+ * file would survive a power loss, as lines of `device:inode synced|cut bytes`.
  */
 import fs from 'node:fs'
 
@@ -13,7 +13,7 @@ function note({ dev, ino }: fs.Stats, what: 'synced' | 'cut', sizeBytes: number)
 
 Object.assign(fs, {
   fdatasync(file: number, done: fs.NoParamCallback): void {
-    // What is written while the sync is under way may not be a part of it.
+    // Bytes written during the sync are not guaranteed to be synced.
     const before = fs.fstatSync(file)
     fdatasync(file, (error) => {
       if (error === null) note(before, 'synced', before.size)

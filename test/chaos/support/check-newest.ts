@@ -6,11 +6,11 @@ import type { ProduceStream } from './produce-stream.ts'
 import { isTombstone, keyedNumber, keyOf } from './record-content.ts'
 import { limitOf } from './stream-shape.ts'
 
-/** What compaction has left of a partition. */
+/** Counts of what compaction has removed from a partition. */
 export interface CompactedLog {
-  /** Records that were written and are there no more. */
+  /** Records that were written and have since been removed. */
   readonly compactedRecords: number
-  /** Keys whose tombstone has gone as well. */
+  /** Keys whose tombstone has been removed as well. */
   readonly forgottenKeys: number
 }
 
@@ -20,9 +20,9 @@ interface FoundRecords {
 }
 
 /**
- * Reads a compacted partition as it was recovered, from its start to its end, and throws where a promise
- * is broken: the order of what was sent, nothing twice, and under every key the last record that was
- * written, unless that is a tombstone past `delete.retention.ms` or lies below the log start offset.
+ * Reads a recovered compacted partition from start to end and throws if a guarantee is violated. Records must be in
+ * send order, without duplicates. Every key must have its latest record, unless that is a tombstone older than
+ * `delete.retention.ms` or is below the log start offset.
  */
 export async function checkNewest(
   stream: ProduceStream,
@@ -60,12 +60,13 @@ async function readAll(
     const fetched = await client.fetch(topic, partition, offset)
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       const startOffset = await client.offsetAt(topic, partition, EARLIEST)
-      if (startOffset <= offset) throw broken(stream, offset, 'is out of range')
+      if (startOffset <= offset) throw broken(stream, offset, 'offset out of range')
       offset = startOffset
       continue
     }
-    if (fetched.errorCode !== 0) throw broken(stream, offset, `fetch says ${fetched.errorCode}`)
-    if (fetched.records.length === 0) throw broken(stream, offset, 'nothing is there')
+    if (fetched.errorCode !== 0)
+      throw broken(stream, offset, `Fetch returned error code ${fetched.errorCode}`)
+    if (fetched.records.length === 0) throw broken(stream, offset, 'Fetch returned no records')
     for (const { batch, cursor } of openBatches(fetched.records)) {
       while (cursor.next()) {
         const number = keyedNumber(cursor, stream.shape.stream)
@@ -90,7 +91,7 @@ function wrongRecord(
 ): Error {
   const there = stored === undefined ? 'nothing' : `record ${stored.number} at ${stored.offset}`
   const wanted = isTombstone(number) ? 'the tombstone' : 'the value'
-  return broken(stream, offset, `key ${key} has ${there}, not ${wanted} ${number}`)
+  return broken(stream, offset, `key ${key} has ${there}, expected ${wanted} ${number}`)
 }
 
 const broken = (stream: ProduceStream, offset: number, what: string): Error =>

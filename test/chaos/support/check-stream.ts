@@ -4,21 +4,21 @@ import { storedBatches, type StoredBatch } from './numbered-records.ts'
 import type { ProduceStream } from './produce-stream.ts'
 import { limitOf } from './stream-shape.ts'
 
-/** How far a stream's log was checked; the next check goes on there. */
+/** The position up to which a stream's log has been checked. The next check continues there. */
 export interface CheckedTo {
   readonly offset: number
-  /** Number of the last record before it; −1 before the first. */
+  /** Number of the last record before `offset`, or −1 if there is none. */
   readonly lastNumber: number
 }
 
 export const CHECKED_NOTHING: CheckedTo = { offset: 0, lastNumber: -1 }
 
 /**
- * Reads a stream's partition from `from` to its end and throws where a promise is broken: offsets
- * without a gap, every acknowledged batch where its answer said, no record twice, and for an idempotent
- * producer every record at the offset of its number, so that none is missing either. Where the topic
- * has a limit, the first records may be gone, but no more of them than it lets go: of a size, all that is
- * left is read each time.
+ * Reads a stream's partition from `from` to its end and throws if a guarantee is violated. Offsets must have no
+ * gaps, every acknowledged batch must be at the offset in its response, and no record may appear twice. For an
+ * idempotent producer each record's offset must equal its number, so none can be missing. With a retention limit
+ * the first records may be gone, but no more than the limit allows. With `retention.bytes` the whole log is read
+ * each time.
  */
 export async function checkStream(
   stream: ProduceStream,
@@ -34,15 +34,17 @@ export async function checkStream(
     const fetched = await client.fetch(shape.topic, shape.partition, offset)
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       const startOffset = await client.offsetAt(shape.topic, shape.partition, EARLIEST)
-      if (startOffset <= offset) throw broken(stream, offset, 'the log ends before it')
+      if (startOffset <= offset) throw broken(stream, offset, 'the log ends before this offset')
       offset = firstOffset = startOffset
       continue
     }
-    if (fetched.errorCode !== 0) throw broken(stream, offset, `fetch says ${fetched.errorCode}`)
+    if (fetched.errorCode !== 0)
+      throw broken(stream, offset, `Fetch returned error code ${fetched.errorCode}`)
     logStartOffset = fetched.logStartOffset
     if (fetched.records.length === 0) {
       const { highWatermark } = fetched
-      if (highWatermark !== offset) throw broken(stream, offset, `${highWatermark} is the end`)
+      if (highWatermark !== offset)
+        throw broken(stream, offset, `no records, but the high watermark is ${highWatermark}`)
       break
     }
     readBytes += fetched.records.length
@@ -66,12 +68,16 @@ function checkBatch(
 ): void {
   const { baseOffset, firstNumber } = batch
   if (baseOffset !== offset) throw broken(stream, offset, `the next batch is at ${baseOffset}`)
-  if (firstNumber <= lastNumber) throw broken(stream, offset, `record ${firstNumber} comes twice`)
+  if (firstNumber <= lastNumber) throw broken(stream, offset, `record ${firstNumber} is duplicated`)
   if (firstNumber + batch.count > stream.recordsNumbered) {
     throw broken(stream, offset, `record ${firstNumber} was never sent`)
   }
   if (stream.shape.isIdempotent && firstNumber !== baseOffset) {
-    throw broken(stream, offset, `holds record ${firstNumber} of an idempotent producer`)
+    throw broken(
+      stream,
+      offset,
+      `found record ${firstNumber}, but an idempotent producer's record number must equal its offset`,
+    )
   }
 }
 
@@ -84,12 +90,16 @@ function checkAcknowledged(
     if (baseOffset < from) continue
     const stored = found.get(baseOffset)
     if (stored?.firstNumber !== firstNumber || stored.count !== count) {
-      throw broken(stream, baseOffset, `acknowledged records from ${firstNumber} on are not there`)
+      throw broken(
+        stream,
+        baseOffset,
+        `acknowledged records starting at ${firstNumber} are missing`,
+      )
     }
   }
 }
 
-/** What is gone was beyond the size that stays, or older than the time for which records stay. */
+/** Checks that deleted records exceeded `retention.bytes` or were older than `retention.ms`. */
 function checkRetention(stream: ProduceStream, logStartOffset: number, leftBytes: number): void {
   if (logStartOffset === 0) return
   const [bytes, ms] = [
@@ -100,7 +110,11 @@ function checkRetention(stream: ProduceStream, logStartOffset: number, leftBytes
   const isOld = ms !== undefined && Date.now() - (youngest?.timestamp ?? 0) > ms
   const isBeyondSize = bytes !== undefined && leftBytes >= bytes
   if (!isOld && !isBeyondSize) {
-    throw broken(stream, logStartOffset, `the log begins here too early: ${leftBytes} bytes long`)
+    throw broken(
+      stream,
+      logStartOffset,
+      `retention deleted too much: the log starts here and has ${leftBytes} bytes`,
+    )
   }
 }
 

@@ -29,7 +29,10 @@ const PROTOCOL = 'range'
 const SESSION_MS = 300_000
 const PARTITION = 0
 
-/** A classic group of one member that rejoins and commits, and knows what it was promised. */
+/**
+ * A classic consumer group with one member that rejoins and commits, and remembers what the coordinator
+ * acknowledged.
+ */
 export class GroupWitness {
   readonly failures: string[]
   readonly #group: string
@@ -61,10 +64,12 @@ export class GroupWitness {
     return this.#committed
   }
 
-  /** Rejoins, so that there is a generation that only this run knows. */
+  /** Rejoins, so that each broker run creates a new generation. */
   async rejoin(client: PlainClient): Promise<void> {
     const before = this.#generation
-    const joined = await eventually(`${this.#group} is joined`, () => this.#join(client))
+    const joined = await eventually(`the member has joined ${this.#group}`, () =>
+      this.#join(client),
+    )
     if (joined.generationId <= before) {
       throw new Error(`${this.#group}: generation ${joined.generationId} after ${before}`)
     }
@@ -81,12 +86,12 @@ export class GroupWitness {
         assignments: [syncGroupRequestAssignment({ memberId: this.#memberId, assignment })],
       }),
     )
-    if (errorCode !== ErrorCode.NONE) throw new Error(`SyncGroup answered ${errorCode}`)
+    if (errorCode !== ErrorCode.NONE) throw new Error(`SyncGroup returned error code ${errorCode}`)
     this.#generation = joined.generationId
     this.#assignment = assignment
   }
 
-  /** Commits 0, 1, 2, … one after the other until the connection is gone. */
+  /** Commits offsets 0, 1, 2, … until the connection is lost. */
   async commitUntilLost(client: PlainClient): Promise<void> {
     this.#isRunning = true
     while (this.#isRunning) {
@@ -95,7 +100,7 @@ export class GroupWitness {
       try {
         const errorCode = await this.#commit(client, offset)
         if (errorCode === ErrorCode.NONE) this.#committed = offset
-        else this.#fail(`commit of ${offset} answered ${errorCode}`)
+        else this.#fail(`commit of offset ${offset} returned error code ${errorCode}`)
       } catch (error) {
         const isExpected = error instanceof ClientError && error.code === 'CLIENT_DISCONNECTED'
         if (!isExpected) this.failures.push(String(error))
@@ -104,7 +109,7 @@ export class GroupWitness {
     }
   }
 
-  /** Throws unless generation, member, assignment and commits are as they were promised. */
+  /** Throws unless the generation, member, assignment and committed offset match what was acknowledged. */
   async check(client: PlainClient): Promise<void> {
     const group = await eventually(`${this.#group} is loaded`, async () => {
       const { groups } = await client.ask(
@@ -113,12 +118,14 @@ export class GroupWitness {
       )
       return isLoading(groups[0]?.errorCode) ? undefined : groups[0]
     })
-    if (group?.groupState !== 'Stable') throw this.#broken(`is ${group?.groupState}`)
+    if (group?.groupState !== 'Stable')
+      throw this.#broken(`is in state ${group?.groupState}, expected Stable`)
     const assignment = Buffer.from(group.members[0]?.memberAssignment ?? [])
     if (group.members.length !== 1 || group.members[0]?.memberId !== this.#memberId) {
-      throw this.#broken('has other members')
+      throw this.#broken('has unexpected members')
     }
-    if (!assignment.equals(this.#assignment)) throw this.#broken(`has ${assignment.toString()}`)
+    if (!assignment.equals(this.#assignment))
+      throw this.#broken(`has the wrong assignment: ${assignment.toString()}`)
     await this.#checkGeneration(client)
     await this.#checkCommitted(client)
   }
@@ -134,11 +141,13 @@ export class GroupWitness {
     }
     const [current, next] = answers
     if (current !== ErrorCode.NONE || next !== ErrorCode.ILLEGAL_GENERATION) {
-      throw this.#broken(`heartbeats answer ${answers.join()} around ${this.#generation}`)
+      throw this.#broken(
+        `returned error codes ${answers.join()} to heartbeats for generation ${this.#generation} and the next`,
+      )
     }
   }
 
-  /** The last commit may have been stored without an answer. */
+  /** The last commit may have been stored even though no response arrived. */
   async #checkCommitted(client: PlainClient): Promise<void> {
     const { name, topicId } = this.#topic
     const version = client.connection.versionOf(offsetFetchApi)
@@ -150,7 +159,7 @@ export class GroupWitness {
     const { groups } = await client.ask(offsetFetchApi, offsetFetchRequest({ groups: [wanted] }))
     const stored = Number(groups[0]?.topics[0]?.partitions[0]?.committedOffset ?? -2)
     if (stored !== this.#committed && stored !== this.#sent) {
-      throw this.#broken(`has ${stored} committed, acknowledged was ${this.#committed}`)
+      throw this.#broken(`has committed offset ${stored}, but ${this.#committed} was acknowledged`)
     }
     this.#committed = stored
   }
@@ -169,7 +178,8 @@ export class GroupWitness {
     )
     if (joined.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.#memberId = joined.memberId
     else if (joined.errorCode === ErrorCode.NONE) return joined
-    else if (!isLoading(joined.errorCode)) throw this.#broken(`join answers ${joined.errorCode}`)
+    else if (!isLoading(joined.errorCode))
+      throw this.#broken(`returned error code ${joined.errorCode} to JoinGroup`)
     return undefined
   }
 

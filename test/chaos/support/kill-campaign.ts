@@ -16,25 +16,25 @@ import { PromiseCheck } from './promise-check.ts'
 import { type StorageCounts, type StorageStep, StorageWatch } from './storage-watch.ts'
 import { isCompacted, type TopicPlan } from './stream-shape.ts'
 
-/** When to kill: some time into the load, or the moment such a step is seen after it. */
+/** When to kill the broker: `afterMs` into the load or, if `step` is set, at the first such step after that. */
 export interface KillMoment {
   readonly afterMs: number
   readonly step: StorageStep | undefined
 }
 
-/** One kill, and what it took to come back. */
+/** The result of one kill and the recovery from it. */
 export interface KillReport extends OpenWork {
   readonly acknowledgedRecords: number
   readonly generation: number
   readonly committed: number
   readonly restartMs: number
-  /** What compaction has left out so far, in all partitions. */
+  /** Totals of what compaction has removed so far, over all partitions. */
   readonly compacted: CompactedLog
 }
 
-/** The broker and what is written to it. */
+/** The broker's config overrides and the topics under load. */
 export interface CampaignPlan {
-  /** `key=value` each. */
+  /** Each in the form `key=value`. */
   readonly overrides: readonly string[]
   readonly topics: readonly TopicPlan[]
 }
@@ -46,8 +46,8 @@ const ROLLS_MAX = 50
 const ERROR_LINE = /"level":"(error|fatal)"/
 
 /**
- * A broker process under load that is killed again and again on the same data; what it acknowledged is
- * kept here, in another process.
+ * Repeatedly kills a broker process under load and restarts it on the same data. This process remembers what the
+ * broker acknowledged.
  */
 export class KillCampaign {
   readonly #broker: BrokerProcess
@@ -94,7 +94,7 @@ export class KillCampaign {
     return this.#storage.counts
   }
 
-  /** Load, kill, restart, check. Throws for the first promise that does not hold. */
+  /** Applies load, kills and restarts the broker, and checks it. Throws at the first violated guarantee. */
   async kill({ afterMs, step }: KillMoment): Promise<KillReport> {
     const clients = await this.#connect()
     const [groupClient] = clients
@@ -122,7 +122,7 @@ export class KillCampaign {
     }
   }
 
-  /** Reads everything that is left once more, from the first offset on; how much was acknowledged. */
+  /** Rereads all remaining records from the first offset. Returns the number of acknowledged records. */
   async sweep(): Promise<number> {
     const clients = await this.#connect()
     for (const client of clients) client.close()
@@ -131,7 +131,7 @@ export class KillCampaign {
     return this.#acknowledgedRecords()
   }
 
-  /** Ends after a failure; where the data are that show it. */
+  /** Stops after a failure, keeping the data. Returns the data's path. */
   leave(): Promise<string> {
     this.#storage.close()
     return this.#broker.leave()
@@ -142,7 +142,7 @@ export class KillCampaign {
     await this.#broker.dispose()
   }
 
-  /** One connection for the group, then one for each stream, which goes on over it. */
+  /** Opens one connection for the group, then one for each stream, and resumes the streams. */
   async #connect(): Promise<readonly PlainClient[]> {
     const clients: PlainClient[] = [await PlainClient.open(addressOf(this.#broker))]
     for (const stream of this.#streams) {
@@ -161,11 +161,11 @@ export class KillCampaign {
     )
   }
 
-  /** Every stream has had answers over this connection. */
+  /** Waits until every stream has had a batch acknowledged on its new connection. */
   async #underWay(): Promise<void> {
     const ends = this.#streams.map(({ acknowledgedEnd }) => acknowledgedEnd)
     await eventually(
-      'every stream is under way',
+      'every stream has had a batch acknowledged',
       () =>
         this.#streams.every(({ acknowledgedEnd }, at) => acknowledgedEnd > (ends[at] ?? 0)) ||
         undefined,
@@ -173,8 +173,8 @@ export class KillCampaign {
   }
 
   /**
-   * Stops the broker where it stands, so that what it is killed in can be looked at first. SIGKILL ends
-   * a stopped process too; nothing of it runs in between.
+   * Freezes the broker with SIGSTOP, so that its unfinished work can be inspected before the kill. SIGKILL also
+   * ends a stopped process, which runs no code in between.
    */
   #frozen(): Promise<OpenWork> {
     process.kill(this.#broker.ready.pid, 'SIGSTOP')
@@ -187,8 +187,8 @@ export class KillCampaign {
   }
 
   /**
-   * Frozen between two segments. A new segment may have answered before this process hears of its file;
-   * then the broker goes on to the next one.
+   * Freezes the broker during a segment roll. If records in the new segment were acknowledged before this process
+   * saw its file, resumes the broker and waits for the next roll.
    */
   async #frozenAtRoll(): Promise<OpenWork> {
     for (let roll = 0; roll < ROLLS_MAX; roll++) {
@@ -196,7 +196,7 @@ export class KillCampaign {
       if (atKill.straddlingPartitions > 0) return atKill
       process.kill(this.#broker.ready.pid, 'SIGCONT')
     }
-    throw new Error(`the broker was never caught between two segments in ${ROLLS_MAX} rolls`)
+    throw new Error(`failed to freeze the broker during a segment roll in ${ROLLS_MAX} attempts`)
   }
 
   get #directory(): string {
@@ -209,7 +209,7 @@ export class KillCampaign {
       const compacted = await this.#promises.run(client)
       await this.#group.check(client)
       const failures = [...this.#streams, this.#group].flatMap((part) => part.failures)
-      // What was read in time may be of a partition that was given up meanwhile.
+      // Check the log too: a partition may have gone offline after it was read successfully.
       const errors = this.#broker.stderr.split('\n').filter((line) => ERROR_LINE.test(line))
       if (failures.length + errors.length > 0) throw new Error([...failures, ...errors].join('; '))
       return compacted
@@ -224,10 +224,10 @@ function addressOf(broker: BrokerProcess): { host: string; port: number } {
   return { host, port: Number(port) }
 }
 
-/** The groups' topic is made when somebody asks for a coordinator. */
+/** Waits for the group coordinator. The first FindCoordinator request creates `__consumer_offsets`. */
 function coordinator(client: PlainClient): Promise<FindCoordinatorResponse> {
   const request = findCoordinatorRequest({ coordinatorKeys: [GROUP] })
-  return eventually('there is a coordinator', async () => {
+  return eventually('the group coordinator is available', async () => {
     const found = await client.ask(findCoordinatorApi, request)
     return found.coordinators[0]?.errorCode === ErrorCode.NONE ? found : undefined
   })

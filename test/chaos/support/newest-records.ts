@@ -2,18 +2,18 @@ import type { NumberedBatch, StoredBatch } from './numbered-records.ts'
 import type { ProduceStream } from './produce-stream.ts'
 import { keyOf } from './record-content.ts'
 
-/** The last thing that was written under a key. */
+/** The latest record written for a key. */
 export interface NewestRecord {
   readonly offset: number
   readonly number: number
   readonly timestamp: number
 }
 
-/** What a compacted partition has to hold, as far as its producer knows. */
+/** The records that a compacted partition must contain, as far as its producer knows. */
 export class NewestRecords {
   readonly byKey: Map<number, NewestRecord>
   readonly #stream: ProduceStream
-  /** Of the acknowledged batches. */
+  /** Number of acknowledged batches that have been applied. */
   #taken: number
   #endOffset: number
 
@@ -25,9 +25,8 @@ export class NewestRecords {
   }
 
   /**
-   * Takes in all that lies below the end of a log that was just recovered: what was acknowledged, and of
-   * what never got its answer the first batches, for a log keeps the order. Throws when that does not
-   * make up the whole log.
+   * Applies all batches below the end offset of a recovered log: the acknowledged ones, then as many unacknowledged
+   * ones as fit, in send order. Throws if they do not add up to the whole log.
    */
   learn(logEndOffset: number): void {
     const { acknowledged, unanswered, name } = this.#stream
@@ -36,15 +35,15 @@ export class NewestRecords {
       if (this.#endOffset < logEndOffset) this.#take({ ...batch, baseOffset: this.#endOffset })
     }
     if (this.#endOffset !== logEndOffset) {
-      throw new Error(`${name} ends at ${logEndOffset}, not at ${this.#endOffset}`)
+      throw new Error(`${name} ends at offset ${logEndOffset}, expected ${this.#endOffset}`)
     }
   }
 
   #take(batch: StoredBatch): void {
-    // An idempotent producer got the answer the second time.
+    // Already applied: an idempotent producer's retry was acknowledged.
     if (batch.baseOffset < this.#endOffset) return
     if (batch.baseOffset > this.#endOffset) {
-      throw new Error(`${this.#stream.name}: nobody wrote what is at ${this.#endOffset}`)
+      throw new Error(`${this.#stream.name}: no known batch accounts for offset ${this.#endOffset}`)
     }
     this.#note(batch, batch.baseOffset)
     this.#endOffset += batch.count

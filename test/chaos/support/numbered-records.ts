@@ -11,13 +11,13 @@ import {
 import { firstPlainNumber, keyedRecord, plainRecord } from './record-content.ts'
 import { isCompacted, type StreamShape } from './stream-shape.ts'
 
-/** Who wrote, if it is an idempotent producer; sequences are the records' numbers. */
+/** The identity of an idempotent producer. Record numbers serve as its sequence numbers. */
 export interface ProducerIdentity {
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-/** Records of one stream, numbered one after the other, and all of one moment. */
+/** Consecutively numbered records of one stream, all with the same timestamp. */
 export interface NumberedBatch {
   readonly firstNumber: number
   readonly count: number
@@ -30,7 +30,7 @@ export interface StoredBatch extends NumberedBatch {
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
 
-/** A batch whose records say which stream they belong to and which number they have in it. */
+/** Builds a batch whose records contain their stream and their number in it. */
 export function numberedBatch(
   shape: StreamShape,
   { firstNumber, count, timestamp }: NumberedBatch,
@@ -45,7 +45,7 @@ export function numberedBatch(
   return buildBatch(tools, { codec, ...fields }, records)
 }
 
-/** The batches in what a fetch brought, each with a cursor before its records; throws for a wrong CRC. */
+/** Yields the fetched batches, each with a cursor positioned before its first record. Throws on a CRC mismatch. */
 export function* openBatches(
   bytes: Uint8Array,
 ): Generator<{ readonly batch: BatchView; readonly cursor: RecordCursor }, void> {
@@ -57,7 +57,10 @@ export function* openBatches(
   }
 }
 
-/** Of a topic that keeps all records; throws for a foreign record or a lost number as well. */
+/**
+ * Yields the fetched batches of a non-compacted topic. Also throws on a record of another stream or a gap in the
+ * numbers.
+ */
 export function* storedBatches(stream: number, bytes: Uint8Array): Generator<StoredBatch, void> {
   for (const { batch, cursor } of openBatches(bytes)) {
     const { baseOffset, recordsCount: count, maxTimestamp: timestamp } = batch

@@ -2,19 +2,19 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ProduceStream } from './produce-stream.ts'
 
-/** What a broker is killed in. */
+/** The work that a broker had not finished when it was killed. */
 export interface OpenWork {
-  /** Records sent and not answered when the signal left. */
+  /** Records that were sent but not acknowledged when the signal was sent. */
   readonly unacknowledgedRecords: number
   /** Partitions whose newest segment begins with records that were not acknowledged at the kill. */
   readonly straddlingPartitions: number
-  /** Partitions with segments that compaction has written and not quite put in their place. */
+  /** Partitions with cleaned segments that compaction has not yet swapped in. */
   readonly cleanedPartitions: number
-  /** Partitions with segments that were taken out and not removed yet. */
+  /** Partitions with segments that are marked for deletion but not yet removed. */
   readonly deletingPartitions: number
 }
 
-/** Of a broker that stands still: as its producers and the names of its files tell. */
+/** Determines the unfinished work of a frozen broker from its producers' state and its file names. */
 export async function openWorkOf(
   streams: readonly ProduceStream[],
   directory: string,

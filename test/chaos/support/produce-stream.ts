@@ -10,20 +10,23 @@ import {
 import type { StreamShape } from './stream-shape.ts'
 
 const BATCH_RECORDS = 250
-/** What a broker reads ahead on one connection; and what it knows again of an idempotent producer. */
+/**
+ * Maximum batches in flight: the number of requests a broker reads ahead on one connection or, for an idempotent
+ * producer, the number of batches it can deduplicate.
+ */
 const IN_FLIGHT_MAX = 8
 const IN_FLIGHT_IDEMPOTENT_MAX = 5
 
 /**
- * One pipelining producer to one partition, which keeps what was acknowledged. After its connection
- * broke it goes on over the next one: an idempotent producer sends again what had no answer, with the
- * same sequences; any other forgets it.
+ * A pipelining producer for one partition that remembers what was acknowledged. After a disconnect it resumes on a
+ * new connection: an idempotent producer resends unacknowledged batches with the same sequence numbers, and any
+ * other producer drops them.
  */
 export class ProduceStream {
   readonly shape: StreamShape
-  /** Everything that was ever acknowledged, in order. */
+  /** All acknowledged batches, in order. */
   readonly acknowledged: StoredBatch[]
-  /** Answers that a producer must not get. */
+  /** Descriptions of unexpected responses and errors. */
   readonly failures: string[]
   readonly #inFlight: NumberedBatch[]
   #identity: ProducerIdentity | undefined
@@ -54,7 +57,7 @@ export class ProduceStream {
     return last === undefined ? 0 : last.baseOffset + last.count
   }
 
-  /** Sent, in order, and not answered yet, or never. */
+  /** Batches that were sent but have no response, in order. */
   get unanswered(): readonly NumberedBatch[] {
     return this.#inFlight
   }
@@ -63,12 +66,15 @@ export class ProduceStream {
     return this.#inFlight.reduce((sum, { count }) => sum + count, 0)
   }
 
-  /** Numbers of all records so far, acknowledged or not. */
+  /** Number of records sent so far, acknowledged or not. */
   get recordsNumbered(): number {
     return this.#nextNumber
   }
 
-  /** Takes the next connection; what an idempotent producer has open is sent again and answered. */
+  /**
+   * Continues on a new connection. An idempotent producer resends its unacknowledged batches and waits for the
+   * responses.
+   */
   async resume(client: PlainClient): Promise<void> {
     this.#client = client
     this.#sent = []
@@ -79,7 +85,8 @@ export class ProduceStream {
     this.#identity ??= await newIdentity(client)
     for (const batch of this.#inFlight) this.#send(client, batch)
     await Promise.all(this.#sent)
-    if (this.#inFlight.length > 0) this.failures.push(`${this.name}: not answered the second time`)
+    if (this.#inFlight.length > 0)
+      this.failures.push(`${this.name}: resent batches were not acknowledged`)
   }
 
   start(): void {
@@ -87,7 +94,7 @@ export class ProduceStream {
     this.#pump()
   }
 
-  /** Resolves once nothing more can come, for the connection is gone or all is answered. */
+  /** Resolves once all responses have arrived or the connection is lost. */
   async stop(): Promise<void> {
     this.#isRunning = false
     await Promise.all(this.#sent)
@@ -118,11 +125,13 @@ export class ProduceStream {
   #onAnswer(batch: NumberedBatch, errorCode: number, baseOffset: number): void {
     if (errorCode !== ErrorCode.NONE) {
       this.#isRunning = false
-      this.failures.push(`${this.name}: record ${batch.firstNumber} answered with ${errorCode}`)
+      this.failures.push(
+        `${this.name}: record ${batch.firstNumber} failed with error code ${errorCode}`,
+      )
       return
     }
     if (this.#inFlight.shift() !== batch) {
-      this.failures.push(`${this.name}: record ${batch.firstNumber} answered out of order`)
+      this.failures.push(`${this.name}: record ${batch.firstNumber} was acknowledged out of order`)
     }
     this.acknowledged.push({ ...batch, baseOffset })
     const { restMs } = this.shape
@@ -144,6 +153,7 @@ async function newIdentity(client: PlainClient): Promise<ProducerIdentity> {
     producerEpoch: -1,
   })
   const { errorCode, producerId, producerEpoch } = await client.ask(initProducerIdApi, request)
-  if (errorCode !== ErrorCode.NONE) throw new Error(`InitProducerId answered ${errorCode}`)
+  if (errorCode !== ErrorCode.NONE)
+    throw new Error(`InitProducerId returned error code ${errorCode}`)
   return { producerId, producerEpoch }
 }

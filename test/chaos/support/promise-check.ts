@@ -5,12 +5,12 @@ import { NewestRecords } from './newest-records.ts'
 import type { ProduceStream } from './produce-stream.ts'
 import { isCompacted } from './stream-shape.ts'
 
-/** Holds a broker that was started again to what it promised its producers before. */
+/** Checks that a restarted broker still has what it acknowledged to its producers. */
 export class PromiseCheck {
   readonly #streams: readonly ProduceStream[]
-  /** Of topics that keep all records. */
+  /** Check positions of non-compacted topics. */
   readonly #checked: Map<ProduceStream, CheckedTo>
-  /** Of compacted ones. */
+  /** Expected records of compacted topics. */
   readonly #newest: Map<ProduceStream, NewestRecords>
 
   constructor(streams: readonly ProduceStream[]) {
@@ -19,7 +19,7 @@ export class PromiseCheck {
     this.#newest = new Map()
   }
 
-  /** Throws for the first promise that does not hold. What compaction has left out so far, in all. */
+  /** Throws at the first violated guarantee. Returns the totals of what compaction has removed so far. */
   async run(client: PlainClient): Promise<CompactedLog> {
     let [compactedRecords, forgottenKeys] = [0, 0]
     for (const stream of this.#streams) {
@@ -36,7 +36,7 @@ export class PromiseCheck {
     return { compactedRecords, forgottenKeys }
   }
 
-  /** The next run begins at the first offsets again. */
+  /** Makes the next run start from the first offsets. */
   fromStart(): this {
     this.#checked.clear()
     return this

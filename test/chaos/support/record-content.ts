@@ -4,13 +4,13 @@ const VALUE_BYTES = 100
 const NUMBER_AT = 4
 const NUMBER_HEADER = Buffer.from('number')
 
-/** Most records are of keys that come again and again; the newest ones of the others stay for long. */
+/** Most records use a small set of hot keys. The latest records of the other keys survive for a long time. */
 const OFTEN_KEYS = 500
 const SELDOM_KEYS = 20_000
 const SELDOM_EVERY = 8
 const TOMBSTONE_EVERY = 10
 
-/** A whole number below `below` that hangs on a record's number alone; another one for each salt. */
+/** Hashes a record number and a salt to an integer less than `below`. */
 function drawn(number: number, salt: number, below: number): number {
   let hash = Math.imul(number + 1, 0x9e3779b1) ^ Math.imul(salt, 0x27d4eb2f)
   hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)
@@ -18,7 +18,7 @@ function drawn(number: number, salt: number, below: number): number {
   return ((hash ^ (hash >>> 16)) >>> 0) % below
 }
 
-/** Which key a record of a compacted topic has. */
+/** Returns the key of a record in a compacted topic. */
 export function keyOf(number: number): number {
   return drawn(number, 1, SELDOM_EVERY) === 0
     ? OFTEN_KEYS + drawn(number, 2, SELDOM_KEYS)
@@ -27,7 +27,7 @@ export function keyOf(number: number): number {
 
 export const isTombstone = (number: number): boolean => drawn(number, 4, TOMBSTONE_EVERY) === 0
 
-/** Says which stream a record belongs to, and which number it has in it. */
+/** Builds a value that contains the record's stream and its number in that stream. */
 function valueOf(stream: number, number: number): Buffer {
   const value = Buffer.alloc(VALUE_BYTES, stream)
   value.writeUInt32BE(stream, 0)
@@ -39,14 +39,14 @@ export function plainRecord(stream: number, number: number, timestamp: number): 
   return { key: null, value: valueOf(stream, number), timestamp }
 }
 
-/** For a compacted topic. A tombstone has its number too. */
+/** Builds a record for a compacted topic. A header holds the number, so that tombstones have one too. */
 export function keyedRecord(stream: number, number: number, timestamp: number): NewRecord {
   const headers = [{ key: NUMBER_HEADER, value: Buffer.from(String(number)) }]
   const value = isTombstone(number) ? null : valueOf(stream, number)
   return { key: Buffer.from(String(keyOf(number))), value, timestamp, headers }
 }
 
-/** Number of the first record under a cursor; throws where one is foreign, or a number is lost. */
+/** Returns the number of the cursor's first record. Throws on a record of another stream or a gap in the numbers. */
 export function firstPlainNumber(cursor: RecordCursor, stream: number): number {
   let first = -1
   while (cursor.next()) {
@@ -54,18 +54,18 @@ export function firstPlainNumber(cursor: RecordCursor, stream: number): number {
     const number = value.readDoubleBE(NUMBER_AT)
     if (first < 0) first = number - cursor.offsetDelta
     if (value.readUInt32BE(0) !== stream || number !== first + cursor.offsetDelta) {
-      throw new Error(`offset ${cursor.offset}: not record ${first + cursor.offsetDelta}`)
+      throw new Error(`offset ${cursor.offset}: expected record ${first + cursor.offsetDelta}`)
     }
   }
   return first
 }
 
-/** The number of the record under a cursor; throws unless all of it is as it was sent. */
+/** Returns the number of the cursor's current record. Throws if its key or value differs from what was sent. */
 export function keyedNumber(cursor: RecordCursor, stream: number): number {
   const number = Number(Buffer.from(cursor.headers[0]?.value ?? []).toString())
   const { key, value } = keyedRecord(stream, number, 0)
   if (!isSame(key, cursor.key) || !isSame(value, cursor.value)) {
-    throw new Error(`offset ${cursor.offset}: not record ${number}`)
+    throw new Error(`offset ${cursor.offset}: key or value does not match record ${number}`)
   }
   return number
 }

@@ -1,15 +1,15 @@
 import { watch, type FSWatcher } from 'node:fs'
 import { basename } from 'node:path'
 
-/** What goes on in the folder of a partition, as the names of its files tell. */
+/** A storage event in a partition directory, detected from file names. */
 export type StorageStep = 'roll' | 'cleaning' | 'swap' | 'retention'
 
-/** How often it has happened. */
+/** Number of storage events seen so far. */
 export interface StorageCounts {
   readonly rolls: number
-  /** Segments that compaction has put in the place of others. */
+  /** Segments that compaction has swapped in. */
   readonly cleanedSegments: number
-  /** Segments that retention took away. */
+  /** Segments deleted by retention. */
   readonly deletedSegments: number
 }
 
@@ -18,14 +18,14 @@ export interface WatchedFolder {
   readonly isCompacted: boolean
 }
 
-/** Each pass of retention syncs what it deletes from: on a slow disk that takes a while. */
+/** Each retention pass syncs the directories it deletes from, which takes a while on a slow disk. */
 const STEP_MS_MAX = 60_000
 const DIGITS = 20
 
-/** Follows the files of partitions while a broker, and its successors, work on them. */
+/** Watches the files of partitions, across broker restarts. */
 export class StorageWatch {
   readonly #watchers: readonly FSWatcher[]
-  /** Base offset of the newest segment, by folder. */
+  /** Base offset of the newest segment, by directory. */
   readonly #newest: Map<string, number>
   readonly #deleted: Set<string>
   #rolls: number
@@ -45,7 +45,7 @@ export class StorageWatch {
     )
   }
 
-  /** Of a replacement both ends are seen: the name `.swap` comes, and it goes. */
+  /** Each swap causes two events: the `.swap` name appears, then disappears. */
   get counts(): StorageCounts {
     return {
       rolls: this.#rolls,
@@ -54,7 +54,7 @@ export class StorageWatch {
     }
   }
 
-  /** Resolves in the turn in which the next such step of any partition is seen. One at a time. */
+  /** Resolves in the event loop turn in which `step` is next seen in any partition. Supports one waiter at a time. */
   next(step: StorageStep): Promise<void> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(

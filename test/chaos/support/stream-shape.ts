@@ -1,20 +1,20 @@
 import type { TopicName } from '../../support/plain-client.ts'
 
-/** A topic under load: how it is written to, and what its configs promise. */
+/** A topic under load: its producer settings and topic configs. */
 export interface TopicPlan {
   readonly name: string
   readonly acks: 1 | -1
   readonly isIdempotent: boolean
-  /** Pause after as many batches as may be under way at once; none by default. */
+  /** Pause after each full window of in-flight batches. Default: no pause. */
   readonly restMs?: number
-  /** What its producers compress with; nothing by default. */
+  /** The producers' compression codec. Default: none. */
   readonly codec?: number
   readonly configs: Readonly<Record<string, string>>
 }
 
-/** Who writes to one partition of it. */
+/** The settings of the producer for one partition of a topic. */
 export interface StreamShape extends TopicPlan {
-  /** Tells the streams apart in what is stored. */
+  /** Identifies the stream in stored records. */
   readonly stream: number
   readonly topic: TopicName
   readonly partition: number
@@ -24,7 +24,7 @@ export function isCompacted({ configs }: TopicPlan): boolean {
   return configs['cleanup.policy']?.includes('compact') === true
 }
 
-/** Undefined where the topic does not say it: the defaults let nothing go within hours. */
+/** Returns a retention config of the topic, or undefined if it is not set. The defaults delete nothing for hours. */
 export function limitOf(
   { configs }: TopicPlan,
   name: 'retention.bytes' | 'retention.ms' | 'delete.retention.ms',

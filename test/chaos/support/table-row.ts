@@ -1,4 +1,4 @@
-/** Name and width of each column; 0 for the last one, which may be as long as it is. */
+/** Name and width of each column. A width of 0 leaves the last column unpadded. */
 export type Columns = readonly (readonly [name: string, width: number])[]
 
 export function tableRow(columns: Columns, cells: readonly (string | number)[]): string {
