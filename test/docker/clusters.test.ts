@@ -1,6 +1,6 @@
 /**
- * `pnpm docker:test`: the clusters of `docker/` as people start, hurt and stop them. The tests of a file
- * follow each other as its cluster's life does. Skipped by name where no docker daemon answers.
+ * `pnpm docker:test`: starts, disrupts and stops the Compose clusters in `docker/` as a user would. The tests of
+ * each cluster depend on their order. They are skipped, with the reason, if no Docker daemon is available.
  */
 import type { ChildProcess } from 'node:child_process'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
@@ -38,7 +38,7 @@ describe.each([
 
   const samsa = (...words: readonly string[]): Promise<string> =>
     cluster.compose('exec', '--no-TTY', first, 'samsa', ...words)
-  /** The command fails for as long as anything is amiss: a replica that is behind, a broker that is away. */
+  /** `samsa status` fails while anything is wrong, such as a lagging replica or an offline broker. */
   const isWell = (): Promise<void> =>
     expect.poll(() => samsa('status').catch(String), { interval: 500 }).toMatch(/^status +healthy/)
 
@@ -54,15 +54,15 @@ describe.each([
 
   beforeEach(({ skip }) => skip(reason !== undefined, reason))
 
-  test('nodes that wait for each other complain of nothing', async () => {
+  test('nodes log no warnings while they wait for each other', async () => {
     const log = await cluster.compose('logs', '--no-log-prefix')
     expect(log.match(/"msg":"ready"/g)).toHaveLength(brokers.length + controllers.length)
-    // Whoever waits for ten seconds says so: a busy machine may need them.
-    const usual = /"level":"info"|waiting for the metadata quorum/
+    // A node logs this after waiting ten seconds, which can happen on a busy machine.
+    const usual = /"level":"info"|waiting for the metadata quorum: /
     expect(log.split('\n').filter((line) => !usual.test(line))).toEqual([])
   })
 
-  test('clients of the host and of the network produce and consume', async () => {
+  test('clients on the host and in the Docker network produce and consume', async () => {
     await cluster.onHost(['send', 'greetings', 'from the host'])
     await cluster.inNetwork(['send', 'greetings', 'from the network'])
     const both = 'from the host\nfrom the network'
@@ -70,31 +70,31 @@ describe.each([
     expect(await cluster.inNetwork(['read', 'greetings', '2'])).toBe(both)
   })
 
-  test('everything has three copies', async () => {
+  test('all topics have three replicas', async () => {
     await isWell()
     for (const topic of ['greetings', '__consumer_offsets']) {
       expect(await samsa('topic', 'describe', topic)).toContain('with 3 replicas each')
     }
   })
 
-  test('a broker is killed under a producer, and comes back', async () => {
+  test('no records are lost when a broker is killed during produce and restarted', async () => {
     await samsa('topic', 'create', 'numbers', '--partitions', '3')
     let producer: ChildProcess | undefined
     const counting = cluster.onHost(['count', 'numbers'], (process) => (producer = process))
     await cluster.onHost(['read', 'numbers', '1'])
     await cluster.compose('kill', second)
     await expect.poll(() => samsa('status').catch(String)).toContain('is offline')
-    // One in three goes to a partition that the killed broker led: this ends once another leads it.
+    // A third of the records go to the killed broker's partition, so the producer finishes only after failover.
     producer!.stdin!.end()
     const count = Number(await counting)
     await cluster.compose('up', '--detach', '--wait')
     await isWell()
-    // A producer that is not idempotent repeats what it has no answer for.
+    // A non-idempotent producer may duplicate unacknowledged records.
     const values = new Set((await samsa('consume', 'numbers', '--exit')).split('\n'))
     expect(values.size).toBe(count)
   })
 
-  test('the cluster stops cleanly and in time, and has its data when it is started again', async () => {
+  test('the cluster stops cleanly and in time, and keeps its data after a restart', async () => {
     const fromMs = performance.now()
     await cluster.compose('stop')
     expect(performance.now() - fromMs).toBeLessThan(STOP_MS_MAX)

@@ -1,6 +1,6 @@
 /**
- * `pnpm docker:test`: the image as people build and run it. One node for all tests, which follow each
- * other as its life does. Skipped by name where no docker daemon answers.
+ * `pnpm docker:test`: builds and runs the image as a user would. All tests share one node and depend on their
+ * order. They are skipped, with the reason, if no Docker daemon is available.
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { freePortPair } from '../support/free-ports.ts'
@@ -32,7 +32,7 @@ afterAll(async () => {
 
 beforeEach(({ skip }) => skip(reason !== undefined, reason))
 
-test('clients of the host and of the network produce and consume', async () => {
+test('clients on the host and in the Docker network produce and consume', async () => {
   await node.onHost(['send', 'greetings', 'from the host'])
   await node.inNetwork(['send', 'greetings', 'from the network'])
   const both = 'from the host\nfrom the network'
@@ -40,39 +40,39 @@ test('clients of the host and of the network produce and consume', async () => {
   expect(await node.inNetwork(['read', 'greetings', '2'])).toBe(both)
 })
 
-test('the broker is not root, and healthy by its own answer', async () => {
+test('the broker does not run as root, and passes its health check', async () => {
   expect(await node.docker('exec', container, 'id', '--user')).toBe('1000')
   const health = await node.docker('inspect', '--format', '{{json .State.Health}}', container)
   expect(JSON.parse(health)).toMatchObject({ Status: 'healthy', FailingStreak: 0 })
   expect(health).toContain('localhost:9092 responded')
 })
 
-test('monitors of the host find the metrics of the node', async () => {
+test('the node’s metrics are reachable from the host', async () => {
   const page = await fetch(`${http}/metrics`)
   expect(await page.text()).toContain('kafka_server_kafkaserver_brokerstate 3\n')
 })
 
-test('a second container on the same volume is refused', async () => {
+test('a second container on the same volume fails to start', async () => {
   const mount = `${node.volume('data')}:/var/lib/kafka/data`
   await expect(node.docker('run', '--rm', '--volume', mount, 'samsa')).rejects.toThrow(
     'another process is using this directory',
   )
 })
 
-test('a killed container that is started again has its data', async () => {
+test('a killed container keeps its data after a restart', async () => {
   await node.compose('kill')
   await node.compose('up', '--detach', '--wait')
   expect(await node.onHost(['read', 'greetings', '2'])).toContain('from the host')
 })
 
-test('a stopped container has stopped cleanly, and in time', async () => {
+test('the container stops cleanly and in time', async () => {
   await node.compose('stop')
   expect(await node.docker('inspect', '--format', '{{.State.ExitCode}}', container)).toBe('0')
   const marker = `${container}:/var/lib/kafka/data/.kafka_cleanshutdown`
   expect(await node.docker('cp', marker, '-')).toContain('brokerEpoch')
 })
 
-test('the variables of a compose file for Apache Kafka’s image start a node', async () => {
+test('a node starts with the environment variables of Apache Kafka’s image', async () => {
   const variables = [
     'CLUSTER_ID=4L6g3nShT-eMCtK--X86sw',
     'KAFKA_NODE_ID=7',

@@ -1,7 +1,7 @@
 /**
- * `node client.ts HOST:PORT[,…] send TOPIC VALUE`, `… read TOPIC COUNT` or `… count TOPIC`: one process on
- * this machine, the same in a container of the nodes' network. Prints what it read, a value a line; `count`
- * sends 1, 2, 3 and so on, each once the one before is acknowledged, until its stdin ends, and prints the last.
+ * `node client.ts HOST:PORT[,…] send TOPIC VALUE`, `… read TOPIC COUNT` or `… count TOPIC`: a client that runs on
+ * the host or in a container on the nodes' network. `read` prints one value per line. `count` sends 1, 2, 3, …,
+ * each after the previous one is acknowledged, until stdin closes, and prints the last number.
  */
 import { Kafka, logLevel } from 'kafkajs'
 
@@ -9,7 +9,7 @@ const [, , brokers = '', action, topic = '', argument = ''] = process.argv
 const kafka = new Kafka({
   brokers: brokers.split(','),
   logLevel: logLevel.NOTHING,
-  // A broker that has died leads until its session is over, after 9 s.
+  // A dead broker remains the leader until its session expires, after 9 s.
   retry: { retries: 60, maxRetryTime: 500 },
 })
 
@@ -37,7 +37,7 @@ async function count(): Promise<void> {
 async function read(): Promise<void> {
   const consumer = kafka.consumer({
     groupId: `reader-${process.pid}-${Date.now()}`,
-    // It ends with its last fetch, which finds nothing.
+    // The consumer exits only after its last, empty fetch returns.
     maxWaitTimeInMs: 100,
   })
   await consumer.connect()

@@ -6,31 +6,31 @@ const root = fileURLToPath(new URL('../../../', import.meta.url))
 const client = fileURLToPath(new URL('client.ts', import.meta.url))
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024
 
-/** Why nothing can be tried here; undefined where it can. */
+/** Returns why Docker cannot be used on this machine, or undefined if it can. */
 export function whyNoDocker(): string | undefined {
   for (const words of [['version'], ['compose', 'version'], ['buildx', 'version']]) {
     const { status, error } = spawnSync('docker', words)
-    if (error !== undefined) return 'there is no docker'
+    if (error !== undefined) return 'docker is not installed'
     if (status !== 0)
-      return `docker ${words.join(' ')} fails: no daemon answers, or a part is missing`
+      return `docker ${words.join(' ')} failed: the daemon is not running or a plugin is missing`
   }
   return undefined
 }
 
 export interface ComposedOptions {
-  /** Below `docker/`. */
+  /** The Compose file, relative to `docker/`. */
   readonly file: string
-  /** Of the project, so that nothing else has its containers, network and volumes. */
+  /** The project name, which isolates its containers, network and volumes. */
   readonly name: string
-  /** What the file leaves open: ports above all. */
+  /** Values for the Compose file's variables, mainly ports. */
   readonly variables: Readonly<Record<string, number>>
-  /** Where clients of this machine begin. */
+  /** Bootstrap servers for clients on the host. */
   readonly onHost: string
-  /** Where clients in the containers' network do. */
+  /** Bootstrap servers for clients in the containers' network. */
   readonly inNetwork: string
 }
 
-/** What a compose file of ours starts. */
+/** A Compose project started from one of the files in `docker/`. */
 export class Composed {
   readonly #options: ComposedOptions
   readonly #env: NodeJS.ProcessEnv
@@ -58,12 +58,12 @@ export class Composed {
     return this.#run('docker', words)
   }
 
-  /** Our client as a process of this machine; with `begun` it can be told to end. */
+  /** Runs the test client on the host. `onSpawn` receives the process, so that the caller can stop it. */
   onHost(words: readonly string[], begun?: (process: ChildProcess) => void): Promise<string> {
     return this.#run(process.execPath, [client, this.#options.onHost, ...words], begun)
   }
 
-  /** Our client in a container beside the nodes. */
+  /** Runs the test client in a container on the nodes' network. */
   inNetwork(words: readonly string[]): Promise<string> {
     const kafkajs = realpathSync(`${root}node_modules/kafkajs`)
     const mounts = [`${client}:/client/client.ts:ro`, `${kafkajs}:/client/node_modules/kafkajs:ro`]
