@@ -1,4 +1,7 @@
-/** Deleted namespaces and claims on a real API server. The operator runs in this process, with a simulated Kafka. */
+/**
+ * Tests deleted namespaces and PVCs on a real API server. The operator runs in this process, with a simulated
+ * Kafka.
+ */
 import { writeFile } from 'node:fs/promises'
 import { createMetrics, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
@@ -22,7 +25,7 @@ const cluster = useCluster({ nodes: 'simulated' })
 const POLL = { interval: 500, timeout: 90_000 }
 const labels = { 'strimzi.io/cluster': 'shop' }
 
-/** Runs the block of a page in docs/operator that contains `words`. */
+/** Runs the code block that contains `marker` from a page in docs/operator. */
 function follow(
   page: string,
   words: string,
@@ -42,7 +45,7 @@ function follow(
   ])
 }
 
-/** A kubeconfig with the rights that `install` has given to the operator in `namespace`. */
+/** Writes a kubeconfig with the RBAC permissions that `install` gave the operator in `namespace`. */
 async function kubeconfigOfOperator(namespace: string): Promise<string> {
   const token = await cluster().kubectl([
     '-n',
@@ -59,7 +62,7 @@ async function kubeconfigOfOperator(namespace: string): Promise<string> {
   return path
 }
 
-/** The cluster `shop` of one node in `namespace`, and an operator that also watches `others`. */
+/** Creates the single-node cluster `shop` in `namespace`, and an operator that also watches `others`. */
 async function createCluster(namespace: string, ...others: string[]) {
   const watched = [namespace, ...others]
   await cluster().install('--namespace', namespace, '--watch', watched.join())
@@ -97,7 +100,7 @@ async function createCluster(namespace: string, ...others: string[]) {
   return { api: admin.api, operatorApi: api, conditions, awaitReady }
 }
 
-test('a cluster is changed and ready after another watched namespace has been deleted', async () => {
+test('a cluster is still reconciled after another watched namespace is deleted', async () => {
   const [namespace, other] = [await cluster().newNamespace('a'), await cluster().newNamespace('b')]
   const { operatorApi, awaitReady } = await createCluster(namespace, other)
   await cluster().kubectl(['delete', 'namespace', other])
@@ -108,7 +111,7 @@ test('a cluster is changed and ready after another watched namespace has been de
   await awaitReady(2)
 })
 
-test("the documented command ends the deletion of the operator's own namespace", async () => {
+test("the documented command unblocks the deletion of the operator's own namespace", async () => {
   const namespace = await cluster().newNamespace('own')
   await cluster().install('--namespace', namespace)
   const topics = ['orders', 'payments'].map((name) => ({
@@ -126,7 +129,7 @@ test("the documented command ends the deletion of the operator's own namespace",
   await expect.poll(state, POLL).toBe('')
 })
 
-test('a deleted claim is a Warning and an Event, and the documented commands keep its volume', async () => {
+test('a deleted PVC causes a Warning condition and an Event, and the documented commands keep its volume', async () => {
   const namespace = await cluster().newNamespace('pruned')
   const { api, conditions, awaitReady } = await createCluster(namespace)
   const claim = { name: 'data-shop-a-0', namespace }

@@ -1,4 +1,4 @@
-/** Others' manifests on a real API server with simulated nodes. The operator runs in this process. */
+/** Applies third-party manifests to a real API server with simulated nodes. The operator runs in this process. */
 import { createMetrics, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { manifestsText } from '@samsa/operator/install'
@@ -15,7 +15,7 @@ import {
 import { beforeAll, test } from 'vitest'
 import { useCluster } from './support/use-cluster.ts'
 
-/** A node takes 110 pods, and those of all examples stay until the end. */
+/** A node holds at most 110 pods, and the pods of all examples remain until the end. */
 const cluster = useCluster({ nodes: 'simulated', count: 6 })
 const reference = process.env['SAMSA_REFERENCE']
 const examples = [
@@ -33,14 +33,14 @@ function expectedOf(example: string): Map<string, string> {
   return new Map(own.map(([key, outcome]) => [key.slice(example.length + 1), outcome]))
 }
 
-test("all of Strimzi's examples that the table has are tried", ({ expect, skip }) => {
+test('every Strimzi example in the table of expected outcomes is tested', ({ expect, skip }) => {
   skip(reference === undefined, 'SAMSA_REFERENCE is not set')
   const tried = examples.flatMap(({ name }) => [...expectedOf(name)])
   expect(tried).toHaveLength(expectedOutcomes().size)
 })
 
 test.concurrent.for(examples.map(({ name, objects }) => [name, objects] as const))(
-  '%s passes strict validation, and its clusters end ready or refused as the table says',
+  '%s passes strict validation, and its clusters become ready or are rejected as expected',
   async ([name, objects], { expect }) => {
     const namespace = await cluster().newNamespace('example')
     const apply = ['apply', '--namespace', namespace, '--validate=strict', '--filename', '-']

@@ -1,4 +1,7 @@
-/** The operator's figures, on real nodes. Each is printed beside its aim; the tests hold it to twice that, for a busy machine. */
+/**
+ * Measures the operator's performance on real nodes. Each result is printed with its target. The tests allow twice
+ * the target, for busy machines.
+ */
 import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
 import { kafkaKind, serviceKind, topicKind } from '@samsa/operator/test-support'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -23,7 +26,7 @@ function metadataOf(name: string, of: string) {
   return { name, namespace, labels: { 'strimzi.io/cluster': of } }
 }
 
-/** A cluster of one node. */
+/** Returns the manifests of a single-node cluster. */
 function manifestsOf(name: string, rest: object = {}): object[] {
   const pool = { replicas: 1, roles: ['controller', 'broker'], storage: { type: 'ephemeral' } }
   const listeners = [{ name: 'plain', port: 9092, type: 'internal', tls: false }]
@@ -86,24 +89,24 @@ test(`${TOPICS} KafkaTopics are Ready soon after the first is applied`, async ()
   await Promise.all(Array.from({ length: 8 }, createNext))
   await untilReady(topicKind, TOPICS)
   const tookMs = performance.now() - startMs
-  print(`${TOPICS} KafkaTopics (aim: 20 s): ${secondsText(tookMs)}`)
+  print(`${TOPICS} KafkaTopics (target: 20 s): ${secondsText(tookMs)}`)
   expect(tookMs).toBeLessThan(40_000)
 })
 
-test(`with ${CLUSTERS} clusters the operator stays small, and notices a change at once`, async () => {
+test(`with ${CLUSTERS} clusters the operator uses little memory and reacts to a change quickly`, async () => {
   const names = Array.from({ length: CLUSTERS - 1 }, (_, index) => `c${index}`)
   await cluster().apply(...names.flatMap((name) => manifestsOf(name)))
   await untilReady(kafkaKind, CLUSTERS)
   const before = await reconciliations()
   await waitUntil(
-    'each cluster has had its periodic pass',
+    'each cluster has had a periodic reconciliation',
     async () => (await reconciliations()) >= before + CLUSTERS,
   )
   const status = await kubectl(`exec ${OPERATOR} -- cat /proc/1/status`)
   const megabytesOf = (field: string): number =>
     Math.round(Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)![1]) * 1.024e-3)
   print(
-    `resident (aim: 80 MB): ${megabytesOf('VmRSS')} MB, of them ${megabytesOf('RssFile')} MB files, mostly Node`,
+    `resident memory (target: 80 MB): ${megabytesOf('VmRSS')} MB, of which ${megabytesOf('RssFile')} MB are file-backed, mostly Node.js`,
   )
 
   const delays: number[] = []
@@ -117,7 +120,7 @@ test(`with ${CLUSTERS} clusters the operator stays small, and notices a change a
     await expect.poll(annotationOf, { interval: 20 }).toBe('yes')
     delays.push(Math.round(performance.now() - startMs))
   }
-  print(`from a change to its effect (aim: 1,000 ms): ${delays.join(', ')} ms`)
+  print(`time from a change to its effect (target: 1,000 ms): ${delays.join(', ')} ms`)
   expect(megabytesOf('VmRSS')).toBeLessThan(160)
   expect(Math.max(...delays)).toBeLessThan(2000)
 })

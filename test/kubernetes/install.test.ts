@@ -1,4 +1,4 @@
-/** `samsa operator install` on a real API server. The operator itself does not run. */
+/** Tests `samsa operator install` on a real API server. The operator itself does not run. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { manifestsText, render } from '@samsa/operator/install'
@@ -78,7 +78,7 @@ beforeEach(async () => {
   await kubectl(`delete crd --selector ${DEFINITIONS}`)
 })
 
-test('over nothing, the kinds are served and a pod of the operator is admitted as restricted', async () => {
+test('a fresh install serves the CRDs, and the operator pod passes the restricted Pod Security level', async () => {
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' }
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE, labels } }
   await kubectl('apply -f -', JSON.stringify(namespace))
@@ -92,7 +92,7 @@ test('over nothing, the kinds are served and a pod of the operator is admitted a
   await kubectl(`-n ${NAMESPACE} rollout status deployment/samsa-cluster-operator --timeout 2m`)
 })
 
-test('the operator has rights where it watches, and no others', async () => {
+test('the operator has RBAC permissions only in the namespaces it watches', async () => {
   await cluster().install('--namespace', NAMESPACE, '--watch', 'default')
   expect(await may('patch kafkas --subresource status')).toBe(true)
   expect(await may('create secrets')).toBe(true)
@@ -102,13 +102,13 @@ test('the operator has rights where it watches, and no others', async () => {
   expect(await may('delete kafkas')).toBe(false)
 })
 
-test('with its rights the operator can make all that is rendered', async () => {
+test('the operator’s RBAC permissions allow it to create every rendered object', async () => {
   await cluster().install('--namespace', NAMESPACE, '--watch', 'default')
   const kafka = { replicas: 3, storage: { type: 'persistent-claim', size: '1Gi' }, listeners }
   const spec = { kafka, entityOperator: { topicOperator: {}, userOperator: {} } }
   const text = manifestOf('v1beta2', 'Kafka', spec)
   const { objects } = render([{ name: 'one', text }], { namespace: 'default', image })
-  // Their owner is not there.
+  // Remove the owner references, because the owner does not exist.
   const unowned = objects.map((one) => ({
     ...one,
     metadata: { ...one.metadata, ownerReferences: undefined },
@@ -118,7 +118,7 @@ test('with its rights the operator can make all that is rendered', async () => {
   await kubectl(`delete --wait=false --as ${OPERATOR} -f -`, manifestsText(unowned))
 })
 
-test('kubectl applies what is printed, also on the side of the client', async () => {
+test('the printed manifests work with client-side kubectl apply', async () => {
   const printed = await runSamsa(['operator', 'install', '--namespace', NAMESPACE])
   await cluster().kubectl(['apply', '-f', '-'], printed)
   await expect.poll(establishedCount).toBe(5)
@@ -129,7 +129,7 @@ test.for([
   ['0.51.0', 'v1beta2'],
   ['1.2.0', 'v1'],
 ] as const)(
-  'over the CRDs of Strimzi %s, resources stay as they are, stored as %s',
+  'installing over the CRDs of Strimzi %s keeps resources unchanged and stored as %s',
   async ([release, version], { skip }) => {
     skip(reference === undefined, 'SAMSA_REFERENCE is not set')
     await installStrimzi(release)
@@ -145,7 +145,7 @@ test.for([
   },
 )
 
-test('a label written through v1 loses nothing that only v1beta2 has', async () => {
+test('labeling a resource through v1 keeps its v1beta2-only fields', async () => {
   await cluster().install('--namespace', NAMESPACE)
   for (const [kind, spec] of Object.entries(oldSpecs)) {
     await create('v1beta2', kind, spec)

@@ -1,4 +1,7 @@
-/** The operator runs in this process, against a real API server with simulated nodes and a simulated Kafka. */
+/**
+ * One operator and its cluster. The operator runs in this process, against a real API server with simulated nodes
+ * and a simulated Kafka.
+ */
 import { createMetrics, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
@@ -54,7 +57,7 @@ afterAll(async () => {
 })
 
 test.for(stories.map((story) => [story.name, story] as const))(
-  'killed before every call, the operator comes to the same end when %s',
+  'an operator killed before every API call reaches the same final state when %s',
   async ([name, story]) => {
     const [calm, { player, operator }] = sides as [Side, Side]
     operator.fate = neverDies

@@ -1,4 +1,4 @@
-/** What docs/operator.md says of getting started, on real nodes. */
+/** Runs the getting-started commands of docs/operator.md on real nodes. */
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -23,18 +23,20 @@ async function type(namespace: string, blocks: readonly string[]): Promise<strin
     .join('')
     .replaceAll(/(-n|--namespace) kafka/g, `$1 ${namespace}`)
     .replaceAll('npx samsa', `"${process.execPath}" "${samsa}"`)
-  // While the Topic Operator runs, which takes the finalizer away.
+  // Delete the topic while the Topic Operator is still running to remove its finalizer.
   const end = `kubectl -n ${namespace} delete kafkatopic orders`
   const variables = [`KUBECONFIG=${cluster().kubeconfig}`, `IMAGE=${image}`]
   return runProgram('env', [...variables, 'bash', '-ec', `cd "${folder}"\n${script}\n${end}`])
 }
 
-test('the commands of the page make a cluster with a topic', async () => {
+test('the documented commands create a cluster with a topic', async () => {
   const namespace = await cluster().newNamespace('page')
   expect(await type(namespace, [install, ...firstCluster])).toMatch(/^hello$/m)
 })
 
-test('Strimzi’s own roles and Deployment do as well, with our image in it', async ({ skip }) => {
+test('the commands also work with Strimzi’s own roles and Deployment and the Samsa image', async ({
+  skip,
+}) => {
   skip(reference === undefined, 'SAMSA_REFERENCE is not set')
   const namespace = await cluster().newNamespace('strimzi')
   await cluster().define()

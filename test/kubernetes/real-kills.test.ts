@@ -1,4 +1,4 @@
-/** Two clusters on real nodes live through the same stories. The operator of one is killed ten times. */
+/** One of two operators that run the same scenarios on real nodes. One of them is killed ten times. */
 import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
 import {
   expectedRestarts,
@@ -21,7 +21,10 @@ interface Side {
 }
 
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
-/** For the first stories in their order: ten in all. Most are before writes, which are rare and leave work half done. */
+/**
+ * The kinds of API calls before which the operator is killed in each of the first scenarios, ten in total. Most are
+ * writes, which are rare and leave work half done.
+ */
 const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'read'],
   ['read'],
@@ -31,7 +34,10 @@ const KILLS: readonly (readonly CallKind[])[] = [
   ['write'],
   ['write', 'write', 'read'],
 ]
-/** Of the calm operator's calls: how often a pass is woken varies, and a chosen call has to come. */
+/**
+ * Kill points are chosen within this share of the undisturbed operator's calls. The number of calls varies, and a
+ * chosen call must occur.
+ */
 const CERTAIN_SHARE = 0.75
 const cluster = useCluster({ nodes: 'real' })
 const sides: Side[] = []
@@ -51,7 +57,8 @@ beforeAll(async () => {
   kube = await openKubeApi({ kubeconfig: cluster().kubeconfig })
   sides.push(await sideOf('calm', kube))
   sides.push(await sideOf('killed', kube))
-  for (const { player } of sides) await player.stage.until('the operator runs', async () => true)
+  for (const { player } of sides)
+    await player.stage.until('the operator is running', async () => true)
 })
 
 afterAll(async () => {
@@ -60,7 +67,7 @@ afterAll(async () => {
 })
 
 test.for(stories.slice(0, KILLS.length).map((story, at) => [story.name, story, at] as const))(
-  'after SIGKILL at seeded calls, the operator comes to the same end when %s',
+  'after SIGKILL at seeded API calls, the operator reaches the same final state when %s',
   async ([name, story, at]) => {
     const [calm, { player, operator }] = sides as [Side, Side]
     operator.fatalCalls.clear()

@@ -1,4 +1,7 @@
-/** Strimzi's own example on real nodes, with the operator in its pod. Each test makes what it needs and is not there. */
+/**
+ * Runs Strimzi's example on real nodes, with the operator in its pod. Each test creates the prerequisites that do
+ * not exist yet.
+ */
 import { join } from 'node:path'
 import { Admin, valueOf } from '@samsa/client'
 import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
@@ -73,7 +76,7 @@ const example = once(async () => {
   stage = { api: kube.api, namespace, until: waitUntil, valuesOf: askBrokers }
   await cluster().install('--namespace', namespace)
   await kubectl('rollout status deployment/samsa-cluster-operator --timeout 2m')
-  await timed('from apply to Ready (aim: 15 s)', async () => {
+  await timed('from apply to Ready (target: 15 s)', async () => {
     await kubectl('apply -f', join(reference!, EXAMPLE))
     await awaitOrder(stage, 'the example is Ready', async () => true)
   })
@@ -87,12 +90,12 @@ const securedExample = once(async () => {
     { name: 'tls', port: 9093, type: 'internal', ...mutual },
     { name: 'outside', port: 9094, type: 'nodeport', ...mutual },
   ]
-  // Over `plain`, stories ask each broker for its config.
+  // The scenarios read each broker's config anonymously over the `plain` listener.
   const authorization = { type: 'simple', superUsers: ['ANONYMOUS'] }
-  // Only a full pass finds what was changed in Kafka, and by default one comes every two minutes.
+  // Only a full reconciliation detects changes made directly in Kafka, and by default it runs every two minutes.
   const entityOperator = { topicOperator: { reconciliationIntervalMs: 10_000 } }
   const patch = JSON.stringify({ spec: { kafka: { listeners, authorization }, entityOperator } })
-  await timed('a node port, mutual TLS and authorization', async () => {
+  await timed('adding a node port, mutual TLS and authorization', async () => {
     await kubectl(`patch kafka ${CLUSTER} --type merge --patch`, patch)
     await awaitOrder(stage, 'the listeners are changed', async () => true)
   })
@@ -101,7 +104,7 @@ const securedExample = once(async () => {
       resource: { type, name: `${USER}-`, patternType: 'prefix' },
       operations: ['All'],
     })),
-    // To place partitions, and to look at the quorum and the log directories.
+    // Needed to reassign partitions and to describe the quorum and the log directories.
     { resource: { type: 'cluster' }, operations: ['Alter', 'Describe'] },
   ]
   const rights = { authentication: { type: 'tls' }, authorization: { type: 'simple', acls } }
@@ -110,11 +113,11 @@ const securedExample = once(async () => {
   admin = new Admin(outside.options)
 })
 
-/** On a new topic, through the node port. Resolves to the restarts of nodes. */
+/** Runs `act` with client load on a new topic through the node port. Returns the node restarts that occurred. */
 async function underLoad(act: (topic: string) => Promise<unknown>): Promise<object> {
   await securedExample()
   const topic = `${USER}-load-${++loads}`
-  // On the first three brokers, whatever others there are.
+  // Use only the first three brokers, even if there are more.
   const assignment = Array.from({ length: PARTITIONS }, (_, at) =>
     [at, at + 1, at + 2].map((id) => id % 3),
   )
@@ -147,7 +150,7 @@ async function topicConfig(name: string, key: string): Promise<string | null | u
   return valueOf(outcome!).find((entry) => entry.name === key)?.value
 }
 
-/** Puts a replica of each partition on one of `brokers`, in the place of its first. */
+/** Reassigns the first replica of each partition to one of `brokers`. */
 async function spreadOnto(topic: string, brokers: readonly number[]): Promise<void> {
   const served = async (): Promise<number[]> =>
     (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId)
@@ -178,12 +181,12 @@ beforeEach(({ skip }) => skip(reference === undefined, 'SAMSA_REFERENCE is not s
 afterAll(async () => {
   if (outside !== undefined) admin.close()
   outside?.close()
-  // Once the Topic Operator is gone, the finalizers of its topics would keep the namespace.
+  // Delete the topics first: without the Topic Operator, their finalizers would block the namespace's deletion.
   if (kube !== undefined) await kubectl('delete kafkatopics --all --timeout 1m')
   kube?.close()
 })
 
-test("Strimzi's example becomes Ready, and nothing runs as root or can write to its image", async () => {
+test("Strimzi's example becomes Ready, and all containers are non-root with a read-only root file system", async () => {
   await example()
   const { items } = await cluster().get<{ items: Pod[] }>('pods', '--namespace', stage.namespace)
   expect(items).toHaveLength(5)
@@ -196,26 +199,26 @@ test("Strimzi's example becomes Ready, and nothing runs as root or can write to 
   }
 })
 
-test('with a KafkaUser, a client outside and one inside read what the other writes, within its rights', async () => {
+test('clients inside and outside Kubernetes exchange records as a KafkaUser, limited by its ACLs', async () => {
   await underLoad(async (topic) => {
     const script = `samsa consume ${topic} --partition 0 --count 3 | samsa produce ${USER}-copy
       samsa consume ${USER}-copy --exit
-      samsa produce forbidden /etc/hostname 2>/dev/null || echo refused`
+      samsa produce forbidden /etc/hostname 2>/dev/null || echo rejected`
     await applyReady('KafkaTopic', `${USER}-copy`, { partitions: 1 })
     await cluster().apply(clientPod(stage.namespace, 'inside', USER, script))
     const phase = (): Promise<string> => kubectl('get pod inside --output jsonpath={.status.phase}')
     await expect.poll(phase, PATIENT).toMatch(/Succeeded|Failed/)
-    expect(await kubectl('logs inside')).toBe('0\n6\n12\nrefused')
+    expect(await kubectl('logs inside')).toBe('0\n6\n12\nrejected')
     expect(await admin.endOffset({ topic: `${USER}-copy`, partition: 0 })).toBe(3)
   })
 })
 
-test('under load, a topic follows its resource, and what is changed in Kafka is put back', async () => {
+test('under load, a topic follows its KafkaTopic, and direct changes in Kafka are reverted', async () => {
   const key = 'retention.ms'
   const restarts = await underLoad(async (name) => {
     const retention = (): Promise<unknown> => topicConfig(name, key)
     await applyReady('KafkaTopic', name, { partitions: PARTITIONS, config: { [key]: 3_600_000 } })
-    await timed('a topic is changed in its resource', async () => {
+    await timed('applying a KafkaTopic change', async () => {
       const spec = { partitions: PARTITIONS + 2, config: { [key]: 7_200_000 } }
       await applyReady('KafkaTopic', name, spec)
       await expect.poll(retention, PATIENT).toBe('7200000')
@@ -226,8 +229,8 @@ test('under load, a topic follows its resource, and what is changed in Kafka is 
     const set = { [key]: '86400000' }
     valueOf((await admin.alterConfigs([{ type: 'topic', name, set }]))[0]!)
     await expect.poll(retention, PATIENT).toBe(set[key])
-    await timed('a topic that was changed in Kafka is put back (with a full pass every 10 s)', () =>
-      waitUntil('the topic is put back', async () => (await retention()) === '7200000'),
+    await timed('reverting a direct topic change (with a full reconciliation every 10 s)', () =>
+      waitUntil('the topic change is reverted', async () => (await retention()) === '7200000'),
     )
   })
   expect(restarts).toEqual({})
@@ -238,11 +241,11 @@ test('under load, a dynamic config reaches every broker without a restart', asyn
 })
 
 test('under load, a static config restarts each node once', async () => {
-  const restarts = await underLoad(() => play(staticConfig, ' (aim: 30 s)'))
+  const restarts = await underLoad(() => play(staticConfig, ' (target: 30 s)'))
   expect(restarts).toEqual(expectedRestarts(staticConfig))
 })
 
-test('under load, three brokers become five, and are three again once the partitions have left the new ones', async () => {
+test('under load, the cluster scales from three brokers to five, and back to three after draining the new ones', async () => {
   const restarts = await underLoad(async (topic) => {
     await play(scaleUp)
     await spreadOnto(topic, [3, 4])
@@ -252,20 +255,20 @@ test('under load, three brokers become five, and are three again once the partit
   expect(restarts).toEqual({})
 })
 
-test('under load, three controllers become five and then three, without a restart', async () => {
+test('under load, the quorum scales from three controllers to five and back without a restart', async () => {
   const voters = async (): Promise<number> => (await admin.describeQuorum()).voters.length
   const restarts = await underLoad(async (topic) => {
     await play(moreControllers)
     await expect.poll(voters, PATIENT).toBe(5)
     await spreadOnto(topic, [3, 4])
     await stage.api.patch(nodePoolKind, named(stage, FIRST_POOL), { spec: { replicas: 3 } })
-    await timed('five controllers become three', () => awaitFirstThree(topic))
+    await timed('scaling from five controllers to three', () => awaitFirstThree(topic))
     await expect.poll(voters, PATIENT).toBe(3)
   })
   expect(restarts).toEqual({})
 })
 
-test('under load, a volume is emptied and removed, and then its pool', async () => {
+test('under load, a volume is drained and removed, and then its pool', async () => {
   const counts = async (): Promise<number[]> => {
     const outcome = (await admin.describeLogDirs({ brokerIds: [DISK_BROKER] })).get(DISK_BROKER)!
     return outcome.ok ? outcome.value.map(({ replicas }) => replicas.length) : []
@@ -282,7 +285,7 @@ test('under load, a volume is emptied and removed, and then its pool', async () 
   expect(restarts).toEqual(expectedRestarts(volumeRemoval))
 })
 
-test('under load, the key of the cluster authority is replaced in three rolls', async () => {
+test('under load, the cluster CA key is replaced in three rolling restarts', async () => {
   await securedExample()
   const trusted = (): unknown => outside!.options.security!.tls!().trusted
   const before = trusted()

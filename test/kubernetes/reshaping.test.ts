@@ -1,4 +1,4 @@
-/** The operator with real nodes in a simulation, and an API server in memory: it needs no Kubernetes. */
+/** Runs the operator with real Samsa nodes in a simulation and an in-memory API server. Needs no Kubernetes cluster. */
 import { valueOf } from '@samsa/client'
 import {
   awaitOrder,
@@ -49,7 +49,7 @@ async function emptyVolumes({ stage }: OperatorWorld, pod: string): Promise<void
   await stage.api.patch(podKind, named(stage, pod), { metadata: { annotations } })
 }
 
-test('under load three nodes become five, and then three without the first two; nothing is lost', () =>
+test('under load, three nodes scale to five and then drop the first two, without losing records', () =>
   OperatorWorld.run(SEED, async (world) => {
     const player = new Player(world.stage)
     await player.play(creation)
@@ -60,7 +60,7 @@ test('under load three nodes become five, and then three without the first two; 
       await awaitVoters(world, 2, 3, 4)
     })
     expect(anomalies).toEqual([])
-    await world.until('the two are unregistered', async () => {
+    await world.until('the two removed brokers are unregistered', async () => {
       const { brokers } = await world.ask((admin) =>
         admin.describeCluster({ includesFenced: true }),
       )
@@ -69,7 +69,7 @@ test('under load three nodes become five, and then three without the first two; 
     expect(world.operator.deaths).not.toEqual([])
   }))
 
-test('a volume and then its broker are emptied of the only replicas, and get no new ones meanwhile', () =>
+test('a volume and then its broker are drained of sole replicas, and get no new replicas meanwhile', () =>
   OperatorWorld.run(SEED, async (world) => {
     const player = new Player(world.stage)
     await player.play(creation)
@@ -94,21 +94,21 @@ test('a volume and then its broker are emptied of the only replicas, and get no 
     expect(anomalies).toEqual([])
     expect(await leaders('alone')).not.toContain(DISK_BROKER)
     await player.play(diskPool)
-    await world.until('the next broker with that id has no cordon', async () => {
+    await world.until('the next broker with that ID is not cordoned', async () => {
       const query = { type: 'broker', name: `${DISK_BROKER}`, keys: ['cordoned.log.dirs'] } as const
       const [outcome] = await world.ask((admin) => admin.describeConfigs([query]))
       return !valueOf(outcome!)[0]?.value
     })
   }))
 
-test('under load each voter in turn loses its volume, and gets its vote back with the new one', () =>
+test('under load, each voter loses its volume and becomes a voter again with the new one', () =>
   OperatorWorld.run(SEED, async (world) => {
     await new Player(world.stage).play(creation)
     await awaitDynamic(world)
     const before = new Set((await votersOf(world)).values())
     const anomalies = await world.anomaliesUnderLoad(async () => {
       for (const id of [0, 1, 2]) await emptyVolumes(world, `${CLUSTER}-${FIRST_POOL}-${id}`)
-      await awaitOrder(world.stage, 'three new directories vote', async () => {
+      await awaitOrder(world.stage, 'all three voters have new directory IDs', async () => {
         const voters = [...(await votersOf(world)).values()]
         return voters.length === 3 && voters.every((directory) => !before.has(directory))
       })
@@ -122,12 +122,12 @@ test('the only controller is replaced by three of another pool, and the cluster 
     await api.create(nodePoolKind, poolOf('a', { replicas: 1, roles: ['controller'] }))
     await api.create(nodePoolKind, poolOf('b', { roles: ['broker'] }))
     await api.create(kafkaKind, { ...kafkaOf(), metadata: { name: CLUSTER, namespace } })
-    await awaitOrder(world.stage, 'it is made', async () => true)
+    await awaitOrder(world.stage, 'the cluster is created', async () => true)
     const anomalies = await world.anomaliesUnderLoad(async () => {
       await api.create(nodePoolKind, poolOf('c', { roles: ['controller'] }))
       await api.delete(nodePoolKind, named(world.stage, 'a'))
       await awaitVoters(world, 4, 5, 6)
-      // The brokers get the role too, and then are the only controllers.
+      // The brokers also take the controller role, and then become the only controllers.
       const roles = ['controller', 'broker']
       await api.patch(nodePoolKind, named(world.stage, 'b'), { spec: { roles } })
       await api.delete(nodePoolKind, named(world.stage, 'c'))
@@ -157,7 +157,7 @@ test('a broker that was down while all controllers were replaced finds the new o
     expect((await world.ask((admin) => admin.describeCluster())).brokers).toHaveLength(3)
   }))
 
-test('a cluster of one node whose volume is deleted begins anew, and can grow', () =>
+test('a single-node cluster whose volume is deleted restarts empty and can grow', () =>
   OperatorWorld.run(SEED, async (world) => {
     const { api, namespace } = world.stage
     await api.create(nodePoolKind, poolOf('a', { replicas: 1 }))
@@ -167,7 +167,7 @@ test('a cluster of one node whose volume is deleted begins anew, and can grow', 
     const pod = named(world.stage, `${CLUSTER}-a-0`)
     const { uid } = (await api.get(podKind, pod))!.metadata
     await emptyVolumes(world, pod.name)
-    await awaitOrder(world.stage, 'it is back', async () => {
+    await awaitOrder(world.stage, 'the pod is recreated', async () => {
       return (await api.get(podKind, pod))?.metadata.uid !== uid
     })
     await api.patch(nodePoolKind, named(world.stage, 'a'), { spec: { replicas: 3 } })
@@ -177,7 +177,7 @@ test('a cluster of one node whose volume is deleted begins anew, and can grow', 
 
 const BROKER_POD = `${CLUSTER}-b-1`
 
-/** A controller, and a broker with the only replica of the topic `alone`. */
+/** Creates a controller, and a broker with the only replica of topic `alone`. */
 async function createLoneBroker(world: OperatorWorld, broker: Parameters<typeof poolOf>[1] = {}) {
   const { api, namespace } = world.stage
   await api.create(nodePoolKind, poolOf('a', { replicas: 1 }))
@@ -217,7 +217,7 @@ async function restartBroker({ stage }: OperatorWorld, annotation: string): Prom
   )
 }
 
-test('partitions of one replica get a leader after delete-pod-and-pvc, and after a later loss only when it is given up', () =>
+test('single-replica partitions get a leader after delete-pod-and-pvc, but after an unplanned volume loss only with give-up-lost-volumes', () =>
   OperatorWorld.run(SEED, async (world) => {
     const { stage } = world
     await createLoneBroker(world)
@@ -238,14 +238,14 @@ test('partitions of one replica get a leader after delete-pod-and-pvc, and after
     await awaitOrder(stage, 'the warning is gone', async () => (await warning()) === undefined)
   }))
 
-test('partitions of one replica on ephemeral storage get a leader after a restart', () =>
+test('single-replica partitions on ephemeral storage get a leader after a restart', () =>
   OperatorWorld.run(SEED, async (world) => {
     await createLoneBroker(world, { storage: { type: 'ephemeral' } })
     await restartBroker(world, 'strimzi.io/manual-rolling-update')
     await expect(awaitLeader(world, 1)).resolves.toBeUndefined()
   }))
 
-test('after an outage of all replicas, the Warning names the broker that a partition waits for until it is back', () =>
+test('after an outage of all replicas, a Warning names the broker that a partition is waiting for until it returns', () =>
   OperatorWorld.run(SEED, async (world) => {
     const { stage, nodes } = world
     await createLoneBroker(world, { replicas: 2 })
@@ -262,7 +262,8 @@ test('after an outage of all replicas, the Warning names the broker that a parti
     await world.until('the Warning names broker 1', async () => {
       const message = await warningOf(world, 'OfflinePartitions')
       return (
-        message?.includes(`alone-0, pair-0. They wait for broker 1 (pod ${BROKER_POD}).`) === true
+        message?.includes(`alone-0, pair-0. They are waiting for broker 1 (pod ${BROKER_POD}).`) ===
+        true
       )
     })
     nodes.pending.clear()

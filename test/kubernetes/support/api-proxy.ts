@@ -18,8 +18,8 @@ interface Kubeconfig {
 const HOST = '127.0.0.1'
 
 /**
- * Stands before the cluster's API server for whoever uses the kubeconfig that it writes to `path`. A call that `admits`
- * refuses is not passed on, and gets no answer. Resolves to what closes the proxy.
+ * Starts a proxy to the cluster's API server and writes a kubeconfig for it to `path`. A request for which `admits`
+ * returns false is not forwarded and gets no response. Returns a function that closes the proxy.
  */
 export async function startApiProxy(
   cluster: KubeCluster,
@@ -38,7 +38,7 @@ export async function startApiProxy(
     const sent = request(target, { path: call.url, method: call.method, headers, agent })
     sent.on('error', () => response.destroy())
     sent.on('response', (answer) => {
-      // The caller has been killed meanwhile.
+      // The caller was killed in the meantime.
       if (response.destroyed) return void answer.destroy()
       response.writeHead(answer.statusCode!, answer.headers).flushHeaders()
       pipeline(answer, response, () => {})

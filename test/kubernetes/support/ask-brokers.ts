@@ -5,7 +5,10 @@ import type { Pod, Stage } from '@samsa/operator/test-support'
 
 const PLAIN_PORT = 9092
 
-/** Over the listener `plain`. This process has a route to pods, but does not resolve their names. */
+/**
+ * Reads a config from each broker over the `plain` listener. This process can route to pods but cannot resolve
+ * their names.
+ */
 export const askBrokers: Stage['valuesOf'] = async (brokers, key) => {
   const doors = createNodeDoors()
   const addressOf = ({ status }: Pod): string => (status as { podIP: string }).podIP

@@ -9,13 +9,13 @@ const POLL_MS_MAX = 200
 const WAIT_MS_MAX = 60_000
 
 export interface LoadReport extends HistoryReport {
-  /** What reached the application. */
+  /** The errors that reached the application. */
   readonly errors: readonly string[]
-  /** From a send to its acknowledgement. */
+  /** The longest time from a send to its acknowledgement. */
   readonly longestWaitMs: number
 }
 
-/** An idempotent producer and a member of a group keep a topic busy, and note what they are told. */
+/** Keeps a topic busy with an idempotent producer and a consumer group member, and records their history. */
 export class CheckedLoad {
   readonly #topic: string
   readonly #partitions: number
@@ -23,7 +23,7 @@ export class CheckedLoad {
   readonly #consumer: Consumer
   readonly #history: Operation[] = []
   readonly #errors: string[] = []
-  /** Sent, and not read yet. */
+  /** Values that were sent but not yet read. */
   readonly #unread = new Set<string>()
   readonly #producing: Promise<void>
   readonly #consuming: Promise<void>
@@ -32,7 +32,7 @@ export class CheckedLoad {
   #produces = true
   #consumes = true
 
-  /** It reads from the topic's beginning, which has to be empty. */
+  /** Starts the clients. The topic must be empty, because the consumer reads from the beginning. */
   constructor(options: ClusterOptions, topic: string, partitions: number) {
     const tools = createBatchTools(loadNodeAccelerators())
     this.#topic = topic
@@ -49,12 +49,12 @@ export class CheckedLoad {
     await this.#await('more records are read', () => this.#reads >= wanted)
   }
 
-  /** Reads what is left. */
+  /** Stops producing, reads the remaining records and checks the history. */
   async finish(): Promise<LoadReport> {
     this.#produces = false
     try {
       await this.#producing
-      await this.#await('all that was sent is read', () => this.#unread.size === 0)
+      await this.#await('all sent records are read', () => this.#unread.size === 0)
     } finally {
       this.#consumes = false
       await this.#consuming
@@ -64,7 +64,7 @@ export class CheckedLoad {
     return { ...report, errors: this.#errors, longestWaitMs: this.#longestWaitMs }
   }
 
-  /** An error ends the wait: the report has it. */
+  /** A client error also ends the wait, and appears in the report. */
   async #await(what: string, holds: () => boolean): Promise<void> {
     await eventually(what, () => holds() || this.#errors.length > 0 || undefined, WAIT_MS_MAX)
   }

@@ -1,7 +1,7 @@
 import { CLUSTER } from '@samsa/operator/test-support'
 import { image } from './kube-cluster.ts'
 
-/** Kafka's clients take a key and its certificate in one file. */
+/** Kafka clients expect the key and its certificate in one file. */
 const SETUP = `set -e
 cat /user/user.key /user/user.crt >/tmp/user.pem
 cat >/tmp/client.properties <<END
@@ -13,7 +13,7 @@ ssl.keystore.location=/tmp/user.pem
 END
 `
 
-/** A pod of the image whose `script` reaches the listener `tls` as a `KafkaUser`. */
+/** Returns a pod that runs `script` in the Samsa image, connected to the `tls` listener as a `KafkaUser`. */
 export function clientPod(namespace: string, name: string, user: string, script: string): object {
   const container = {
     name,

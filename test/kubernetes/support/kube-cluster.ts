@@ -9,30 +9,33 @@ import { runProgram, runSamsa } from './run-program.ts'
 import { openVolumes, renewLeases } from './upkeep.ts'
 
 const kit = process.env['SAMSA_KUBE_KIT']
-/** For real nodes alone: tests on simulated ones delete CRDs, and with them all clusters. */
+/**
+ * An existing cluster to reuse, for real nodes only: tests on simulated nodes delete the CRDs, and with them all
+ * Kafka clusters.
+ */
 const runningDirectory = process.env['SAMSA_KUBE_DIR']
 const givenImage = process.env['SAMSA_KUBE_IMAGE']
 
-/** What real nodes have: SAMSA_KUBE_IMAGE as it is, or else one that is built from the sources. */
+/** The image for real nodes: SAMSA_KUBE_IMAGE if set, or else one built from the sources. */
 export const image: string = givenImage ?? `samsa:${SAMSA_VERSION}-test`
 
 export interface ClusterNeeds {
-  /** On simulated nodes pods become ready and nothing runs. Real ones need root and a docker daemon. */
+  /** On simulated nodes, pods become ready without running anything. Real nodes need root and a Docker daemon. */
   readonly nodes: 'simulated' | 'real'
-  /** Of nodes: three simulated ones, or one real one, where absent. */
+  /** The number of nodes. Default: three simulated nodes or one real node. */
   readonly count?: number
 }
 
-/** What the kit prints of a cluster. */
+/** The kit's JSON description of a cluster. */
 interface Report {
   readonly dir: string
   readonly kubeconfig: string
-  /** The real ones. */
+  /** The real nodes. */
   readonly nodes: readonly { readonly name: string; readonly ip: string }[]
   readonly with: string
 }
 
-/** Why such a cluster cannot be had here; undefined where it can. */
+/** Returns why such a cluster cannot be provided on this machine, or undefined if it can. */
 export async function whyNoCluster({ nodes }: ClusterNeeds): Promise<string | undefined> {
   if (kit === undefined) return 'SAMSA_KUBE_KIT is not set'
   if (nodes === 'real' && process.getuid?.() !== 0) return 'real nodes need root'
@@ -49,10 +52,10 @@ async function reportOf(...words: Parameters<typeof kube>): Promise<Report> {
   return JSON.parse(await kube(...words)) as Report
 }
 
-/** A Kubernetes of the kit: a new one, or for real nodes the one in SAMSA_KUBE_DIR. */
+/** A Kubernetes cluster from the kit: a new one or, for real nodes, the one in SAMSA_KUBE_DIR. */
 export class KubeCluster {
   readonly kubeconfig: string
-  /** The real ones. */
+  /** The real nodes. */
   readonly nodes: Report['nodes']
   readonly #directory: string
   readonly #namespaces: string[] = []
@@ -83,7 +86,7 @@ export class KubeCluster {
       if (nodes === 'real') await kube('load', directory, image)
       return new KubeCluster({ ...report, dir: directory })
     } catch (error) {
-      // The first failure says more than one of stopping what may never have started.
+      // Keep the original error: stopping a cluster that never started may fail too.
       await end(directory).catch(() => {})
       throw error
     }
@@ -94,18 +97,18 @@ export class KubeCluster {
     return runProgram('kubectl', ['--kubeconfig', this.kubeconfig, ...cache, ...words], input)
   }
 
-  /** `words` as behind `kubectl get`. */
+  /** Runs `kubectl get` with `args` and parses its JSON output. */
   async get<Of>(...words: readonly string[]): Promise<Of> {
     return JSON.parse(await this.kubectl(['get', ...words, '--output', 'json'])) as Of
   }
 
-  /** `samsa operator install --apply`, with these further options. */
+  /** Runs `samsa operator install --apply` with these additional options. */
   async install(...options: readonly string[]): Promise<void> {
     const target = ['--apply', '--kubeconfig', this.kubeconfig]
     await runSamsa(['operator', 'install', ...target, '--image', image, ...options])
   }
 
-  /** The CRDs alone, for an operator that runs outside the cluster. */
+  /** Installs only the CRDs, for an operator that runs outside the cluster. */
   async define(): Promise<void> {
     const chosen = ['--selector', 'strimzi.io/crd-install=true']
     const all = await runSamsa(['operator', 'install'])
@@ -116,7 +119,7 @@ export class KubeCluster {
     })
   }
 
-  /** One that admits restricted pods only, and lasts until `stop`. */
+  /** Creates a namespace that admits only restricted pods and exists until `stop`. */
   async newNamespace(prefix: string): Promise<string> {
     const name = `${prefix}-${randomBytes(3).toString('hex')}`
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' }
@@ -130,7 +133,10 @@ export class KubeCluster {
     await this.kubectl(['apply', '-f', '-'], JSON.stringify(list))
   }
 
-  /** A program of this machine that resolves the cluster's names; with real nodes only. The pid is the program's. */
+  /**
+   * Spawns a local program that can resolve the cluster's DNS names. Requires real nodes. The child's PID is that
+   * of the program itself.
+   */
   spawn(...command: readonly string[]): ChildProcess {
     const words = ['run', '--dir', this.#directory, '--', ...command]
     return spawn(join(kit!, 'kube'), words, { stdio: ['ignore', 'inherit', 'inherit'] })
@@ -145,7 +151,7 @@ export class KubeCluster {
   }
 }
 
-/** A cluster that ran before goes on. */
+/** Stops and deletes the cluster, unless it was already running before the tests. */
 async function end(directory: string): Promise<void> {
   if (directory === runningDirectory) return
   await kube('stop', directory)

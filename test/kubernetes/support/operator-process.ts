@@ -12,15 +12,15 @@ const samsa = fileURLToPath(new URL('../../../packages/cli/bin/samsa.mjs', impor
 
 export type CallKind = 'read' | 'write'
 
-/** `samsa operator run` on this machine, behind a proxy that counts its calls. Once killed, it is started again. */
+/** Runs `samsa operator run` locally, behind a proxy that counts its API calls. Restarts it after each kill. */
 export class OperatorProcess {
-  /** Of all its lives. */
+  /** API call counts, summed over all restarts. */
   readonly calls: Record<CallKind, number> = { read: 0, write: 0 }
-  /** By `performance.now()`; infinite while it starts. */
+  /** Time of the last API call, from `performance.now()`. Infinite while the operator is starting. */
   lastCallMs: number = Infinity
-  /** The calls before which it gets SIGKILL, such as `write 17`. */
+  /** The calls before which the operator gets SIGKILL, such as `write 17`. */
   readonly fatalCalls: Set<`${CallKind} ${number}`> = new Set()
-  /** Those calls, once they have come. */
+  /** The method and path of each call at which the operator was killed. */
   readonly deaths: string[] = []
   #child: ChildProcess | undefined
   #isStopping = false

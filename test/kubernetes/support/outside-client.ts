@@ -16,8 +16,8 @@ export interface OutsideClient {
 }
 
 /**
- * How this process reaches a node port with the certificate of a `KafkaUser`. It trusts every `*.crt` that the Secret of
- * the cluster's authority has at the moment.
+ * Returns client options for connecting to a node port with a `KafkaUser`'s certificate. The client trusts every
+ * `*.crt` that is currently in the cluster CA's Secret.
  */
 export async function outsideClient(
   stage: Stage,
@@ -47,7 +47,7 @@ export async function outsideClient(
           versions: ['TLSv1.3'],
           cipherSuites: [],
           clientAuth: 'none',
-          // As with Strimzi, certificates do not name the machines that pods may land on.
+          // As in Strimzi, certificates do not list the Kubernetes nodes that pods may be scheduled on.
           checksHostName: false,
         }
       },

@@ -1,4 +1,4 @@
-/** Past vitest, which shows the console of failed tests only. */
+/** Writes directly to stdout, because vitest shows console output only for failed tests. */
 export function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }

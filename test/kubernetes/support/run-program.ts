@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('../../../', import.meta.url))
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024
 
-/** In the root of the repository. Resolves with its stdout, and rejects with its stderr. */
+/** Runs a program in the repository root. Resolves with its stdout, or rejects with its stderr. */
 export function runProgram(file: string, words: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { cwd: root, maxBuffer: OUTPUT_BYTES_MAX }
@@ -12,12 +12,12 @@ export function runProgram(file: string, words: readonly string[], input = ''): 
       if (error === null) resolve(stdout.trim())
       else reject(new Error(`${file} ${words.join(' ')}: ${stderr}`, { cause: error }))
     })
-    // Where it ends before it has read all, its exit code says why.
+    // Ignore EPIPE: if the program exits before reading all input, its exit code reports the failure.
     child.stdin?.on('error', () => {}).end(input)
   })
 }
 
-/** From the sources. */
+/** Runs the `samsa` command from the sources. */
 export function runSamsa(words: readonly string[]): Promise<string> {
   return runProgram(process.execPath, ['packages/cli/bin/samsa.mjs', ...words])
 }

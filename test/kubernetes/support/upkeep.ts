@@ -1,23 +1,29 @@
-/** What other clusters do by themselves, and the kit's do not. Each function returns what ends it. */
+/**
+ * Maintenance that other clusters do automatically but the kit's clusters do not. Each function returns a function
+ * that stops it.
+ */
 import { chmod, watch } from 'node:fs'
 import { join } from 'node:path'
 
 const RENEW_MS = 15_000
 
-/** The host-path provisioner makes folders for root alone, and a host path ignores `fsGroup`. */
+/**
+ * Makes new volumes writable for all users: the host-path provisioner creates them for root only, and host paths
+ * ignore `fsGroup`.
+ */
 export function openVolumes(parent: string): () => void {
-  // Opening a folder is an event too.
+  // The chmod triggers another event, which must be ignored.
   const opened = new Set<string>()
   const watcher = watch(parent, (_, name) => {
     if (name === null || opened.has(name)) return
     opened.add(name)
-    // It fails where the event was the folder's removal.
+    // Ignore errors: the event may have been the directory's removal.
     chmod(join(parent, name), 0o777, () => {})
   })
   return () => watcher.close()
 }
 
-/** Simulated nodes hold no leases, so that after 50 seconds they and their pods would count as not ready. */
+/** Renews the leases of simulated nodes. Without them, the nodes and their pods become NotReady after 50 seconds. */
 export function renewLeases(
   kubectl: (words: readonly string[], input?: string) => Promise<string>,
 ): () => void {
@@ -33,7 +39,7 @@ export function renewLeases(
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items })
     await kubectl(['apply', '--server-side', '-f', '-'], list)
   }
-  // The next round makes up for one that fails.
+  // Ignore failures: the next renewal retries.
   const timer = setInterval(() => void renew().catch(() => {}), RENEW_MS)
   return () => clearInterval(timer)
 }

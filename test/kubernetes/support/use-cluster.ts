@@ -3,11 +3,11 @@ import { type ClusterNeeds, KubeCluster, whyNoCluster } from './kube-cluster.ts'
 
 export interface UsedCluster {
   (): KubeCluster
-  /** For a later `beforeAll`, which runs also where the tests are skipped. */
+  /** Whether the cluster was started. A later `beforeAll` needs this, because it runs even if the tests are skipped. */
   isThere(): boolean
 }
 
-/** One cluster for the tests of a file, which are skipped with the reason where there is none. */
+/** Starts one cluster for all tests of a file. If none is available, the tests are skipped with the reason. */
 export function useCluster(needs: ClusterNeeds): UsedCluster {
   let reason: string | undefined
   let cluster: KubeCluster | undefined

@@ -1,20 +1,24 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
-/** Each look costs the API server several lists. */
+/** Each poll costs the API server several list requests. */
 const POLL_MS = 300
 const WAIT_MS_MAX = 400_000
-/** Longer than the pause of an operator that polls. */
+/** Longer than the operator's polling interval. */
 const QUIET_MS = 1000
 
 export async function waitUntil(what: string, holds: () => Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + WAIT_MS_MAX
   while (!(await holds())) {
-    if (performance.now() > deadlineMs) throw new Error(`not within ${WAIT_MS_MAX} ms: ${what}`)
+    if (performance.now() > deadlineMs)
+      throw new Error(`timed out after ${WAIT_MS_MAX} ms waiting until ${what}`)
     await pause(POLL_MS)
   }
 }
 
-/** And the operator has made no call for a while. `silenceMs`: how long ago its last one was. */
+/**
+ * Returns true if `holds` does and the operator has been idle for `QUIET_MS`. `silenceMs` returns the time since
+ * its last API call.
+ */
 export async function holdsQuietly(
   holds: () => Promise<boolean>,
   silenceMs: () => number,

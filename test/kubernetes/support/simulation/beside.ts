@@ -3,8 +3,8 @@ import type { Simulation } from '@samsa/testkit'
 import { turn } from '@samsa/testkit/by-hand'
 
 /**
- * Runs code beside a simulation, between its events and by its time. The operator generates keys, which nothing inside a
- * simulation may; no decision depends on their bytes.
+ * Runs code outside a simulation, between its events and on its clock. The operator needs this because it generates
+ * keys, which is forbidden inside a simulation. No decision depends on the keys' bytes.
  */
 export class Beside {
   readonly clock: Clock
@@ -26,14 +26,14 @@ export class Beside {
     }
   }
 
-  /** Settles beside the simulation as `work` does in it. */
+  /** Returns a promise that settles outside the simulation when `work` settles inside it. */
   out<Value>(work: Promise<Value>): Promise<Value> {
     return new Promise((resolve) => {
       void Promise.allSettled([work]).then(() => this.#due.push(() => resolve(work)))
     })
   }
 
-  /** `client` with `out` around each of its promises. */
+  /** Wraps `client` so that every promise it returns passes through `out`. */
   client<Client extends object>(client: Client): Client {
     return new Proxy(client, {
       get:
@@ -46,14 +46,14 @@ export class Beside {
     })
   }
 
-  /** Lets the simulation run until `work` has settled, or `withinMs` of its time are over. */
+  /** Runs the simulation until `work` settles or `withinMs` of simulated time have passed. */
   async complete(work: Promise<void>, withinMs: number): Promise<void> {
     const run = { isOver: false }
     void Promise.allSettled([work]).then(() => (run.isOver = true))
     for (await turn(); !run.isOver; await turn()) {
       const until = (): boolean => this.#due.length > 0
       const { reason } = await this.#simulation.run({ until, untilMs: withinMs })
-      if (reason !== 'until') throw this.#simulation.error(`the work did not end (${reason})`)
+      if (reason !== 'until') throw this.#simulation.error(`the work did not complete (${reason})`)
       for (const callback of this.#due.splice(0)) callback()
     }
     return work

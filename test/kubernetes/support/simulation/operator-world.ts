@@ -25,7 +25,7 @@ const PAUSE_MS_MAX = 2000
 const SHOWN_MAX = 5
 const LIMITS = { connectMsMax: 2000, requestMsMax: 5000, operationMsMax: 5000 } as const
 
-/** The operator, which is killed at seeded calls, an API server in memory, and real nodes in a simulation. */
+/** An operator that is killed at seeded API calls, an in-memory API server, and real Samsa nodes in a simulation. */
 export class OperatorWorld {
   readonly stage: Stage
   readonly nodes: PodNodes
@@ -67,25 +67,28 @@ export class OperatorWorld {
     return world.#beside.complete(live(), LIFE_MS_MAX)
   }
 
-  /** Pods begin, end and get ready only meanwhile. */
+  /** Waits until `holds` returns true. Pods start, stop and become ready only during this call. */
   async until(what: string, holds: () => Promise<boolean>): Promise<void> {
     const simulation = this.#simulation
     const endMs = simulation.nowMs + WAIT_MS_MAX
     do {
-      if (simulation.nowMs > endMs) throw simulation.error(`it never ends: ${what}`)
+      if (simulation.nowMs > endMs) throw simulation.error(`timed out waiting until ${what}`)
       await this.nodes.step()
       await new Promise<void>((resolve) => void this.#beside.clock.setTimer(PROBE_MS, resolve))
     } while (!(await holds()))
   }
 
-  /** With a client that knows the brokers of this moment. */
+  /** Calls `request` with a new admin client that bootstraps from the current brokers. */
   async ask<Answer>(question: (admin: Admin) => Promise<Answer>): Promise<Answer> {
     const { clock, net, random } = this.#simulation.host('admin').doors
     const admin = new Admin({ clock, net, random, bootstrap: this.#bootstrap(), clientId: 'test' })
     return this.#beside.out(question(admin).finally(() => admin.close()))
   }
 
-  /** Writes and reads a new topic of three replicas all through `act`; resolves to what the history checker finds. */
+  /**
+   * Produces to and consumes from a new topic with three replicas while `act` runs. Returns the anomalies that the
+   * history checker finds.
+   */
   async anomaliesUnderLoad(act: () => Promise<void>): Promise<readonly string[]> {
     const configs = { 'max.message.bytes': String(BATCH_BYTES_MAX) }
     const topic = { name: TOPIC, partitions: PARTITIONS, replicationFactor: 3, configs }
@@ -109,7 +112,7 @@ export class OperatorWorld {
     for (const client of clients) await this.#beside.out(client.finish())
     await this.#beside.out(clientOf('auditor', auditing).finish())
     const report = checkHistory(history)
-    assert(report.figures.keptRecords > 0, 'records are written')
+    assert(report.figures.keptRecords > 0, 'no records were written')
     return describe(report, (place) => history[place], SHOWN_MAX)
   }
 

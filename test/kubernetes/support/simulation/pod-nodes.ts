@@ -34,19 +34,22 @@ interface Life {
   isEnding?: boolean
 }
 
-/** A kubelet that runs a real node for each pod, from its ConfigMap and on a simulated host, but without TLS. */
+/**
+ * A kubelet that runs a real Samsa node for each pod on a simulated host, configured from its ConfigMap but without
+ * TLS.
+ */
 export class PodNodes {
-  /** Of all nodes, each behind the name of its pod. */
+  /** The error log messages of all nodes, each prefixed with its pod's name. */
   readonly errors: string[] = []
-  /** Names of pods in which no node starts: add and delete. */
+  /** The names of pods whose node must not start. Tests add and delete entries. */
   readonly pending: Set<string> = new Set()
   readonly #simulation: Simulation
   readonly #beside: Beside
   readonly #api: MemoryApi
   readonly #kubelet: SimulatedKubelet
-  /** By the names of pods. */
+  /** The running node instances, by pod name. */
   readonly #lives = new Map<string, Life>()
-  /** The uid of the claim or pod whose data lies there, by host and log directory. */
+  /** The UID of the PVC or pod that owns the data, by host and log directory. */
   readonly #owners = new Map<string, string | undefined>()
 
   constructor(simulation: Simulation, beside: Beside, api: MemoryApi) {
@@ -56,7 +59,7 @@ export class PodNodes {
     this.#kubelet = new SimulatedKubelet(api)
   }
 
-  /** Stops the nodes whose pods are gone, starts those of new pods, and probes. */
+  /** Stops the nodes of deleted pods, starts those of new pods, and runs the readiness probes. */
   async step(): Promise<void> {
     for (const [name, life] of this.#lives) {
       if (this.#pods().every(({ metadata }) => metadata.uid !== life.uid)) this.#end(name, life)
@@ -90,7 +93,7 @@ export class PodNodes {
     })
   }
 
-  /** Undefined while it is pending, or a claim is missing. */
+  /** Starts a pod's node. Returns undefined if the pod is pending or one of its PVCs is missing. */
   #begin(pod: Pod): Life | undefined {
     const { name, namespace, uid } = pod.metadata
     const claims = new Map(
@@ -111,7 +114,7 @@ export class PodNodes {
     return life
   }
 
-  /** As `samsa operator start-node` does: each new volume is formatted by itself. */
+  /** Formats each new volume separately, as `samsa operator start-node` does, then starts the node. */
   async #start(
     name: string,
     life: Life,
