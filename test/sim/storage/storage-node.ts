@@ -106,7 +106,13 @@ const textOf = ({ volume }: SimHost, path: string): string =>
  */
 function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): PartitionPlaces {
   const placed = new Map<string, PlacedPartition>()
-  for (const path of host.volume.filePaths()) {
+  // Lists directories, not files: a crash can leave a new partition's directory empty.
+  const paths = DIRECTORIES.flatMap((directory) =>
+    [...host.volume.directoryAt('list', directory).names.keys()].map(
+      (name) => `${directory}/${name}/`,
+    ),
+  )
+  for (const path of paths) {
     const [folder, topic] = /^\/\w+\/([^/]+)-0\//.exec(path) ?? []
     if (topic === undefined || placed.has(topic)) continue
     const [, id] = /topic_id: ([\w-]{22})/.exec(textOf(host, `${folder}partition.metadata`)) ?? []
