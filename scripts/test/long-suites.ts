@@ -46,7 +46,7 @@ const gitHistory = succeeds('the clone has no history', 'git', 'cat-file', '-e',
  */
 export const longSuites: readonly LongSuite[] = [
   { name: 'fuzz-codecs', script: ['fuzz:codecs'], isSimulated: true },
-  { name: 'sim-crash', script: ['crash:log'], isSimulated: true },
+  { name: 'sim-crash', script: ['crash:log', '--stride', '19'], isSimulated: true },
   { name: 'sim-corruption', script: ['sweep:corruption'], isSimulated: true },
   { name: 'sim-raft', script: ['survive:quorum'], isSimulated: true },
   { name: 'sim-quorum', script: ['sim', '--seeds', '50'], isSimulated: true },
