@@ -7,9 +7,9 @@ import { generatedFiles } from './generator/all.ts'
 import { wasmFile } from './generator/wasm.ts'
 
 /**
- * Makes packages/protocol/src/generated anew: codecs from the schemas beside it, modules from .wat files.
- * `node scripts/generate.ts [FOLDER]`: another folder gets them instead, as the freshness test wants.
- * `node scripts/generate.ts --check`: writes nothing, names what is stale and exits 1.
+ * Regenerates packages/protocol/src/generated: codecs from the schemas, and modules from .wat files.
+ * - `node scripts/generate.ts [DIRECTORY]` writes to another directory instead, for the freshness test.
+ * - `node scripts/generate.ts --check` writes nothing; it lists stale files and exits 1 if there are any.
  */
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..')
 const committed = join(root, 'packages/protocol/src/generated')
@@ -18,14 +18,14 @@ const [argument] = process.argv.slice(2)
 
 if (argument === '--check') process.exitCode = await check()
 else if (argument?.startsWith('-') === true) {
-  process.stderr.write(`generate: there is no option ${argument}, only --check\n`)
+  process.stderr.write(`generate: unknown option ${argument}; the only option is --check\n`)
   process.exitCode = 2
 } else {
   const target = resolve(argument ?? committed)
   process.stdout.write(`${await generate(target)} files in ${target}\n`)
 }
 
-/** Writes and formats every file into an emptied folder; answers how many there are. */
+/** Empties `target`, writes and formats all generated files, and returns their number. */
 async function generate(target: string): Promise<number> {
   rmSync(target, { recursive: true, force: true })
   const files = new Map([...generatedFiles(), await wasmFile(lz4Block, 'lz4BlockModule')])
@@ -40,12 +40,12 @@ async function generate(target: string): Promise<number> {
   )
   if (format.status !== 0) {
     const said = `${format.stdout}${format.stderr}`
-    throw new Error(`oxfmt could not format what was generated:\n${said}`)
+    throw new Error(`oxfmt could not format the generated code:\n${said}`)
   }
   return files.size
 }
 
-/** Compares a fresh generation with what is committed; 1 when they differ. */
+/** Compares freshly generated files with the committed ones; returns 1 if they differ. */
 async function check(): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-generated-'))
   try {
@@ -59,7 +59,7 @@ async function check(): Promise<number> {
   }
 }
 
-/** Every file below a folder: path to text. */
+/** Reads all files below a directory into a map from relative path to text. */
 function contents(folder: string): ReadonlyMap<string, string> {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
   return new Map(

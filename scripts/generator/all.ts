@@ -3,7 +3,7 @@ import { apiFile, headersFile, storedFile } from './files.ts'
 import { apisTable, originFile } from './tables.ts'
 import { camelCase, kebabCase } from './names.ts'
 
-/** Every generated file by its path below `src/generated`, not formatted yet. */
+/** Returns the unformatted text of every generated file, by its path below `src/generated`. */
 export function generatedFiles(): ReadonlyMap<string, string> {
   const files = new Map<string, string>()
   const apis = apiSchemas.map((api) => ({

@@ -6,7 +6,7 @@ import { defaultOf, isArray, isNullByDefault, scalarOf, typeOf } from './types.t
 import { expressionOf, groupVersions, statementOf } from './versions.ts'
 import type { FieldModel, StructModel } from './model.ts'
 
-/** Functions that read a structure: the structure, its tagged fields, and an array of it. */
+/** Generates the decoders for a structure, its tagged fields and an array of it. */
 export function decodeFunctions(struct: StructModel, isInArray: boolean): string {
   const name = struct.typeName
   const ordinary = struct.fields.filter(({ field }) => field.tag === null)
@@ -30,12 +30,12 @@ export function decodeFunctions(struct: StructModel, isInArray: boolean): string
   )
 }
 
-/** Names that the generated functions use themselves. */
+/** Local names that the generated functions reserve. */
 const taken: ReadonlySet<string> = new Set(
   'reader version message tags tag size end left count unknownTaggedFields'.split(' '),
 )
 
-/** Name of the local that holds a field while its structure is read. */
+/** Name of the local variable that holds a field while its structure is decoded. */
 function localOf(name: string): string {
   return taken.has(name) ? `${name}Value` : name
 }
@@ -44,7 +44,7 @@ function member(name: string): string {
   return taken.has(name) ? `${name}: ${localOf(name)}` : name
 }
 
-/** A structure whose code never looks at the version leaves the parameter unused. */
+/** Names the version parameter `_version` if the generated code does not use it. */
 export function versionParameter(code: string): string {
   return /(?<![.\w])version\b(?!:)/.test(code) ? 'version' : '_version'
 }
@@ -89,7 +89,7 @@ function tagsFunction(struct: StructModel, tagged: readonly FieldModel[]): strin
   )
 }
 
-/** A tagged field exists from its first version on; before, its tag is an unknown one. */
+/** Generates the version check for a tagged field. Before the field's first version, its tag is treated as unknown. */
 function versionGuard(since: number, struct: StructModel): string {
   return since > Math.max(struct.versions.min, struct.flexibleSince)
     ? ` && version >= ${since}`
@@ -181,19 +181,19 @@ function elementBytesMin(model: FieldModel, isFlexible: boolean): number {
   return scalarBytesMin(scalarOf(model.field) ?? 'bytes', isFlexible)
 }
 
-/** `readInt32s`, `writeCompactStrings`: which helper handles an array of `scalar`. */
+/** Suffix of the helper that handles an array of `scalar`, as in `readInt32s` or `writeCompactStrings`. */
 export function arraySuffix(scalar: ScalarType, isFlexible: boolean): string {
   const isCompact = isFlexible && scalar === 'string'
   return `${isCompact ? 'Compact' : ''}${pascalCase(scalar)}s`
 }
 
-/** Method of Reader and Writer for the count of an array. */
+/** Name of the Reader and Writer method for an array length. */
 export function arrayMethod(isFlexible: boolean, isNullable: boolean): string {
   if (isFlexible) return isNullable ? 'compactNullableArray' : 'compactArray'
   return isNullable ? 'nullableArray' : 'array'
 }
 
-/** Method of Reader and Writer for a scalar: `compactNullableString`. */
+/** Name of the Reader and Writer method for a scalar, such as `compactNullableString`. */
 export function methodOf(scalar: ScalarType, isFlexible: boolean, isNullable: boolean): string {
   if (scalar !== 'string' && scalar !== 'bytes' && scalar !== 'records') return scalar
   if (isFlexible) return `compact${isNullable ? 'Nullable' : ''}${pascalCase(scalar)}`

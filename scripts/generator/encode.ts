@@ -4,7 +4,7 @@ import { isArray, isSetExpression, scalarOf } from './types.ts'
 import { groupVersions, statementOf } from './versions.ts'
 import type { FieldModel, StructModel } from './model.ts'
 
-/** Functions that write a structure: the structure, its tagged fields, and an array of it. */
+/** Generates the encoders for a structure, its tagged fields and an array of it. */
 export function encodeFunctions(struct: StructModel, isInArray: boolean): string {
   const name = struct.typeName
   const tagged = struct.fields.filter(({ field }) => field.tag !== null)
@@ -83,7 +83,10 @@ function tagsStatement(struct: StructModel, tagged: readonly FieldModel[]): stri
   )
 }
 
-/** Known and unknown tagged fields go together by rising tag; one at its default is left out. */
+/**
+ * Generates the tagged field encoder: known and unknown fields merged in tag order, omitting fields at their
+ * default.
+ */
 function tagsFunction(struct: StructModel, tagged: readonly FieldModel[]): string {
   const byTag = tagged.toSorted((one, other) => (one.field.tag ?? 0) - (other.field.tag ?? 0))
   const flags = byTag.map((model) => {

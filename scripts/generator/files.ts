@@ -30,7 +30,7 @@ const importable: readonly (readonly [module: string, types: string[], values: s
   ['codec/writer.ts', ['Writer'], []],
 ]
 
-/** The imports that `code` needs; `root` leads from its file to `src`. */
+/** Generates the imports that `code` needs; `root` is the relative path from its file to `src`. */
 function importsOf(code: string, root: string): string {
   const used = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(code)
   let imports = ''
@@ -44,7 +44,7 @@ function importsOf(code: string, root: string): string {
   return `${imports}\n`
 }
 
-/** The file of one API. */
+/** Generates the file for one API. */
 export function apiFile(api: ApiSchema): string {
   const bodies = messageCode(api.request) + messageCode(api.response)
   const name = camelCase(api.name)
@@ -70,7 +70,7 @@ export function apiFile(api: ApiSchema): string {
   return importsOf(code, '../') + code
 }
 
-/** The file of one stored type. */
+/** Generates the file for one stored record type. */
 export function storedFile({ type, message }: StoredSchema): string {
   const members = [
     `name: '${message.name}'`,
@@ -86,11 +86,11 @@ export function storedFile({ type, message }: StoredSchema): string {
   return importsOf(code, '../../../') + code
 }
 
-/** The file of both headers, whose codecs have their plain names. */
+/** Generates the file for both headers, whose codecs are named `requestHeader` and `responseHeader`. */
 export function headersFile(headers: readonly MessageSchema[]): string {
   const code = headers
     .map((header) => {
-      if (!isHeader(header.name)) throw new Error(`${header.name} is not known as a header`)
+      if (!isHeader(header.name)) throw new Error(`${header.name} is not a known header`)
       const codec = `{ ${codecMembers(header)} }`
       return `${messageCode(header)}\nexport const ${camelCase(header.name)}: MessageCodec<${header.name}> = ${codec}\n`
     })

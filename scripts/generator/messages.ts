@@ -2,14 +2,14 @@ import { hasTags } from './decode.ts'
 import { defaultConstant, defaultOf, initName, isSetExpression, typeOf } from './types.ts'
 import type { FieldModel, MessageModel, StructModel } from './model.ts'
 
-/** The interface of a structure, without comments: the schema has them. */
+/** Generates the interface of a structure. It has no comments; the fields are described in the schema. */
 export function interfaceOf(struct: StructModel): string {
   const members = struct.fields.map((model) => `${model.name}: ${typeOf(model)}`)
   if (hasTags(struct)) members.push('unknownTaggedFields: UnknownTaggedField[] | null')
   return `export interface ${struct.typeName} {\n${members.join('\n')}\n}\n`
 }
 
-/** The function that makes a structure from some of its fields, always in one shape. */
+/** Generates the factory that builds a structure from some of its fields, always with the same object shape. */
 export function initFunction(struct: StructModel): string {
   const name = struct.typeName
   const members = struct.fields.map((model) => `${model.name}: ${initialValue(model)}`)
@@ -27,7 +27,7 @@ function initialValue(model: FieldModel): string {
   return `${value} === undefined ? ${fallback} : ${value}`
 }
 
-/** Structures whose defaults some field holds: as the value of an absent one, or to compare with. */
+/** Structures that need a shared default instance, as the value of an absent field or for comparison. */
 export function structsWithDefault(model: MessageModel): ReadonlySet<StructModel> {
   const held = new Set<StructModel>()
   for (const { fields } of model.structs) {
@@ -58,13 +58,13 @@ export function structsCompared(model: MessageModel): ReadonlySet<StructModel> {
   return compared
 }
 
-/** The shared structure of defaults. It is frozen: who wants to change one makes one. */
+/** Generates a structure's shared default instance. It is frozen, so callers create their own to modify one. */
 export function defaultOfStruct(struct: StructModel): string {
   const { typeName } = struct
   return `const ${defaultConstant(struct)}: ${typeName} = Object.freeze(${initName(typeName)}())\n`
 }
 
-/** The function that tells whether a structure holds nothing but defaults. */
+/** Generates the function that checks whether all fields of a structure have their defaults. */
 export function isDefaultFunction(struct: StructModel): string {
   const { typeName } = struct
   const set = struct.fields.map((model) => isSetExpression(model, 'value'))

@@ -1,13 +1,13 @@
 import type { Field, MessageSchema, Shape, VersionRange } from '@samsa/protocol/schema'
 import { pascalCase, singular } from './names.ts'
 
-/** A structure of a message under the name of its generated type. */
+/** A structure of a message, with the name of its generated type. */
 export interface StructModel {
   readonly typeName: string
   readonly fields: readonly FieldModel[]
   /** Versions of the message in which the structure can occur. */
   readonly versions: VersionRange
-  /** First version with compact types and tagged fields; infinite when none has them. */
+  /** First version with compact types and tagged fields; infinite if no version is flexible. */
   readonly flexibleSince: number
 }
 
@@ -37,7 +37,7 @@ export function modelOf(schema: MessageSchema): MessageModel {
   const root = structOf(build, schema.name, schema.fields, schema.versions)
   const names = build.structs.map((struct) => struct.typeName)
   const twice = names.find((name, index) => names.indexOf(name) !== index)
-  if (twice !== undefined) throw new Error(`${schema.name}: two structures are called ${twice}`)
+  if (twice !== undefined) throw new Error(`${schema.name}: two structures are named ${twice}`)
   return { schema, root, structs: build.structs }
 }
 
@@ -84,7 +84,7 @@ function childOf(
   return structOf(build, parent + item, shape.fields, overlap(versions, field.versions))
 }
 
-/** Versions in both ranges. */
+/** Intersection of two version ranges. */
 export function overlap(one: VersionRange, other: VersionRange): VersionRange {
   return { min: Math.max(one.min, other.min), max: Math.min(one.max, other.max) }
 }

@@ -2,18 +2,18 @@ import { includesVersion, type MessageSchema } from '@samsa/protocol/schema'
 import type { FieldModel, StructModel } from './model.ts'
 import { initName, isArray, isNullByDefault } from './types.ts'
 
-/** Fields that hold an error; AddPartitionsToTxn calls one of its `partitionErrorCode`. */
+/** Matches error code fields, including the `partitionErrorCode` of AddPartitionsToTxn. */
 const ERROR = /^(\w+E|e)rrorCode$/
 
 /**
- * The function of an API that makes a response of nothing but an error: in the field of the whole
- * response where the version has one, else in the first element that tells of errors.
+ * Generates the function that builds an API's error-only response. The code goes in the top-level error field if
+ * the version has one, else in the first nested structure that has one.
  */
 export function refusalFunction({ name, versions }: MessageSchema, root: StructModel): string {
   const cases: { readonly since: number; readonly code: string }[] = []
   for (let version = versions.min; version <= versions.max; version++) {
     const code = refusalIn(root, version)
-    if (code === null) throw new Error(`${name} v${version} cannot tell an error`)
+    if (code === null) throw new Error(`${name} v${version} has no error code field`)
     if (cases.at(-1)?.code !== code) cases.push({ since: version, code })
   }
   const code = cases.reduce(
@@ -24,7 +24,7 @@ export function refusalFunction({ name, versions }: MessageSchema, root: StructM
   return `(errorCode${cases.length > 1 ? ', version' : ''}) => ${code}`
 }
 
-/** Null where the structure has no place for an error in that version. */
+/** Returns null if the structure has no error code field in this version. */
 function refusalIn({ typeName, fields }: StructModel, version: number): string | null {
   const present = fields.filter(({ field }) => includesVersion(field.versions, version))
   const own = present.find(({ name, struct }) => struct === null && ERROR.test(name))
@@ -44,13 +44,13 @@ function innerRefusal(fields: readonly FieldModel[], version: number): string | 
   return null
 }
 
-/** What is null by default and may not be in this version. */
+/** Generates empty values for fields that default to null but are not nullable in this version. */
 function valuesFor(fields: readonly FieldModel[], version: number): string[] {
   return fields
     .filter(({ field }) => isNullByDefault(field) && !includesVersion(field.nullable, version))
     .map(({ name, field }) => {
       const isText = field.type.kind === 'scalar' && field.type.scalar === 'string'
-      if (!isText && !isArray(field)) throw new Error(`${name} has no value that is not null`)
+      if (!isText && !isArray(field)) throw new Error(`${name} has no non-null empty value`)
       return `${name}: ${isText ? "''" : '[]'}`
     })
 }

@@ -16,7 +16,7 @@ const fixedBytes: Readonly<Partial<Record<ScalarType, number>>> = {
   uuid: 16,
 }
 
-/** Fewest bytes that a scalar takes. */
+/** Minimum encoded size of a scalar. */
 export function scalarBytesMin(scalar: ScalarType, isFlexible: boolean): number {
   const fixed = fixedBytes[scalar]
   if (fixed !== undefined) return fixed
@@ -24,7 +24,7 @@ export function scalarBytesMin(scalar: ScalarType, isFlexible: boolean): number 
   return scalar === 'string' ? 2 : 4
 }
 
-/** Fewest bytes that a structure takes, over its versions that are flexible, or that are not. */
+/** Minimum encoded size of a structure across its flexible or its non-flexible versions. */
 export function structBytesMin(struct: StructModel, isFlexible: boolean): number {
   let least = Number.POSITIVE_INFINITY
   for (let version = struct.versions.min; version <= struct.versions.max; version++) {

@@ -10,12 +10,12 @@ export interface ListedApi {
 export interface ListedRecord {
   /** Name of the generated schema constant. */
   readonly name: string
-  /** Below `src/generated`. */
+  /** Path below `src/generated`. */
   readonly path: string
   readonly schema: StoredSchema
 }
 
-/** All APIs in a list and in a table by key, whose holes are the APIs that are gone. */
+/** Generates the list of all APIs and the table by API key, which has holes for removed APIs. */
 export function apisTable(apis: readonly ListedApi[]): string {
   const imports = apis.map(({ name, path }) => `import { ${name} } from './${path}'\n`).join('')
   const last = Math.max(...apis.map(({ key }) => key))
@@ -30,7 +30,7 @@ export function apisTable(apis: readonly ListedApi[]): string {
   )
 }
 
-/** The tables of one origin: by type and as a union where its types are numbered. */
+/** Generates the tables for one record origin. Numbered record types also get a table by type and a union. */
 export function originFile(origin: RecordOrigin, stored: readonly ListedRecord[]): string {
   const name = pascalCase(
     origin.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase()),
@@ -69,7 +69,7 @@ function isKey({ message, type }: StoredSchema): boolean {
   return type !== null && message.name.endsWith('Key')
 }
 
-/** `export const MetadataRecordType = { TopicRecord: 2, … } as const`. */
+/** Generates `export const MetadataRecordType = { TopicRecord: 2, … } as const`. */
 function typesOf(name: string, stored: readonly ListedRecord[]): string {
   const members = ordered(stored).map(
     ({ schema }) => `${schema.message.name.replace(/Value$/, '')}: ${schema.type}`,
@@ -77,7 +77,7 @@ function typesOf(name: string, stored: readonly ListedRecord[]): string {
   return `export const ${name} = { ${members.join(', ')} } as const\n`
 }
 
-/** The union of what may be stored, the map from type to message, and the schemas by type. */
+/** Generates the union of all record types, the map from type to message, and the schemas by type. */
 function byType(name: string, stored: readonly ListedRecord[]): string {
   const records = ordered(stored)
   const last = Math.max(...records.map(({ schema }) => schema.type ?? 0))

@@ -34,7 +34,7 @@ const scalarDefaults: Readonly<Record<ScalarType, string>> = {
   records: 'EMPTY_RECORDS',
 }
 
-/** The scalar as the wire has it: a view of bytes is read and written like records. */
+/** The field's scalar wire type. A `bytes` view is read and written like `records`. */
 export function scalarOf(field: Field): ScalarType | null {
   if (field.type.kind !== 'scalar' && field.type.kind !== 'scalars') return null
   return field.view ? 'records' : field.type.scalar
@@ -51,7 +51,7 @@ export function typeOf({ field, struct }: FieldModel): string {
   return element + (isArray(field) ? '[]' : '') + (field.nullable === null ? '' : ' | null')
 }
 
-/** Whether the default is null. Records that may be null are null unless set. */
+/** Whether the field defaults to null. Nullable `records` fields always do. */
 export function isNullByDefault(field: Field): boolean {
   if (field.default === null) return true
   return scalarOf(field) === 'records' && field.nullable !== null
@@ -69,7 +69,7 @@ export function defaultOf({ field, struct }: FieldModel): string {
   return scalar === 'int64Wide' ? `${value}n` : String(value)
 }
 
-/** Name of the shared frozen structure of defaults. */
+/** Name of a structure's shared frozen default instance. */
 export function defaultConstant(struct: StructModel): string {
   return `default${struct.typeName}`
 }
@@ -88,12 +88,12 @@ export function isSetExpression(model: FieldModel, of: string): string {
   return `${value} !== ${defaultOf(model)}`
 }
 
-/** Name of the function that makes a message: `fetchRequest`. */
+/** Name of a message's factory function, such as `fetchRequest`. */
 export function initName(typeName: string): string {
   return isHeader(typeName) ? `new${typeName}` : camelCase(typeName)
 }
 
-/** Headers give their plain name to the codec. */
+/** Whether the type is a header. Its codec takes the plain name, so its factory is named `new…`. */
 export function isHeader(typeName: string): boolean {
   return typeName === 'RequestHeader' || typeName === 'ResponseHeader'
 }

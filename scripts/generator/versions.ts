@@ -6,7 +6,7 @@ export interface VersionGroup {
   readonly code: string
 }
 
-/** What `codeOf` gives for each version of `range`, neighbours with the same code joined. */
+/** Calls `codeOf` for each version of `range` and merges adjacent versions with the same code. */
 export function groupVersions(
   range: VersionRange,
   codeOf: (version: number) => string,
@@ -19,7 +19,7 @@ export function groupVersions(
   return groups
 }
 
-/** One expression for all versions: `version >= 12 ? reader.compactString() : reader.string()`. */
+/** Combines version groups into one expression: `version >= 12 ? reader.compactString() : reader.string()`. */
 export function expressionOf(groups: readonly VersionGroup[]): string {
   return groups.reduce(
     (older, group, index) =>
@@ -28,7 +28,7 @@ export function expressionOf(groups: readonly VersionGroup[]): string {
   )
 }
 
-/** One statement for all versions; groups without code do nothing. */
+/** Combines version groups into one statement; groups with empty code do nothing. */
 export function statementOf(groups: readonly VersionGroup[]): string {
   let code = ''
   for (const [index, group] of groups.entries()) {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import wabt from 'wabt'
 
-/** A WebAssembly module in its text format as a TypeScript file that exports its bytes: path and code. */
+/** Compiles a WebAssembly text file into a TypeScript module that exports its bytes. Returns the path and the code. */
 export async function wasmFile(source: string, constant: string): Promise<[string, string]> {
   const toolkit = await wabt()
   const name = basename(source, '.wat')

@@ -1,10 +1,10 @@
-/* The codes in ACL requests and records (KIP-140, KIP-290). */
+/** Numeric codes used in ACL requests and records (KIP-140, KIP-290). */
 
-/** In a filter, for any of the four codes: matches all. */
+/** ACL filter value that matches any resource type, pattern type, operation or permission. */
 export const ACL_ANY = 1
-/** As the pattern type of a filter: matches every ACL that applies to the name. */
+/** Pattern type for ACL filters: matches every ACL that applies to the resource name. */
 export const ACL_MATCH = 2
-/** As a literal resource name, or as a host. */
+/** Wildcard for an ACL's literal resource name or host. */
 export const ACL_WILDCARD = '*'
 
 export const aclResourceTypes = {
@@ -37,7 +37,7 @@ export const aclOperations = {
 
 export const aclPermissions = { deny: 2, allow: 3 } as const
 
-/** The name of a code in one of the tables above; undefined for a code that is not in it. */
+/** Returns the name of `code` in one of the ACL code tables, or undefined if the table lacks it. */
 export function aclCodeName<Name extends string>(
   codes: Readonly<Record<Name, number>>,
   code: number,

@@ -1,6 +1,6 @@
 import type { LeaderEpoch, Offset } from '@samsa/base'
 
-/** Where a replica's log ends. */
+/** The end position of a replica's log. */
 export interface ReplicaLogEnd {
   /** The last leader epoch in the log; −1 if the log is empty or its epochs are lost. */
   readonly lastEpoch: LeaderEpoch

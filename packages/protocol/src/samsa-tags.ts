@@ -6,10 +6,10 @@ import type { UnknownTaggedField } from './codec/tagged-field.ts'
 import type { Writer } from './codec/writer.ts'
 import type { ReplicaLogEnd } from './replica-log-end.ts'
 
-/*
- * Tagged fields (KIP-482) that Samsa adds to Kafka's messages. Apache Kafka skips tags that it does not
- * know, so the schemas and versions stay Kafka's. A response carries one only if the request asked for
- * it. The byte layout is in docs/protocol.md; a new layout takes a new tag.
+/**
+ * Tagged fields (KIP-482) that Samsa adds to Kafka's messages. Apache Kafka skips unknown tags, so the schemas and
+ * versions stay Kafka's. A response carries one only if the request opted in. The byte layout is in
+ * docs/protocol.md; a new layout needs a new tag.
  */
 
 /** Far above Kafka's own tags, which count up from 0. */
@@ -48,16 +48,19 @@ const LOG_END_BYTES = 13
 const LEADERLESS_LOG_BYTES = 24 + LOG_END_BYTES
 const TRUNCATION_BYTES_MIN = 26
 
-/** In a ListOffsets or DescribeLogDirs request: the client understands Samsa's tags in the response. */
+/**
+ * Sent in a ListOffsets or DescribeLogDirs request to show that the client understands Samsa's tags in the
+ * response.
+ */
 export const detailsRequestTag: SamsaTag<true> = samsaTag<true>(
   () => {},
   () => true,
 )
 
-/** In each partition of a ListOffsets response. */
+/** Sent in each partition of a ListOffsets response. */
 export const replicaLogEndTag: SamsaTag<ReplicaLogEnd> = samsaTag(writeLogEnd, readLogEnd)
 
-/** In a BrokerHeartbeat request. */
+/** Sent in a BrokerHeartbeat request. */
 export const leaderlessLogsTag: SamsaTag<readonly LeaderlessLog[]> = samsaListTag<LeaderlessLog>(
   LEADERLESS_LOG_BYTES,
   (writer, log) => {
@@ -74,7 +77,7 @@ export const leaderlessLogsTag: SamsaTag<readonly LeaderlessLog[]> = samsaListTa
   }),
 )
 
-/** In each directory of a DescribeLogDirs response. */
+/** Sent in each directory of a DescribeLogDirs response. */
 export const truncationsTag: SamsaTag<readonly KeptTruncation[]> = samsaListTag<KeptTruncation>(
   TRUNCATION_BYTES_MIN,
   (writer, truncation) => {

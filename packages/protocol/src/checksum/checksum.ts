@@ -1,10 +1,10 @@
 import crc32cOfPackage from 'crc-32/crc32c.js'
 
-/** CRC-32C (Castagnoli), the checksum of record batches, snapshots and some files of Kafka. */
+/** CRC-32C (Castagnoli), the checksum of record batches, snapshots and some other Kafka files. */
 export interface Checksum {
   /**
-   * CRC-32C of `bytes[start, end)` as an unsigned 32-bit number. `seed` is the result for the bytes
-   * before, so that pieces can be summed one after the other.
+   * CRC-32C of `bytes[start, end)` as an unsigned 32-bit number. To checksum data in pieces, pass the previous
+   * result as `seed`.
    */
   crc32c(bytes: Uint8Array, start: number, end: number, seed?: number): number
 }
@@ -13,17 +13,20 @@ export interface Checksum {
 export type NativeCrc32c = (bytes: Uint8Array, seed?: number) => number
 
 export interface ChecksumOptions {
-  /** Used for longer inputs; the caller loads it, since loading is I/O. */
+  /** Native implementation for longer inputs. The caller loads it, because this package does no I/O. */
   readonly native?: NativeCrc32c | undefined
 }
 
 /**
- * From this length on a native call costs less than JavaScript: the call itself takes as long as
- * some 350 bytes do (docs/adr/0002-checksums.md).
+ * Input length from which the native CRC is faster than JavaScript: the call overhead equals checksumming about 350
+ * bytes (docs/adr/0002-checksums.md).
  */
 export const NATIVE_CRC_BYTES_MIN = 384
 
-/** Works everywhere: the package `crc-32` in JavaScript, the native one for long inputs if given. */
+/**
+ * Creates a checksum that uses the pure JavaScript package `crc-32`, and the native implementation for long inputs
+ * if one is given.
+ */
 export function createChecksum(options: ChecksumOptions = {}): Checksum {
   const native = options.native
   return native === undefined ? new PortableChecksum() : new NativeChecksum(native)

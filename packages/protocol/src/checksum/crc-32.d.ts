@@ -1,4 +1,4 @@
-/** The package types its CRC-32 only; this is its CRC-32C. */
+/** Types for the CRC-32C module of the `crc-32` package, which ships types only for CRC-32. */
 declare module 'crc-32/crc32c.js' {
   const crc32c: {
     /** CRC-32C as a signed number; `seed` is an earlier result. */

@@ -1,4 +1,4 @@
-/** `String.hashCode` of Java: over UTF-16 units, wrapping at 32 bits, signed. */
+/** Java's `String.hashCode`: a signed 32-bit hash over UTF-16 code units. */
 export function javaHash(text: string): number {
   let hash = 0
   for (let at = 0; at < text.length; at++) hash = (Math.imul(hash, 31) + text.charCodeAt(at)) | 0
@@ -6,15 +6,15 @@ export function javaHash(text: string): number {
 }
 
 /**
- * Partition of `__consumer_offsets`, `__transaction_state` or `__share_group_state` that holds a
- * group id, a transactional id or a share coordinator key. −2^31 has no positive and counts as 0.
+ * Returns the partition of `__consumer_offsets`, `__transaction_state` or `__share_group_state` that owns a group
+ * id, transactional id or share coordinator key. A hash of −2^31 has no 32-bit absolute value and is treated as 0.
  */
 export function partitionForGroup(id: string, partitionsCount: number): number {
   const hash = javaHash(id)
   return (hash === -0x80000000 ? 0 : Math.abs(hash)) % partitionsCount
 }
 
-/** Key that a share group's topic partition has in `__share_group_state` (KIP-932). */
+/** Key of a share group's topic partition in `__share_group_state` (KIP-932). */
 export function shareCoordinatorKey(groupId: string, topicId: string, partition: number): string {
   return `${groupId}:${topicId}:${partition}`
 }

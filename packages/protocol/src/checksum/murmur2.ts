@@ -1,7 +1,7 @@
 const SEED = 0x9747b28c
 const MULTIPLIER = 0x5bd1e995
 
-/** MurmurHash2 with the seed of Kafka's producers, signed: which partition a key goes to. */
+/** Signed MurmurHash2 with the seed that Kafka producers use to partition by key. */
 export function murmur2(key: Uint8Array): number {
   const length = key.length
   let hash = SEED ^ length
@@ -20,7 +20,7 @@ export function murmur2(key: Uint8Array): number {
   return hash ^ (hash >>> 15)
 }
 
-/** The partition Kafka's default partitioner gives a record with this key. */
+/** Returns the partition that Kafka's default partitioner picks for this key. */
 export function partitionForKey(key: Uint8Array, partitionsCount: number): number {
   return (murmur2(key) & 0x7fffffff) % partitionsCount
 }

@@ -1,17 +1,17 @@
 import { xxh3 } from './xxh3.ts'
 
-/** What a topic's hash hangs on. */
+/** The topic metadata that goes into a topic hash. */
 export interface HashedTopic {
   readonly name: string
-  /** 16 bytes. */
+  /** Topic id, 16 bytes. */
   readonly id: Uint8Array
-  /** Per partition the racks of its replicas' brokers, brokers without a rack left out. */
+  /** For each partition, the racks of its replicas. Brokers without a rack are omitted. */
   readonly racks: readonly (readonly string[])[]
 }
 
 const FORMAT = 0
 
-/** Bytes in the order that Kafka's hasher takes them: little endian, strings as UTF-16 units. */
+/** Collects bytes the way Kafka's hasher does: numbers little endian, strings as UTF-16 code units. */
 class HashInput {
   readonly #bytes: number[] = []
 
@@ -27,7 +27,7 @@ class HashInput {
     for (let shift = 0n; shift < 64n; shift += 8n) this.byte(Number((value >> shift) & 0xffn))
   }
 
-  /** 8 bytes at `at`, reversed: a big-endian number put as a little-endian one. */
+  /** Appends the 8 bytes at `at` in reverse order, converting big endian to little endian. */
   reversed(bytes: Uint8Array, at: number): void {
     for (let byte = 7; byte >= 0; byte--) this.byte(bytes[at + byte]!)
   }
@@ -46,7 +46,7 @@ class HashInput {
   }
 }
 
-/** Changes when partitions or racks of a topic do (KIP-1101); signed. */
+/** Signed hash that changes when a topic's partition count or racks change (KIP-1101). */
 export function topicHash(topic: HashedTopic): bigint {
   const input = new HashInput()
   input.byte(FORMAT)
@@ -65,8 +65,8 @@ export function topicHash(topic: HashedTopic): bigint {
 }
 
 /**
- * Hash of a group's subscribed topics, the group's metadata hash: their hashes in order of the names.
- * 0 when there are none; signed.
+ * A group's metadata hash: the signed hash of its subscribed topics' hashes, sorted by topic name; 0 if there are
+ * no topics.
  */
 export function groupMetadataHash(topicHashes: ReadonlyMap<string, bigint>): bigint {
   if (topicHashes.size === 0) return 0n
@@ -77,7 +77,7 @@ export function groupMetadataHash(topicHashes: ReadonlyMap<string, bigint>): big
   return input.hash()
 }
 
-/** Java's order of strings. */
+/** Compares strings like Java's `String.compareTo`. */
 function inCodeUnitOrder(left: string, right: string): number {
   return left < right ? -1 : left > right ? 1 : 0
 }

@@ -35,7 +35,7 @@ const read64 = (bytes: Uint8Array, at: number): bigint =>
 
 const multiply = (left: bigint, right: bigint): bigint => (left * right) & MASK
 
-/** Full product of two 64-bit numbers, its halves folded together. */
+/** Multiplies two 64-bit numbers and XORs the halves of the 128-bit product. */
 function fold(left: bigint, right: bigint): bigint {
   const product = left * right
   return (product & MASK) ^ (product >> 64n)

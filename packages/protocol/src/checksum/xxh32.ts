@@ -19,13 +19,13 @@ export function xxh32(bytes: Uint8Array, start: number = 0, end: number = bytes.
   return state.digest()
 }
 
-/** The same over pieces that come one after the other. */
+/** Incremental version of `xxh32`, for input that arrives in pieces. */
 export class Xxh32 {
   #lane1 = (PRIME_1 + PRIME_2) | 0
   #lane2 = PRIME_2 | 0
   #lane3 = 0
   #lane4 = -PRIME_1 | 0
-  /** Bytes that do not make a stripe of 16 yet. */
+  /** Buffered bytes that do not fill a 16-byte stripe yet. */
   readonly #rest: Uint8Array = new Uint8Array(16)
   #restBytes = 0
   #totalBytes = 0
@@ -43,7 +43,7 @@ export class Xxh32 {
     while (at < end) this.#rest[this.#restBytes++] = bytes[at++]!
   }
 
-  /** Takes whole stripes; answers where the first incomplete one begins. */
+  /** Consumes all complete stripes and returns the index of the first remaining byte. */
   #stripes(bytes: Uint8Array, start: number, end: number): number {
     let at = start
     let lane1 = this.#lane1

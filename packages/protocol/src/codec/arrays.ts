@@ -2,10 +2,10 @@ import type { Uuid } from '@samsa/base'
 import type { Reader } from './reader.ts'
 import type { Writer } from './writer.ts'
 
-// Arrays of scalars. The count was read, and checked against the bytes left, by the caller. They count as
-// elements: a request may make a structure of the answer out of each.
+// Readers and writers for arrays of scalars. The caller reads or writes the element count and, when reading, checks
+// it against the remaining bytes. Scalars count towards the reader's element limit, because a handler may build a
+// response structure for each one.
 
-/** Reads `count` elements. */
 export function readInt8s(reader: Reader, count: number): number[] {
   reader.numbers(count)
   const items = new Array<number>(count)
@@ -13,12 +13,10 @@ export function readInt8s(reader: Reader, count: number): number[] {
   return items
 }
 
-/** Writes the elements; the count went before. */
 export function writeInt8s(writer: Writer, items: readonly number[]): void {
   for (let index = 0; index < items.length; index++) writer.int8(items[index]!)
 }
 
-/** Reads `count` elements. */
 export function readInt16s(reader: Reader, count: number): number[] {
   reader.numbers(count)
   const items = new Array<number>(count)
@@ -26,23 +24,19 @@ export function readInt16s(reader: Reader, count: number): number[] {
   return items
 }
 
-/** Writes the elements; the count went before. */
 export function writeInt16s(writer: Writer, items: readonly number[]): void {
   for (let index = 0; index < items.length; index++) writer.int16(items[index]!)
 }
 
-/** Reads `count` elements. */
 export function readInt32s(reader: Reader, count: number): number[] {
   reader.numbers(count)
   return reader.int32s(count)
 }
 
-/** Writes the elements; the count went before. */
 export function writeInt32s(writer: Writer, items: readonly number[]): void {
   for (let index = 0; index < items.length; index++) writer.int32(items[index]!)
 }
 
-/** Reads `count` elements. */
 export function readInt64s(reader: Reader, count: number): number[] {
   reader.numbers(count)
   const items = new Array<number>(count)
@@ -50,12 +44,10 @@ export function readInt64s(reader: Reader, count: number): number[] {
   return items
 }
 
-/** Writes the elements; the count went before. */
 export function writeInt64s(writer: Writer, items: readonly number[]): void {
   for (let index = 0; index < items.length; index++) writer.int64(items[index]!)
 }
 
-/** Reads `count` elements. */
 export function readUuids(reader: Reader, count: number): Uuid[] {
   reader.structs(count)
   const items = new Array<Uuid>(count)
@@ -63,12 +55,10 @@ export function readUuids(reader: Reader, count: number): Uuid[] {
   return items
 }
 
-/** Writes the elements; the count went before. */
 export function writeUuids(writer: Writer, items: readonly Uuid[]): void {
   for (let index = 0; index < items.length; index++) writer.uuid(items[index]!)
 }
 
-/** Reads `count` elements. */
 export function readStrings(reader: Reader, count: number): string[] {
   reader.structs(count)
   const items = new Array<string>(count)
@@ -76,12 +66,10 @@ export function readStrings(reader: Reader, count: number): string[] {
   return items
 }
 
-/** Writes the elements; the count went before. */
 export function writeStrings(writer: Writer, items: readonly string[]): void {
   for (let index = 0; index < items.length; index++) writer.string(items[index]!)
 }
 
-/** Reads `count` elements. */
 export function readCompactStrings(reader: Reader, count: number): string[] {
   reader.structs(count)
   const items = new Array<string>(count)
@@ -89,7 +77,6 @@ export function readCompactStrings(reader: Reader, count: number): string[] {
   return items
 }
 
-/** Writes the elements; the count went before. */
 export function writeCompactStrings(writer: Writer, items: readonly string[]): void {
   for (let index = 0; index < items.length; index++) writer.compactString(items[index]!)
 }

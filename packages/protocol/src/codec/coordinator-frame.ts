@@ -29,15 +29,15 @@ import { encodeVersioned, decodeVersioned } from './versioned-frame.ts'
 import type { AnyRecordSchema } from '../api.ts'
 import type { Writer } from './writer.ts'
 
-// Records of the coordinators' topics. A key is its type as int16 and the body (keys have one version,
-// the body's 0); a value is its version as int16 and the body, and its type is the key's.
+// Framing of records in coordinator topics. A key is an int16 record type followed by the body, always in version
+// 0. A value is an int16 version followed by the body; its record type comes from the key.
 
 type Table = readonly (AnyRecordSchema | undefined)[]
 
-/** What one coordinator keeps: keys with their types, values by type. `Key` and `Value` are unions. */
+/** Codecs for the record keys and values of one coordinator. `Key` and `Value` are unions of all its record types. */
 export interface CoordinatorRecords<Keys, Values, Key, Value> {
   encodeKey<Type extends keyof Keys>(type: Type, message: Keys[Type], writer?: Writer): Uint8Array
-  /** Null for a type that is not known: such a record is skipped, as Kafka does. */
+  /** Returns null for an unknown record type. Such records are skipped, as in Kafka. */
   decodeKey(bytes: Uint8Array): Key | null
   encodeValue<Type extends keyof Values>(
     type: Type,
@@ -45,7 +45,7 @@ export interface CoordinatorRecords<Keys, Values, Key, Value> {
     message: Values[Type],
     writer?: Writer,
   ): Uint8Array
-  /** `type` is that of the record's key. */
+  /** `type` is the record type from the key. */
   decodeValue(type: number, bytes: Uint8Array): Value
 }
 
@@ -82,12 +82,12 @@ function schemaOf(table: Table, type: number): AnyRecordSchema {
   const schema = table[type]
   if (schema !== undefined) return schema
   throw new DecodeError(
-    `a coordinator record of type ${type}, which is not known: a newer release wrote it.`,
+    `unknown coordinator record type ${type}: a newer release wrote it.`,
     'PROTOCOL_UNSUPPORTED_VERSION',
   )
 }
 
-/** `__consumer_offsets`. */
+/** Record codecs for `__consumer_offsets`. */
 export const groupRecords: CoordinatorRecords<
   GroupCoordinatorKeyMessages,
   GroupCoordinatorValueMessages,
@@ -95,7 +95,7 @@ export const groupRecords: CoordinatorRecords<
   GroupCoordinatorValue
 > = coordinatorRecords(groupCoordinatorKeySchemas, groupCoordinatorValueSchemas)
 
-/** `__transaction_state`. */
+/** Record codecs for `__transaction_state`. */
 export const transactionRecords: CoordinatorRecords<
   TransactionKeyMessages,
   TransactionValueMessages,
@@ -103,7 +103,7 @@ export const transactionRecords: CoordinatorRecords<
   TransactionValue
 > = coordinatorRecords(transactionKeySchemas, transactionValueSchemas)
 
-/** `__share_group_state`. */
+/** Record codecs for `__share_group_state`. */
 export const shareRecords: CoordinatorRecords<
   ShareKeyMessages,
   ShareValueMessages,

@@ -1,11 +1,11 @@
 import { BrokerError } from '@samsa/base'
 
 /**
- * Why bytes were refused:
- * `PROTOCOL_MALFORMED` the bytes are not a message of the schema (cut short, impossible length …);
- * `PROTOCOL_TOO_MANY_ELEMENTS` well formed so far, but more structures than the reader may build;
- * `PROTOCOL_NUMBER_TOO_LARGE` an int64 beyond ±(2^53−1) in a field that is not `int64Wide`;
- * `PROTOCOL_UNSUPPORTED_VERSION` the codec has no such version.
+ * Why decoding failed:
+ * - `PROTOCOL_MALFORMED`: the bytes do not match the schema (truncated, invalid length …).
+ * - `PROTOCOL_TOO_MANY_ELEMENTS`: well formed so far, but over the reader's element limit.
+ * - `PROTOCOL_NUMBER_TOO_LARGE`: an int64 outside ±(2^53−1) in a field that is not `int64Wide`.
+ * - `PROTOCOL_UNSUPPORTED_VERSION`: the codec does not know the version.
  */
 export type DecodeErrorCode =
   | 'PROTOCOL_MALFORMED'
@@ -13,7 +13,7 @@ export type DecodeErrorCode =
   | 'PROTOCOL_NUMBER_TOO_LARGE'
   | 'PROTOCOL_UNSUPPORTED_VERSION'
 
-/** Bytes that cannot be read as the message they claim to be. The only error a decoder throws. */
+/** The bytes are not a valid message of the expected type. Decoders throw no other error. */
 export class DecodeError extends BrokerError {
   override readonly name = 'DecodeError'
   readonly code: DecodeErrorCode
@@ -24,13 +24,13 @@ export class DecodeError extends BrokerError {
   }
 }
 
-/** A message that its version cannot express: the caller built it for another version. */
+/** The message cannot be encoded in the chosen version, usually because it was built for another. */
 export class EncodeError extends BrokerError {
   override readonly name = 'EncodeError'
   readonly code = 'PROTOCOL_UNENCODABLE'
 }
 
-/** A field holds something and the version has no place for it. */
+/** Throws because a field has a non-default value but does not exist in the version. */
 export function throwFieldAbsent(message: string, field: string, version: number): never {
   throw new EncodeError(
     `${message}.${field} is set, but version ${version} has no such field: leave it at its ` +
@@ -38,25 +38,25 @@ export function throwFieldAbsent(message: string, field: string, version: number
   )
 }
 
-/** A field holds null in a version where it may not. */
+/** Throws because a field is null but is not nullable in the version. */
 export function throwFieldNull(message: string, field: string, version: number): never {
   throw new EncodeError(
-    `${message}.${field} is null, which version ${version} cannot say: give it a value or ` +
-      'choose a version where it is nullable.',
+    `${message}.${field} is null, which version ${version} does not allow: give it a value or choose a ` +
+      'version in which it is nullable.',
   )
 }
 
-/** Decoding was asked for a version outside the schema's range. */
+/** Throws because the version to decode is outside the schema's range. */
 export function throwVersionUndecodable(message: string, version: number, range: string): never {
   throw new DecodeError(
-    `${message} has no version ${version} (known: ${range}): answer UNSUPPORTED_VERSION or close.`,
+    `${message} has no version ${version} (known: ${range}): respond with UNSUPPORTED_VERSION or close the connection.`,
     'PROTOCOL_UNSUPPORTED_VERSION',
   )
 }
 
-/** Encoding was asked for a version outside the schema's range. */
+/** Throws because the version to encode is outside the schema's range. */
 export function throwVersionUnencodable(message: string, version: number, range: string): never {
   throw new EncodeError(
-    `${message} has no version ${version} (known: ${range}): choose one both sides know.`,
+    `${message} has no version ${version} (known: ${range}): choose a version that both sides support.`,
   )
 }

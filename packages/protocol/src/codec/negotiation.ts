@@ -11,22 +11,22 @@ import type { RequestHeader } from '../generated/headers.ts'
 const API_VERSIONS_KEY = 18
 const KEY_AND_VERSION_BYTES = 4
 
-/** Versions that a listener serves of one API. */
+/** Version range of one API that a listener serves. */
 export interface ServedVersions {
   readonly min: number
   readonly max: number
 }
 
-/** What becomes of a frame before any handler sees it. */
+/** How to handle a request frame, decided before any handler runs. */
 export type Negotiation =
-  /** The reader stands at the body. */
+  /** Dispatch the request. `reader` is positioned at the request body. */
   | {
       readonly kind: 'serve'
       readonly api: AnyApi
       readonly header: RequestHeader
       readonly reader: Reader
     }
-  /** Only ApiVersions: answer in format 0 with header 0, so that any client can read the ranges. */
+  /** ApiVersions only: respond in version 0 with header version 0, which every client can parse. */
   | {
       readonly kind: 'answer'
       readonly header: RequestHeader
@@ -39,30 +39,33 @@ const closing = (reason: string): Negotiation => ({ kind: 'close', reason })
 const clientNumbers: ReaderOptions = { largeNumbers: 'nearest' }
 
 /**
- * Decides what to do with a request frame (without its size). An unknown key, a version that is not
- * served or a header that cannot be read closes the connection, as in Kafka; an ApiVersions request
- * of another version is answered with UNSUPPORTED_VERSION and the versions that would do (KIP-511).
+ * Decides how to handle a request frame (without its size prefix). An unknown API key, an unsupported version or a
+ * malformed header closes the connection, as in Kafka. The exception is ApiVersions in an unsupported version,
+ * which gets UNSUPPORTED_VERSION and the supported range (KIP-511).
  */
 export function negotiate(
   frame: Uint8Array,
   servedOf: (apiKey: number) => ServedVersions | undefined,
 ): Negotiation {
-  if (frame.byteLength < KEY_AND_VERSION_BYTES) return closing('the frame ends within its header')
+  if (frame.byteLength < KEY_AND_VERSION_BYTES) return closing('the request header is truncated')
   const key = int16At(frame, 0)
   const version = int16At(frame, 2)
   try {
     const api = apisByKey[key]
     const served = servedOf(key)
-    if (api === undefined || served === undefined) return closing(`API ${key} is not served`)
+    if (api === undefined || served === undefined)
+      return closing(`API key ${key} is not supported on this listener`)
     const reader = new Reader(frame, clientNumbers)
     if (version >= served.min && version <= served.max) {
       const header = requestHeader.decode(reader, api.requestHeaderVersion(version))
       return { kind: 'serve', api, header, reader }
     }
     if (key !== API_VERSIONS_KEY) {
-      return closing(`${api.name} ${version} is not served, only ${served.min}-${served.max}`)
+      return closing(
+        `${api.name} version ${version} is not supported (supported: ${served.min}-${served.max})`,
+      )
     }
-    // The header of an unknown version is a guess: newer versions keep header 2, negative ones are 1.
+    // The header version of an unknown API version is a guess: 2 for newer versions, 1 for negative ones.
     const header = requestHeader.decode(reader, version < 0 ? 1 : 2)
     return { kind: 'answer', header, response: unsupportedApiVersions(served) }
   } catch (error) {
@@ -75,7 +78,7 @@ function int16At(bytes: Uint8Array, at: number): number {
   return (((bytes[at]! << 8) | bytes[at + 1]!) << 16) >> 16
 }
 
-/** UNSUPPORTED_VERSION with the one range that helps: that of ApiVersions itself. */
+/** Builds an UNSUPPORTED_VERSION response that lists only the version range of ApiVersions itself. */
 function unsupportedApiVersions(served: ServedVersions): ApiVersionsResponse {
   return apiVersionsResponse({
     errorCode: ErrorCode.UNSUPPORTED_VERSION,
@@ -91,8 +94,8 @@ function unsupportedApiVersions(served: ServedVersions): ApiVersionsResponse {
 }
 
 /**
- * Whether a client may call its software so (KIP-511): letters, digits, dots and dashes, with a letter
- * or digit at both ends. Otherwise ApiVersions is answered with INVALID_REQUEST.
+ * Whether `text` is a valid client software name or version (KIP-511): letters, digits, dots and dashes, starting
+ * and ending with a letter or digit. Otherwise ApiVersions returns INVALID_REQUEST.
  */
 export function isClientSoftwareLegal(text: string): boolean {
   return /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$/.test(text)

@@ -6,15 +6,15 @@ import type { QuorumStateData } from '../generated/records/raft/quorum-state-dat
 
 const VERSION_MEMBER = 'data_version'
 
-/** Text of the `quorum-state` file: the message as JSON on one line, and its version. */
+/** Formats the `quorum-state` file: the message and its version as one line of JSON. */
 export function quorumStateText(state: QuorumStateData, version: number): string {
   const json = messageToJson(quorumStateData.message, state, version)
   return jsonText({ ...json, [VERSION_MEMBER]: version })
 }
 
 /**
- * Reads such a file. Throws `DecodeError` for what is not one, for a version not known and for a member
- * too few or too many: what was left out must not be taken for its default, an epoch of -1.
+ * Parses a `quorum-state` file. Throws `DecodeError` for invalid content, an unknown version, or a missing or extra
+ * field. A missing field must not fall back to its default, such as epoch -1.
  */
 export function parseQuorumState(text: string): {
   readonly version: number
@@ -25,7 +25,7 @@ export function parseQuorumState(text: string): {
   const { min, max } = quorumStateData.message.versions
   if (typeof version !== 'number' || !(version >= min && version <= max)) {
     throw new DecodeError(
-      `quorum-state has ${VERSION_MEMBER} ${jsonText(version)}, ${min} to ${max} are known.`,
+      `quorum-state has unsupported ${VERSION_MEMBER} ${jsonText(version)} (supported: ${min} to ${max}).`,
       'PROTOCOL_UNSUPPORTED_VERSION',
     )
   }
@@ -38,7 +38,7 @@ function ensureComplete(members: JsonObject, version: number): void {
     const isExpected = includesVersion(versions, version)
     if (isExpected === name in members) continue
     throw new DecodeError(
-      `quorum-state of version ${version} ${isExpected ? 'lacks' : 'cannot have'} ${name}.`,
+      `quorum-state version ${version} ${isExpected ? 'lacks' : 'cannot have'} the field ${name}.`,
     )
   }
 }
@@ -48,7 +48,7 @@ function parseObject(text: string): JsonObject {
     const json: unknown = JSON.parse(text)
     if (typeof json === 'object' && json !== null && !Array.isArray(json)) return json as JsonObject
   } catch (error) {
-    throw new DecodeError(`quorum-state is not JSON: ${(error as Error).message}`)
+    throw new DecodeError(`quorum-state is not valid JSON: ${(error as Error).message}`)
   }
-  throw new DecodeError('quorum-state is JSON, but not an object.')
+  throw new DecodeError('quorum-state is not a JSON object.')
 }

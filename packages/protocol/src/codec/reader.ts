@@ -7,26 +7,26 @@ import { readUuid } from './uuid.ts'
 import type { Records } from './records.ts'
 import type { UnknownTaggedField } from './tagged-field.ts'
 
-/** Strings of Kafka's protocol are at most this long, in compact form too. */
+/** Maximum length of a string in the Kafka protocol, including compact strings. */
 export const STRING_BYTES_MAX = 32_767
 
-/** Elements that any message may hold, however short. */
+/** Number of elements allowed in every message, regardless of its size. */
 const ELEMENTS_FREE = 8_192
 const ELEMENTS_MAX = 1_000_000
-/** Above that, one element for so many bytes: the smallest real one is an id and an error code. */
+/** One more element is allowed per this many bytes. The smallest real element is an id plus an error code. */
 const ELEMENT_BYTES_MIN = 6
 
 /**
- * Copies up to this long live in V8's heap. Longer ones come from Node's pool: memory of their own
- * costs a microsecond, and a small copy that is kept holds on to 8 KiB of pool at worst.
+ * Copies up to this size are allocated on V8's heap. Longer ones come from Node's buffer pool: a dedicated
+ * allocation costs a microsecond, and a retained small copy pins at most 8 KiB of the pool.
  */
 const HEAP_BYTES_MAX = 64
 const TWO_32 = 4_294_967_296
 
 /**
- * How many structures, values of bytes and unknown tagged fields a reader of `sizeBytes` builds at most, unless told
- * otherwise: an object of JavaScript takes a hundred bytes where the wire takes one, so bytes alone
- * do not bound memory.
+ * Default limit on the structures, byte arrays and unknown tagged fields decoded from a message of `sizeBytes`. One
+ * byte on the wire can become a JavaScript object of a hundred bytes, so the message size alone does not bound
+ * memory.
  */
 export function elementsMaxOf(sizeBytes: number): number {
   return Math.min(ELEMENTS_MAX, ELEMENTS_FREE + Math.floor(sizeBytes / ELEMENT_BYTES_MIN))
@@ -35,25 +35,27 @@ export function elementsMaxOf(sizeBytes: number): number {
 export interface ReaderOptions {
   /** First byte to read; default 0. */
   readonly position?: number
-  /** Byte after the last one to read; default the end of `bytes`. */
+  /** End of the bytes to read (exclusive); default the end of `bytes`. */
   readonly end?: number
-  /** Structures, values of bytes and unknown tagged fields in all; default `elementsMaxOf`. */
+  /** Limit on the total of structures, byte arrays and unknown tagged fields; default `elementsMaxOf`. */
   readonly elementsMax?: number
-  /** What becomes of an int64 beyond ±(2^53−1); default `refused`. */
+  /** How to handle an int64 outside ±(2^53−1); default `refused`. */
   readonly largeNumbers?: LargeNumbers
 }
 
 /**
- * `refused`: a peer of ours, or a file, never holds it. `nearest`: what clients send may be any number, like the
- * largest long for "as much as there is" or an offset that was reset wrongly, and the nearest one that fits
- * means the same. `exact`: as a bigint in a field that says number, for golden vectors only.
+ * How a reader handles an int64 outside ±(2^53−1):
+ * - `refused`: throw. Other nodes and files never contain such values.
+ * - `nearest`: clamp. Clients may send any number, such as Long.MAX_VALUE for "no limit" or a wrongly reset offset,
+ *   and the nearest safe integer has the same effect.
+ * - `exact`: return a bigint although the field is typed as number. For golden vectors only.
  */
 export type LargeNumbers = 'refused' | 'nearest' | 'exact'
 
 /**
- * Reads Kafka's primitive types, big endian, from one piece of memory. Every count and length is
- * checked against the bytes left before anything is allocated. Throws `DecodeError` and nothing else.
- * What it returns is a copy, except `records` and `recordsView`, which alias the memory.
+ * Reads Kafka's primitive types, big endian, from one buffer. Every count and length is checked against the
+ * remaining bytes before anything is allocated. Throws only `DecodeError`. Returned values are copies, except those
+ * of `records` and `recordsView`, which alias the buffer.
  */
 export class Reader {
   readonly #bytes: Buffer
@@ -111,7 +113,7 @@ export class Reader {
     return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!
   }
 
-  /** `count` numbers at once: what replica lists are made of. */
+  /** Reads `count` int32 values in one call; a fast path for replica lists. */
   int32s(count: number): number[] {
     let at = this.#take(4 * count)
     const bytes = this.#bytes
@@ -128,7 +130,10 @@ export class Reader {
     return this.int32() >>> 0
   }
 
-  /** A number within ±(2^53−1), else what `largeNumbers` says: `PROTOCOL_NUMBER_TOO_LARGE` by default. */
+  /**
+   * Reads an int64 as a number. Values outside ±(2^53−1) are handled according to `largeNumbers`; by default they
+   * throw `PROTOCOL_NUMBER_TOO_LARGE`.
+   */
   int64(): number {
     const high = this.int32()
     const low = this.int32() >>> 0
@@ -137,7 +142,7 @@ export class Reader {
     return this.#int64Beyond(high, low)
   }
 
-  /** The whole range of 64 bits. */
+  /** Reads an int64 as a bigint, covering the full 64-bit range. */
   int64Wide(): bigint {
     const at = this.#take(8)
     return this.#viewOfBytes().getBigInt64(at)
@@ -157,8 +162,8 @@ export class Reader {
   }
 
   /**
-   * Unsigned varint of at most five bytes, 0 … 2^32−1. Like Kafka, bits of the fifth byte that have
-   * no place are dropped; a sixth byte is an error.
+   * Unsigned varint of at most five bytes, 0 … 2^32−1. As in Kafka, overflowing bits of the fifth byte are dropped
+   * and a sixth byte is an error.
    */
   uvarint(): number {
     const bytes = this.#bytes
@@ -252,19 +257,19 @@ export class Reader {
     return length < 0 ? null : this.recordsView(length)
   }
 
-  /** The next `length` bytes as one piece that aliases the frame. */
+  /** Returns the next `length` bytes as a view of the frame, without copying. */
   recordsView(length: number): Records {
     this.structs(1)
     const at = this.#take(length)
     return recordsOf(this.#bytes.subarray(at, at + length))
   }
 
-  /** Count of an array whose elements take at least `bytesMin` each. */
+  /** Reads the length of an array whose elements take at least `bytesMin` bytes each. */
   array(bytesMin: number): number {
     return this.#count(this.#present(this.int32(), 'array'), bytesMin)
   }
 
-  /** As `array`; −1 is null. */
+  /** Like `array`, but returns −1 for a null array. */
   nullableArray(bytesMin: number): number {
     const count = this.int32()
     return count < 0 ? -1 : this.#count(count, bytesMin)
@@ -278,18 +283,21 @@ export class Reader {
     return this.#count(this.uvarint() - 1, bytesMin)
   }
 
-  /** Accounts for `count` elements about to be built; −1 is a null array. */
+  /** Charges `count` elements against the element limit before they are allocated; −1 is a null array. */
   structs(count: number): void {
     if (count > this.#elementsLeft) this.#throwTooMany(count)
     if (count > 0) this.#elementsLeft -= count
   }
 
-  /** Accounts for `count` numbers: two cost less memory than a structure, and more bytes. */
+  /**
+   * Charges `count` numbers against the element limit at half rate: two numbers take less memory than a structure,
+   * and more bytes on the wire.
+   */
   numbers(count: number): void {
     this.structs(count >>> 1)
   }
 
-  /** How many tagged fields follow. */
+  /** Reads the number of tagged fields that follow. */
   tagCount(): number {
     const count = this.uvarint()
     if (count === 0) return 0
@@ -298,14 +306,14 @@ export class Reader {
     return count
   }
 
-  /** Size of a tagged field, which must fit in the bytes left. */
+  /** Reads the size of a tagged field and checks it against the remaining bytes. */
   tagSize(): number {
     const size = this.uvarint()
     if (size > this.bytesLeft) this.#throwShort(size)
     return size
   }
 
-  /** After a known tagged field: it must have ended where its size said. */
+  /** Checks that a known tagged field ended exactly at its declared size. */
   expectPosition(position: number, tag: number): void {
     if (this.#position !== position) {
       throw new DecodeError(
@@ -314,7 +322,7 @@ export class Reader {
     }
   }
 
-  /** Keeps the value of an unknown tag: adds it to `fields`, or to a new list. */
+  /** Reads an unknown tagged field and appends it to `fields`, creating the list if needed. */
   unknownTag(fields: UnknownTaggedField[] | null, tag: number, size: number): UnknownTaggedField[] {
     const field = { tag, bytes: this.#copy(size) }
     if (fields === null) return [field]
@@ -322,7 +330,7 @@ export class Reader {
     return fields
   }
 
-  /** The tagged fields of a structure that knows none. */
+  /** Reads the tagged fields of a structure whose schema defines none. */
   unknownTags(): UnknownTaggedField[] | null {
     let fields: UnknownTaggedField[] | null = null
     for (let count = this.tagCount(); count > 0; count--) {
@@ -356,7 +364,8 @@ export class Reader {
     const text = length <= SHORT_TEXT_BYTES ? shortText(this.#bytes, at, length) : null
     if (text !== null) return text
     const decoded = this.#bytes.toString('utf8', at, at + length)
-    // A byte that is not UTF-8 becomes three, and answers and records have to hold the string again.
+    // An invalid UTF-8 byte decodes to a three-byte replacement character, and the string must still fit when it is
+    // encoded into a response or record.
     if (3 * length > STRING_BYTES_MAX) {
       const sizeBytes = Buffer.byteLength(decoded)
       if (sizeBytes > STRING_BYTES_MAX) this.#throwLong(sizeBytes)
@@ -379,7 +388,7 @@ export class Reader {
     return copy
   }
 
-  /** Made when first needed: most messages hold nothing that wants it. */
+  /** The DataView is created lazily, because most messages have no field that needs it. */
   #viewOfBytes(): DataView {
     if (this.#view === null) {
       const { buffer, byteOffset, byteLength } = this.#bytes
@@ -390,50 +399,50 @@ export class Reader {
 
   #int64Beyond(high: number, low: number): number {
     const value = (BigInt(high) << 32n) | BigInt(low)
-    // An exact reader lends the field's type to a bigint.
+    // In `exact` mode the bigint is returned although the field is typed as number.
     if (this.#largeNumbers === 'exact') return value as unknown as number
     if (this.#largeNumbers === 'nearest') {
       return high < 0 ? Number.MIN_SAFE_INTEGER : Number.MAX_SAFE_INTEGER
     }
     throw new DecodeError(
-      `byte ${this.#position - 8}: ${value} is beyond 2^53-1, which this field never holds.`,
+      `byte ${this.#position - 8}: ${value} exceeds 2^53-1 in magnitude, the limit for this field.`,
       'PROTOCOL_NUMBER_TOO_LARGE',
     )
   }
 
   #throwShort(size: number): never {
     throw new DecodeError(
-      `byte ${this.#position}: ${size} more bytes expected, ${this.bytesLeft} are left.`,
+      `byte ${this.#position}: expected ${size} more bytes, but only ${this.bytesLeft} remain.`,
     )
   }
 
   #throwNull(what: string): never {
-    throw new DecodeError(`byte ${this.#position}: a null ${what} where null is not allowed.`)
+    throw new DecodeError(`byte ${this.#position}: a non-nullable ${what} field is null.`)
   }
 
   #throwLong(length: number): never {
     throw new DecodeError(
-      `byte ${this.#position}: a string of ${length} bytes, ${STRING_BYTES_MAX} are allowed.`,
+      `byte ${this.#position}: a string of ${length} bytes exceeds the limit of ${STRING_BYTES_MAX}.`,
     )
   }
 
   #throwCount(count: number, bytesMin: number): never {
     throw new DecodeError(
-      `byte ${this.#position}: ${count} elements of at least ${bytesMin} bytes expected, ` +
-        `${this.bytesLeft} bytes are left.`,
+      `byte ${this.#position}: expected ${count} elements of at least ${bytesMin} bytes each, but only ` +
+        `${this.bytesLeft} bytes remain.`,
     )
   }
 
   #throwTooMany(count: number): never {
     throw new DecodeError(
-      `byte ${this.#position}: ${count} more elements, ${this.#elementsLeft} are allowed: ` +
-        'split the request.',
+      `byte ${this.#position}: too many elements (${count} more, but only ${this.#elementsLeft} more are ` +
+        'allowed): split the request.',
       'PROTOCOL_TOO_MANY_ELEMENTS',
     )
   }
 }
 
-/** A reader that gives int64 beyond ±(2^53−1) as bigint in any field: for golden vectors only. */
+/** Creates a reader that returns any int64 outside ±(2^53−1) as a bigint. For golden vectors only. */
 export function exactReader(bytes: Uint8Array, options?: ReaderOptions): Reader {
   return new Reader(bytes, { ...options, largeNumbers: 'exact' })
 }

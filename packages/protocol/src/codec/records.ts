@@ -1,30 +1,30 @@
 import type { FileSpan } from '@samsa/base'
 
 /**
- * Bytes that pass through unread: record batches of Produce, Fetch, ShareFetch and FetchSnapshot, and
- * the request inside an Envelope. Decoding gives one piece that aliases the frame: it is valid as long
- * as the frame is. Encoding appends the pieces without copying (small ones excepted).
+ * Bytes that the codec passes through unparsed: record batches in Produce, Fetch, ShareFetch and FetchSnapshot, and
+ * the request inside an Envelope. Decoding returns one piece that aliases the frame and is valid as long as the
+ * frame is. Encoding copies only small pieces.
  */
 export interface Records {
   readonly pieces: readonly Uint8Array[]
-  /** Length of all pieces and of the span. */
+  /** Total length of the pieces and the file span. */
   readonly sizeBytes: number
-  /** To be encoded behind the pieces; what was decoded never has one. */
+  /** File range to send after the pieces. Never set by decoding. */
   readonly span?: FileSpan | undefined
 }
 
-/** What an absent field of this kind holds. */
+/** Default value of a `records` field. */
 export const EMPTY_RECORDS: Records = Object.freeze({ pieces: Object.freeze([]), sizeBytes: 0 })
 
-/** What an absent `bytes` field holds. Has no bytes, so it can be shared. */
+/** Default value of a `bytes` field. Safe to share, because it is empty. */
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0)
 
-/** Records of one piece. */
+/** Wraps one buffer as `Records`. */
 export function recordsOf(piece: Uint8Array): Records {
   return { pieces: [piece], sizeBytes: piece.byteLength }
 }
 
-/** Records of several pieces, in order. */
+/** Wraps several buffers, in order, as `Records`. */
 export function recordsOfPieces(pieces: readonly Uint8Array[]): Records {
   let sizeBytes = 0
   for (const piece of pieces) sizeBytes += piece.byteLength

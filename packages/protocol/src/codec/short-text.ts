@@ -1,9 +1,9 @@
-/** Texts up to this length are made from their bytes without a call out of JavaScript. */
+/** Strings up to this length are decoded in JavaScript, without a native call. */
 export const SHORT_TEXT_BYTES = 15
 
 /**
- * Text of at most `SHORT_TEXT_BYTES` bytes of ASCII, else null. `String.fromCharCode` with its
- * arguments written out makes a flat string in a third of the time that `Buffer.toString` takes.
+ * Decodes at most `SHORT_TEXT_BYTES` bytes of ASCII; returns null for other input. `String.fromCharCode` with
+ * explicit arguments builds a flat string in a third of the time of `Buffer.toString`.
  */
 export function shortText(bytes: Uint8Array, at: number, length: number): string | null {
   let bits = 0

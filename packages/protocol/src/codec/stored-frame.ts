@@ -14,16 +14,16 @@ import {
 } from '../generated/records/remote-log.ts'
 import type { AnyRecordSchema } from '../api.ts'
 
-// Records of the metadata log and of the remote log's topic: unsigned varints frame version (1), type
-// and version, then the body.
+// Framing of records in the metadata log and the remote log topic: frame version (1), record type and record
+// version as unsigned varints, then the body.
 
 const FRAME_VERSION = 1
-/** Chunk of a writer that is made for one record. */
+/** Chunk size for a writer that encodes a single record. */
 export const RECORD_CHUNK_BYTES = 512
 
 export const recordWriter = (): Writer => new Writer({ chunkBytes: RECORD_CHUNK_BYTES })
 
-/** Value of a record of `__cluster_metadata`. Hand in a writer of your own to make many. */
+/** Encodes the value of a `__cluster_metadata` record. Pass a `writer` to reuse it for many records. */
 export function encodeMetadataRecord<Type extends keyof MetadataRecordMessages>(
   type: Type,
   version: number,
@@ -33,12 +33,12 @@ export function encodeMetadataRecord<Type extends keyof MetadataRecordMessages>(
   return encodeFramed(metadataRecordSchemas[type], version, message, writer)
 }
 
-/** Throws `DecodeError` for a type or version that is not known, and for bytes left over. */
+/** Throws `DecodeError` for an unknown record type or version, and for trailing bytes. */
 export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
   return decodeFramed(metadataRecordSchemas, bytes) as MetadataRecord
 }
 
-/** Value of a record of `__remote_log_metadata` (KIP-405). */
+/** Encodes the value of a `__remote_log_metadata` record (KIP-405). */
 export function encodeRemoteLogRecord<Type extends keyof RemoteLogRecordMessages>(
   type: Type,
   version: number,
@@ -48,12 +48,12 @@ export function encodeRemoteLogRecord<Type extends keyof RemoteLogRecordMessages
   return encodeFramed(remoteLogRecordSchemas[type], version, message, writer)
 }
 
-/** As `decodeMetadataRecord`. */
+/** Decodes the value of a `__remote_log_metadata` record. Throws like `decodeMetadataRecord`. */
 export function decodeRemoteLogRecord(bytes: Uint8Array): RemoteLogRecord {
   return decodeFramed(remoteLogRecordSchemas, bytes) as RemoteLogRecord
 }
 
-/** Any record framed in this way, by its schema. */
+/** Encodes a record of any schema with the frame version, type and version prefix. */
 export function encodeFramed(
   schema: AnyRecordSchema | undefined,
   version: number,
@@ -62,7 +62,7 @@ export function encodeFramed(
 ): Uint8Array {
   assert(
     schema?.type !== undefined && schema.type !== null,
-    'only numbered record types are framed',
+    'a framed record must have a record type id',
   )
   writer.uvarint(FRAME_VERSION)
   writer.uvarint(schema.type)
@@ -71,7 +71,7 @@ export function encodeFramed(
   return writer.finishBytes()
 }
 
-/** Any record framed in this way, by a table of its schemas. */
+/** Decodes a framed record, looking up its schema by record type in `schemas`. */
 export function decodeFramed(
   schemas: readonly (AnyRecordSchema | undefined)[],
   bytes: Uint8Array,
@@ -80,8 +80,8 @@ export function decodeFramed(
   const frameVersion = reader.uvarint()
   if (frameVersion !== FRAME_VERSION) {
     throw new DecodeError(
-      `a record frame of version ${frameVersion}, only ${FRAME_VERSION} is known: a newer release ` +
-        'wrote it.',
+      `unknown record frame version ${frameVersion} (supported: ${FRAME_VERSION}): a newer release wrote ` +
+        'it.',
       'PROTOCOL_UNSUPPORTED_VERSION',
     )
   }
@@ -90,7 +90,7 @@ export function decodeFramed(
   const schema = schemas[type]
   if (schema === undefined) {
     throw new DecodeError(
-      `a record of type ${type}, which is not known: a newer release wrote it.`,
+      `unknown record type ${type}: a newer release wrote it.`,
       'PROTOCOL_UNSUPPORTED_VERSION',
     )
   }
@@ -99,8 +99,8 @@ export function decodeFramed(
   return { type, version, message }
 }
 
-/** Stored bytes hold one message and nothing behind it. */
+/** Throws `DecodeError` if bytes remain after a stored message. */
 export function expectEnd(reader: Reader, name: string): void {
   if (reader.bytesLeft === 0) return
-  throw new DecodeError(`${name} ends ${reader.bytesLeft} bytes before its record does.`)
+  throw new DecodeError(`${name} is followed by ${reader.bytesLeft} unexpected trailing bytes.`)
 }

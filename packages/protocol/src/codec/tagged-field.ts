@@ -1,9 +1,9 @@
 /**
- * A tagged field (KIP-482) that this build's schema does not know. It is kept and written back in its
- * place, so that a proxy, a log or a newer reader behind us loses nothing.
+ * A tagged field (KIP-482) that this build's schema does not define. It is preserved and encoded again in tag
+ * order, so nothing is lost when a message is forwarded, stored or passed to a newer reader.
  */
 export interface UnknownTaggedField {
   readonly tag: number
-  /** The value as it was on the wire, without tag and size. */
+  /** The raw value from the wire, without tag and size. */
   readonly bytes: Uint8Array
 }

@@ -1,15 +1,15 @@
 const NAME_LENGTH_MAX = 249
 
-/** Where the group coordinators keep groups and committed offsets. */
+/** The topic in which group coordinators store groups and committed offsets. */
 export const CONSUMER_OFFSETS = '__consumer_offsets'
 export const TRANSACTION_STATE = '__transaction_state'
 export const SHARE_GROUP_STATE = '__share_group_state'
-/** The quorum's log; never a topic that clients make or see. */
+/** The KRaft metadata log. Clients can neither create nor list it as a topic. */
 export const CLUSTER_METADATA = '__cluster_metadata'
 
 const internalTopics: readonly string[] = [CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE]
 
-/** What is wrong with a topic's name, in Kafka's words; null when nothing is. */
+/** Validates a topic name. Returns Kafka's error message, or null if the name is valid. */
 export function topicNameProblem(name: string): string | null {
   if (name === '') return 'Topic name is invalid: the empty string is not allowed'
   if (name === '.' || name === '..') return `Topic name is invalid: '${name}' is not allowed`
@@ -20,12 +20,15 @@ export function topicNameProblem(name: string): string | null {
   return `Topic name is invalid: '${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`
 }
 
-/** Topics that coordinators keep their state in; clients do not produce to them. */
+/** Whether this is a coordinator state topic. Clients do not produce to these. */
 export function isInternalTopic(name: string): boolean {
   return internalTopics.includes(name)
 }
 
-/** Metric names cannot tell "." from "_": topics that differ only there collide. */
+/**
+ * Whether the name contains "." or "_". Metric names treat the two as equal, so topics that differ only in these
+ * characters collide.
+ */
 export function hasCollisionCharacter(name: string): boolean {
   return /[._]/.test(name)
 }

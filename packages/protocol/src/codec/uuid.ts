@@ -5,12 +5,12 @@ import type { Uuid } from '@samsa/base'
 const TEXT_LENGTH = 22
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
 
-/** Character codes of URL-safe base64 by value. */
+/** Character code of each URL-safe base64 digit, indexed by digit value. */
 const CODES: Uint8Array = Uint8Array.from(ALPHABET, (character) => character.charCodeAt(0))
 
 const NOT_A_DIGIT = 64
 
-/** Value of each character; 64 for what is no such character. */
+/** Base64 digit value of each character code; 64 for invalid characters. */
 const DIGITS: Uint8Array = digitTable()
 
 function digitTable(): Uint8Array {
@@ -19,7 +19,7 @@ function digitTable(): Uint8Array {
   return digits
 }
 
-/** Writes the 16 bytes of `text` at `at`. Throws `EncodeError` for text that is not a uuid. */
+/** Writes the UUID `text` as 16 bytes at `at`. Throws `EncodeError` if it is not a valid UUID. */
 export function writeUuid(target: DataView, at: number, text: string): void {
   if (text.length !== TEXT_LENGTH) throwNotUuid(text)
   let digits = 0
@@ -49,15 +49,15 @@ function digitAt(text: string, index: number): number {
 const REMEMBERED = 128
 
 /**
- * The bytes of uuids written lately. Topic ids come back in every response, as the same strings as
- * before, and comparing such a string costs a fifth of taking it apart.
+ * Cache of the bytes of recently written UUIDs. Responses repeat the same topic id strings, and comparing such a
+ * string costs a fifth of parsing it.
  */
 export class UuidMemory {
-  /** At first every slot remembers the zero uuid, whose bytes are the zeros that are there. */
+  /** Every slot starts as the zero UUID, which matches the zero-filled byte buffer. */
   readonly #texts: string[] = new Array<string>(REMEMBERED).fill(ZERO_UUID)
   readonly #bytes: DataView = new DataView(new ArrayBuffer(REMEMBERED * 16))
 
-  /** As `writeUuid`. */
+  /** Like `writeUuid`, but cached. */
   write(view: DataView, at: number, text: string): void {
     const slot = ((text.charCodeAt(0) << 3) ^ text.charCodeAt(1)) & (REMEMBERED - 1)
     const from = slot * 16
@@ -73,7 +73,7 @@ export class UuidMemory {
   }
 }
 
-/** The text of the 16 bytes at `at`. */
+/** Reads the 16 bytes at `at` as a base64 UUID string. */
 export function readUuid(bytes: Uint8Array, at: number): Uuid {
   const a = bitsOf(bytes, at)
   const b = bitsOf(bytes, at + 3)
@@ -115,26 +115,26 @@ function bitsOf(bytes: Uint8Array, at: number): number {
 
 function throwNotUuid(text: string): never {
   throw new EncodeError(
-    `${JSON.stringify(text)} is not a uuid: 22 characters of URL-safe base64 are expected.`,
+    `${JSON.stringify(text)} is not a uuid: expected 22 characters of URL-safe base64.`,
   )
 }
 
-/** Both halves as signed 64-bit numbers, as Java's `UUID` holds them. */
+/** Splits a UUID into two signed 64-bit numbers, like Java's `UUID`. */
 function halvesOf(id: Uuid): readonly [high: bigint, low: bigint] {
   const bytes = Buffer.from(id, 'base64url')
   return [bytes.readBigInt64BE(0), bytes.readBigInt64BE(8)]
 }
 
 /**
- * Reads a uuid that a person typed: 22 characters of URL-safe base64, with or without padding. Bits of
- * the last character that have no place are dropped. Null for anything else.
+ * Parses a UUID from user input: 22 characters of URL-safe base64, with or without padding. Unused bits of the last
+ * character are dropped. Returns null for invalid input.
  */
 export function parseUuid(text: string): Uuid | null {
   if (!/^[A-Za-z0-9_-]{22}(==)?$/.test(text)) return null
   return uuid(Buffer.from(text, 'base64url').toString('base64url'))
 }
 
-/** Kafka's order of uuids: by two signed 64-bit halves. Negative when `one` comes first. */
+/** Compares UUIDs as Kafka does, by their two signed 64-bit halves. Negative if `one` sorts first. */
 export function compareUuids(one: Uuid, other: Uuid): number {
   const [high, low] = halvesOf(one)
   const [otherHigh, otherLow] = halvesOf(other)
@@ -143,25 +143,25 @@ export function compareUuids(one: Uuid, other: Uuid): number {
   return 0
 }
 
-/** `Uuid.hashCode` of Kafka's Java code, which some of its orders hang on. */
+/** Kafka's `Uuid.hashCode`, on which some of Kafka's iteration orders depend. */
 export function uuidHash(id: Uuid): number {
   const [high, low] = halvesOf(id)
   const mixed = high ^ low
   return Number(BigInt.asIntN(32, (mixed >> 32n) ^ mixed))
 }
 
-/** Whether Kafka never draws this uuid for a topic: it has a meaning of its own. */
+/** Whether the UUID is reserved, so that Kafka never generates it as a topic id. */
 export function isReservedUuid(id: Uuid): boolean {
   return id === ZERO_UUID || id === METADATA_TOPIC_ID
 }
 
-/** Directory ids with a meaning of their own (KIP-858). */
+/** Reserved log directory ids (KIP-858). */
 export const DirectoryId: {
   /** The replica is in a directory that the controller does not know yet. */
   readonly UNASSIGNED: Uuid
   /** The replica is in a directory that is offline. */
   readonly LOST: Uuid
-  /** Left over from the move away from ZooKeeper: no directory was ever assigned. */
+  /** Placeholder from a ZooKeeper migration: the replica was never assigned a directory. */
   readonly MIGRATING: Uuid
 } = {
   UNASSIGNED: uuid('AAAAAAAAAAAAAAAAAAAAAQ'),

@@ -3,10 +3,10 @@ import { expectEnd, recordWriter } from './stored-frame.ts'
 import type { RecordSchema } from '../api.ts'
 import type { Writer } from './writer.ts'
 
-// Coordinator values, consumer protocol, principals, transaction markers, control record keys: the
-// version as int16, then the body.
+// Framing with an int16 version followed by the body. Used for coordinator values, the consumer protocol,
+// principals, transaction markers and control record keys.
 
-/** A message with its version before it. */
+/** Encodes a message prefixed with its version. */
 export function encodeVersioned<Message>(
   schema: RecordSchema<Message>,
   version: number,
@@ -18,7 +18,7 @@ export function encodeVersioned<Message>(
   return writer.finishBytes()
 }
 
-/** Throws `DecodeError` for a version that is not known, and for bytes left over. */
+/** Throws `DecodeError` for an unknown version and for trailing bytes. */
 export function decodeVersioned<Message>(
   schema: RecordSchema<Message>,
   bytes: Uint8Array,
@@ -31,8 +31,8 @@ export function decodeVersioned<Message>(
 }
 
 /**
- * For what clients embed (subscriptions and assignments of the consumer protocol): a version newer
- * than ours is read as our newest, and what it adds at the end is ignored.
+ * Decodes data embedded by clients (consumer protocol subscriptions and assignments). A newer version is read as
+ * the newest known one, and trailing bytes are ignored.
  */
 export function decodeVersionedLeniently<Message>(
   schema: RecordSchema<Message>,

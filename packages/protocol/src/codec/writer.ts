@@ -5,7 +5,7 @@ import type { Records } from './records.ts'
 import type { UnknownTaggedField } from './tagged-field.ts'
 import { UuidMemory } from './uuid.ts'
 
-/** Pieces of records smaller than this are copied beside the fields: one write call less. */
+/** Record buffers smaller than this are copied into the chunk, which saves a write call. */
 export const RECORDS_COPY_BYTES_MAX = 8_192
 
 const CHUNK_BYTES = 65_536
@@ -13,36 +13,36 @@ const SHORT_TEXT_MAX = 48
 const TWO_32 = 4_294_967_296
 
 export interface WriterOptions {
-  /** Size of a fresh chunk; default 64 KiB. Small for a writer that serves one small message. */
+  /** Size of a new chunk; default 64 KiB. Use a small size if the writer encodes only one small message. */
   readonly chunkBytes?: number
-  /** Takes bigint in any int64 field: for golden vectors only. */
+  /** Accept a bigint in any int64 field. For golden vectors only. */
   readonly isExact?: boolean
 }
 
 /**
- * Writes Kafka's primitive types, big endian, into chunks of memory that it owns, and hands the
- * result over as pieces: parts of chunks, and large records as they came.
+ * Writes Kafka's primitive types, big endian, into chunks of memory that it owns. The result is a list of pieces:
+ * slices of chunks, and large record buffers, which are not copied.
  *
- * Bytes that were handed over are never written again: a chunk is filled from front to back over many
- * messages and dropped when full, so pieces stay right however long a socket takes. One writer serves
- * any number of messages, one after the other.
+ * Returned bytes are never overwritten: a chunk is filled front to back across many messages and dropped when full,
+ * so pieces stay valid however long a socket takes to send them. One writer can encode any number of messages in
+ * sequence.
  */
 export class Writer {
   #chunk: Buffer
   #view: DataView
-  /** Length of the chunk: cheaper to read than the buffer's own. */
+  /** Cached length of the chunk, which is cheaper to read than the buffer's `length`. */
   #limit: number
   #position: number
-  /** Where the piece being written begins in the chunk. */
+  /** Start of the current piece within the chunk. */
   #start: number
   #pieces: Piece[]
-  /** Whether any of them is a span of a file. */
+  /** Whether any piece is a file span. */
   #hasSpan: boolean
   #piecesBytes: number
-  /** Chunk and place of the frame's size; null when no frame is open. */
+  /** Chunk and position of the frame's size prefix; null if no frame is open. */
   #frameChunk: Buffer | null
   #frameAt: number
-  /** Made with the first uuid: many writers never see one. */
+  /** Created on first use, because many writers never write a UUID. */
   #uuids: UuidMemory | null
   readonly #chunkBytes: number
   readonly #isExact: boolean
@@ -68,7 +68,7 @@ export class Writer {
     return this.#piecesBytes + this.#position - this.#start
   }
 
-  /** Opens a frame: `finish` will put the count of the bytes that follow into these four. */
+  /** Opens a frame by reserving the 4-byte size prefix, which `finish` fills in. */
   beginFrame(): void {
     this.#ensure(4)
     this.#frameChunk = this.#chunk
@@ -76,13 +76,13 @@ export class Writer {
     this.#position += 4
   }
 
-  /** As `finishPieces`, where no records lie in a file. */
+  /** Like `finishPieces`, for messages that contain no file span. */
   finish(): Uint8Array[] {
-    assert(!this.#hasSpan, 'a message with a span of a file is taken as pieces')
+    assert(!this.#hasSpan, 'a message with a file span must be finished with finishPieces')
     return this.finishPieces() as Uint8Array[]
   }
 
-  /** Ends the message and hands its bytes over. The pieces belong to the caller from here on. */
+  /** Ends the message and returns its pieces, which the caller then owns. */
   finishPieces(): Piece[] {
     if (this.#frameChunk !== null) {
       this.#frameChunk.writeInt32BE(this.sizeBytes - 4, this.#frameAt)
@@ -97,14 +97,14 @@ export class Writer {
     return pieces
   }
 
-  /** As `finish`, copied together where there is more than one piece. */
+  /** Like `finish`, but concatenates the pieces into one buffer. */
   finishBytes(): Uint8Array {
     const pieces = this.finish()
     const [first] = pieces
     return pieces.length === 1 && first !== undefined ? first : Buffer.concat(pieces)
   }
 
-  /** Drops what was written since the last `finish`, as after an `EncodeError`. */
+  /** Discards everything written since the last `finish`, for example after an `EncodeError`. */
   reset(): void {
     this.#pieces = []
     this.#hasSpan = false
@@ -240,7 +240,7 @@ export class Writer {
     else this.compactString(value)
   }
 
-  /** What is encoded already. */
+  /** Appends bytes that are already encoded. */
   encoded(value: Uint8Array): void {
     this.#append(value)
   }
@@ -285,17 +285,17 @@ export class Writer {
     else this.compactRecords(value)
   }
 
-  /** Count of an array; −1 is null. */
+  /** Writes an array length; −1 means null. */
   array(count: number): void {
     this.#put32(count)
   }
 
-  /** Count of a compact array; −1 is null. */
+  /** Writes a compact array length; −1 means null. */
   compactArray(count: number): void {
     this.uvarint(count + 1)
   }
 
-  /** Opens a tagged field and returns the mark that `endTag` wants. */
+  /** Opens a tagged field and returns the mark to pass to `endTag`. */
   beginTag(tag: number): number {
     this.uvarint(tag)
     this.#ensure(1)
@@ -303,7 +303,7 @@ export class Writer {
     return this.#position - this.#start
   }
 
-  /** Closes a tagged field: puts its size before it, making room when that takes over a byte. */
+  /** Closes a tagged field by writing its size prefix. Shifts the value if the size needs more than one byte. */
   endTag(mark: number): void {
     const from = this.#start + mark
     const size = this.#position - from
@@ -321,8 +321,8 @@ export class Writer {
   }
 
   /**
-   * Writes the unknown tagged fields from `index` on whose tags are below `nextTag`, and returns the
-   * index of the first that is left. Called between the known ones, so that all go by rising tag.
+   * Writes the unknown tagged fields from `index` on whose tags are below `nextTag`, and returns the index of the
+   * first unwritten one. Called between known tagged fields to keep all tags in ascending order.
    */
   unknownTags(fields: readonly UnknownTaggedField[], index: number, nextTag: number): number {
     let next = index
@@ -330,7 +330,9 @@ export class Writer {
       const field = fields[next]!
       if (field.tag > nextTag) break
       if (field.tag === nextTag) {
-        throw new EncodeError(`tag ${nextTag} is both a field of the schema and an unknown one.`)
+        throw new EncodeError(
+          `tag ${nextTag} is defined by the schema but also appears among the unknown tagged fields.`,
+        )
       }
       this.uvarint(field.tag)
       this.uvarint(field.bytes.byteLength)
@@ -339,7 +341,7 @@ export class Writer {
     return next
   }
 
-  /** The tagged fields of a structure that has no known one to write. */
+  /** Writes the tagged fields of a structure that has only unknown ones. */
   onlyUnknownTags(fields: readonly UnknownTaggedField[] | null): void {
     if (fields === null) return this.#put8(0)
     this.uvarint(fields.length)
@@ -363,7 +365,7 @@ export class Writer {
     this.#position += 4
   }
 
-  /** Writes `value` at `at` and moves behind it; false, and nothing moved, when it is not ASCII. */
+  /** Writes `value` at `at` and advances past it. Returns false without advancing if it is not ASCII. */
   #ascii(value: string, at: number): boolean {
     const chunk = this.#chunk
     for (let index = 0; index < value.length; index++) {
@@ -406,7 +408,7 @@ export class Writer {
     this.#hasSpan = true
   }
 
-  /** Ends the piece being written; the next one begins behind it in the same chunk. */
+  /** Ends the current piece. The next piece starts after it in the same chunk. */
   #cut(): void {
     const size = this.#position - this.#start
     if (size === 0) return
@@ -419,7 +421,7 @@ export class Writer {
     if (size > this.#limit - this.#position) this.#grow(size)
   }
 
-  /** Moves the piece being written to a fresh chunk; what was cut off or handed over stays put. */
+  /** Moves the current piece to a new chunk. Finished pieces stay in the old chunk. */
   #grow(size: number): void {
     const written = this.#position - this.#start
     const chunk = Buffer.allocUnsafeSlow(Math.max(this.#chunkBytes, 2 * (written + size)))
@@ -441,19 +443,19 @@ export class Writer {
   }
 }
 
-/** A writer that takes bigint in any int64 field: for golden vectors only. */
+/** Creates a writer that accepts a bigint in any int64 field. For golden vectors only. */
 export function exactWriter(): Writer {
   return new Writer({ isExact: true })
 }
 
 function throwRange(type: string, value: unknown): never {
-  throw new EncodeError(`${String(value)} is not an ${type}: the message was built wrongly.`)
+  throw new EncodeError(`${String(value)} is not an ${type}: the message was built incorrectly.`)
 }
 
 function textBytes(value: string): number {
   const size = Buffer.byteLength(value)
   if (size > STRING_BYTES_MAX) {
-    throw new EncodeError(`a string of ${size} bytes, ${STRING_BYTES_MAX} are allowed.`)
+    throw new EncodeError(`a string of ${size} bytes exceeds the limit of ${STRING_BYTES_MAX}.`)
   }
   return size
 }

@@ -13,20 +13,20 @@ import { type ChunkSource, collect } from './source.ts'
 import { compressZstd, ZstdSource } from './zstd.ts'
 
 /**
- * The codecs of Kafka's record batches behind one interface. Not shared between threads; the pieces
- * of a `ChunkSource` and its decoder belong to the caller until `close`.
+ * One interface for all compression codecs of record batches. Not shared between threads. The caller owns a
+ * `ChunkSource`'s chunks and decoder until `close`.
  */
 export interface Compression {
   /**
-   * Compresses as Java clients do: gzip, snappy in snappy-java's framing, lz4 frames of 64 KiB blocks,
-   * zstd. `level` is for gzip (1–9, −1) and zstd (−131072–22), the default where it is undefined; lz4
-   * knows one. Throws `UnknownCodecError`.
+   * Compresses as Java clients do: gzip, snappy in snappy-java's framing, lz4 frames of 64 KiB blocks, or zstd.
+   * `level` applies to gzip (1–9, −1) and zstd (−131072–22) and defaults to the codec's default; lz4 has only one
+   * level. Throws `UnknownCodecError`.
    */
   compress(codec: number, bytes: Uint8Array, level?: number): Uint8Array
   /**
-   * All that `bytes` decompress to, at most `outputBytesMax`. Throws a `CompressionError` and nothing
-   * else. A refused bomb costs less than 16 MiB, however large the cap; without reused contexts gzip
-   * and zstd cost as much as the cap. A result of codec none aliases `bytes`.
+   * Decompresses all of `bytes`, up to `outputBytesMax`. Throws only `CompressionError`. Rejecting a decompression
+   * bomb takes less than 16 MiB of memory, regardless of the limit; without context reuse, gzip and zstd may take
+   * as much as the limit. For codec none the result aliases `bytes`.
    */
   decompress(
     codec: number,
@@ -34,31 +34,31 @@ export interface Compression {
     outputBytesMax: number,
     rules?: DecodingRules,
   ): Uint8Array
-  /** The same piece by piece; the caller closes the source. Codec none has none. */
+  /** Streaming version of `decompress`; the caller closes the source. Not available for codec none. */
   open(codec: number, bytes: Uint8Array, outputBytesMax: number, rules?: DecodingRules): ChunkSource
-  /** How it works here, for the log line at start. */
+  /** Reports which implementations are in use, for the startup log line. */
   describe(): CompressionDescription
 }
 
 export interface CompressionDescription {
-  /** Whether gzip and zstd keep their native contexts from batch to batch. */
+  /** Whether gzip and zstd reuse their native contexts across batches. */
   readonly reusesGzipContext: boolean
   readonly reusesZstdContext: boolean
-  /** False: lz4 frames are written with stored blocks. */
+  /** If false, lz4 frames are written with uncompressed blocks. */
   readonly compressesLz4: boolean
 }
 
 export interface CompressionOptions {
-  /** Bytes of `lz4_wasm_bg.wasm` of the package `lz4-wasm`; loading them is the caller's I/O. */
+  /** Contents of `lz4_wasm_bg.wasm` from the `lz4-wasm` package, loaded by the caller. */
   readonly lz4WasmBytes?: Uint8Array | undefined
   /**
-   * Whether native zlib and zstd contexts may be kept through handles that Node does not document:
-   * only for Node versions this was tried with. Even then it is tried out before it is used.
+   * Whether native zlib and zstd contexts may be reused through undocumented Node handles. Set only for tested Node
+   * versions; a self-test still runs before first use.
    */
   readonly reuseContexts?: boolean | undefined
 }
 
-/** Each thread makes its own. */
+/** Each thread must create its own instance. */
 export function createCompression(options: CompressionOptions = {}): Compression {
   return new Codecs(options)
 }
@@ -68,7 +68,7 @@ class Codecs implements Compression {
   readonly #scratch: Scratch
   readonly #snappy: SnappyCompressor
   readonly #lz4WasmBytes: Uint8Array | undefined
-  /** Made for the first batch that wants it: compiling it would hold up a start. */
+  /** Created for the first lz4 batch, because compiling the module would slow down startup. */
   #lz4: Lz4BlockCompressor | undefined
   readonly #lz4Decoders: Lz4BlockDecoders
 

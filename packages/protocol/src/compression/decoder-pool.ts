@@ -6,7 +6,7 @@ import {
   type ZlibFormat,
 } from './zlib-decoder.ts'
 
-/** Lends zlib decoders; keeps one of each format for the next batch where contexts may be reused. */
+/** Pool of zlib decoders. Keeps one idle decoder per format if contexts may be reused. */
 export class DecoderPool {
   readonly #reuses: Record<ZlibFormat, boolean | undefined>
   readonly #idle: Record<ZlibFormat, ReusedDecoder | undefined>
@@ -25,7 +25,7 @@ export class DecoderPool {
     return idle ?? new ReusedDecoder(format)
   }
 
-  /** Only a decoder that has not failed: zlib's contexts do not recover. */
+  /** Returns a decoder to the pool. It must not have failed, because zlib contexts do not recover. */
   giveBack(format: ZlibFormat, decoder: ZlibDecoder): void {
     if (!(decoder instanceof ReusedDecoder)) return
     decoder.forget()
@@ -33,7 +33,7 @@ export class DecoderPool {
     this.#idle[format] = decoder
   }
 
-  /** For metrics and tests. */
+  /** Whether contexts of this format are reused. For metrics and tests. */
   isReusing(format: ZlibFormat): boolean {
     return (this.#reuses[format] ??= worksHere(format))
   }

@@ -1,23 +1,23 @@
 import { BrokerError } from '@samsa/base'
 import { codecName } from './codec.ts'
 
-/** All that decompression can fail with. */
+/** Base class of all decompression errors. */
 export abstract class CompressionError extends BrokerError {}
 
-/** The bytes are not what the codec writes: cut short, changed, or of another codec. */
+/** The data is invalid for the codec: truncated, corrupted, or compressed with another codec. */
 export class CorruptCompressedDataError extends CompressionError {
   override readonly name = 'CorruptCompressedDataError'
   readonly code = 'COMPRESSION_CORRUPT'
 
   constructor(codec: number, why: string, options?: ErrorOptions) {
     super(
-      `${codecName(codec)} data cannot be decompressed: ${why}. Send it again, compressed anew.`,
+      `${codecName(codec)} data cannot be decompressed: ${why}. Compress the data again and resend it.`,
       options,
     )
   }
 }
 
-/** More output than the caller allows; it was stopped before the memory was taken. */
+/** The output exceeds the caller's limit. Decompression stopped before allocating the memory. */
 export class DecompressedTooLargeError extends CompressionError {
   override readonly name = 'DecompressedTooLargeError'
   readonly code = 'COMPRESSION_OUTPUT_TOO_LARGE'
@@ -31,14 +31,14 @@ export class DecompressedTooLargeError extends CompressionError {
   }
 }
 
-/** Codec bits 5 to 7, or no codec where one is needed. */
+/** The codec id is 5 to 7, or is none although a codec is required. */
 export class UnknownCodecError extends CompressionError {
   override readonly name = 'UnknownCodecError'
   readonly code = 'COMPRESSION_CODEC_UNKNOWN'
 
   constructor(codec: number) {
     super(
-      `${codec} is no compression codec: use 1 (gzip), 2 (snappy), 3 (lz4) or 4 (zstd), or send uncompressed.`,
+      `unknown compression codec ${codec}: use 1 (gzip), 2 (snappy), 3 (lz4) or 4 (zstd), or send uncompressed.`,
     )
   }
 }

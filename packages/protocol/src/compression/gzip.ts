@@ -5,16 +5,16 @@ import { CorruptCompressedDataError } from './errors.ts'
 import { ChunkSource } from './source.ts'
 import { decoderFailure, type ZlibDecoder } from './zlib-decoder.ts'
 
-/** Level −1 is zlib's default (6), the others 1 (fastest) to 9 (smallest). */
+/** Level −1 is zlib's default (6); the others range from 1 (fastest) to 9 (smallest). */
 export function compressGzip(bytes: Uint8Array, level: number = -1): Uint8Array {
   const output = gzipSync(bytes, { level })
-  // The operating system, which zlib fills in: "unknown", so that the same data gives the same bytes.
+  // Set the header's OS byte to "unknown", so the output is the same on every platform.
   output[9] = 0xff
   return output
 }
 
 const TRAILER_BYTES = 8
-/** Smaller leftovers are no further member: header, shortest deflate data and trailer need more. */
+/** Trailing data up to this size cannot be another gzip member: header, deflate data and trailer need more. */
 const MEMBER_BYTES_MIN = 18
 
 const FLAG_HEADER_CRC = 0x02
@@ -23,8 +23,8 @@ const FLAG_NAME = 0x08
 const FLAG_COMMENT = 0x10
 
 /**
- * Gzip (RFC 1952), one member after the other, as Java reads it: length and CRC of each member are
- * checked, and bytes after a member that are no member are not looked at.
+ * Reads gzip (RFC 1952) member by member, as Java does: each member's length and CRC are checked, and trailing
+ * bytes that are not a member are ignored.
  */
 export class GzipSource extends ChunkSource {
   readonly #pool: DecoderPool
@@ -87,12 +87,15 @@ export class GzipSource extends ChunkSource {
     this.#state = 'end'
     const input = this.#input
     const left = input.length - trailer
-    if (left < TRAILER_BYTES) throw corrupt('it ends before its member does')
+    if (left < TRAILER_BYTES) throw corrupt('the last member is truncated')
     const crc = readLittle32(input, trailer) >>> 0
     const length = readLittle32(input, trailer + 4) >>> 0
-    if (crc !== this.#memberCrc) throw corrupt(`CRC is ${this.#memberCrc}, stored is ${crc}`)
+    if (crc !== this.#memberCrc)
+      throw corrupt(`computed CRC ${this.#memberCrc} does not match stored CRC ${crc}`)
     if (length !== this.#memberBytes % 0x1_0000_0000) {
-      throw corrupt(`length is ${this.#memberBytes}, stored is ${length}`)
+      throw corrupt(
+        `decompressed length ${this.#memberBytes} does not match stored length ${length}`,
+      )
     }
     if (left - TRAILER_BYTES <= MEMBER_BYTES_MIN) return
     const next = nextMember(input, trailer + TRAILER_BYTES)
@@ -113,7 +116,7 @@ const readLittle16 = (bytes: Uint8Array, at: number): number => bytes[at]! | (by
 const readLittle32 = (bytes: Uint8Array, at: number): number =>
   readLittle16(bytes, at) | (readLittle16(bytes, at + 2) << 16)
 
-/** Where the deflate data of a further member begins; undefined when rubbish follows instead. */
+/** Returns the start of the next member's deflate data, or undefined if no valid header follows. */
 function nextMember(input: Uint8Array, start: number): number | undefined {
   try {
     return readHeader(input, start)
@@ -122,11 +125,11 @@ function nextMember(input: Uint8Array, start: number): number | undefined {
   }
 }
 
-/** Where the deflate data begins. */
+/** Validates a gzip header and returns the start of the deflate data. */
 function readHeader(input: Uint8Array, start: number): number {
-  if (input.length - start < 10) throw corrupt('there is no whole header')
-  if (input[start] !== 0x1f || input[start + 1] !== 0x8b) throw corrupt('the magic is wrong')
-  if (input[start + 2] !== 8) throw corrupt(`method ${input[start + 2]} is not deflate`)
+  if (input.length - start < 10) throw corrupt('the header is incomplete')
+  if (input[start] !== 0x1f || input[start + 1] !== 0x8b) throw corrupt('invalid magic number')
+  if (input[start + 2] !== 8) throw corrupt(`compression method ${input[start + 2]} is not deflate`)
   const flags = input[start + 3]!
   let at = start + 10
   if ((flags & FLAG_EXTRA) !== 0) at += 2 + readLittle16(input, need(input, at, 2))
@@ -134,20 +137,19 @@ function readHeader(input: Uint8Array, start: number): number {
   if ((flags & FLAG_COMMENT) !== 0) at = afterZero(input, at)
   if ((flags & FLAG_HEADER_CRC) !== 0) {
     const stored = readLittle16(input, need(input, at, 2))
-    if ((crc32(input.subarray(start, at)) & 0xffff) !== stored)
-      throw corrupt('the header CRC is wrong')
+    if ((crc32(input.subarray(start, at)) & 0xffff) !== stored) throw corrupt('header CRC mismatch')
     at += 2
   }
   return need(input, at, 0)
 }
 
 function need(input: Uint8Array, at: number, bytes: number): number {
-  if (input.length - at < bytes) throw corrupt('the header is cut short')
+  if (input.length - at < bytes) throw corrupt('the header is truncated')
   return at
 }
 
 function afterZero(input: Uint8Array, start: number): number {
   const zero = input.indexOf(0, start)
-  if (zero === -1) throw corrupt('the header is cut short')
+  if (zero === -1) throw corrupt('the header is truncated')
   return zero + 1
 }

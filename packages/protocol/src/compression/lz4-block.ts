@@ -3,20 +3,20 @@ import { lz4BlockModule } from '../generated/lz4-block-module.ts'
 import { CODEC_LZ4 } from './codec.ts'
 import { CorruptCompressedDataError } from './errors.ts'
 
-/** How far back a copy may reach: into earlier blocks, where blocks are linked. */
+/** Maximum distance of an LZ4 back-reference. With linked blocks it can reach into earlier blocks. */
 export const LZ4_HISTORY_BYTES = 65_536
-/** Copies run past their end, by 17 bytes at most. */
+/** Spare space for copies, which may overrun their end by up to 17 bytes. */
 const SLACK_BYTES = 32
 const PAGE_BYTES = 65_536
 
-/** By the answers of lz4-block.wat, −1 first. */
+/** Error messages for the negative return values of lz4-block.wat, starting with −1. */
 const REASONS: readonly string[] = [
   'a block ends before its last literals',
-  'a block ends inside a length',
+  'a block ends inside a length field',
   'a block ends inside literals',
   'a block is larger than its frame allows',
-  'a block ends inside an offset',
-  'a copy reaches before the start',
+  'a block ends inside an offset field',
+  'a back-reference points before the start of the output',
 ]
 
 interface Exports {
@@ -31,11 +31,11 @@ interface Exports {
 }
 
 /**
- * Decompresses LZ4 blocks in the memory of a WebAssembly module: history and output at its start, the
- * input behind them. Bad input can do no harm outside of that memory.
+ * Decompresses LZ4 blocks inside a WebAssembly memory, which holds the history and output followed by the input.
+ * Malformed input cannot affect anything outside that memory.
  */
 export class Lz4BlockDecoder {
-  /** `LZ4_HISTORY_BYTES` and a block fit in; valid as long as the decoder is. */
+  /** Output buffer with room for `LZ4_HISTORY_BYTES` plus one block; valid for the decoder's lifetime. */
   readonly output: Uint8Array
   readonly blockBytesMax: number
   readonly #inputAt: number
@@ -57,8 +57,8 @@ export class Lz4BlockDecoder {
   }
 
   /**
-   * Decompresses the block in `input[start, end)` to `output` at `at`, `outputBytesMax` at most, and
-   * answers where it ends. Copies may reach back to the start of `output`. Throws
+   * Decompresses the block in `input[start, end)` into `output` at `at`, writing at most `outputBytesMax` bytes,
+   * and returns the end position. Back-references may reach to the start of `output`. Throws
    * `CorruptCompressedDataError`.
    */
   decompress(
@@ -68,8 +68,11 @@ export class Lz4BlockDecoder {
     at: number,
     outputBytesMax: number,
   ): number {
-    assert(end - start <= this.blockBytesMax, 'a block of lz4 fits into its decoder')
-    assert(at + outputBytesMax <= this.output.length, 'so does what it yields')
+    assert(end - start <= this.blockBytesMax, "an lz4 block must fit in the decoder's input buffer")
+    assert(
+      at + outputBytesMax <= this.output.length,
+      "a decompressed lz4 block must fit in the decoder's output buffer",
+    )
     const inputAt = this.#inputAt
     this.#memory.set(input.subarray(start, end), inputAt)
     const inputEnd = inputAt + end - start
@@ -80,9 +83,9 @@ export class Lz4BlockDecoder {
 }
 
 /**
- * Lends decoders, and keeps one for each of the four sizes that blocks have: Java clients and librdkafka
- * use 64 KiB, Go clients 4 MiB even for a few records, and to make one takes 30 times as long as to
- * decompress those. Of its memory only what was written to exists.
+ * Pool with one idle decoder for each of the four LZ4 block sizes. Java clients and librdkafka use 64 KiB; Go
+ * clients use 4 MiB even for a few records, and creating a decoder takes 30 times as long as decompressing those.
+ * Only the pages that were written to use physical memory.
  */
 export class Lz4BlockDecoders {
   #module: object | undefined

@@ -1,13 +1,13 @@
-;; Decompresses LZ4 blocks (LZ4 block format) inside a memory of its own. `pnpm generate` makes
-;; src/generated/lz4-block-module.ts of it; lz4-block.ts lays the memory out.
+;; Decompresses LZ4 blocks (LZ4 block format) inside the module's own memory. `pnpm generate`
+;; compiles it to src/generated/lz4-block-module.ts; lz4-block.ts defines the memory layout.
 ;;
-;; Copies are made 16 bytes at a time and may run past what they copy, by 17 bytes at most (a pattern of
-;; 7 bytes is laid out 21 bytes long): so much room has to lie behind $end and behind $limit.
+;; Copies move 16 bytes at a time and may overrun their end by up to 17 bytes (a 7-byte pattern is
+;; expanded to 21 bytes), so that much spare space must follow $end and $limit.
 (module
   (memory (export "memory") 4)
 
-  ;; Input [$from, $end), output from $to on and never beyond $limit, copies back to $floor at most.
-  ;; Answers where the output ends, or why it cannot be: see REASONS in lz4-block.ts.
+  ;; Reads [$from, $end) and writes from $to up to $limit. Back-references may reach down to $floor.
+  ;; Returns the end of the output, or a negative error: see REASONS in lz4-block.ts.
   (func (export "decompress")
     (param $from i32) (param $end i32) (param $floor i32) (param $to i32) (param $limit i32)
     (result i32)
@@ -64,8 +64,8 @@
       (br $sequence))
     (unreachable))
 
-  ;; A length of 15 goes on in further bytes, up to the first that is not 255. Answers where they end,
-  ;; 0 where the input ends before they do, and the length.
+  ;; A length of 15 continues in further bytes, up to the first that is not 255. Returns the position
+  ;; after them (0 if the input is truncated) and the length.
   (func $longer (param $from i32) (param $end i32) (param $length i32) (result i32 i32)
     (local $byte i32)
     (loop $next
@@ -78,7 +78,7 @@
     (local.get $from)
     (local.get $length))
 
-  ;; To [$to, $last), from a place that is elsewhere or at least 16 bytes before.
+  ;; Copies to [$to, $last) from a source that does not overlap it or starts at least 16 bytes earlier.
   (func $copy (param $from i32) (param $to i32) (param $last i32)
     (loop $next
       (v128.store (local.get $to) (v128.load (local.get $from)))
@@ -86,8 +86,8 @@
       (local.set $to (i32.add (local.get $to) (i32.const 16)))
       (br_if $next (i32.lt_u (local.get $to) (local.get $last)))))
 
-  ;; The last $offset bytes before $to, again and again. Single bytes, until what is there repeats over
-  ;; at least 16 of them.
+  ;; Repeats the $offset bytes before $to. Copies single bytes until the repeated pattern is at least
+  ;; 16 bytes long.
   (func $repeat (param $offset i32) (param $to i32) (param $length i32)
     (local $distance i32) (local $last i32) (local $single i32)
     (local.set $last (i32.add (local.get $to) (local.get $length)))

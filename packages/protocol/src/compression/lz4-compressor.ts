@@ -1,17 +1,20 @@
 import { concatenated } from './source.ts'
 
-/** What Java clients write: version 1, independent blocks of 64 KiB, no checksums, and its own check byte. */
+/**
+ * The frame header that Java clients write: version 1, independent 64 KiB blocks, no checksums, then the header
+ * checksum byte.
+ */
 const HEADER: Uint8Array = Uint8Array.of(0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82)
 const BLOCK_BYTES = 65_536
 const END_MARK_BYTES = 4
 const BLOCK_STORED = 0x8000_0000
 
-/** Compresses one block; undefined when that is not to be had. */
+/** Compresses one LZ4 block. */
 export type Lz4BlockCompressor = (block: Uint8Array) => Uint8Array
 
 /**
- * Compresses into LZ4 frames as Java clients write them. Blocks that do not get smaller are stored;
- * without a block compressor all are, which every reader understands.
+ * Compresses into an LZ4 frame as Java clients do. Blocks that do not shrink are stored uncompressed. Without a
+ * block compressor all blocks are, which every reader accepts.
  */
 export function compressLz4(
   bytes: Uint8Array,

@@ -18,10 +18,7 @@ interface Header {
   readonly end: number
 }
 
-/**
- * An LZ4 frame (format 1.6.2), block by block. What follows its end mark is not looked at, as Apache
- * Kafka does it.
- */
+/** Reads an LZ4 frame (format 1.6.2) block by block. Bytes after the end mark are ignored, as in Apache Kafka. */
 export class Lz4Source extends ChunkSource {
   readonly #input: Uint8Array
   readonly #rules: DecodingRules
@@ -31,7 +28,7 @@ export class Lz4Source extends ChunkSource {
   #isEnded: boolean
   readonly #decoders: Lz4BlockDecoders
   #decoder: Lz4BlockDecoder | undefined
-  /** Where the last of blocks that are linked ends in the decoder's output. */
+  /** End of the previous linked block in the decoder's output. */
   #historyEnd: number
 
   constructor(
@@ -57,16 +54,17 @@ export class Lz4Source extends ChunkSource {
     const header = (this.#header ??= this.#begin())
     for (;;) {
       const start = this.#position + 4
-      if (start > this.#input.length) throw corrupt('it ends before its end mark')
+      if (start > this.#input.length) throw corrupt('the end mark is missing')
       const size = readLittle32(this.#input, this.#position) >>> 0
       const blockBytes = size % BLOCK_STORED
       if (blockBytes === 0) {
         this.#end(header, start)
         return false
       }
-      if (blockBytes > header.blockBytesMax) throw corrupt(`a block claims ${blockBytes} bytes`)
+      if (blockBytes > header.blockBytesMax)
+        throw corrupt(`invalid block size of ${blockBytes} bytes`)
       const end = start + blockBytes
-      if (end > this.#input.length) throw corrupt('it ends inside a block')
+      if (end > this.#input.length) throw corrupt('a block is truncated')
       this.#position = end
       if (header.hasBlockChecksums) this.#checkBlock(start, end)
       if (this.#block(header, start, end, size >= BLOCK_STORED)) return true
@@ -80,9 +78,9 @@ export class Lz4Source extends ChunkSource {
   }
 
   #checkBlock(start: number, end: number): void {
-    if (this.#input.length - end < 4) throw corrupt('it ends inside a block checksum')
+    if (this.#input.length - end < 4) throw corrupt('a block checksum is truncated')
     const stored = readLittle32(this.#input, end) >>> 0
-    if (xxh32(this.#input, start, end) !== stored) throw corrupt('a block checksum is wrong')
+    if (xxh32(this.#input, start, end) !== stored) throw corrupt('block checksum mismatch')
     this.#position = end + 4
   }
 
@@ -98,7 +96,7 @@ export class Lz4Source extends ChunkSource {
     return this.#give(output, at, blockEnd)
   }
 
-  /** Moves as much of the last blocks as copies may reach to the front; answers where it ends. */
+  /** Moves the history that back-references can reach to the front of `output` and returns its end. */
   #keepHistory(output: Uint8Array): number {
     const end = this.#historyEnd
     if (end <= LZ4_HISTORY_BYTES) return end
@@ -106,7 +104,7 @@ export class Lz4Source extends ChunkSource {
     return LZ4_HISTORY_BYTES
   }
 
-  /** `bytes[start, end)` is the next piece, unless it is empty. */
+  /** Emits `bytes[start, end)` as the next chunk; returns false if the range is empty. */
   #give(bytes: Uint8Array, start: number, end: number): boolean {
     if (start === end) return false
     if (this.#rules.checksLz4Content) this.#contentHash.update(bytes, start, end)
@@ -117,15 +115,17 @@ export class Lz4Source extends ChunkSource {
   #end(header: Header, at: number): void {
     this.#isEnded = true
     if (header.hasContentChecksum && this.#input.length - at < 4) {
-      throw corrupt('it ends inside its content checksum')
+      throw corrupt('the content checksum is truncated')
     }
     if (!this.#rules.checksLz4Content) return
     if (header.hasContentChecksum) {
       const stored = readLittle32(this.#input, at) >>> 0
-      if (this.#contentHash.digest() !== stored) throw corrupt('the content checksum is wrong')
+      if (this.#contentHash.digest() !== stored) throw corrupt('content checksum mismatch')
     }
     if (header.contentBytes !== undefined && header.contentBytes !== this.producedBytes) {
-      throw corrupt(`it yields ${this.producedBytes} bytes, not ${header.contentBytes}`)
+      throw corrupt(
+        `decompressed to ${this.producedBytes} bytes, but the header declares ${header.contentBytes}`,
+      )
     }
   }
 
@@ -137,23 +137,23 @@ export class Lz4Source extends ChunkSource {
 }
 
 function readHeader(input: Uint8Array, rules: DecodingRules): Header {
-  if (input.length < 6) throw corrupt('there is no whole header')
-  if (readLittle32(input, 0) !== MAGIC) throw corrupt('the magic is wrong')
+  if (input.length < 6) throw corrupt('the header is incomplete')
+  if (readLittle32(input, 0) !== MAGIC) throw corrupt('invalid magic number')
   const flags = input[4]!
   const descriptor = input[5]!
-  if (flags >> 6 !== VERSION) throw corrupt(`frame version ${flags >> 6} is not known`)
+  if (flags >> 6 !== VERSION) throw corrupt(`unknown frame version ${flags >> 6}`)
   const isLinked = (flags & 0x20) === 0
   if (isLinked && !rules.acceptsLz4LinkedBlocks) {
-    throw corrupt('its blocks build on each other, which Kafka clients cannot read')
+    throw corrupt('the frame uses linked blocks, which Kafka clients cannot read')
   }
   if ((flags & 0x03) !== 0 || (descriptor & 0x8f) !== 0) throw corrupt('a reserved bit is set')
   const blockSize = descriptor >> 4
-  if (blockSize < 4) throw corrupt(`block size ${blockSize} is not known`)
+  if (blockSize < 4) throw corrupt(`unknown block size code ${blockSize}`)
   const hasContentSize = (flags & 0x08) !== 0
   const end = 6 + (hasContentSize ? 8 : 0) + 1
-  if (input.length < end) throw corrupt('the header is cut short')
+  if (input.length < end) throw corrupt('the header is truncated')
   if (rules.checksLz4Header && ((xxh32(input, 4, end - 1) >>> 8) & 0xff) !== input[end - 1]) {
-    throw corrupt('the header checksum is wrong')
+    throw corrupt('header checksum mismatch')
   }
   return {
     blockBytesMax: 1 << (8 + 2 * blockSize),

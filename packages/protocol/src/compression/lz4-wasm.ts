@@ -1,7 +1,7 @@
 import { assert } from '@samsa/base'
 import type { Lz4BlockCompressor } from './lz4-compressor.ts'
 
-/** What `lz4-wasm` exports, as far as compression needs it. */
+/** The exports of `lz4-wasm` that compression needs. */
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer }
   compress(resultAt: number, inputAt: number, inputBytes: number): void
@@ -10,19 +10,19 @@ interface Exports {
   __wbindgen_add_to_stack_pointer(bytes: number): number
 }
 
-/** The package puts the block's length before it. */
+/** Size of the length prefix that `lz4-wasm` puts before a block. */
 const LENGTH_BYTES = 4
 const RESULT_BYTES = 16
 
 /**
- * Instantiates the WASM module of the package `lz4-wasm` (`lz4_wasm_bg.wasm`). Only compression is
- * used: its decompression trusts sizes that come from the wire.
+ * Instantiates the WASM module of the `lz4-wasm` package (`lz4_wasm_bg.wasm`). Only compression is used, because
+ * its decompression trusts sizes from the input.
  */
 export function instantiateLz4(wasmBytes: Uint8Array): Lz4BlockCompressor {
   const module = new WebAssembly.Module(wasmBytes)
   const instance = new WebAssembly.Instance(module, {
     './lz4_wasm_bg.js': {
-      // Called with an error text of decompression, which is never asked for.
+      // Only called for decompression errors, and decompression is never used.
       __wbindgen_string_new: () => 0,
     },
   })
@@ -33,12 +33,12 @@ export function instantiateLz4(wasmBytes: Uint8Array): Lz4BlockCompressor {
     try {
       const inputAt = wasm.__wbindgen_malloc(block.length)
       new Uint8Array(wasm.memory.buffer, inputAt, block.length).set(block)
-      // Takes the input over and frees it.
+      // `compress` takes ownership of the input buffer and frees it.
       wasm.compress(resultAt, inputAt, block.length)
       const result = new Int32Array(wasm.memory.buffer, resultAt, 2)
       const outputAt = result[0]!
       const outputBytes = result[1]!
-      assert(outputBytes > LENGTH_BYTES, 'lz4-wasm gave a block without content')
+      assert(outputBytes > LENGTH_BYTES, 'lz4-wasm returned an empty block')
       const output = new Uint8Array(wasm.memory.buffer, outputAt, outputBytes).slice(LENGTH_BYTES)
       wasm.__wbindgen_free(outputAt, outputBytes)
       return output

@@ -1,19 +1,16 @@
-/** Where readers of Kafka's batches part from the formats' own specifications. */
+/** Ways in which readers of Kafka batches deviate from the compression formats' specifications. */
 export interface DecodingRules {
   /** Clients of message format 0 wrote a wrong checksum into lz4 headers (KAFKA-3160). */
   readonly checksLz4Header: boolean
-  /**
-   * Apache Kafka steps over size and checksum of an lz4 frame's content; the CRC of the batch covers
-   * the data as well.
-   */
+  /** Apache Kafka skips the content size and checksum of an lz4 frame; the batch CRC covers the data anyway. */
   readonly checksLz4Content: boolean
-  /** Apache Kafka refuses lz4 frames whose blocks build on each other. */
+  /** Apache Kafka rejects lz4 frames with linked (dependent) blocks. */
   readonly acceptsLz4LinkedBlocks: boolean
-  /** To Java a zstd frame that is cut short, behind one that is not, is the end of the data. */
+  /** Java treats a truncated zstd frame that follows a complete one as the end of the data. */
   readonly endsAtCutZstdFrame: boolean
 }
 
-/** The formats to the letter. */
+/** Strict rules, exactly as the formats specify. */
 export const FORMAT_RULES: DecodingRules = Object.freeze({
   checksLz4Header: true,
   checksLz4Content: true,
@@ -21,7 +18,7 @@ export const FORMAT_RULES: DecodingRules = Object.freeze({
   endsAtCutZstdFrame: false,
 })
 
-/** What Apache Kafka takes from producers, and what its consumers can read. */
+/** Rules for data that Apache Kafka accepts from producers and that its consumers can read. */
 export const KAFKA_RULES: DecodingRules = Object.freeze({
   checksLz4Header: true,
   checksLz4Content: false,
@@ -29,13 +26,13 @@ export const KAFKA_RULES: DecodingRules = Object.freeze({
   endsAtCutZstdFrame: true,
 })
 
-/** Batches that are stored: all that Apache Kafka reads, and linked blocks. */
+/** Rules for stored batches: everything Apache Kafka reads, plus linked lz4 blocks. */
 export const STORED_RULES: DecodingRules = Object.freeze({
   ...KAFKA_RULES,
   acceptsLz4LinkedBlocks: true,
 })
 
-/** Message sets of magic 0. */
+/** Rules for message sets with magic 0. */
 export const MAGIC_0_RULES: DecodingRules = Object.freeze({
   ...STORED_RULES,
   checksLz4Header: false,

@@ -1,13 +1,13 @@
-/** Larger buffers are not kept. */
+/** Buffers larger than this are not pooled. */
 const KEPT_BYTES_MAX = 262_144
-/** Holds a block of the usual sizes: 32 KiB of snappy, 64 KiB of lz4 with its history. */
+/** Large enough for the usual blocks: 32 KiB of snappy, or 64 KiB of lz4 plus its history. */
 const BYTES_MIN = 131_072
 
-/** Lends buffers; keeps one for the next batch, so that most batches allocate none. */
+/** Buffer pool that keeps one idle buffer, so that most batches need no allocation. */
 export class Scratch {
   #idle: Uint8Array | undefined = undefined
 
-  /** A buffer of at least `bytes`, with whatever is in it. */
+  /** Returns a buffer of at least `bytes` bytes, with arbitrary content. */
   take(bytes: number): Uint8Array {
     const idle = this.#idle
     if (idle !== undefined && idle.length >= bytes) {

@@ -3,35 +3,37 @@ import { CorruptCompressedDataError } from './errors.ts'
 
 /** Raw snappy blocks (google/snappy format description), bounds checked throughout. */
 
-/** The densest element: three bytes that copy 64. */
+/** Upper bound on snappy's expansion: at best, three bytes encode a copy of 64. */
 const expansionMax = (compressedBytes: number): number => Math.floor((compressedBytes * 64) / 3)
 
 const corrupt = (why: string): CorruptCompressedDataError =>
   new CorruptCompressedDataError(CODEC_SNAPPY, why)
 
 /**
- * Length that the block in `input[start, end)` says it decompresses to. Checked against what so many
- * bytes can hold at all, so that memory can be taken for it.
+ * Returns the declared decompressed length of the block in `input[start, end)`. It is checked against the maximum
+ * expansion, so it is safe to allocate.
  */
 export function snappyLength(input: Uint8Array, start: number, end: number): number {
   let length = 0
   let factor = 1
   let at = start
   for (;;) {
-    if (at === end) throw corrupt('a block ends inside its length')
+    if (at === end) throw corrupt('a block ends inside its length field')
     const byte = input[at++]!
     length += (byte & 0x7f) * factor
     if (byte < 0x80) break
-    if (at - start === 5) throw corrupt('the length of a block is too long')
+    if (at - start === 5) throw corrupt('the length field of a block is too long')
     factor *= 128
   }
   if (length > expansionMax(end - at)) {
-    throw corrupt(`a block of ${end - start} bytes cannot hold ${length}`)
+    throw corrupt(
+      `a block of ${end - start} bytes cannot decompress to the declared ${length} bytes`,
+    )
   }
   return length
 }
 
-/** Decompresses the block to `output` at `at`; `length` is what `snappyLength` said. */
+/** Decompresses the block into `output` at `at`; `length` is the result of `snappyLength`. */
 export function decompressSnappyBlock(
   input: Uint8Array,
   start: number,
@@ -54,7 +56,7 @@ export function decompressSnappyBlock(
         copied = tag >> 2
         if (copied >= 60) {
           const lengthBytes = copied - 59
-          if (end - from < lengthBytes) throw corrupt('a literal ends inside its length')
+          if (end - from < lengthBytes) throw corrupt('a block ends inside the length of a literal')
           copied = readLittle(input, from, lengthBytes)
           from += lengthBytes
         }
@@ -68,28 +70,29 @@ export function decompressSnappyBlock(
         continue
       }
       case 1:
-        if (from >= end) throw corrupt('a copy ends inside its offset')
+        if (from >= end) throw corrupt('a block ends inside the offset of a back-reference')
         copied = 4 + ((tag >> 2) & 7)
         offset = ((tag >> 5) << 8) | input[from++]!
         break
       case 2:
-        if (end - from < 2) throw corrupt('a copy ends inside its offset')
+        if (end - from < 2) throw corrupt('a block ends inside the offset of a back-reference')
         copied = 1 + (tag >> 2)
         offset = input[from]! | (input[from + 1]! << 8)
         from += 2
         break
       default:
-        if (end - from < 4) throw corrupt('a copy ends inside its offset')
+        if (end - from < 4) throw corrupt('a block ends inside the offset of a back-reference')
         copied = 1 + (tag >> 2)
         offset = readLittle(input, from, 4)
         from += 4
     }
-    if (offset === 0 || offset > to - at) throw corrupt('a copy reaches before the start')
-    if (copied > limit - to) throw corrupt('a copy is too long')
-    // Byte by byte: source and target may overlap, which repeats.
+    if (offset === 0 || offset > to - at)
+      throw corrupt('a back-reference points before the start of the output')
+    if (copied > limit - to) throw corrupt('a back-reference is too long')
+    // Copy byte by byte, because an overlapping source and target encode a repetition.
     for (let source = to - offset, last = to + copied; to < last;) output[to++] = output[source++]!
   }
-  if (to !== limit) throw corrupt(`a block of ${length} bytes yields ${to - at}`)
+  if (to !== limit) throw corrupt(`a block declares ${length} bytes but decompresses to ${to - at}`)
 }
 
 function readLittle(bytes: Uint8Array, at: number, count: number): number {
@@ -98,20 +101,20 @@ function readLittle(bytes: Uint8Array, at: number, count: number): number {
   return value
 }
 
-/** A block is compressed in pieces of 64 KiB, so that offsets fit two bytes. */
+/** A block is compressed in fragments of 64 KiB, so that offsets fit in two bytes. */
 const FRAGMENT_BYTES_MAX = 65_536
 const TABLE_BITS = 14
-/** Below so many bytes from the end matches are not looked for. */
+/** The compressor does not search for matches within this many bytes of the end. */
 const MARGIN_BYTES = 15
 
-/** Room for the block that `length` bytes become. */
+/** Maximum compressed size of `length` input bytes. */
 export const snappyBound = (length: number): number => 32 + length + Math.floor(length / 6)
 
-/** Compresses blocks; keeps its hash table from one to the next. */
+/** Compresses snappy blocks, reusing one hash table allocation. */
 export class SnappyBlockCompressor {
   readonly #table: Uint16Array = new Uint16Array(1 << TABLE_BITS)
 
-  /** Writes `input[start, end)` as a block to `output` at `at`; answers where it ends. */
+  /** Compresses `input[start, end)` as one block into `output` at `at` and returns the end position. */
   compress(input: Uint8Array, start: number, end: number, output: Uint8Array, at: number): number {
     let to = at
     let length = end - start
@@ -124,8 +127,8 @@ export class SnappyBlockCompressor {
   }
 
   /**
-   * Greedy: a hash of four bytes finds where they stood before. Where nothing matches, steps grow, so
-   * that incompressible data costs little. Positions are kept relative to the fragment.
+   * Greedy matching: a hash of four bytes finds their previous occurrence. The step size grows while nothing
+   * matches, so incompressible data is cheap. Positions are relative to the fragment.
    */
   #fragment(input: Uint8Array, start: number, end: number, output: Uint8Array, at: number): number {
     const table = this.#table.fill(0)
@@ -186,7 +189,7 @@ function emitLiteral(
 function emitCopy(output: Uint8Array, at: number, offset: number, length: number): number {
   let to = at
   let left = length
-  // 60 rather than 64 when a rest below the shortest copy would remain.
+  // Copy 60 bytes instead of 64 if the remainder would be shorter than the minimum copy length.
   while (left >= 68) {
     to = emitLongCopy(output, to, offset, 64)
     left -= 64

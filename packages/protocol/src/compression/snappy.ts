@@ -15,9 +15,9 @@ const HEADER: readonly number[] = [
 ]
 const HEADER_BYTES = 16
 const MAGIC_BYTES = 8
-/** First four bytes of the magic; where a block's length stands, a further stream begins. */
+/** The first four magic bytes as an int32. In place of a block length, they start another stream. */
 const MAGIC_AS_LENGTH = 0x82534e41 | 0
-/** What snappy-java compresses at a time. */
+/** Block size that snappy-java compresses. */
 const BLOCK_BYTES = 32_768
 
 /** Compresses into snappy-java's framing, which is what Java clients write. */
@@ -39,12 +39,12 @@ export class SnappyCompressor {
   }
 }
 
-/** Java clients read so much at a time: what is wrong within it is noticed before any of it is used. */
+/** Read size of Java clients. Corruption within this many bytes is detected before any of them is used. */
 const READ_BYTES = 2048
 
 /**
- * Snappy as Java reads it: snappy-java's framing, several streams in a row included, or one raw block
- * (librdkafka and others). Fewer than four bytes after a block are not looked at.
+ * Reads snappy as Java does: snappy-java's framing, including concatenated streams, or one raw block (librdkafka
+ * and others). Fewer than four trailing bytes after a block are ignored.
  */
 export class SnappySource extends ChunkSource {
   readonly #input: Uint8Array
@@ -65,7 +65,7 @@ export class SnappySource extends ChunkSource {
   advance(): boolean {
     let length = 0
     if (this.#state === 'start') {
-      if (this.#input.length === 0) throw corrupt('there are no bytes')
+      if (this.#input.length === 0) throw corrupt('the input is empty')
       this.#state = hasMagic(this.#input, 0) ? 'blocks' : 'end'
       if (this.#state === 'end') length = this.#block(0, this.#input.length, 0)
       this.#position = HEADER_BYTES
@@ -76,7 +76,7 @@ export class SnappySource extends ChunkSource {
     return true
   }
 
-  /** Brings in the next block behind the `length` bytes there are; answers how many there are then. */
+  /** Decompresses the next block after the `length` buffered bytes and returns the new length. */
   #next(length: number): number {
     const input = this.#input
     if (input.length - this.#position < 4) {
@@ -89,18 +89,18 @@ export class SnappySource extends ChunkSource {
       return length
     }
     const start = this.#position + 4
-    if (size < 0) throw corrupt(`a block claims ${size} bytes`)
-    if (size > input.length - start) throw corrupt('it ends inside a block')
+    if (size < 0) throw corrupt(`invalid block size of ${size} bytes`)
+    if (size > input.length - start) throw corrupt('a block is truncated')
     this.#position = start + size
     return this.#block(start, start + size, length)
   }
 
-  /** Of a further stream; one with another magic is stepped over all the same. */
+  /** Skips the header of a concatenated stream, even if the rest of its magic differs. */
   #header(): void {
     const start = this.#position
-    if (this.#input.length - start < HEADER_BYTES) throw corrupt('it ends inside a header')
+    if (this.#input.length - start < HEADER_BYTES) throw corrupt('a stream header is truncated')
     if (hasMagic(this.#input, start) && readInt32(this.#input, start + MAGIC_BYTES) < 1) {
-      throw corrupt('its framing is older than version 1')
+      throw corrupt('the framing version is older than 1')
     }
     this.#position = start + HEADER_BYTES
   }

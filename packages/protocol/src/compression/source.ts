@@ -1,15 +1,15 @@
 import { DecompressedTooLargeError } from './errors.ts'
 
 /**
- * Decompressed data, piece by piece: `chunk[0, length)` holds one after each `advance` that answers
- * true, and only until the next. So a walk over gigabytes holds one piece. `advance` throws
- * `CorruptCompressedDataError` where the data goes wrong (pieces before it are good) and
- * `DecompressedTooLargeError` before a piece that would pass the cap.
+ * A stream of decompressed chunks, so that iterating over gigabytes holds only one chunk in memory. After `advance`
+ * returns true, `chunk[0, length)` is valid until the next call. `advance` throws `CorruptCompressedDataError` on
+ * corrupt data (earlier chunks remain valid) and `DecompressedTooLargeError` before a chunk that would exceed the
+ * limit.
  */
 export abstract class ChunkSource {
   chunk: Uint8Array
   length: number
-  /** Output so far. */
+  /** Number of bytes decompressed so far. */
   producedBytes: number
   readonly codec: number
   readonly outputBytesMax: number
@@ -22,13 +22,13 @@ export abstract class ChunkSource {
     this.outputBytesMax = outputBytesMax
   }
 
-  /** False at the end of the data. Pieces are never empty. */
+  /** Moves to the next chunk, which is never empty. Returns false at the end of the data. */
   abstract advance(): boolean
 
-  /** Gives borrowed decoders back; to be called once, also after an error. */
+  /** Returns decoders to their pools. Must be called once, also after an error. */
   abstract close(): void
 
-  /** Counts a piece against the cap. */
+  /** Sets the current chunk and counts it against the output limit. */
   protected produce(chunk: Uint8Array, length: number): void {
     this.reserve(length)
     this.producedBytes += length
@@ -36,7 +36,7 @@ export abstract class ChunkSource {
     this.length = length
   }
 
-  /** Throws when so many bytes more would pass the cap; nothing is allocated before. */
+  /** Throws if `bytes` more would exceed the output limit. Call it before allocating. */
   protected reserve(bytes: number): void {
     if (bytes > this.outputBytesMax - this.producedBytes) {
       throw new DecompressedTooLargeError(this.codec, this.outputBytesMax)
@@ -46,15 +46,15 @@ export abstract class ChunkSource {
 
 const NO_BYTES = new Uint8Array(0)
 
-/** A piece of output of gzip and zstd: the largest block of zstd. */
+/** Output chunk size for gzip and zstd, equal to zstd's maximum block size. */
 export const CHUNK_BYTES = 131_072
 
-/** Up to here a collected output is kept while its end is not known. */
+/** Maximum output that is buffered while the total size is still unknown. */
 const COLLECTED_BYTES_MAX = 4_194_304
 
 /**
- * All output as one array. Beyond 4 MiB the output is first measured and then made again into an
- * array of its exact size: what passes the cap never costs more memory than those 4 MiB.
+ * Collects all output into one array. Output above 4 MiB is first measured and then decompressed again into an
+ * array of the exact size, so data that exceeds the limit never costs more than 4 MiB.
  */
 export function collect(open: () => ChunkSource): Uint8Array {
   const source = open()
@@ -78,7 +78,7 @@ export function collect(open: () => ChunkSource): Uint8Array {
   return collectExactly(open(), totalBytes)
 }
 
-/** A copy always: `slice` of a `Buffer` is none. */
+/** Always copies, unlike `Buffer.slice`. */
 function copyOfPiece({ chunk, length }: ChunkSource): Uint8Array {
   return new Uint8Array(chunk.subarray(0, length))
 }
@@ -97,7 +97,6 @@ function collectExactly(source: ChunkSource, totalBytes: number): Uint8Array {
   return output
 }
 
-/** The pieces as one array. */
 export function concatenated(pieces: readonly Uint8Array[], sizeBytes: number): Uint8Array {
   const whole = new Uint8Array(sizeBytes)
   let at = 0

@@ -1,4 +1,4 @@
-/** As much of WebAssembly as is used here; Node's types leave it to the DOM's. */
+/** Minimal WebAssembly types. Node's type definitions leave them to the DOM library. */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object
   readonly Instance: new (

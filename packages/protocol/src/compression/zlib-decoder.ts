@@ -15,34 +15,34 @@ import {
 import { CHUNK_BYTES } from './source.ts'
 
 /**
- * One raw deflate stream or one zstd frame, of which all input is there. `next` puts the next output
- * into `chunk[0, length)` and answers false when there is none; then either the stream has ended, at
- * `inputPosition`, or all input is used up. Throws what zlib says when the data is wrong.
+ * Decoder for one raw deflate stream or zstd frame whose input is fully in memory. `next` puts the next output into
+ * `chunk[0, length)`. It returns false once the stream has ended, at `inputPosition`, or the input is exhausted,
+ * and throws zlib's error on corrupt data.
  */
 export interface ZlibDecoder {
   chunk: Uint8Array
   length: number
-  /** First byte that the stream did not use, once it has ended. */
+  /** After the stream has ended, the position of the first unconsumed input byte. */
   inputPosition: number
   /**
-   * Set by the user of a zstd decoder when a frame has ended as it should: the context then takes the
-   * next frame without a reset, which would make a new one.
+   * Set by the caller when a zstd frame has ended cleanly. The context then decodes the next frame without a reset,
+   * which would reallocate it.
    */
   isAtRest: boolean
-  /** At most about `outputBytesMax` will be asked of it. */
+  /** Starts a new stream, from which the caller will read at most about `outputBytesMax` bytes. */
   begin(input: Uint8Array, start: number, end: number, outputBytesMax: number): void
   next(): boolean
-  /** Frees the native context at once: after an error, or when it is not to be kept. */
+  /** Frees the native context immediately. Used after an error, or if the decoder is not pooled. */
   close(): void
 }
 
 export type ZlibFormat = 'deflate' | 'zstd'
 
 /**
- * A decoder on one of Node's native contexts, kept from stream to stream: making one anew (2 MiB of
- * window for a frame of a Java client) costs more than most batches take to decompress. Node documents
- * no way to do so; what is used here is the handle below its streams, and only where the caller
- * vouches for the Node version and `worksHere` agrees (docs/adr/0001-compression.md).
+ * A decoder that reuses one of Node's native contexts across streams. Creating a context (a 2 MiB window for a Java
+ * client's frame) costs more than decompressing most batches. Node has no documented way to reuse one, so this uses
+ * the internal handle of its streams, and only if the caller enables it for the Node version and `canReuseContext`
+ * passes (docs/adr/0001-compression.md).
  */
 export class ReusedDecoder implements ZlibDecoder {
   chunk: Uint8Array
@@ -52,7 +52,7 @@ export class ReusedDecoder implements ZlibDecoder {
   /** Keeps the native context alive. */
   readonly owner: object
   readonly #handle: Handle
-  /** Set by each write: output room left, input left. */
+  /** Updated by each write: remaining output space, remaining input. */
   readonly #state: Uint32Array
   readonly #flush: number
   #input: Uint8Array
@@ -116,7 +116,7 @@ export class ReusedDecoder implements ZlibDecoder {
     this.#handle.close()
   }
 
-  /** Lets go of the input, so that a pooled decoder keeps no frame alive. */
+  /** Drops the reference to the input, so that a pooled decoder does not retain a request frame. */
   forget(): void {
     this.#input = this.chunk
     this.#end = 0
@@ -144,7 +144,7 @@ interface Handle {
   ): void
 }
 
-/** The documented way: everything at once, in a context made for it. */
+/** A decoder on Node's documented API: decompresses everything at once in a new context. */
 export class PlainDecoder implements ZlibDecoder {
   chunk: Uint8Array
   length: number
@@ -175,7 +175,8 @@ export class PlainDecoder implements ZlibDecoder {
     if (input === undefined) return false
     this.#input = undefined
     const isZstd = this.#format === 'zstd'
-    // No complaint about input that ends early: what it holds is told, and the caller knows the end.
+    // Truncated input is not an error here: the decodable part is returned, and the caller checks for the end of
+    // the stream.
     const finishFlush = isZstd ? constants.ZSTD_e_continue : constants.Z_SYNC_FLUSH
     const options = { info: true, maxOutputLength: this.#outputBytesMax + 1, finishFlush }
     const decoded = (this.#format === 'zstd'
@@ -192,13 +193,16 @@ export class PlainDecoder implements ZlibDecoder {
   }
 }
 
-/** What the synchronous functions give with `info: true`. */
+/** Result of zlib's synchronous functions with `info: true`. */
 interface Decoded {
   readonly buffer: Uint8Array
   readonly engine: { readonly bytesWritten: number }
 }
 
-/** What `next` of a decoder threw, as an error of ours; `where` in the data of `codec` it was. */
+/**
+ * Converts an error thrown by a decoder's `next` to a `CompressionError`. `where` describes the position in the
+ * data.
+ */
 export function decoderFailure(
   error: unknown,
   codec: number,
@@ -211,10 +215,7 @@ export function decoderFailure(
   return new CorruptCompressedDataError(codec, `${where}: ${message}`, { cause: error })
 }
 
-/**
- * Whether native contexts behave here as this file expects: streams one after the other through one
- * context, one of them cut short.
- */
+/** Self-test of native context reuse: decodes several streams, one of them truncated, with one context. */
 export function worksHere(format: ZlibFormat): boolean {
   try {
     const plain = Uint8Array.from({ length: CHUNK_BYTES + 1000 }, (_, at) => (at * at) >> 7)

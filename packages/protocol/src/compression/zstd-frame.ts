@@ -6,21 +6,21 @@ const SKIPPABLE_MAGIC = 0x184d2a50
 const BLOCK_RLE = 1
 const BLOCK_RESERVED = 3
 
-/** What the bytes of a Zstandard frame say about it (RFC 8878), nothing decompressed. */
+/** Properties of a Zstandard frame (RFC 8878), read from its headers without decompressing. */
 export interface ZstdFrame {
-  /** Where it ends; the end of the input when it is cut short. */
+  /** End position of the frame; the end of the input if the frame is truncated. */
   readonly end: number
   readonly isWhole: boolean
   readonly isSkippable: boolean
-  /** What a decoder has to hold. */
+  /** Size of the window that a decoder must keep in memory. */
   readonly windowBytes: number
-  /** As declared; undefined when it is not. */
+  /** Declared decompressed size; undefined if the frame declares none. */
   readonly contentBytes: number | undefined
 }
 
 /**
- * Reads the frame header at `start` and goes from block header to block header. Throws when there is
- * no frame; one that is cut short is told as such, since what it holds may still be read.
+ * Reads the frame header at `start` and walks the block headers. Throws if no frame starts there. A truncated frame
+ * is returned with `isWhole` false, because its content may still be readable.
  */
 export function readZstdFrame(input: Uint8Array, start: number): ZstdFrame {
   const bytesLeft = input.length - start
@@ -90,7 +90,7 @@ function windowOf(descriptor: number): number {
   return base + (base / 8) * (descriptor & 7)
 }
 
-/** Rounded beyond 2^53, which no cap allows anyway. */
+/** Sizes above 2^53 are rounded, but exceed every output limit anyway. */
 function readContentSize(input: Uint8Array, at: number, bytes: number): number | undefined {
   if (bytes === 0) return undefined
   if (bytes === 1) return input[at]!

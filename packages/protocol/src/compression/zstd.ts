@@ -12,15 +12,15 @@ export function compressZstd(bytes: Uint8Array, level: number = 3): Uint8Array {
   return zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: level } })
 }
 
-/** Window of level 19; levels 20 to 22 may declare up to 128 MiB. */
+/** Window size of zstd level 19; levels 20 to 22 may declare up to 128 MiB. */
 const WINDOW_BYTES_USUAL = 8_388_608
-/** What zstd-jni reads at a time. */
+/** Input buffer size of zstd-jni. */
 const JAVA_BUFFER_BYTES = 131_075
 
 /**
- * Zstandard (RFC 8878), one frame after the other; frames to be skipped are. A decoder holds as much
- * of its output as the frame's window says, so a frame that declares more than 8 MiB may not yield
- * more than 8 MiB: that keeps what a hostile frame costs below 16 MiB, whatever the cap.
+ * Reads Zstandard (RFC 8878) frame by frame, ignoring skippable frames. A decoder retains as much output as the
+ * frame's window size, so a frame that declares a window above 8 MiB may produce at most 8 MiB. This keeps the
+ * memory for a malicious frame below 16 MiB, regardless of the output limit.
  */
 export class ZstdSource extends ChunkSource {
   readonly #pool: DecoderPool
@@ -58,7 +58,7 @@ export class ZstdSource extends ChunkSource {
     }
   }
 
-  /** False when there is no further frame. */
+  /** Starts the next frame; returns false if there is none. */
   #beginFrame(): boolean {
     let frame: ZstdFrame
     do {
@@ -97,15 +97,18 @@ export class ZstdSource extends ChunkSource {
     this.#frame = undefined
   }
 
-  /** Throws, unless what came before in Java's buffer makes it look like the end. */
+  /**
+   * Handles a truncated frame. Throws, unless Java would treat it as the end of the data because the previous frame
+   * ends in the same input buffer.
+   */
   #cutShort(): void {
     const bufferAt = Math.floor((this.#input.length - 1) / JAVA_BUFFER_BYTES) * JAVA_BUFFER_BYTES
     if (!this.#rules.endsAtCutZstdFrame || this.#position <= bufferAt) {
-      throw new CorruptCompressedDataError(CODEC_ZSTD, 'it ends before its frame does')
+      throw new CorruptCompressedDataError(CODEC_ZSTD, 'the last frame is truncated')
     }
   }
 
-  /** A context with a large window is not kept: its memory would be, too. */
+  /** Releases the decoder. A context with a large window is not pooled, because it would retain that memory. */
   #release(frame: ZstdFrame | undefined): void {
     const decoder = this.#decoder
     this.#decoder = undefined

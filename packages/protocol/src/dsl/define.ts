@@ -6,18 +6,18 @@ export interface ApiDefinition {
   readonly key: number
   readonly name: string
   readonly versions: string
-  /** First version with compact types and tagged fields, as '4+'; left out when none has them. */
+  /** Versions with compact types and tagged fields, such as '4+'; omitted if there are none. */
   readonly flexible?: string
-  /** The newest version is served only when the operator asks for unstable versions. */
+  /** The newest version is served only if unstable API versions are enabled. */
   readonly newestIsUnstable?: true
-  /** The response's header stays the old one in flexible versions. */
+  /** The response header stays at version 0 even in flexible versions. */
   readonly responseHeaderPlain?: true
   readonly listeners: readonly ListenerKind[]
   readonly request: Fields
   readonly response: Fields
 }
 
-/** Defines the two bodies of an API. */
+/** Defines the request and response of an API. */
 export function defineApi(api: ApiDefinition): ApiSchema {
   const versions = parseVersions(api.versions)
   const flexible = api.flexible === undefined ? null : parseVersions(api.flexible)
@@ -41,7 +41,7 @@ export interface MessageDefinition {
   readonly fields: Fields
 }
 
-/** Defines a message that belongs to no API: a header. */
+/** Defines a message that belongs to no API, such as a header. */
 export function defineMessage(message: MessageDefinition): MessageSchema {
   return {
     name: message.name,
@@ -53,11 +53,11 @@ export function defineMessage(message: MessageDefinition): MessageSchema {
 
 export interface StoredDefinition extends MessageDefinition {
   readonly origin: RecordOrigin
-  /** Number of the type in its log. */
+  /** Record type id within its log. */
   readonly type?: number
 }
 
-/** Defines something that is kept in a log or a file. */
+/** Defines a message that is stored in a log or a file. */
 export function defineRecord(stored: StoredDefinition): StoredSchema {
   return { origin: stored.origin, type: stored.type ?? null, message: defineMessage(stored) }
 }

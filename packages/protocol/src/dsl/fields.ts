@@ -1,36 +1,36 @@
 import { parseVersions } from './versions.ts'
 import type { Field, FieldDefault, Fields, FieldType, ScalarType, Shape } from './types.ts'
 
-/** What a field may say besides its type. Versions are those of the message. */
+/** Options of a schema field. Version numbers refer to the message version. */
 export interface FieldOptions {
-  /** What it means, in a sentence or two. */
+  /** Description of the field in a sentence or two; becomes the comment in the generated code. */
   readonly about: string
-  /** First version that has it; default 0. */
+  /** First version that has the field; default 0. */
   readonly since?: number
-  /** Last version that has it; default all that follow. */
+  /** Last version that has the field; default unbounded. */
   readonly until?: number
-  /** Versions in which it may be null: '3+'. */
+  /** Versions in which the field may be null, such as '3+'. */
   readonly nullable?: string
-  /** It is a tagged field (KIP-482) of this number. */
+  /** Tag number, if this is a tagged field (KIP-482). */
   readonly tag?: number
-  /** Set in a version that lacks it, it is dropped; otherwise the encoder throws. */
+  /** If true, the value is dropped when encoding a version that lacks the field. Otherwise the encoder throws. */
   readonly ignorable?: boolean
   readonly default?: FieldDefault
 }
 
-/** As `FieldOptions`, for arrays and structures. */
+/** `FieldOptions` for arrays and structures. */
 export interface StructOptions extends FieldOptions {
-  /** Name of one element in the generated types; default the field's name in singular. */
+  /** Name of one element in the generated types; default the singular of the field name. */
   readonly item?: string
 }
 
 export interface BytesOptions extends FieldOptions {
-  /** Read as a view that aliases the frame instead of a copy. */
+  /** Decode the field as a view of the frame instead of a copy. */
   readonly view?: true
 }
 
 export interface StringOptions extends FieldOptions {
-  /** Never compact, whatever the version. */
+  /** Never use the compact encoding, even in flexible versions. */
   readonly plain?: true
 }
 
@@ -58,9 +58,9 @@ export const int16 = (options: FieldOptions): Field => scalar('int16', options)
 export const uint16 = (options: FieldOptions): Field => scalar('uint16', options)
 export const int32 = (options: FieldOptions): Field => scalar('int32', options)
 export const uint32 = (options: FieldOptions): Field => scalar('uint32', options)
-/** A number within ±(2^53−1): more is refused. */
+/** An int64 read as a number, limited to ±(2^53−1). */
 export const int64 = (options: FieldOptions): Field => scalar('int64', options)
-/** An int64 whose whole range is real: a bigint. */
+/** An int64 that uses the full 64-bit range, read as a bigint. */
 export const int64Wide = (options: FieldOptions): Field => scalar('int64Wide', options)
 export const float64 = (options: FieldOptions): Field => scalar('float64', options)
 export const uuid = (options: FieldOptions): Field => scalar('uuid', options)
@@ -72,7 +72,7 @@ export const bytes = (options: BytesOptions): Field => scalar('bytes', options)
 export const array = (element: ScalarType, options: FieldOptions): Field =>
   field({ kind: 'scalars', scalar: element }, options)
 
-/** A structure that several fields of one message share; `name` follows the message's in its type. */
+/** A structure shared by several fields of one message. Its type name is the message name followed by `name`. */
 export const shape = (name: string, fields: Fields): Shape => ({ kind: 'shape', name, fields })
 
 function isShape(of: Fields | Shape): of is Shape {
@@ -83,7 +83,7 @@ function shapeOf(of: Fields | Shape): Shape {
   return isShape(of) ? of : { kind: 'shape', name: null, fields: of }
 }
 
-/** One structure. */
+/** A single nested structure. */
 export const struct = (options: StructOptions, of: Fields | Shape): Field =>
   field({ kind: 'struct', shape: shapeOf(of), item: options.item ?? null }, options)
 

@@ -5,7 +5,7 @@ import { includesVersion } from './versions.ts'
 import type { Records } from '../codec/records.ts'
 import type { Field, Fields, MessageSchema, ScalarType } from './types.ts'
 
-/** JSON in which an int64 beyond ±(2^53−1) is a bigint. */
+/** A JSON value in which an int64 outside ±(2^53−1) is a bigint. */
 export type Json = null | boolean | number | bigint | string | Json[] | JsonObject
 export interface JsonObject {
   [name: string]: Json
@@ -14,22 +14,22 @@ export interface JsonObject {
 type Message = Record<string, unknown>
 
 /**
- * A message as Apache's JsonConverter prints it, which is what its dump tools show: bytes in base64,
- * a tagged field at its default and fields of other versions left out. Records are base64, too.
+ * Converts a message to JSON like Apache Kafka's JsonConverter, which its dump tools use. Bytes and records are
+ * base64. Tagged fields at their default and fields of other versions are omitted.
  */
 export function messageToJson(schema: MessageSchema, message: object, version: number): JsonObject {
   return structToJson(schema.fields, message as Message, version)
 }
 
 /**
- * The message that such JSON describes; fields that it lacks hold their defaults. Throws `DecodeError`
- * for a field that the schema lacks and for a value of another type.
+ * Inverse of `messageToJson`; missing fields get their defaults. Throws `DecodeError` for an unknown field or a
+ * value of the wrong type.
  */
 export function messageFromJson(schema: MessageSchema, json: JsonObject): object {
   return structFromJson(schema, schema.fields, json)
 }
 
-/** Text of such JSON, without spaces, every integer exact. */
+/** Serializes JSON without whitespace, keeping bigints exact. */
 export function jsonText(json: Json): string {
   if (typeof json === 'bigint') return json.toString()
   if (json === null || typeof json !== 'object') return JSON.stringify(json)
@@ -51,7 +51,7 @@ function structToJson(fields: Fields, message: Message, version: number): JsonOb
   return json
 }
 
-/** A structure that carries unknown tagged fields is not at its default, whatever else it holds. */
+/** A structure with unknown tagged fields never counts as the default value. */
 function isDefault(field: Field, value: unknown, json: Json, version: number): boolean {
   const unknown = field.type.kind === 'struct' && (value as Message | null)?.['unknownTaggedFields']
   if (unknown !== false && unknown !== null && unknown !== undefined) return false
@@ -169,8 +169,8 @@ function scalarFromJson(scalar: ScalarType, json: Json, wrong: Refuse): unknown 
 }
 
 /**
- * What a field holds when nobody has set it, with structures made afresh; `withTags` says whether
- * structures of its message can hold tagged fields.
+ * Returns a field's default value, creating new objects for structures. `withTags` is whether the message's
+ * structures can hold tagged fields.
  */
 export function defaultOf(field: Field, withTags: boolean): unknown {
   const { type } = field

@@ -6,7 +6,7 @@ export interface VersionRange {
   readonly max: number
 }
 
-/** Types of the wire that hold no fields. `int64Wide` is an int64 that is read as bigint. */
+/** Wire types that have no fields. `int64Wide` is an int64 that is read as a bigint. */
 export type ScalarType =
   | 'bool'
   | 'int8'
@@ -22,13 +22,13 @@ export type ScalarType =
   | 'uuid'
   | 'records'
 
-/** Value of a field that was left out or that the version lacks; numbers of int64Wide are bigint. */
+/** Value of a field that is omitted or absent from the version; a bigint for int64Wide. */
 export type FieldDefault = number | bigint | boolean | string | null
 
-/** Fields by name, in the order of the wire. */
+/** Fields by name, in wire order. */
 export type Fields = Readonly<Record<string, Field>>
 
-/** A structure. One with a name can be used by several fields of its message. */
+/** A structure type. A named one can be shared by several fields of its message. */
 export interface Shape {
   readonly kind: 'shape'
   readonly name: string | null
@@ -43,27 +43,27 @@ export type FieldType =
 
 export interface Field {
   readonly type: FieldType
-  /** What it means, for a reader who does not know Kafka's sources. */
+  /** Description of the field, for readers who do not know Kafka's sources. */
   readonly about: string
   /** Versions that have the field. */
   readonly versions: VersionRange
-  /** Versions in which it may be null; null when never. */
+  /** Versions in which the field may be null; null if it is never nullable. */
   readonly nullable: VersionRange | null
-  /** Number of a tagged field and the versions in which it is one; null for an ordinary field. */
+  /** Tag number of a tagged field; null for an ordinary field. */
   readonly tag: number | null
-  /** May be dropped in silence where the version lacks it. */
+  /** Whether the value may be silently dropped when encoding a version that lacks the field. */
   readonly ignorable: boolean
-  /** Undefined: the type's own (0, false, '', empty, zero uuid, a structure of defaults). */
+  /** If undefined, the type's default applies: 0, false, '', empty, the zero UUID or a structure of defaults. */
   readonly default: FieldDefault | undefined
   /** A `bytes` field that is read as a view of the frame. */
   readonly view: boolean
-  /** Never compact, even in flexible versions (the header's client id). */
+  /** Never compact, even in flexible versions (used for the client id in the request header). */
   readonly plain: boolean
 }
 
-/** One message: a body, a header, a stored record or a file's content. */
+/** Schema of a request, response, header, stored record or file content. */
 export interface MessageSchema {
-  /** Kafka's name: `FetchRequest`, `TopicRecord`. */
+  /** Kafka's message name, such as `FetchRequest` or `TopicRecord`. */
   readonly name: string
   readonly versions: VersionRange
   readonly flexible: VersionRange | null
@@ -83,7 +83,7 @@ export interface ApiSchema {
   readonly response: MessageSchema
 }
 
-/** Where a stored type belongs; also the folder of its schema. */
+/** The component that a stored type belongs to; also the directory of its schema file. */
 export type RecordOrigin =
   | 'metadata'
   | 'group-coordinator'
@@ -96,7 +96,7 @@ export type RecordOrigin =
 
 export interface StoredSchema {
   readonly origin: RecordOrigin
-  /** Number of the type in its log; null where there is none. */
+  /** Record type id within its log; null if it has none. */
   readonly type: number | null
   readonly message: MessageSchema
 }

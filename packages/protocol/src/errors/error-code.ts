@@ -1,4 +1,4 @@
-/** Error codes of Kafka 4.3.1 as they stand in responses. */
+/** Error codes of Kafka 4.3.1, as sent in responses. */
 export const ErrorCode = {
   UNKNOWN_SERVER_ERROR: -1,
   NONE: 0,
@@ -137,7 +137,7 @@ export const ErrorCode = {
   SHARE_SESSION_LIMIT_REACHED: 133,
 } as const
 
-/** Name of an error code: `NOT_COORDINATOR`. */
+/** Name of an error code, such as `NOT_COORDINATOR`. */
 export type ErrorName = keyof typeof ErrorCode
-/** One of the known codes. Fields of responses are plain numbers, since newer codes may arrive. */
+/** A known error code. Response fields are plain numbers, because a newer peer may send other codes. */
 export type ErrorCode = (typeof ErrorCode)[ErrorName]

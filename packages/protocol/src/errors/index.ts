@@ -11,12 +11,12 @@ const namesByCode: ReadonlyMap<number, ErrorName> = new Map(
   (Object.entries(ErrorCode) as [ErrorName, number][]).map(([name, code]) => [code, name]),
 )
 
-/** `NOT_COORDINATOR` for 16; `UNKNOWN(4711)` for a code that this build does not know. */
+/** Returns an error code's name, such as `NOT_COORDINATOR` for 16, or `UNKNOWN(4711)` for an unknown code. */
 export function errorName(code: number): string {
   return namesByCode.get(code) ?? `UNKNOWN(${code})`
 }
 
-/** What a code means; an unknown code is read as UNKNOWN_SERVER_ERROR, as Kafka's clients do. */
+/** Describes an error code. An unknown code is treated as UNKNOWN_SERVER_ERROR, as in Kafka's clients. */
 export function errorMeaning(code: number): ErrorMeaning {
   return errorMeanings[namesByCode.get(code) ?? 'UNKNOWN_SERVER_ERROR']
 }

@@ -30,13 +30,13 @@ import {
 } from './layout.ts'
 
 /**
- * A record batch of magic 2 where it lies: nothing is copied, each getter reads its field. One view
- * can be pointed at batch after batch (`reset`), so a loop over a segment makes no objects.
+ * A zero-copy view of a magic 2 record batch; each getter reads its field from the buffer. `reset` points the view
+ * at another batch, so a loop over a segment allocates no objects.
  *
- * The view checks nothing: who made it knows that a whole batch of magic 2 is there (`BatchWalker`
- * does). `batchLength`, `sizeBytes` and `magic` are right for older formats too; those are read
- * through `LegacyBatchView`. int64 fields come as the nearest number; where values beyond 2^53 count,
- * each has a `Wide` twin.
+ * The view validates nothing: the caller must know that a complete magic 2 batch is present (`BatchWalker` does).
+ * `batchLength`, `sizeBytes` and `magic` are also correct for older formats, which are otherwise read with
+ * `LegacyBatchView`. int64 fields are rounded to the nearest number; those that can exceed 2^53 also have a `Wide`
+ * getter.
  */
 export class BatchView {
   bytes: Uint8Array
@@ -62,17 +62,17 @@ export class BatchView {
     return readInt64Wide(this.bytes, this.position + BASE_OFFSET_OFFSET)
   }
 
-  /** The field: bytes after it. */
+  /** The batch length field, which counts the bytes that follow it. */
   get batchLength(): number {
     return readInt32(this.bytes, this.position + BATCH_LENGTH_OFFSET)
   }
 
-  /** Bytes of the whole batch, base offset and length included. */
+  /** Size of the whole batch, including the base offset and length fields. */
   get sizeBytes(): number {
     return LOG_OVERHEAD + readInt32(this.bytes, this.position + BATCH_LENGTH_OFFSET)
   }
 
-  /** Where the next batch begins. */
+  /** Position at which the next batch begins. */
   get endPosition(): number {
     return this.position + this.sizeBytes
   }
@@ -85,7 +85,7 @@ export class BatchView {
     return readInt8(this.bytes, this.position + MAGIC_OFFSET)
   }
 
-  /** CRC-32C of everything from the attributes on, as stored. */
+  /** The stored CRC-32C, which covers everything from the attributes on. */
   get crc(): number {
     return readUint32(this.bytes, this.position + CRC_OFFSET)
   }
@@ -107,7 +107,7 @@ export class BatchView {
     return (this.baseOffset + this.lastOffsetDelta + 1) as Offset
   }
 
-  /** What record timestamps count from; with `hasDeleteHorizon` it is that horizon. */
+  /** Base for the records' timestamp deltas. If `hasDeleteHorizon` is set, this is the delete horizon. */
   get baseTimestamp(): number {
     return readInt64(this.bytes, this.position + BASE_TIMESTAMP_OFFSET)
   }
@@ -116,7 +116,7 @@ export class BatchView {
     return readInt64Wide(this.bytes, this.position + BASE_TIMESTAMP_OFFSET)
   }
 
-  /** Largest timestamp of the records; with LogAppendTime that of each of them. */
+  /** Largest record timestamp. With LogAppendTime, it is the timestamp of every record. */
   get maxTimestamp(): number {
     return readInt64(this.bytes, this.position + MAX_TIMESTAMP_OFFSET)
   }
@@ -145,7 +145,7 @@ export class BatchView {
     return readInt32(this.bytes, this.position + BASE_SEQUENCE_OFFSET)
   }
 
-  /** Sequence of the last record, which wraps at 2^31; −1 when there is none. */
+  /** Sequence number of the last record, wrapping at 2^31; −1 if the batch has no sequence. */
   get lastSequence(): number {
     const baseSequence = this.baseSequence
     return baseSequence === NO_SEQUENCE
@@ -157,7 +157,7 @@ export class BatchView {
     return readInt32(this.bytes, this.position + RECORDS_COUNT_OFFSET)
   }
 
-  /** 0 to 7; 5 to 7 name no codec. */
+  /** Compression codec id, 0 to 7; 5 to 7 are invalid. */
   get codec(): number {
     return codecOf(this.attributes)
   }
@@ -186,27 +186,27 @@ export class BatchView {
     return hasDeleteHorizon(this.attributes)
   }
 
-  /** Time from which a compacted log may drop the tombstones or the marker; undefined when not set. */
+  /** Time from which compaction may remove the batch's tombstones or transaction marker; undefined if not set. */
   get deleteHorizonMs(): number | undefined {
     return this.hasDeleteHorizon ? this.baseTimestamp : undefined
   }
 
-  /** The records, compressed as they are; a view. */
+  /** View of the records section, not decompressed. */
   get payload(): Uint8Array {
     return this.bytes.subarray(this.position + RECORDS_OFFSET, this.endPosition)
   }
 
-  /** The whole batch; a view. */
+  /** View of the whole batch. */
   get batchBytes(): Uint8Array {
     return this.bytes.subarray(this.position, this.endPosition)
   }
 
-  /** What `crc` should be. */
+  /** Computes the CRC that `crc` should equal. */
   computeCrc(checksum: Checksum): number {
     return checksum.crc32c(this.bytes, this.position + ATTRIBUTES_OFFSET, this.endPosition)
   }
 
-  /** Whether size and CRC hold; the records may still be nonsense. */
+  /** Whether the size and CRC are valid. The records are not checked. */
   isValid(checksum: Checksum): boolean {
     return this.sizeBytes >= RECORD_BATCH_OVERHEAD && this.crc === this.computeCrc(checksum)
   }

@@ -32,14 +32,14 @@ export interface NewRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly timestamp?: Int64 | undefined
-  /** From the batch's base offset; where absent, one more than the record before. */
+  /** Offset relative to the batch's base offset; default the previous record's plus one. */
   readonly offsetDelta?: number | undefined
   readonly headers?: readonly RecordHeader[] | undefined
-  /** Without a meaning; 0 where absent. */
+  /** Record attributes, unused by Kafka; default 0. */
   readonly attributes?: number | undefined
 }
 
-/** Fields of the batch; what is absent is "none", as Apache Kafka writes it. */
+/** Header fields of a new batch. An omitted field gets the "none" value that Apache Kafka writes. */
 export interface BatchFields {
   readonly baseOffset?: Int64 | undefined
   readonly leaderEpoch?: number | undefined
@@ -51,13 +51,13 @@ export interface BatchFields {
   readonly baseSequence?: number | undefined
   readonly isTransactional?: boolean | undefined
   readonly isControl?: boolean | undefined
-  /** Takes the place of the base timestamp (KIP-534). */
+  /** Delete horizon, stored in place of the base timestamp (KIP-534). */
   readonly deleteHorizonMs?: Int64 | undefined
-  /** What deltas count from; the first record's timestamp where absent. */
+  /** Base for the timestamp deltas; default the first record's timestamp. */
   readonly baseTimestamp?: Int64 | undefined
-  /** The largest of the records' where absent. */
+  /** Defaults to the largest record timestamp. */
   readonly maxTimestamp?: Int64 | undefined
-  /** The last record's where absent; larger when records at the end are gone. */
+  /** Defaults to the last record's offset delta; larger if trailing records were removed. */
   readonly lastOffsetDelta?: number | undefined
 }
 
@@ -67,9 +67,8 @@ export interface BatchTools {
 }
 
 /**
- * Makes one batch of magic 2: `append` records, then `build`. What is not compressed has exactly the
- * bytes that Apache Kafka's own builder writes. `build` leaves the builder empty and its buffer ready
- * for the next batch: who makes many keeps one builder.
+ * Builds a magic 2 batch: `append` records, then `build`. Uncompressed output is byte for byte what Apache Kafka's
+ * builder writes. `build` resets the builder and keeps its buffer, so one builder can be reused for many batches.
  */
 export class BatchBuilder {
   readonly #tools: BatchTools
@@ -117,9 +116,9 @@ export class BatchBuilder {
   }
 
   /**
-   * The batch, in an array of its own. `last`: fields that are known only now (base sequence, …), which
-   * go before those of the constructor; timestamps to count from are not among them. Throws
-   * `UnknownCodecError` for codec 5 to 7.
+   * Returns the batch in a new array. `last` holds fields that are only known now, such as the base sequence, and
+   * overrides the constructor's fields; it cannot change the base timestamp. Throws `UnknownCodecError` for codecs
+   * 5 to 7.
    */
   build(last?: BatchFields): Uint8Array {
     const fields = last === undefined ? this.#fields : { ...this.#fields, ...last }
@@ -176,7 +175,7 @@ function difference(left: Int64, right: Int64): Int64 {
   return BigInt.asIntN(64, BigInt(left) - BigInt(right))
 }
 
-/** A batch of these records in one call. */
+/** Builds a batch from `records` in one call. */
 export function buildBatch(
   tools: BatchTools,
   fields: BatchFields,

@@ -1,6 +1,9 @@
 import type { ChunkSource } from '../compression/source.ts'
 
-/** Byte by byte over an array or over decompressed pieces. Slow and exact; the walk is the fast one. */
+/**
+ * Reads byte by byte from an array or from decompressed chunks. This is the slow, exact path; `walkRecords` is the
+ * fast one.
+ */
 export class ByteReader {
   chunk: Uint8Array
   at: number
@@ -8,7 +11,7 @@ export class ByteReader {
   end: number
   readonly source: ChunkSource | undefined
 
-  /** Without a source: `bytes[at, end)` is all there is. */
+  /** Without a `source`, the input is just `bytes[at, end)`. */
   constructor(source: ChunkSource | undefined, bytes: Uint8Array = NO_BYTES, at = 0, end = 0) {
     this.source = source
     this.chunk = bytes
@@ -16,7 +19,7 @@ export class ByteReader {
     this.end = end
   }
 
-  /** Whether there is another byte. Throws what the source throws. */
+  /** Whether another byte is available. Decompression errors propagate. */
   hasMore(): boolean {
     if (this.at < this.end) return true
     if (this.source === undefined || !this.source.advance()) return false
@@ -26,12 +29,12 @@ export class ByteReader {
     return true
   }
 
-  /** −1 at the end. */
+  /** Returns −1 at the end of the input. */
   readByte(): number {
     return this.hasMore() ? this.chunk[this.at++]! : -1
   }
 
-  /** Steps over `count` bytes; false when there are not so many. */
+  /** Skips `count` bytes; returns false if fewer remain. */
   skip(count: number): boolean {
     let left = count
     while (left > 0) {

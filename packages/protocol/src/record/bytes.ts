@@ -1,15 +1,15 @@
 /**
- * Big-endian integers at a position. Written out for the hot paths: no `DataView`, and an int64 comes
- * as a `number` (exact up to 2^53) or, where the full range counts, as a `bigint`. Positions are the
- * caller's to check: a read beyond the end gives nonsense, not an error.
+ * Big-endian integer access for hot paths, without `DataView`. An int64 is read as a `number` (exact up to 2^53)
+ * or, if the full range matters, as a `bigint`. The caller checks bounds: a read past the end returns garbage
+ * instead of throwing.
  */
 
-/** An int64 of either kind; a `number` must be a safe integer. */
+/** An int64 as a bigint, or as a `number` that must be a safe integer. */
 export type Int64 = number | bigint
 
 const UINT32 = 4_294_967_296
 
-/** `undefined | 0` is 0, so that a byte beyond the end cannot turn a number into NaN. */
+/** `undefined | 0` is 0, so reading past the end cannot produce NaN. */
 const byteAt = (bytes: Uint8Array, at: number): number => bytes[at]! | 0
 
 export function readInt8(bytes: Uint8Array, at: number): number {
@@ -33,7 +33,7 @@ export function readUint32(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at) >>> 0
 }
 
-/** The nearest `number`: exact within ±2^53, rounded beyond. */
+/** Reads an int64 as the nearest `number`: exact within ±2^53, rounded outside. */
 export function readInt64(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at) * UINT32 + readUint32(bytes, at + 4)
 }

@@ -1,7 +1,7 @@
 import { type BatchFields, type BatchTools, BatchBuilder } from './builder.ts'
 import { type Int64, readInt16, readInt32, writeInt16, writeInt32 } from './bytes.ts'
 
-/** Types of control records, the second number of their keys. */
+/** Control record types, stored as the second int16 of the record key. */
 export const CONTROL_ABORT = 0
 export const CONTROL_COMMIT = 1
 export const CONTROL_LEADER_CHANGE = 2
@@ -24,8 +24,8 @@ export function controlKey(type: number): Uint8Array {
 }
 
 /**
- * Type of a control record, also of one this build does not know (readers step over those); undefined
- * when the key is none of a control record. Later key versions begin with the same fields.
+ * Returns the type of a control record, even an unknown one (readers skip those), or undefined if `key` is not a
+ * valid control record key. Newer key versions start with the same fields.
  */
 export function controlTypeOf(key: Uint8Array | null): number | undefined {
   if (key === null || key.length < KEY_BYTES || readInt16(key, 0) < 0) return undefined
@@ -40,13 +40,16 @@ export function endMarkerValue(coordinatorEpoch: number): Uint8Array {
   return value
 }
 
-/** Epoch of the transaction coordinator that wrote the marker; undefined when the value is none. */
+/**
+ * Returns the epoch of the transaction coordinator that wrote a marker, or undefined if `value` is not a valid
+ * marker.
+ */
 export function coordinatorEpochOf(value: Uint8Array | null): number | undefined {
   if (value === null || value.length < END_MARKER_BYTES || readInt16(value, 0) < 0) return undefined
   return readInt32(value, 2)
 }
 
-/** A control batch of one record. `value` as its schema encodes it. */
+/** Builds a control batch with one record. `value` is already encoded. */
 export function buildControlBatch(
   tools: BatchTools,
   type: number,
@@ -59,7 +62,7 @@ export function buildControlBatch(
   return builder.build()
 }
 
-/** The marker that ends a producer's transaction in a partition (KIP-98). */
+/** Builds the commit or abort marker that ends a producer's transaction in a partition (KIP-98). */
 export function buildEndMarker(
   tools: BatchTools,
   outcome: 'commit' | 'abort',

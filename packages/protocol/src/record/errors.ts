@@ -1,19 +1,19 @@
 import { BrokerError } from '@samsa/base'
 
-/** No batch can begin here: the length or the magic is impossible. What follows is lost with it. */
+/** The batch length or magic is invalid, so neither this batch nor any later one can be located. */
 export class InvalidBatchHeaderError extends BrokerError {
   override readonly name = 'InvalidBatchHeaderError'
   readonly code = 'RECORD_BATCH_HEADER_INVALID'
-  /** Byte in the given bytes. */
+  /** Position of the invalid header within the buffer. */
   readonly position: number
 
   constructor(position: number, why: string) {
-    super(`No record batch at byte ${position}: ${why}. Resend it, or cut the log there.`)
+    super(`No record batch at byte ${position}: ${why}. Resend it, or truncate the log there.`)
     this.position = position
   }
 }
 
-/** A batch whose size or CRC does not hold: it was changed after it was made. */
+/** A batch with an invalid size or CRC, which means it was modified after it was built. */
 export class CorruptBatchError extends BrokerError {
   override readonly name = 'CorruptBatchError'
   readonly code = 'RECORD_BATCH_CORRUPT'
@@ -21,23 +21,23 @@ export class CorruptBatchError extends BrokerError {
 
   constructor(baseOffset: number, why: string) {
     super(
-      `The record batch at offset ${baseOffset} is corrupt: ${why}. Fetch it again, from another copy if need be.`,
+      `The record batch at offset ${baseOffset} is corrupt: ${why}. Fetch it again, from another replica if necessary.`,
     )
     this.baseOffset = baseOffset
   }
 }
 
-/** Records that are not what the batch's header says, or not records at all. */
+/** The records are malformed or do not match the batch header. */
 export class InvalidRecordError extends BrokerError {
   override readonly name = 'InvalidRecordError'
   readonly code = 'RECORD_INVALID'
   readonly baseOffset: number
-  /** How many records of the batch were read before. */
+  /** Number of records in the batch that were read before the error. */
   readonly recordIndex: number
 
   constructor(baseOffset: number, recordIndex: number, why: string) {
     super(
-      `Record ${recordIndex} of the batch at offset ${baseOffset} is invalid: ${why}. Whoever made the batch must be put right.`,
+      `Record ${recordIndex} of the batch at offset ${baseOffset} is invalid: ${why}. Fix the producer that wrote the batch.`,
     )
     this.baseOffset = baseOffset
     this.recordIndex = recordIndex

@@ -1,23 +1,26 @@
 import type { ByteReader } from './byte-reader.ts'
 
 /**
- * How Apache Kafka would read the records, which decides what it notices:
- * `plain` not compressed, from the buffer;
- * `whole` compressed and to be written anew: each record is first read as long as it says it is;
- * `skipping` compressed and kept: keys, values and headers are stepped over, and the length that a
- * record claims is not held against them.
+ * How Apache Kafka would read the records, which determines the errors it detects:
+ * - `plain`: uncompressed, read directly from the buffer.
+ * - `whole`: compressed and to be recompressed; each record's declared length is read first.
+ * - `skipping`: compressed and kept; keys, values and headers are skipped, and the declared record length is not
+ *   checked.
  */
 export type WalkMode = 'plain' | 'whole' | 'skipping'
 
-/** `malformed`: INVALID_RECORD. `unreadable`: Apache Kafka fails in another way, UNKNOWN_SERVER_ERROR. */
+/**
+ * A defect in a record. `malformed` maps to INVALID_RECORD. `unreadable` makes Apache Kafka fail in another way and
+ * maps to UNKNOWN_SERVER_ERROR.
+ */
 export interface RecordFlaw {
   readonly kind: 'malformed' | 'unreadable'
   readonly why: string
 }
 
 /**
- * Reads one record after the other as Apache Kafka 4.3 does, to the last quirk, and says what is wrong
- * with it. For records the fast walk stops at.
+ * Reads records one by one exactly as Apache Kafka 4.3 does, quirks included, and reports their defects. Used for
+ * the records at which `walkRecords` stops.
  */
 export class ExactWalker {
   offsetDelta: number
@@ -25,7 +28,7 @@ export class ExactWalker {
   hasKey: boolean
   readonly #reader: ByteReader
   readonly #mode: WalkMode
-  /** Bytes left in the record; not held against anything in mode `skipping`. */
+  /** Bytes left in the current record; not enforced in `skipping` mode. */
   #bodyLeft: number
 
   constructor(reader: ByteReader, mode: WalkMode) {
@@ -37,26 +40,28 @@ export class ExactWalker {
     this.#bodyLeft = 0
   }
 
-  /** Reads a record; undefined when it is well formed. Throws what decompression throws. */
+  /** Reads one record; returns undefined if it is well formed. Decompression errors propagate. */
   next(): RecordFlaw | undefined {
     this.#bodyLeft = Number.MAX_SAFE_INTEGER
     const length = this.#varint()
     if (typeof length !== 'number') {
       return this.#mode === 'plain' && length === TOO_LONG
-        ? { kind: 'unreadable', why: 'the length of a record is a varint of more than 5 bytes' }
+        ? { kind: 'unreadable', why: 'the record length is a varint of more than 5 bytes' }
         : length
     }
     if (this.#mode === 'skipping') return this.#body()
-    if (length < 0) return malformed(`a record claims ${length} bytes`)
+    if (length < 0) return malformed(`invalid record length ${length}`)
     this.#bodyLeft = length
     const flaw = this.#body()
-    // A whole record is decompressed before it is looked at: what fails there comes first.
+    // Kafka decompresses a whole record before parsing it, so errors from that step take precedence.
     const isThere = this.#reader.skip(this.#bodyLeft)
-    if (!isThere) return malformed(`a record of ${length} bytes is cut short`)
+    if (!isThere) return malformed(`a record of ${length} bytes is truncated`)
     if (flaw !== undefined) return flaw
     return this.#bodyLeft === 0
       ? undefined
-      : malformed(`a record of ${length} bytes has ${this.#bodyLeft} after its headers`)
+      : malformed(
+          `a record of ${length} bytes has ${this.#bodyLeft} trailing bytes after its headers`,
+        )
   }
 
   #body(): RecordFlaw | undefined {
@@ -77,9 +82,9 @@ export class ExactWalker {
   #headers(): RecordFlaw | undefined {
     const count = this.#varint()
     if (typeof count !== 'number') return count
-    if (count < 0) return malformed(`a record claims ${count} headers`)
+    if (count < 0) return malformed(`invalid header count ${count}`)
     if (this.#mode !== 'skipping' && count > this.#bodyLeft) {
-      return malformed(`a record claims ${count} headers in ${this.#bodyLeft} bytes`)
+      return malformed(`${count} headers cannot fit in the remaining ${this.#bodyLeft} bytes`)
     }
     for (let header = 0; header < count; header++) {
       const key = this.#varint()
@@ -91,7 +96,7 @@ export class ExactWalker {
     return undefined
   }
 
-  /** A length and so many bytes; any negative length is null. */
+  /** Skips a length-prefixed field; any negative length means null. */
   #field(): RecordFlaw | undefined {
     const length = this.#varint()
     return typeof length === 'number' ? this.#skip(length) : length
@@ -141,5 +146,5 @@ function malformed(why: string): RecordFlaw {
   return { kind: 'malformed', why }
 }
 
-const CUT_SHORT: RecordFlaw = Object.freeze(malformed('a record is cut short'))
-const TOO_LONG: RecordFlaw = Object.freeze(malformed('a record has a varint of too many bytes'))
+const CUT_SHORT: RecordFlaw = Object.freeze(malformed('the record is truncated'))
+const TOO_LONG: RecordFlaw = Object.freeze(malformed('a varint in the record is too long'))

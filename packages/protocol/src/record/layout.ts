@@ -1,14 +1,14 @@
 import { CODEC_NONE } from '../compression/codec.ts'
 
 /**
- * Byte layout of record batches, magic 2 (KIP-98) and the first bytes that all magics share. All
- * integers are big endian. The byte table is in `docs/formats/record-batch.md`.
+ * Byte layout of magic 2 record batches (KIP-98) and of the prefix that all formats share. All integers are big
+ * endian. See `docs/formats/record-batch.md` for the full table.
  */
 
 export const BASE_OFFSET_OFFSET = 0
 export const BATCH_LENGTH_OFFSET = 8
 export const PARTITION_LEADER_EPOCH_OFFSET = 12
-/** In the same place in every format: what tells the formats apart. */
+/** The magic byte identifies the format and has the same position in all of them. */
 export const MAGIC_OFFSET = 16
 export const CRC_OFFSET = 17
 export const ATTRIBUTES_OFFSET = 21
@@ -21,11 +21,11 @@ export const BASE_SEQUENCE_OFFSET = 53
 export const RECORDS_COUNT_OFFSET = 57
 export const RECORDS_OFFSET = 61
 
-/** Base offset and batch length: what `batchLength` does not count. */
+/** Size of the base offset and batch length fields, which `batchLength` excludes. */
 export const LOG_OVERHEAD = 12
-/** Bytes of a batch without records. */
+/** Size of a batch header. */
 export const RECORD_BATCH_OVERHEAD = 61
-/** Bytes needed to know size and magic of a batch. */
+/** Number of bytes needed to read a batch's size and magic. */
 export const HEADER_SIZE_UP_TO_MAGIC = 17
 /** Smallest `batchLength` of any format (a message of magic 0 without key and value). */
 export const RECORD_OVERHEAD_V0 = 14
@@ -34,7 +34,7 @@ export const MAGIC_V0 = 0
 export const MAGIC_V1 = 1
 export const MAGIC_V2 = 2
 
-/** `maxTimestamp` or a record's timestamp that was never set. */
+/** Value of `maxTimestamp` or of a record's timestamp if none was set. */
 export const NO_TIMESTAMP = -1
 export const NO_PRODUCER_EPOCH = -1
 export const NO_SEQUENCE = -1
@@ -43,12 +43,15 @@ export const COMPRESSION_CODEC_MASK = 0x07
 export const TIMESTAMP_TYPE_MASK = 0x08
 export const TRANSACTIONAL_FLAG_MASK = 0x10
 export const CONTROL_FLAG_MASK = 0x20
-/** KIP-534: base timestamp is the time from which the batch's tombstones or marker may go. */
+/**
+ * Marks the base timestamp as the delete horizon, from which the batch's tombstones or marker may be removed
+ * (KIP-534).
+ */
 export const DELETE_HORIZON_FLAG_MASK = 0x40
 
 export const CREATE_TIME = 0
 export const LOG_APPEND_TIME = 1
-/** Bit 3 of the attributes: who set the timestamps, producer or broker. */
+/** Bit 3 of the attributes: whether the producer or the broker set the timestamps. */
 export type TimestampType = typeof CREATE_TIME | typeof LOG_APPEND_TIME
 
 export const codecOf = (attributes: number): number => attributes & COMPRESSION_CODEC_MASK
@@ -68,7 +71,7 @@ export interface AttributeFlags {
   readonly hasDeleteHorizon?: boolean
 }
 
-/** The attributes field of a batch; what is not named is 0. */
+/** Builds a batch's attributes field; omitted flags are 0. */
 export function attributesOf(flags: AttributeFlags): number {
   return (
     (flags.codec ?? CODEC_NONE) |
@@ -79,7 +82,7 @@ export function attributesOf(flags: AttributeFlags): number {
   )
 }
 
-/** Sequence numbers run from 0 to 2^31−1 and begin again. */
+/** Adds to a sequence number, wrapping from 2^31−1 to 0. */
 export function incrementSequence(sequence: number, increment: number): number {
   const rest = 0x7fffffff - sequence
   return increment > rest ? increment - rest - 1 : sequence + increment

@@ -18,10 +18,10 @@ import {
 import { batchSizeAt, PARTIAL_BATCH } from './walk.ts'
 
 /**
- * Message formats 0 and 1 (before Kafka 0.11), which old segments may still hold. They are read, never
- * written; producers of them are refused. Offset and size stand as in a batch, then: int32 CRC-32 of
- * what follows, int8 magic, int8 attributes, int64 timestamp (magic 1), int32 length and key, int32
- * length and value. A compressed message's value holds further messages.
+ * Message formats 0 and 1 (before Kafka 0.11), which old segments may still contain. Samsa reads but never writes
+ * them, and rejects them from producers. Layout after the offset and size fields: int32 CRC-32 of the rest, int8
+ * magic, int8 attributes, int64 timestamp (magic 1), int32 length and key, int32 length and value. The value of a
+ * compressed message contains the inner messages.
  */
 const CRC_OFFSET = 12
 const ATTRIBUTES_OFFSET = 17
@@ -30,16 +30,16 @@ const KEY_OFFSET_V0 = 18
 const KEY_OFFSET_V1 = 26
 const FIELD_LENGTHS_BYTES = 8
 
-/** A message of an old format; no headers, no sequence. */
+/** A message of format 0 or 1, which has no headers and no sequence number. */
 export interface LegacyRecord {
   readonly offset: number
-  /** −1 in format 0. */
+  /** Always −1 in format 0. */
   readonly timestamp: number
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
 }
 
-/** A message of magic 0 or 1 where it lies; with a codec it wraps others. Checks nothing. */
+/** A zero-copy view of a magic 0 or 1 message; a compressed one wraps inner messages. Validates nothing. */
 export class LegacyBatchView {
   bytes: Uint8Array
   position: number
@@ -49,7 +49,7 @@ export class LegacyBatchView {
     this.position = position
   }
 
-  /** Of a wrapper, that of its last message. */
+  /** The message's offset. For a wrapper message, this is the offset of its last inner message. */
   get lastOffset(): Offset {
     return readInt64(this.bytes, this.position) as Offset
   }
@@ -70,7 +70,7 @@ export class LegacyBatchView {
     return this.attributes & COMPRESSION_CODEC_MASK
   }
 
-  /** Format 0 has none. */
+  /** Format 0 has no timestamp type. */
   get timestampType(): 'NoTimestampType' | 'CreateTime' | 'LogAppendTime' {
     if (this.magic === MAGIC_V0) return 'NoTimestampType'
     return (this.attributes & TIMESTAMP_TYPE_MASK) === 0 ? 'CreateTime' : 'LogAppendTime'
@@ -82,22 +82,25 @@ export class LegacyBatchView {
       : readInt64(this.bytes, this.position + TIMESTAMP_OFFSET)
   }
 
-  /** Throws `CorruptBatchError` unless size and CRC hold. */
+  /** Throws `CorruptBatchError` if the size or CRC is invalid. */
   ensureValid(): void {
     const keyAt = this.magic === MAGIC_V0 ? KEY_OFFSET_V0 : KEY_OFFSET_V1
     if (this.sizeBytes < keyAt + FIELD_LENGTHS_BYTES) {
-      throw new CorruptBatchError(this.lastOffset, `${this.sizeBytes} bytes are too few`)
+      throw new CorruptBatchError(
+        this.lastOffset,
+        `${this.sizeBytes} bytes is too short for a message`,
+      )
     }
     const end = this.position + this.sizeBytes
     const computed = crc32(this.bytes, this.position + MAGIC_OFFSET, end)
     if (computed !== readUint32(this.bytes, this.position + CRC_OFFSET)) {
-      throw new CorruptBatchError(this.lastOffset, 'its CRC-32 does not hold')
+      throw new CorruptBatchError(this.lastOffset, 'CRC-32 mismatch')
     }
   }
 }
 
 /**
- * The messages of one of magic 0 or 1: itself, or those it wraps. Throws `InvalidRecordError`,
+ * Reads a magic 0 or 1 batch: the message itself, or the inner messages of a wrapper. Throws `InvalidRecordError`,
  * `InvalidBatchHeaderError` or a `CompressionError`.
  */
 export function readLegacyBatch(
@@ -110,16 +113,16 @@ export function readLegacyBatch(
 
   const { magic, codec, lastOffset } = batch
   const invalid = (why: string): InvalidRecordError => new InvalidRecordError(lastOffset, 0, why)
-  if (codec === CODEC_ZSTD) throw invalid('old formats have no zstd')
+  if (codec === CODEC_ZSTD) throw invalid('message formats 0 and 1 do not support zstd')
   if (outer.value === null) throw invalid('a wrapper message has no value')
   const rules = rulesOf(magic)
   const inner = compression.decompress(codec, outer.value, outputBytesMax, rules)
   const messages = readMessages(inner, lastOffset)
   const last = messages.at(-1)
-  if (last === undefined) throw invalid('a wrapper message wraps nothing')
+  if (last === undefined) throw invalid('a wrapper message contains no messages')
 
-  // Offsets inside a wrapper of format 1 are relative, and the wrapper has that of the last. A few
-  // versions of librdkafka left it 0.
+  // In format 1, inner offsets are relative and the wrapper has the last message's absolute offset. A few versions
+  // of librdkafka left the wrapper's offset at 0.
   const shift = magic === MAGIC_V1 && lastOffset !== 0 ? lastOffset - last.offset : 0
   const isStamped = batch.timestampType === 'LogAppendTime'
   return messages.map(({ offset, timestamp, key, value }) => ({
@@ -142,10 +145,14 @@ function readMessages(bytes: Uint8Array, wrapperOffset: number): LegacyRecord[] 
     if (sizeBytes === PARTIAL_BATCH) return messages
     const index = messages.length
     if (sizeBytes < 0 || view.magic > MAGIC_V1) {
-      throw new InvalidRecordError(wrapperOffset, index, 'its size or its magic is impossible')
+      throw new InvalidRecordError(wrapperOffset, index, 'invalid size or magic')
     }
     if (view.codec !== CODEC_NONE) {
-      throw new InvalidRecordError(wrapperOffset, index, 'a wrapped message is a wrapper itself')
+      throw new InvalidRecordError(
+        wrapperOffset,
+        index,
+        'nested compressed messages are not allowed',
+      )
     }
     messages.push(readMessage(view, index))
     view.position += sizeBytes
@@ -158,7 +165,11 @@ function readMessage(view: LegacyBatchView, index: number): LegacyRecord {
   const field = (at: number): number => {
     const length = end - at < 4 ? Number.NaN : readInt32(bytes, at)
     if (!(length <= end - at - 4)) {
-      throw new InvalidRecordError(lastOffset, index, `a field of ${length} bytes passes its end`)
+      throw new InvalidRecordError(
+        lastOffset,
+        index,
+        `a field of ${length} bytes extends past the end of the message`,
+      )
     }
     return Math.max(length, -1)
   }

@@ -27,7 +27,7 @@ import {
   TRANSACTIONAL_FLAG_MASK,
 } from './layout.ts'
 
-/** Sets what a leader assigns. The CRC covers neither, so nothing else changes. */
+/** Sets the base offset and leader epoch. The CRC covers neither, so it stays valid. */
 export function patchOffsets(
   bytes: Uint8Array,
   position: number,
@@ -39,8 +39,8 @@ export function patchOffsets(
 }
 
 /**
- * Sets max timestamp and timestamp type, and the CRC with them. Nothing happens when both are so
- * already; else attribute bits without a meaning are cleared, as Apache Kafka does it.
+ * Sets the max timestamp and timestamp type and updates the CRC. Does nothing if both already match; otherwise also
+ * clears undefined attribute bits, as Apache Kafka does.
  */
 export function patchMaxTimestamp(
   bytes: Uint8Array,
@@ -72,7 +72,7 @@ function isInt64(bytes: Uint8Array, at: number, value: Int64): boolean {
     : readInt64(bytes, at) === value
 }
 
-/** Makes the stored CRC that of the bytes as they are now. */
+/** Recomputes and stores the batch's CRC. */
 export function patchCrc(bytes: Uint8Array, position: number, checksum: Checksum): void {
   const end = position + LOG_OVERHEAD + readInt32(bytes, position + BATCH_LENGTH_OFFSET)
   writeInt32(

@@ -7,11 +7,11 @@ import { CorruptBatchError } from './errors.ts'
 import { RECORD_BATCH_OVERHEAD } from './layout.ts'
 import { RecordCursor, type RecordHeader } from './record-cursor.ts'
 
-/** A record by itself; keys, values and headers are views. */
+/** A decoded record. Its key, value and headers are views of the batch's payload. */
 export interface BatchRecord {
   readonly offset: number
   readonly timestamp: number
-  /** −1 when the batch has no sequences. */
+  /** Sequence number; −1 if the batch has none. */
   readonly sequence: number
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
@@ -19,12 +19,12 @@ export interface BatchRecord {
 }
 
 /**
- * What a batch may decompress to where nobody says otherwise: a hundred times the largest batch of a
- * default topic. Apache Kafka has no such bound.
+ * Default limit on a batch's decompressed size, about a hundred times the default `max.message.bytes`. Apache Kafka
+ * has no such limit.
  */
 export const DECOMPRESSED_BYTES_MAX = 134_217_728
 
-/** The records of a batch of magic 2, decompressed; not compressed, a view. Throws `CompressionError`. */
+/** Returns the decompressed records of a magic 2 batch, or a view if it is uncompressed. Throws `CompressionError`. */
 export function decompressPayload(
   batch: BatchView,
   compression: Compression,
@@ -36,10 +36,10 @@ export function decompressPayload(
     : compression.decompress(codec, batch.payload, outputBytesMax, STORED_RULES)
 }
 
-/** Throws `CorruptBatchError` unless size and CRC of a batch of magic 2 hold. */
+/** Throws `CorruptBatchError` if the size or CRC of a magic 2 batch is invalid. */
 export function ensureValid(batch: BatchView, checksum: Checksum): void {
   if (batch.sizeBytes < RECORD_BATCH_OVERHEAD) {
-    const why = `${batch.sizeBytes} bytes are fewer than its header has, ${RECORD_BATCH_OVERHEAD}`
+    const why = `${batch.sizeBytes} bytes is shorter than the ${RECORD_BATCH_OVERHEAD}-byte batch header`
     throw new CorruptBatchError(batch.baseOffset, why)
   }
   const computed = batch.computeCrc(checksum)
@@ -51,7 +51,7 @@ export function ensureValid(batch: BatchView, checksum: Checksum): void {
 
 const hex = (value: number): string => `0x${value.toString(16).padStart(8, '0')}`
 
-/** Points a cursor at the records of a batch of magic 2, decompressing them when need be. */
+/** Points a cursor at the records of a magic 2 batch, decompressing them if necessary. */
 export function openRecords(
   batch: BatchView,
   compression: Compression,
@@ -62,8 +62,8 @@ export function openRecords(
 }
 
 /**
- * The records of a batch of magic 2 as objects, for readers that are not in a hurry; the others use
- * `RecordCursor`. Throws `InvalidRecordError` and `CompressionError` where it comes upon them.
+ * Yields the records of a magic 2 batch as objects. Hot paths should use `RecordCursor` instead. Throws
+ * `InvalidRecordError` or `CompressionError` during iteration.
  */
 export function* records(
   batch: BatchView,

@@ -9,17 +9,17 @@ import {
 } from './layout.ts'
 import { exactNumber, unzigzag } from './varint.ts'
 
-/** A header of a record; views. */
+/** A record header. Key and value are views of the batch's payload. */
 export interface RecordHeader {
-  /** UTF-8 by convention; any bytes on the wire. */
+  /** UTF-8 by convention, but the wire format allows any bytes. */
   readonly key: Uint8Array
   readonly value: Uint8Array | null
 }
 
 /**
- * Goes through the records of a batch of magic 2, strictly: the records must be as long as they say,
- * as many as the batch says, and end where it does. One object for all records; keys, values and
- * headers are views of the payload.
+ * Iterates over the records of a magic 2 batch with strict checks: record lengths, the record count and the end of
+ * the batch must all match. The cursor is reused for every record; keys, values and headers are views of the
+ * payload.
  *
  * ```ts
  * const cursor = new RecordCursor().begin(batch, payload)
@@ -27,13 +27,13 @@ export interface RecordHeader {
  * ```
  */
 export class RecordCursor {
-  /** Records read, the current one included. */
+  /** Number of records read, including the current one. */
   recordsRead: number
   attributes: number
   offsetDelta: number
-  /** Bytes of the current record, its length included. */
+  /** Size of the current record, including its length prefix. */
   sizeBytes: number
-  /** The batch's header. */
+  /** The buffer that holds the batch header. */
   #header: Uint8Array
   #headerAt: number
   #bytes: Uint8Array
@@ -41,7 +41,7 @@ export class RecordCursor {
   #end: number
   #baseOffset: number
   #baseTimestamp: number
-  /** LogAppendTime: every record has this one. */
+  /** With LogAppendTime, the timestamp of every record. */
   #fixedTimestamp: number | undefined
   #baseSequence: number
   #recordsCount: number
@@ -77,7 +77,7 @@ export class RecordCursor {
     this.#headersCount = 0
   }
 
-  /** `payload[start, end)`: the batch's records, decompressed. Throws `InvalidRecordError`. */
+  /** Starts iterating. `payload[start, end)` holds the batch's decompressed records. Throws `InvalidRecordError`. */
   begin(
     batch: BatchView,
     payload: Uint8Array,
@@ -95,8 +95,7 @@ export class RecordCursor {
     this.#baseSequence = batch.baseSequence
     this.#recordsCount = batch.recordsCount
     this.recordsRead = 0
-    if (this.#recordsCount < 0)
-      throw this.#invalid(`the batch claims ${this.#recordsCount} records`)
+    if (this.#recordsCount < 0) throw this.#invalid(`invalid record count ${this.#recordsCount}`)
     return this
   }
 
@@ -106,11 +105,13 @@ export class RecordCursor {
     const start = this.#at
     const length = this.#varint(this.#end)
     const bodyEnd = this.#at + length
-    if (length < 0) throw this.#invalid(`it claims ${length} bytes`)
+    if (length < 0) throw this.#invalid(`invalid record length ${length}`)
     if (bodyEnd > this.#end) {
-      throw this.#invalid(`it claims ${length} bytes, ${this.#end - this.#at} are left`)
+      throw this.#invalid(
+        `the record length is ${length} bytes, but only ${this.#end - this.#at} remain`,
+      )
     }
-    if (length === 0) throw this.#invalid('it is empty')
+    if (length === 0) throw this.#invalid('the record is empty')
     this.attributes = (this.#bytes[this.#at++]! << 24) >> 24
     this.#timestampDelta = this.#varlong(bodyEnd)
     this.offsetDelta = this.#varint(bodyEnd)
@@ -121,7 +122,8 @@ export class RecordCursor {
     this.#headersCount = this.#varint(bodyEnd)
     this.#headers = this.#at
     if (this.#headersCount !== 0) this.#walkHeaders(bodyEnd)
-    if (this.#at !== bodyEnd) throw this.#invalid(`${bodyEnd - this.#at} bytes follow its headers`)
+    if (this.#at !== bodyEnd)
+      throw this.#invalid(`${bodyEnd - this.#at} bytes follow the record's headers`)
     this.sizeBytes = bodyEnd - start
     this.recordsRead++
     if (this.recordsRead === this.#recordsCount && this.#at !== this.#end) {
@@ -130,17 +132,17 @@ export class RecordCursor {
     return true
   }
 
-  /** Rounded beyond 2^53, like the batch's base offset. */
+  /** Offset of the current record; rounded above 2^53, like the batch's base offset. */
   get offset(): number {
     return this.#baseOffset + this.offsetDelta
   }
 
-  /** Rounded beyond 2^53; `exactTimestamp` is not. */
+  /** Timestamp of the current record; rounded above 2^53, unlike `exactTimestamp`. */
   get timestamp(): number {
     return this.#fixedTimestamp ?? this.#baseTimestamp + Number(this.#timestampDelta)
   }
 
-  /** A bigint where a number would not be exact; sums wrap as Java's do. */
+  /** The exact timestamp, as a bigint if a number would be inexact. Overflow wraps as in Java. */
   get exactTimestamp(): Int64 {
     const { timestamp } = this
     const isExact = this.#fixedTimestamp !== undefined || typeof this.#timestampDelta === 'number'
@@ -153,12 +155,12 @@ export class RecordCursor {
     return BigInt.asIntN(64, baseWide + this.timestampDelta)
   }
 
-  /** As the record has it on disk, exact. With LogAppendTime it does not count. */
+  /** The exact stored timestamp delta, which is ignored with LogAppendTime. */
   get timestampDelta(): bigint {
     return BigInt(this.#timestampDelta)
   }
 
-  /** −1 when the batch has no sequences. */
+  /** Sequence number of the current record; −1 if the batch has none. */
   get sequence(): number {
     return this.#baseSequence < 0
       ? NO_SEQUENCE
@@ -197,7 +199,7 @@ export class RecordCursor {
 
   #walkHeaders(end: number): void {
     const count = this.#headersCount
-    if (count < 0 || count > end - this.#at) throw this.#invalid(`it claims ${count} headers`)
+    if (count < 0 || count > end - this.#at) throw this.#invalid(`invalid header count ${count}`)
     for (let header = 0; header < count; header++) {
       const keyBytes = this.#varint(end)
       if (keyBytes < 0) throw this.#invalid('a header has no key')
@@ -210,18 +212,19 @@ export class RecordCursor {
     return length < 0 ? null : this.#bytes.subarray(at, at + length)
   }
 
-  /** Steps over a field; answers where it began. Any negative length is null. */
+  /** Skips a field and returns its start position. Any negative length means null. */
   #skip(length: number, end: number): number {
     const start = this.#at
     if (length > 0) this.#at = start + length
-    if (this.#at > end) throw this.#invalid(`a field of ${length} bytes passes its end`)
+    if (this.#at > end)
+      throw this.#invalid(`a field of ${length} bytes extends past the end of the record`)
     return start
   }
 
   #varint(end: number): number {
     let raw = 0
     for (let shift = 0; shift < 35; shift += 7) {
-      if (this.#at >= end) throw this.#invalid('it is cut short')
+      if (this.#at >= end) throw this.#invalid('the record is truncated')
       const byte = this.#bytes[this.#at++]!
       raw |= (byte & 0x7f) << shift
       if (byte < 0x80) return unzigzag(raw)
@@ -233,7 +236,7 @@ export class RecordCursor {
     const start = this.#at
     let raw = 0
     for (let shift = 0; shift < 28; shift += 7) {
-      if (this.#at >= end) throw this.#invalid('it is cut short')
+      if (this.#at >= end) throw this.#invalid('the record is truncated')
       const byte = this.#bytes[this.#at++]!
       raw |= (byte & 0x7f) << shift
       if (byte < 0x80) return unzigzag(raw)
@@ -245,7 +248,7 @@ export class RecordCursor {
   #longVarlong(end: number): bigint | number {
     let raw = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      if (this.#at >= end) throw this.#invalid('it is cut short')
+      if (this.#at >= end) throw this.#invalid('the record is truncated')
       const byte = this.#bytes[this.#at++]!
       raw |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) {

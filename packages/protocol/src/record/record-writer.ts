@@ -3,11 +3,11 @@ import type { RecordHeader } from './record-cursor.ts'
 import { varintBytes, varlongBytes, writeVarint, writeVarlong } from './varint.ts'
 
 const INITIAL_BYTES = 4096
-/** Shorter fields are copied byte by byte: a call to copy them takes longer. */
+/** Shorter fields are copied byte by byte, which is faster than calling `set`. */
 const LONG_FIELD_BYTES = 48
 const LENGTH_NULL = -1
 
-/** Writes records of magic 2 one after the other into a buffer that grows. */
+/** Writes magic 2 records into a growable buffer. */
 export class RecordWriter {
   #bytes: Uint8Array
   #at: number
@@ -21,7 +21,7 @@ export class RecordWriter {
     return this.#at
   }
 
-  /** A view of what is written, good until the next write. */
+  /** View of the written bytes, valid until the next write. */
   get written(): Uint8Array {
     return this.#bytes.subarray(0, this.#at)
   }

@@ -1,20 +1,19 @@
 import type { Int64 } from './bytes.ts'
 
 /**
- * Kafka's varints: zigzag, then 7 bits a byte, lowest first, the top bit says that more follow; at
- * most 5 bytes for an int32 and 10 for an int64. Records are made of them; the message codecs have
- * their own.
+ * Varints inside records: zigzag encoded, then 7 bits per byte, lowest first, with the top bit as continuation
+ * flag. At most 5 bytes for an int32 and 10 for an int64. The message codecs have a separate implementation.
  */
 
-/** Beyond it doubling a number for zigzag is not exact. */
+/** Above this magnitude, doubling a number for zigzag encoding is inexact. */
 const EXACT_MAX = 2 ** 52
 
 const zigzag32 = (value: number): number => ((value << 1) ^ (value >> 31)) >>> 0
 
-/** The signed number that an unsigned one of zigzag stands for. */
+/** Decodes a zigzag value to a signed number. */
 export const unzigzag = (raw: number): number => (raw >>> 1) ^ -(raw & 1)
 
-/** Bytes of an int32 as varint. */
+/** Encoded size of an int32 varint. */
 export function varintBytes(value: number): number {
   const raw = zigzag32(value)
   if (raw < 0x80) return 1
@@ -23,7 +22,7 @@ export function varintBytes(value: number): number {
   return raw < 0x1000_0000 ? 4 : 5
 }
 
-/** Writes an int32 as varint; answers the position after it. */
+/** Writes an int32 as a varint and returns the position after it. */
 export function writeVarint(bytes: Uint8Array, at: number, value: number): number {
   let raw = zigzag32(value)
   if (raw < 0x80) {
@@ -36,7 +35,7 @@ export function writeVarint(bytes: Uint8Array, at: number, value: number): numbe
   return to
 }
 
-/** Bytes of an int64 as varint. */
+/** Encoded size of an int64 varint. */
 export function varlongBytes(value: Int64): number {
   if (typeof value === 'number' && value >= -0x4000_0000 && value < 0x4000_0000) {
     return varintBytes(value)
@@ -47,7 +46,7 @@ export function varlongBytes(value: Int64): number {
   return count
 }
 
-/** Writes an int64 as varint; answers the position after it. */
+/** Writes an int64 as a varint and returns the position after it. */
 export function writeVarlong(bytes: Uint8Array, at: number, value: Int64): number {
   if (typeof value === 'number' && value >= -0x4000_0000 && value < 0x4000_0000) {
     return writeVarint(bytes, at, value)
@@ -65,9 +64,8 @@ function zigzag64(value: Int64): bigint {
 }
 
 /**
- * The varint at `at`, if it has at most 4 bytes: its unsigned value × 8 + its bytes. 0 when it is
- * longer. One number instead of two, so that the walk makes no object: `packed & 7` bytes,
- * `unzigzag(packed >>> 3)` the value.
+ * Reads a varint of at most 4 bytes and returns its unsigned value × 8 + its size, or 0 if it is longer. Packing
+ * both into one number avoids an allocation: `packed & 7` is the size and `unzigzag(packed >>> 3)` the value.
  */
 export function readPacked(bytes: Uint8Array, at: number): number {
   const first = bytes[at]!
@@ -78,7 +76,7 @@ export function readPacked(bytes: Uint8Array, at: number): number {
     : readLongerPacked(bytes, at, (first & 0x7f) | ((second & 0x7f) << 7))
 }
 
-/** Apart, so that the usual cases are small enough to be inlined. */
+/** A separate function, so that the common cases in `readPacked` are small enough to be inlined. */
 function readLongerPacked(bytes: Uint8Array, at: number, low: number): number {
   const third = bytes[at + 2]!
   if (third < 0x80) return ((low | (third << 14)) << 3) | 3
@@ -86,7 +84,7 @@ function readLongerPacked(bytes: Uint8Array, at: number, low: number): number {
   return fourth < 0x80 ? ((low | ((third & 0x7f) << 14) | (fourth << 21)) << 3) | 4 : 0
 }
 
-/** Bytes of the varlong at `at`; 0 when it has more than 7, so that its value may not be exact. */
+/** Size of the varlong at `at`; 0 if it is longer than 7 bytes and may not fit a number exactly. */
 export function exactVarlongBytes(bytes: Uint8Array, at: number): number {
   for (let count = 1; count <= 7; count++) if (bytes[at + count - 1]! < 0x80) return count
   return 0
@@ -99,7 +97,7 @@ export function readExactVarlong(bytes: Uint8Array, at: number, count: number): 
   return raw % 2 === 0 ? raw / 2 : -(raw + 1) / 2
 }
 
-/** The value as a number where that is exact, else undefined. */
+/** Converts to a number if that is exact; otherwise returns undefined. */
 export function exactNumber(value: bigint): number | undefined {
   return value > -EXACT_MAX && value < EXACT_MAX ? Number(value) : undefined
 }

@@ -11,17 +11,16 @@ import {
   RECORD_OVERHEAD_V0,
 } from './layout.ts'
 
-/** `batchSizeAt`: the bytes end before the batch does. */
+/** Result of `batchSizeAt`: the batch is incomplete. */
 export const PARTIAL_BATCH = -1
-/** `batchSizeAt`: the length is smaller than any format allows. */
+/** Result of `batchSizeAt`: the length is smaller than any format allows. */
 export const BAD_BATCH_LENGTH = -2
-/** `batchSizeAt`: a format that does not exist. */
+/** Result of `batchSizeAt`: the magic is unknown. */
 export const BAD_BATCH_MAGIC = -3
 
 /**
- * Size in bytes of the batch at `position`, or one of the negative values above. It is looked at in
- * Kafka's order: length, then magic, then whether all of it is there. A batch of magic 2 may still be
- * smaller than its own header.
+ * Returns the size of the batch at `position`, or `PARTIAL_BATCH`, `BAD_BATCH_LENGTH` or `BAD_BATCH_MAGIC`. Checks
+ * in Kafka's order: length, magic, completeness. A magic 2 batch may still be shorter than its own header.
  */
 export function batchSizeAt(bytes: Uint8Array, position: number, end: number): number {
   const bytesLeft = end - position
@@ -36,21 +35,21 @@ export function batchSizeAt(bytes: Uint8Array, position: number, end: number): n
 }
 
 /**
- * Goes through the batches that lie back to back in `bytes[start, end)`:
+ * Iterates over the consecutive batches in `bytes[start, end)`:
  *
  * ```ts
  * const walker = new BatchWalker(bytes)
  * while (walker.next()) use(walker.batch)
- * walker.partialBytes // of a last batch that is cut short, as at the end of a fetch
+ * walker.partialBytes // size of a truncated last batch, as at the end of a fetch
  * ```
  *
- * `next` throws `InvalidBatchHeaderError` where no batch can begin. Every batch it stops at lies whole
- * in the bytes; its CRC and content are not looked at, and one of magic 2 may be shorter than
- * `RECORD_BATCH_OVERHEAD` (`BatchView.isValid` refuses it).
+ * `next` throws `InvalidBatchHeaderError` on an invalid length or magic. Every returned batch is complete, but its
+ * CRC and content are not checked, and a magic 2 batch may be shorter than `RECORD_BATCH_OVERHEAD`
+ * (`BatchView.isValid` rejects it).
  */
 export class BatchWalker {
   readonly batch: BatchView
-  /** Where `next` will look. */
+  /** Position of the next batch. */
   position: number
   readonly end: number
 
@@ -60,7 +59,7 @@ export class BatchWalker {
     this.end = end
   }
 
-  /** Moves to the next batch; false when no whole batch is left. */
+  /** Moves to the next batch; returns false if no complete batch is left. */
   next(): boolean {
     const { batch, position } = this
     const sizeBytes = batchSizeAt(batch.bytes, position, this.end)
@@ -73,13 +72,13 @@ export class BatchWalker {
     return true
   }
 
-  /** Bytes after the last whole batch; counts once `next` has answered false. */
+  /** Number of bytes after the last complete batch; valid once `next` has returned false. */
   get partialBytes(): number {
     return this.end - this.position
   }
 }
 
-/** Calls `visit` with one and the same view for each whole batch; answers the bytes left over. */
+/** Calls `visit` for each complete batch, reusing one view, and returns the number of leftover bytes. */
 export function walkBatches(
   bytes: Uint8Array,
   visit: (batch: BatchView) => void,
@@ -96,11 +95,11 @@ function invalidHeader(bytes: Uint8Array, position: number, why: number): Invali
     const batchLength = readInt32(bytes, position + BATCH_LENGTH_OFFSET)
     return new InvalidBatchHeaderError(
       position,
-      `batch length ${batchLength} is below the smallest possible, ${RECORD_OVERHEAD_V0}`,
+      `batch length ${batchLength} is below the minimum of ${RECORD_OVERHEAD_V0}`,
     )
   }
   return new InvalidBatchHeaderError(
     position,
-    `magic ${readInt8(bytes, position + MAGIC_OFFSET)} is no known batch format (0, 1 or 2)`,
+    `magic ${readInt8(bytes, position + MAGIC_OFFSET)} is not a known batch format (0, 1 or 2)`,
   )
 }

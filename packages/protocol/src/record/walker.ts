@@ -1,24 +1,21 @@
 import { exactVarlongBytes, readExactVarlong, readPacked, unzigzag } from './varint.ts'
 
-/**
- * What a walk over records has seen so far. One of these serves walk after walk (`begin`): the walk
- * itself makes no objects.
- */
+/** Progress and statistics of a walk over records. Reused through `begin`, so that walking allocates nothing. */
 export class RecordWalk {
   /** Start of the first record that was not walked. */
   position: number
-  /** Records walked. */
+  /** Number of records walked. */
   index: number
-  /** Records without a key. */
+  /** Number of records without a key. */
   nullKeys: number
   /** Whether the offset deltas are 0, 1, 2, … */
   isInOrder: boolean
   /** Smallest and largest timestamp delta; 0 while there are no records. */
   minTimestampDelta: number
   maxTimestampDelta: number
-  /** The first record that has the largest. */
+  /** Index of the first record with the largest timestamp delta. */
   maxTimestampIndex: number
-  /** A timestamp delta is beyond what a number can say exactly: the two above do not count. */
+  /** Whether a timestamp delta does not fit a number exactly. The minimum and maximum are then invalid. */
   isWide: boolean
 
   constructor() {
@@ -44,7 +41,7 @@ export class RecordWalk {
     return this
   }
 
-  /** Takes in a record that was read by other means. */
+  /** Adds a record that `ExactWalker` has read to the statistics. */
   add(offsetDelta: number, timestampDelta: number | undefined, hasKey: boolean): void {
     if (!hasKey) this.nullKeys++
     if (offsetDelta !== this.index) this.isInOrder = false
@@ -67,11 +64,9 @@ export class RecordWalk {
 }
 
 /**
- * Walks records (magic 2, not compressed) from `walk.position` up to `end`, until `count` have been
- * walked in all, and stops before the first that is not well formed within those bytes or unusual
- * (varints of more than 4 bytes, timestamps of more than 7): `walk.index` tells how far it came, and
- * whoever needs to know why looks with `ExactWalker`. Every varint, length, header count and the end
- * of each record are checked. Costs some 15 ns a record.
+ * Walks uncompressed magic 2 records from `walk.position` up to `end`, until `walk.index` reaches `count`. Checks
+ * every varint, length, header count and record end, at about 15 ns per record. Stops before the first record that
+ * is malformed, incomplete or unusual (varints over 4 bytes, timestamps over 7); use `ExactWalker` to find out why.
  */
 export function walkRecords(bytes: Uint8Array, end: number, count: number, walk: RecordWalk): void {
   let start = walk.position
@@ -84,7 +79,7 @@ export function walkRecords(bytes: Uint8Array, end: number, count: number, walk:
     const recordEnd = at + unzigzag(length >>> 3)
     if (length === 0 || recordEnd > end) break
 
-    at++ // attributes, without a meaning
+    at++ // attributes, unused
     const timestamp = readPacked(bytes, at)
     const timestampBytes = timestamp === 0 ? exactVarlongBytes(bytes, at) : timestamp & 7
     if (timestampBytes === 0) break
@@ -124,13 +119,13 @@ export function walkRecords(bytes: Uint8Array, end: number, count: number, walk:
   walk.maxTimestampDelta = maxDelta
 }
 
-/** `readPacked` of a header count of 0 in one byte. */
+/** The result of `readPacked` for a one-byte header count of 0. */
 const NO_HEADERS = 1
 
-/** Where the headers end, of which `packedCount` says how many; −1 when they are not well formed. */
+/** Walks `packedCount` headers and returns their end position, or −1 if they are malformed. */
 function walkHeaders(bytes: Uint8Array, start: number, end: number, packedCount: number): number {
   const count = unzigzag(packedCount >>> 3)
-  // A header takes two bytes at least: a count from the wire cannot make this loop long.
+  // Bound the untrusted count by the remaining bytes, so that it cannot cause a long loop.
   if (packedCount === 0 || count < 0 || count > end - start) return -1
   let at = start
   for (let header = 0; header < count; header++) {

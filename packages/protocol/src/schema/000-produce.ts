@@ -12,8 +12,8 @@ import {
 import type { ApiSchema } from '../dsl/index.ts'
 
 /**
- * Writes record batches to partitions. The leader validates them, gives them offsets and answers
- * as acks asks (KIP-98).
+ * Writes record batches to partitions. The leader validates them, assigns offsets and responds according to `acks`
+ * (KIP-98).
  */
 export const produce: ApiSchema = defineApi({
   key: 0,
@@ -29,20 +29,20 @@ export const produce: ApiSchema = defineApi({
     }),
     acks: int16({
       about:
-        'When to answer: 0 never, 1 once the leader has written, -1 once all in-sync replicas have.',
+        "When to respond: 0 never, 1 after the leader's append, -1 after all in-sync replicas have the records.",
     }),
-    timeoutMs: int32({ about: 'How long to wait for the replicas that acks asks for.' }),
+    timeoutMs: int32({ about: 'How long to wait for the replicas required by acks.' }),
     topicData: structs(
-      { about: 'What to write, by topic.', item: 'Topic' },
+      { about: 'Records to write, by topic.', item: 'Topic' },
       {
         name: string({ about: 'Name of the topic.', until: 12, ignorable: true }),
         topicId: uuid({ about: 'Id of the topic.', since: 13, ignorable: true }),
         partitionData: structs(
-          { about: 'What to write, by partition.', item: 'Partition' },
+          { about: 'Records to write, by partition.', item: 'Partition' },
           {
             index: int32({ about: 'Partition to append to.' }),
             records: records({
-              about: 'One record batch of format v2; older formats are refused.',
+              about: 'One record batch of format v2; older formats are rejected.',
               nullable: '0+',
             }),
           },
@@ -52,21 +52,21 @@ export const produce: ApiSchema = defineApi({
   },
   response: {
     responses: structs(
-      { about: 'Outcome by topic.', item: 'Topic' },
+      { about: 'Results by topic.', item: 'Topic' },
       {
         name: string({ about: 'Name of the topic.', until: 12, ignorable: true }),
         topicId: uuid({ about: 'Id of the topic.', since: 13, ignorable: true }),
         partitionResponses: structs(
-          { about: 'Outcome by partition.', item: 'Partition' },
+          { about: 'Results by partition.', item: 'Partition' },
           {
             index: int32({ about: 'Partition that was written to.' }),
             errorCode: int16({
               about:
-                'NONE when the batch was appended, now or by an earlier try of the same producer.',
+                'NONE if the batch was appended, either now or by an earlier attempt of the same producer.',
             }),
             baseOffset: int64({ about: 'Offset given to the first record; -1 on an error.' }),
             logAppendTimeMs: int64({
-              about: 'Time stamped on the batch where the topic uses LogAppendTime, else -1.',
+              about: 'Append time set on the batch if the topic uses LogAppendTime, else -1.',
               default: -1,
               ignorable: true,
             }),
@@ -83,16 +83,16 @@ export const produce: ApiSchema = defineApi({
                 ignorable: true,
               },
               {
-                batchIndex: int32({ about: 'Place of the record in its batch, from 0.' }),
+                batchIndex: int32({ about: 'Zero-based index of the record in its batch.' }),
                 batchIndexErrorMessage: string({
-                  about: 'What is wrong with this record.',
+                  about: 'Why this record was rejected.',
                   nullable: '8+',
                   default: null,
                 }),
               },
             ),
             errorMessage: string({
-              about: 'What is wrong with the batch as a whole.',
+              about: 'Why the batch was rejected.',
               since: 8,
               nullable: '8+',
               default: null,
@@ -100,13 +100,16 @@ export const produce: ApiSchema = defineApi({
             }),
             currentLeader: struct(
               {
-                about: 'Leader to turn to after NOT_LEADER_OR_FOLLOWER (KIP-951).',
+                about: 'The current leader, sent with NOT_LEADER_OR_FOLLOWER (KIP-951).',
                 since: 10,
                 tag: 0,
               },
               {
                 leaderId: int32({ about: 'Node id of the leader; -1 when unknown.', default: -1 }),
-                leaderEpoch: int32({ about: 'Its leader epoch; -1 when unknown.', default: -1 }),
+                leaderEpoch: int32({
+                  about: 'Epoch of the current leader; -1 when unknown.',
+                  default: -1,
+                }),
               },
             ),
           },
@@ -114,13 +117,13 @@ export const produce: ApiSchema = defineApi({
       },
     ),
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       ignorable: true,
     }),
     nodeEndpoints: structs(
-      { about: 'Where the leaders named above can be reached.', since: 10, tag: 0 },
+      { about: 'Endpoints of the leaders named in this response.', since: 10, tag: 0 },
       {
-        nodeId: int32({ about: 'Node id of a leader named above.' }),
+        nodeId: int32({ about: 'Node id of the leader.' }),
         host: string({ about: 'Host to connect to.' }),
         port: int32({ about: 'Port to connect to.' }),
         rack: string({

@@ -14,10 +14,7 @@ import {
 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/**
- * Reads record batches, waits for new ones, and replicates: consumers, followers and the metadata
- * quorum all fetch.
- */
+/** Reads record batches, optionally waiting for new ones. Used by consumers, followers and the KRaft quorum. */
 export const fetch: ApiSchema = defineApi({
   key: 1,
   name: 'Fetch',
@@ -26,7 +23,7 @@ export const fetch: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     clusterId: string({
-      about: 'Cluster the fetcher believes it is in; checked by the metadata quorum.',
+      about: 'Cluster id that the fetcher expects; checked by the KRaft quorum.',
       since: 12,
       nullable: '12+',
       tag: 0,
@@ -39,7 +36,7 @@ export const fetch: ApiSchema = defineApi({
       default: -1,
     }),
     replicaState: struct(
-      { about: 'Who fetches, and in which life (KIP-903).', since: 15, tag: 1 },
+      { about: 'Node id and broker epoch of the fetching follower (KIP-903).', since: 15, tag: 1 },
       {
         replicaId: int32({
           about: 'Node id of a fetching follower; -1 for a consumer.',
@@ -47,40 +44,44 @@ export const fetch: ApiSchema = defineApi({
         }),
         replicaEpoch: int64({
           about:
-            'Broker epoch of the follower, so that an earlier life of it is told apart; -1 when unknown.',
+            'Broker epoch of the follower, which distinguishes it from earlier incarnations; -1 when unknown.',
           default: -1,
         }),
       },
     ),
     maxWaitMs: int32({
-      about: 'How long the answer may be held back while less than minBytes is there.',
+      about: 'How long the broker may delay the response while fewer than minBytes are available.',
     }),
     minBytes: int32({
-      about: 'Bytes to gather before answering; 0 or 1 answers as soon as there is anything.',
+      about:
+        'Bytes to accumulate before responding; with 0 or 1, any available data is returned at once.',
     }),
     maxBytes: int32({
-      about: 'Bytes to answer with at most; the first batch is sent whole even when it is larger.',
+      about:
+        'Size limit of the response; the first batch is returned in full even if it is larger.',
       default: 2147483647,
       ignorable: true,
     }),
     isolationLevel: int8({
       about:
-        '0 reads everything up to the high watermark, 1 only what committed transactions wrote.',
+        '0 (read_uncommitted) reads up to the high watermark, 1 (read_committed) up to the last stable offset.',
       ignorable: true,
     }),
     sessionId: int32({
-      about: 'Fetch session to go on with; 0 asks for a new one (KIP-227).',
+      about: 'Fetch session to continue; 0 requests a new one (KIP-227).',
       since: 7,
       ignorable: true,
     }),
     sessionEpoch: int32({
-      about: 'Step of the session; 0 starts one, -1 fetches in full and without one.',
+      about: 'Epoch of the fetch session; 0 starts a session, -1 is a full fetch without one.',
       since: 7,
       default: -1,
       ignorable: true,
     }),
     topics: structs(
-      { about: 'What to fetch; in a session only what changed since the last request.' },
+      {
+        about: 'Topics to fetch; within a session, only those that changed since the last request.',
+      },
       {
         topic: string({ about: 'Name of the topic.', until: 12, ignorable: true }),
         topicId: uuid({ about: 'Id of the topic.', since: 13, ignorable: true }),
@@ -90,35 +91,35 @@ export const fetch: ApiSchema = defineApi({
             partition: int32({ about: 'Number of the partition.' }),
             currentLeaderEpoch: int32({
               about:
-                'Leader epoch the fetcher knows, to find out about a change; -1 when it does not.',
+                'Leader epoch known to the fetcher, used to detect leader changes; -1 when unknown.',
               since: 9,
               default: -1,
               ignorable: true,
             }),
-            fetchOffset: int64({ about: 'First offset wanted.' }),
+            fetchOffset: int64({ about: 'Offset to start fetching from.' }),
             lastFetchedEpoch: int32({
               about:
-                'Epoch of the last record the fetcher has, to find where logs diverge; -1 when none.',
+                "Leader epoch of the fetcher's last record, used to detect log divergence; -1 when none.",
               since: 12,
               default: -1,
             }),
             logStartOffset: int64({
-              about: 'First offset the follower has; consumers send -1.',
+              about: 'Log start offset of the follower; consumers send -1.',
               since: 5,
               default: -1,
               ignorable: true,
             }),
-            partitionMaxBytes: int32({ about: 'Bytes to answer with for this partition at most.' }),
+            partitionMaxBytes: int32({ about: 'Size limit for this partition in the response.' }),
             replicaDirectoryId: uuid({
               about:
-                'Directory of the fetching voter, which tells two lives of a node apart (KIP-853).',
+                'Directory id of the fetching voter, which changes if its disk is replaced (KIP-853).',
               since: 17,
               tag: 0,
               ignorable: true,
             }),
             highWatermark: int64Wide({
               about:
-                'High watermark the follower knows, so that an advance is told at once (KIP-1166).',
+                'High watermark known to the follower; the leader responds at once if its own is higher (KIP-1166).',
               since: 18,
               tag: 1,
               default: 9223372036854775807n,
@@ -129,45 +130,56 @@ export const fetch: ApiSchema = defineApi({
       },
     ),
     forgottenTopicsData: structs(
-      { about: 'What to drop from the session.', since: 7, item: 'ForgottenTopic' },
+      {
+        about: 'Partitions to remove from the session, by topic.',
+        since: 7,
+        item: 'ForgottenTopic',
+      },
       {
         topic: string({ about: 'Name of the topic.', until: 12, ignorable: true }),
         topicId: uuid({ about: 'Id of the topic.', since: 13, ignorable: true }),
-        partitions: array('int32', { about: 'Partitions to drop.' }),
+        partitions: array('int32', { about: 'Partitions to remove from the session.' }),
       },
     ),
     rackId: string({
-      about: 'Rack of the consumer, so that a close replica can be suggested (KIP-392).',
+      about: 'Rack of the consumer, used to select a nearby read replica (KIP-392).',
       since: 11,
       ignorable: true,
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       ignorable: true,
     }),
     errorCode: int16({
-      about: 'What is wrong with the session or with the request as a whole.',
+      about: 'Error code for the session or the whole request.',
       since: 7,
       ignorable: true,
     }),
     sessionId: int32({ about: 'Session to continue with; 0 when there is none.', since: 7 }),
     responses: structs(
-      { about: 'What was read, by topic; in a session only what has news.', item: 'Topic' },
+      {
+        about: 'Fetched data by topic; within a session, only topics with changes.',
+        item: 'Topic',
+      },
       {
         topic: string({ about: 'Name of the topic.', until: 12, ignorable: true }),
         topicId: uuid({ about: 'Id of the topic.', since: 13, ignorable: true }),
         partitions: structs(
-          { about: 'What was read, by partition.' },
+          { about: 'Fetched data by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'NONE even when nothing was there to read.' }),
+            errorCode: int16({
+              about: 'Error code for the partition; NONE even if no records were available.',
+            }),
             highWatermark: int64({
-              about: 'Offset up to which all in-sync replicas have the log; -1 on an error.',
+              about:
+                'Offset up to which all in-sync replicas have replicated the log; -1 on an error.',
             }),
             lastStableOffset: int64({
-              about: 'Offset below which every transaction is decided; -1 when unknown.',
+              about:
+                'Offset below which every transaction is committed or aborted; -1 when unknown.',
               default: -1,
               ignorable: true,
             }),
@@ -180,36 +192,42 @@ export const fetch: ApiSchema = defineApi({
             divergingEpoch: struct(
               {
                 about:
-                  "Where the fetcher's log left the leader's: it must truncate to here (KIP-595).",
+                  "Point at which the fetcher's log diverges from the leader's; the fetcher must truncate to it (KIP-595).",
                 since: 12,
                 tag: 0,
               },
               {
                 epoch: int32({
-                  about: 'Largest epoch that both have in common; -1 when the logs do not diverge.',
+                  about:
+                    'Largest leader epoch that both logs share; -1 when the logs do not diverge.',
                   default: -1,
                 }),
-                endOffset: int64({ about: "End of that epoch in the leader's log.", default: -1 }),
+                endOffset: int64({
+                  about: "End offset of the last shared epoch in the leader's log.",
+                  default: -1,
+                }),
               },
             ),
             currentLeader: struct(
-              { about: 'Leader to turn to when this node is not it.', since: 12, tag: 1 },
+              { about: 'The current leader, if this node is not the leader.', since: 12, tag: 1 },
               {
                 leaderId: int32({ about: 'Node id of the leader; -1 when unknown.', default: -1 }),
-                leaderEpoch: int32({ about: 'Its leader epoch; -1 when unknown.', default: -1 }),
+                leaderEpoch: int32({
+                  about: 'Epoch of the current leader; -1 when unknown.',
+                  default: -1,
+                }),
               },
             ),
             snapshotId: struct(
               {
                 about:
-                  'Snapshot to load first, since the log no longer reaches back to the fetch offset (KIP-630).',
+                  'Snapshot to load first, because the fetch offset is below the log start offset (KIP-630).',
                 since: 12,
                 tag: 2,
               },
               {
                 endOffset: int64({
-                  about:
-                    'Offset that follows the last one in the snapshot; -1 when no snapshot is needed.',
+                  about: 'End offset of the snapshot (exclusive); -1 when no snapshot is needed.',
                   default: -1,
                 }),
                 epoch: int32({ about: 'Epoch of the last record in the snapshot.', default: -1 }),
@@ -217,13 +235,14 @@ export const fetch: ApiSchema = defineApi({
             ),
             abortedTransactions: structs(
               {
-                about: 'Aborted transactions among the records; null when everything is read.',
+                about:
+                  'Aborted transactions among the returned records; null with read_uncommitted.',
                 nullable: '4+',
                 ignorable: true,
               },
               {
-                producerId: int64({ about: 'Producer whose records are to be skipped.' }),
-                firstOffset: int64({ about: 'First record of the aborted transaction.' }),
+                producerId: int64({ about: 'Producer id of the aborted transaction.' }),
+                firstOffset: int64({ about: 'First offset of the aborted transaction.' }),
               },
             ),
             preferredReadReplica: int32({
@@ -233,7 +252,7 @@ export const fetch: ApiSchema = defineApi({
             }),
             records: records({
               about:
-                'Whole batches; the first may begin before the fetch offset, the last may be cut short.',
+                'Record batches; the first may begin before the fetch offset and the last may be truncated.',
               nullable: '0+',
             }),
           },
@@ -241,9 +260,9 @@ export const fetch: ApiSchema = defineApi({
       },
     ),
     nodeEndpoints: structs(
-      { about: 'Where the leaders named above can be reached.', since: 16, tag: 0 },
+      { about: 'Endpoints of the leaders named in this response.', since: 16, tag: 0 },
       {
-        nodeId: int32({ about: 'Node id of a leader named above.' }),
+        nodeId: int32({ about: 'Node id of the leader.' }),
         host: string({ about: 'Host to connect to.' }),
         port: int32({ about: 'Port to connect to.' }),
         rack: string({

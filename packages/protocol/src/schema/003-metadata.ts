@@ -1,7 +1,7 @@
 import { defineApi, array, bool, int16, int32, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Tells clients the brokers, the topics with their leaders, and the controller. */
+/** Returns the brokers, the controller, and the topics with their partition leaders. */
 export const metadata: ApiSchema = defineApi({
   key: 3,
   name: 'Metadata',
@@ -11,41 +11,45 @@ export const metadata: ApiSchema = defineApi({
   request: {
     topics: structs(
       {
-        about: 'Topics asked about; null asks for all, and in version 0 so does an empty list.',
+        about: 'Topics to describe; null means all, as does an empty list in version 0.',
         nullable: '1+',
       },
       {
         topicId: uuid({
-          about: 'Topic by id; zero when asked by name.',
+          about: 'Topic id; zero if the topic is requested by name.',
           since: 10,
           ignorable: true,
         }),
-        name: string({ about: 'Topic by name; null when asked by id.', nullable: '10+' }),
+        name: string({
+          about: 'Topic name; null if the topic is requested by id.',
+          nullable: '10+',
+        }),
       },
     ),
     allowAutoTopicCreation: bool({
-      about: 'Whether a topic that does not exist may be created, if the broker is set so.',
+      about:
+        'Whether a missing topic may be created, if the broker enables automatic topic creation.',
       since: 4,
       default: true,
     }),
     includeClusterAuthorizedOperations: bool({
-      about: 'Whether to tell what the principal may do with the cluster.',
+      about: "Whether to return the principal's authorized operations on the cluster.",
       since: 8,
       until: 10,
     }),
     includeTopicAuthorizedOperations: bool({
-      about: 'Whether to tell what the principal may do with each topic.',
+      about: "Whether to return the principal's authorized operations on each topic.",
       since: 8,
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 3,
       ignorable: true,
     }),
     brokers: structs(
-      { about: "Brokers that are alive and have a listener of the client's kind." },
+      { about: 'Live brokers that have the listener the client connected to.' },
       {
         nodeId: int32({ about: 'Node id.' }),
         host: string({ about: 'Host to connect to.' }),
@@ -67,7 +71,7 @@ export const metadata: ApiSchema = defineApi({
       ignorable: true,
     }),
     controllerId: int32({
-      about: 'A broker that takes requests for the controller; -1 when there is none.',
+      about: 'A broker that forwards requests to the controller; -1 when there is none.',
       since: 1,
       default: -1,
       ignorable: true,
@@ -77,20 +81,20 @@ export const metadata: ApiSchema = defineApi({
       {
         errorCode: int16({
           about:
-            'UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE while being created, and the like.',
+            'Error code for the topic, such as UNKNOWN_TOPIC_OR_PARTITION, or LEADER_NOT_AVAILABLE during creation.',
         }),
         name: string({
-          about: 'Its name; null when it was asked for by an id that is not known.',
+          about: 'Name of the topic; null if an unknown topic id was requested.',
           nullable: '12+',
         }),
         topicId: uuid({ about: 'Id of the topic.', since: 10, ignorable: true }),
         isInternal: bool({
-          about: 'Whether coordinators keep their state in it.',
+          about: 'Whether this is an internal topic that stores coordinator state.',
           since: 1,
           ignorable: true,
         }),
         partitions: structs(
-          { about: 'Its partitions, in no order.' },
+          { about: 'Partitions of the topic, in no particular order.' },
           {
             errorCode: int16({
               about:
@@ -109,7 +113,7 @@ export const metadata: ApiSchema = defineApi({
             }),
             isrNodes: array('int32', { about: 'Brokers whose replica is in sync.' }),
             offlineReplicas: array('int32', {
-              about: 'Brokers whose replica is down.',
+              about: 'Brokers whose replica is offline.',
               since: 5,
               ignorable: true,
             }),
@@ -117,7 +121,7 @@ export const metadata: ApiSchema = defineApi({
         ),
         topicAuthorizedOperations: int32({
           about:
-            'Allowed operations as bits by ACL operation code; the lowest int32 when not asked for.',
+            'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
           since: 8,
           default: -2147483648,
         }),
@@ -125,7 +129,7 @@ export const metadata: ApiSchema = defineApi({
     ),
     clusterAuthorizedOperations: int32({
       about:
-        'Allowed operations as bits by ACL operation code; the lowest int32 when not asked for.',
+        'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
       since: 8,
       until: 10,
       default: -2147483648,

@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, int64Wide, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Stores how far a group has read. The coordinator writes it to its log before it answers. */
+/** Commits a group's offsets. The coordinator writes them to its log before it responds. */
 export const offsetCommit: ApiSchema = defineApi({
   key: 8,
   name: 'OffsetCommit',
@@ -17,18 +17,18 @@ export const offsetCommit: ApiSchema = defineApi({
       ignorable: true,
     }),
     memberId: string({
-      about: 'Member that commits; empty from outside the group.',
+      about: 'Member that commits; empty if the client is not a group member.',
       ignorable: true,
     }),
     groupInstanceId: string({
       about:
-        'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+        'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
       since: 7,
       nullable: '7+',
       default: null,
     }),
     retentionTimeMs: int64Wide({
-      about: 'How long to keep the offsets; -1 leaves it to the broker.',
+      about: "How long to keep the offsets; -1 uses the broker's setting.",
       until: 4,
       default: -1n,
       ignorable: true,
@@ -43,16 +43,16 @@ export const offsetCommit: ApiSchema = defineApi({
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             committedOffset: int64Wide({
-              about: 'Offset to go on from: one more than the last record that is done.',
+              about: 'Offset to resume from: the offset of the last processed record plus one.',
             }),
             committedLeaderEpoch: int32({
-              about: 'Epoch of the last record that is done; -1 when unknown.',
+              about: 'Leader epoch of the last processed record; -1 when unknown.',
               since: 6,
               default: -1,
               ignorable: true,
             }),
             committedMetadata: string({
-              about: "Text of the client's own, kept beside the offset.",
+              about: 'Client-defined metadata stored with the offset.',
               nullable: '0+',
             }),
           },
@@ -62,22 +62,22 @@ export const offsetCommit: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 3,
       ignorable: true,
     }),
     topics: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         name: string({ about: 'Name of the topic.', until: 9, ignorable: true }),
         topicId: uuid({ about: 'Id of the topic.', since: 10, ignorable: true }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             errorCode: int16({
               about:
-                'NONE when the offset is stored; STALE_MEMBER_EPOCH, ILLEGAL_GENERATION and the like when the member is behind.',
+                'NONE if the offset was stored; an outdated member gets an error such as STALE_MEMBER_EPOCH or ILLEGAL_GENERATION.',
             }),
           },
         ),

@@ -11,7 +11,7 @@ import {
 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Tells how far groups have read. */
+/** Returns the committed offsets of groups. */
 export const offsetFetch: ApiSchema = defineApi({
   key: 9,
   name: 'OffsetFetch',
@@ -19,57 +19,57 @@ export const offsetFetch: ApiSchema = defineApi({
   flexible: '6+',
   listeners: ['broker'],
   request: {
-    groupId: string({ about: 'Group asked about; later versions take several.', until: 7 }),
+    groupId: string({ about: 'Id of the group; later versions accept several groups.', until: 7 }),
     topics: structs(
       {
-        about: 'Partitions asked about; null asks for all that have an offset.',
+        about: 'Partitions to look up; null means all that have a committed offset.',
         until: 7,
         nullable: '2-7',
       },
       {
         name: string({ about: 'Name of the topic.' }),
-        partitionIndexes: array('int32', { about: 'Partitions asked about.' }),
+        partitionIndexes: array('int32', { about: 'Partitions to look up.' }),
       },
     ),
     groups: structs(
-      { about: 'Groups asked about.', since: 8 },
+      { about: 'Groups to look up.', since: 8 },
       {
-        groupId: string({ about: 'Group asked about.' }),
+        groupId: string({ about: 'Id of the group.' }),
         memberId: string({
-          about: 'Member that asks, in a consumer group; null from outside.',
+          about: 'Id of the requesting consumer group member; null if the client is not a member.',
           since: 9,
           nullable: '9+',
           default: null,
           ignorable: true,
         }),
         memberEpoch: int32({
-          about: 'Its epoch, so that an old one is told; -1 from outside.',
+          about: 'Member epoch, used to detect stale members; -1 if the client is not a member.',
           since: 9,
           default: -1,
           ignorable: true,
         }),
         topics: structs(
           {
-            about: 'Partitions asked about; null asks for all that have an offset.',
+            about: 'Partitions to look up; null means all that have a committed offset.',
             nullable: '8+',
           },
           {
             name: string({ about: 'Name of the topic.', until: 9, ignorable: true }),
             topicId: uuid({ about: 'Id of the topic.', since: 10, ignorable: true }),
-            partitionIndexes: array('int32', { about: 'Partitions asked about.' }),
+            partitionIndexes: array('int32', { about: 'Partitions to look up.' }),
           },
         ),
       },
     ),
     requireStable: bool({
       about:
-        'Whether to refuse, with UNSTABLE_OFFSET_COMMIT, offsets that an open transaction may still change.',
+        'Whether to return UNSTABLE_OFFSET_COMMIT for offsets that an open transaction may still change.',
       since: 7,
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 3,
       ignorable: true,
     }),
@@ -82,15 +82,18 @@ export const offsetFetch: ApiSchema = defineApi({
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             committedOffset: int64Wide({
-              about: 'Offset to go on from; -1 when none was committed.',
+              about: 'Committed offset to resume from; -1 when none was committed.',
             }),
             committedLeaderEpoch: int32({
-              about: 'Epoch committed with it; -1 when unknown.',
+              about: 'Leader epoch committed with the offset; -1 when unknown.',
               since: 5,
               default: -1,
               ignorable: true,
             }),
-            metadata: string({ about: 'Text committed with it.', nullable: '0-7' }),
+            metadata: string({
+              about: 'Client-defined metadata committed with the offset.',
+              nullable: '0-7',
+            }),
             errorCode: int16({
               about:
                 'UNSTABLE_OFFSET_COMMIT while a transaction that covers the partition is open.',
@@ -100,7 +103,7 @@ export const offsetFetch: ApiSchema = defineApi({
       },
     ),
     errorCode: int16({
-      about: 'Outcome for the group as a whole.',
+      about: 'Error code for the whole group.',
       since: 2,
       until: 7,
       ignorable: true,
@@ -108,7 +111,7 @@ export const offsetFetch: ApiSchema = defineApi({
     groups: structs(
       { about: 'Offsets by group.', since: 8 },
       {
-        groupId: string({ about: 'Group that was asked about.' }),
+        groupId: string({ about: 'Id of the group.' }),
         topics: structs(
           { about: 'Offsets by topic.' },
           {
@@ -119,14 +122,17 @@ export const offsetFetch: ApiSchema = defineApi({
               {
                 partitionIndex: int32({ about: 'Number of the partition.' }),
                 committedOffset: int64Wide({
-                  about: 'Offset to go on from; -1 when none was committed.',
+                  about: 'Committed offset to resume from; -1 when none was committed.',
                 }),
                 committedLeaderEpoch: int32({
-                  about: 'Epoch committed with it; -1 when unknown.',
+                  about: 'Leader epoch committed with the offset; -1 when unknown.',
                   default: -1,
                   ignorable: true,
                 }),
-                metadata: string({ about: 'Text committed with it.', nullable: '8+' }),
+                metadata: string({
+                  about: 'Client-defined metadata committed with the offset.',
+                  nullable: '8+',
+                }),
                 errorCode: int16({
                   about:
                     'UNSTABLE_OFFSET_COMMIT while a transaction that covers the partition is open.',
@@ -135,7 +141,7 @@ export const offsetFetch: ApiSchema = defineApi({
             ),
           },
         ),
-        errorCode: int16({ about: 'Outcome for the group as a whole.' }),
+        errorCode: int16({ about: 'Error code for the whole group.' }),
       },
     ),
   },

@@ -1,10 +1,7 @@
 import { defineApi, bool, bytes, int16, int32, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/**
- * Takes a member into a classic group, or back into it, and waits until the group's next
- * generation begins.
- */
+/** Joins or rejoins a classic group. The response is delayed until the group's next generation begins. */
 export const joinGroup: ApiSchema = defineApi({
   key: 11,
   name: 'JoinGroup',
@@ -14,7 +11,7 @@ export const joinGroup: ApiSchema = defineApi({
   request: {
     groupId: string({ about: 'Id of the group.' }),
     sessionTimeoutMs: int32({
-      about: 'Silence after which the coordinator takes the member for dead.',
+      about: 'Time without a heartbeat after which the coordinator removes the member.',
     }),
     rebalanceTimeoutMs: int32({
       about: 'How long the group waits for this member to join again in a rebalance.',
@@ -22,23 +19,23 @@ export const joinGroup: ApiSchema = defineApi({
       default: -1,
       ignorable: true,
     }),
-    memberId: string({ about: 'Empty at first; the coordinator hands out an id.' }),
+    memberId: string({ about: 'Member id assigned by the coordinator; empty on the first join.' }),
     groupInstanceId: string({
       about:
-        'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+        'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
       since: 5,
       nullable: '5+',
       default: null,
     }),
     protocolType: string({
-      about: 'What the members do: "consumer", "connect" and so on. All members say the same.',
+      about: 'Protocol type, such as "consumer" or "connect"; must be the same for all members.',
     }),
     protocols: structs(
-      { about: 'Assignors the member can use, the dearest first.' },
+      { about: 'Assignors that the member supports, in order of preference.' },
       {
         name: string({ about: 'Name of the assignor.' }),
         metadata: bytes({
-          about: 'What the assignor needs of this member: for consumers a subscription.',
+          about: "The member's input to the assignor; for consumers, the subscription.",
         }),
       },
     ),
@@ -52,14 +49,16 @@ export const joinGroup: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 2,
       ignorable: true,
     }),
-    errorCode: int16({ about: 'MEMBER_ID_REQUIRED hands out the id to join again with.' }),
-    generationId: int32({ about: 'Generation that begins; -1 on an error.', default: -1 }),
+    errorCode: int16({
+      about: 'With MEMBER_ID_REQUIRED, the client must rejoin with the member id in this response.',
+    }),
+    generationId: int32({ about: 'Id of the new generation; -1 on an error.', default: -1 }),
     protocolType: string({
-      about: 'What the members do.',
+      about: 'Protocol type of the group.',
       since: 7,
       nullable: '7+',
       default: null,
@@ -72,23 +71,23 @@ export const joinGroup: ApiSchema = defineApi({
     leader: string({ about: 'Member that computes the assignment.' }),
     skipAssignment: bool({
       about:
-        'The leader need not compute an assignment: a static member came back to the one there is (KIP-814).',
+        'Whether the leader should skip the assignment, because a static member rejoined with the existing one (KIP-814).',
       since: 9,
     }),
     memberId: string({ about: 'Id of the member that joined.' }),
     members: structs(
-      { about: 'All members, for the leader only.' },
+      { about: 'All members of the group; sent only to the group leader.' },
       {
         memberId: string({ about: 'Id of the member.' }),
         groupInstanceId: string({
           about:
-            'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+            'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
           since: 5,
           nullable: '5+',
           default: null,
           ignorable: true,
         }),
-        metadata: bytes({ about: 'What the chosen assignor needs of the member.' }),
+        metadata: bytes({ about: "The member's input to the chosen assignor." }),
       },
     ),
   },

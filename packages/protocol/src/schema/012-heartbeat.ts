@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, string } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A classic-group member shows it is alive and learns whether its group is rebalancing. */
+/** Keeps a classic group member's session alive and reports whether the group is rebalancing. */
 export const heartbeat: ApiSchema = defineApi({
   key: 12,
   name: 'Heartbeat',
@@ -9,12 +9,12 @@ export const heartbeat: ApiSchema = defineApi({
   flexible: '4+',
   listeners: ['broker'],
   request: {
-    groupId: string({ about: 'Group to keep alive.' }),
+    groupId: string({ about: 'Id of the group.' }),
     generationId: int32({ about: 'Generation the member believes is current.' }),
-    memberId: string({ about: 'Id the coordinator handed out at join.' }),
+    memberId: string({ about: 'Member id assigned by the coordinator in JoinGroup.' }),
     groupInstanceId: string({
       about:
-        'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+        'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
       since: 3,
       nullable: '3+',
       default: null,
@@ -22,10 +22,10 @@ export const heartbeat: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 1,
       ignorable: true,
     }),
-    errorCode: int16({ about: 'REBALANCE_IN_PROGRESS tells the member to rejoin.' }),
+    errorCode: int16({ about: 'REBALANCE_IN_PROGRESS means that the member must rejoin.' }),
   },
 })

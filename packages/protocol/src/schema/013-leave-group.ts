@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Takes members out of a classic group at once instead of after their session timeout. */
+/** Removes members from a classic group without waiting for their session timeout. */
 export const leaveGroup: ApiSchema = defineApi({
   key: 13,
   name: 'LeaveGroup',
@@ -10,24 +10,28 @@ export const leaveGroup: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     groupId: string({ about: 'Id of the group.' }),
-    memberId: string({ about: 'Member that leaves; later versions take several.', until: 2 }),
+    memberId: string({
+      about: 'Member that leaves; later versions accept several members.',
+      until: 2,
+    }),
     members: structs(
       {
-        about: 'Members that leave; an administrator names static members by instance id alone.',
+        about:
+          'Members that leave; an admin client may identify static members by instance id alone.',
         since: 3,
       },
       {
         memberId: string({
-          about: 'Member that leaves; empty where only the instance id is known.',
+          about: 'Member that leaves; empty if only the instance id is known.',
         }),
         groupInstanceId: string({
           about:
-            'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+            'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
           nullable: '3+',
           default: null,
         }),
         reason: string({
-          about: "Why it leaves, for the broker's log (KIP-800).",
+          about: "Why the member leaves, for the broker's log (KIP-800).",
           since: 5,
           nullable: '5+',
           default: null,
@@ -38,18 +42,18 @@ export const leaveGroup: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 1,
       ignorable: true,
     }),
-    errorCode: int16({ about: 'Outcome for the group as a whole.' }),
+    errorCode: int16({ about: 'Error code for the whole group.' }),
     members: structs(
-      { about: 'Outcome by member.', since: 3 },
+      { about: 'Results by member.', since: 3 },
       {
         memberId: string({ about: 'Id of the member.' }),
         groupInstanceId: string({
           about:
-            'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+            'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
           nullable: '3+',
         }),
         errorCode: int16({

@@ -1,9 +1,7 @@
 import { defineApi, bytes, int16, int32, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/**
- * The leader hands in the assignment of a generation, the other members wait for their part of it.
- */
+/** Distributes a generation's assignment: the group leader sends it and every member receives its own part. */
 export const syncGroup: ApiSchema = defineApi({
   key: 14,
   name: 'SyncGroup',
@@ -16,42 +14,44 @@ export const syncGroup: ApiSchema = defineApi({
     memberId: string({ about: 'Id of the member.' }),
     groupInstanceId: string({
       about:
-        'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+        'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
       since: 3,
       nullable: '3+',
       default: null,
     }),
     protocolType: string({
-      about: 'What the member believes the group does; null when not checked (KIP-559).',
+      about: 'Protocol type that the member expects; null skips the check (KIP-559).',
       since: 5,
       nullable: '5+',
       default: null,
       ignorable: true,
     }),
     protocolName: string({
-      about: 'Assignor the member believes was chosen; null when not checked.',
+      about: 'Assignor that the member expects; null skips the check.',
       since: 5,
       nullable: '5+',
       default: null,
       ignorable: true,
     }),
     assignments: structs(
-      { about: 'What each member gets; only the leader sends any.' },
+      { about: 'Assignment of each member; sent only by the group leader.' },
       {
-        memberId: string({ about: 'Member that gets it.' }),
-        assignment: bytes({ about: "Its part, in the assignor's own format." }),
+        memberId: string({ about: 'Id of the member.' }),
+        assignment: bytes({ about: "The member's assignment, in the assignor's format." }),
       },
     ),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 1,
       ignorable: true,
     }),
-    errorCode: int16({ about: 'REBALANCE_IN_PROGRESS when the group has moved on: join again.' }),
+    errorCode: int16({
+      about: 'REBALANCE_IN_PROGRESS if another rebalance has started and the member must rejoin.',
+    }),
     protocolType: string({
-      about: 'What the group does; null on an error.',
+      about: 'Protocol type of the group; null on an error.',
       since: 5,
       nullable: '5+',
       default: null,
@@ -64,6 +64,6 @@ export const syncGroup: ApiSchema = defineApi({
       default: null,
       ignorable: true,
     }),
-    assignment: bytes({ about: "What this member got, in the assignor's own format." }),
+    assignment: bytes({ about: "This member's assignment, in the assignor's format." }),
   },
 })

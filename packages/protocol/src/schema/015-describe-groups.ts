@@ -1,7 +1,7 @@
 import { defineApi, array, bool, bytes, int16, int32, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Shows classic groups with their members. */
+/** Describes classic groups and their members. */
 export const describeGroups: ApiSchema = defineApi({
   key: 15,
   name: 'DescribeGroups',
@@ -11,24 +11,25 @@ export const describeGroups: ApiSchema = defineApi({
   request: {
     groups: array('string', { about: 'Ids of the groups.' }),
     includeAuthorizedOperations: bool({
-      about: 'Whether to tell what the principal may do with each group.',
+      about: "Whether to return the principal's authorized operations on each group.",
       since: 3,
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 1,
       ignorable: true,
     }),
     groups: structs(
-      { about: 'The groups, in the order asked for.' },
+      { about: 'The groups, in request order.' },
       {
         errorCode: int16({
-          about: 'GROUP_ID_NOT_FOUND in newer versions; before, an unknown group is shown as Dead.',
+          about:
+            'An unknown group gets GROUP_ID_NOT_FOUND in newer versions; older versions report its state as Dead.',
         }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           since: 6,
           nullable: '6+',
           default: null,
@@ -38,32 +39,32 @@ export const describeGroups: ApiSchema = defineApi({
           about: 'Empty, PreparingRebalance, CompletingRebalance, Stable or Dead.',
         }),
         protocolType: string({
-          about: 'What the members do; empty in a group that never had any.',
+          about: 'Protocol type of the group; empty if it never had members.',
         }),
         protocolData: string({
           about: 'Assignor of the current generation; empty when there is none.',
         }),
         members: structs(
-          { about: 'Its members.' },
+          { about: 'Members of the group.' },
           {
             memberId: string({ about: 'Id of the member.' }),
             groupInstanceId: string({
               about:
-                'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+                'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
               since: 4,
               nullable: '4+',
               default: null,
               ignorable: true,
             }),
-            clientId: string({ about: 'Name the client gave itself.' }),
+            clientId: string({ about: 'Client id of the member.' }),
             clientHost: string({ about: 'Address the client connects from.' }),
-            memberMetadata: bytes({ about: 'What the member told the assignor.' }),
-            memberAssignment: bytes({ about: 'What it was assigned.' }),
+            memberMetadata: bytes({ about: "The member's input to the assignor." }),
+            memberAssignment: bytes({ about: "The member's assignment." }),
           },
         ),
         authorizedOperations: int32({
           about:
-            'Allowed operations as bits by ACL operation code; the lowest int32 when not asked for.',
+            'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
           since: 3,
           default: -2147483648,
         }),

@@ -21,20 +21,30 @@ export const listGroups: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 1,
       ignorable: true,
     }),
     errorCode: int16({
-      about: 'COORDINATOR_LOAD_IN_PROGRESS while a part of the groups is not loaded yet.',
+      about: 'COORDINATOR_LOAD_IN_PROGRESS while some groups are still loading.',
     }),
     groups: structs(
       { about: 'The groups.' },
       {
         groupId: string({ about: 'Id of the group.' }),
-        protocolType: string({ about: 'What the members do; empty when they never had any.' }),
-        groupState: string({ about: 'State by name, as "Stable".', since: 4, ignorable: true }),
-        groupType: string({ about: 'Type by name, as "classic".', since: 5, ignorable: true }),
+        protocolType: string({
+          about: 'Protocol type of the group; empty if it never had members.',
+        }),
+        groupState: string({
+          about: 'State of the group, such as "Stable".',
+          since: 4,
+          ignorable: true,
+        }),
+        groupType: string({
+          about: 'Type of the group, such as "classic".',
+          since: 5,
+          ignorable: true,
+        }),
       },
     ),
   },

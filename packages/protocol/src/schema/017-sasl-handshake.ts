@@ -8,10 +8,12 @@ export const saslHandshake: ApiSchema = defineApi({
   versions: '0-1',
   listeners: ['broker', 'controller'],
   request: {
-    mechanism: string({ about: 'Mechanism the client wants, as SCRAM-SHA-512.' }),
+    mechanism: string({ about: 'SASL mechanism that the client wants, such as SCRAM-SHA-512.' }),
   },
   response: {
-    errorCode: int16({ about: 'UNSUPPORTED_SASL_MECHANISM when the listener does not offer it.' }),
+    errorCode: int16({
+      about: 'UNSUPPORTED_SASL_MECHANISM if the listener does not offer the mechanism.',
+    }),
     mechanisms: array('string', { about: 'Mechanisms that the listener offers.' }),
   },
 })

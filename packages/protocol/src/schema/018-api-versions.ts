@@ -1,10 +1,7 @@
 import { defineApi, bool, int16, int32, int64, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/**
- * Asks which APIs and versions the node serves. Answered even when the version of this very
- * request is unknown.
- */
+/** Returns the APIs and versions that the node supports. Gets a response even if its own version is unsupported. */
 export const apiVersions: ApiSchema = defineApi({
   key: 18,
   name: 'ApiVersions',
@@ -14,12 +11,12 @@ export const apiVersions: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     clientSoftwareName: string({
-      about: 'Name of the client library, letters, digits, dots and dashes (KIP-511).',
+      about: 'Name of the client library; only letters, digits, dots and dashes (KIP-511).',
       since: 3,
       ignorable: true,
     }),
     clientSoftwareVersion: string({
-      about: 'Its version, in the same characters.',
+      about: 'Version of the client library; only letters, digits, dots and dashes.',
       since: 3,
       ignorable: true,
     }),
@@ -27,7 +24,7 @@ export const apiVersions: ApiSchema = defineApi({
   response: {
     errorCode: int16({
       about:
-        "UNSUPPORTED_VERSION: the answer is then in format 0; INVALID_REQUEST: the software's name is not legal.",
+        'UNSUPPORTED_VERSION (the response is then in version 0), or INVALID_REQUEST for an invalid software name.',
     }),
     apiKeys: structs(
       { about: 'Every API that this listener serves.' },
@@ -38,21 +35,21 @@ export const apiVersions: ApiSchema = defineApi({
       },
     ),
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       since: 1,
       ignorable: true,
     }),
     supportedFeatures: structs(
       {
-        about: 'Feature levels that this build can run (KIP-584).',
+        about: 'Feature levels that this build supports (KIP-584).',
         since: 3,
         tag: 0,
         ignorable: true,
       },
       {
-        name: string({ about: 'Name of the feature, as metadata.version.' }),
-        minVersion: int16({ about: 'Lowest level.' }),
-        maxVersion: int16({ about: 'Highest level.' }),
+        name: string({ about: 'Name of the feature, such as metadata.version.' }),
+        minVersion: int16({ about: 'Lowest supported feature level.' }),
+        maxVersion: int16({ about: 'Highest supported feature level.' }),
       },
     ),
     finalizedFeaturesEpoch: int64({
@@ -66,14 +63,14 @@ export const apiVersions: ApiSchema = defineApi({
       { about: 'Feature levels that the cluster runs at.', since: 3, tag: 2, ignorable: true },
       {
         name: string({ about: 'Name of the feature.' }),
-        maxVersionLevel: int16({ about: 'The level.' }),
+        maxVersionLevel: int16({ about: 'Finalized level of the feature.' }),
         minVersionLevel: int16({
-          about: 'The level once more; the range of earlier days is gone.',
+          about: 'Same as maxVersionLevel; finalized levels are no longer ranges.',
         }),
       },
     ),
     zkMigrationReady: bool({
-      about: 'Left over from the move away from ZooKeeper: never set in Kafka 4.',
+      about: 'Left over from ZooKeeper migration; never set in Kafka 4.',
       since: 3,
       tag: 3,
       ignorable: true,

@@ -12,29 +12,34 @@ export const deleteTopics: ApiSchema = defineApi({
     topics: structs(
       { about: 'Topics to delete, by name or by id.', since: 6 },
       {
-        name: string({ about: 'Topic by name; null when by id.', nullable: '6+', default: null }),
-        topicId: uuid({ about: 'Topic by id; zero when by name.' }),
+        name: string({
+          about: 'Topic name; null if the topic is given by id.',
+          nullable: '6+',
+          default: null,
+        }),
+        topicId: uuid({ about: 'Topic id; zero if the topic is given by name.' }),
       },
     ),
     topicNames: array('string', { about: 'Topics to delete, by name.', until: 5, ignorable: true }),
-    timeoutMs: int32({ about: 'How long to wait until the topics are gone.' }),
+    timeoutMs: int32({ about: 'How long to wait until the topics are deleted.' }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       ignorable: true,
     }),
     responses: structs(
-      { about: 'Outcome by topic.', item: 'Topic' },
+      { about: 'Results by topic.', item: 'Topic' },
       {
         name: string({
-          about: 'Its name; null when an unknown id was given or the name may not be told.',
+          about:
+            'Name of the topic; null if the id is unknown or the principal may not see the name.',
           nullable: '6+',
         }),
         topicId: uuid({ about: 'Id of the topic.', since: 6, ignorable: true }),
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           since: 5,
           nullable: '5+',
           default: null,

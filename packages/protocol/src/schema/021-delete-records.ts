@@ -10,11 +10,11 @@ export const deleteRecords: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     topics: structs(
-      { about: 'Partitions to cut.' },
+      { about: 'Partitions to delete records from.' },
       {
         name: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Partitions to cut.' },
+          { about: 'Partitions to delete records from.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             offset: int64({ about: 'First offset to keep; -1 deletes up to the high watermark.' }),
@@ -22,24 +22,26 @@ export const deleteRecords: ApiSchema = defineApi({
         ),
       },
     ),
-    timeoutMs: int32({ about: 'How long to wait until all replicas have followed.' }),
+    timeoutMs: int32({
+      about: 'How long to wait until all replicas have advanced their log start offset.',
+    }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     topics: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         name: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             lowWatermark: int64({
               about: 'Lowest log start offset of all live replicas; -1 on an error.',
             }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
           },
         ),
       },

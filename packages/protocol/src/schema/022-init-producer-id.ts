@@ -1,7 +1,7 @@
 import { defineApi, bool, int16, int32, int64, string } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Gives a producer its id and epoch, fencing earlier users of its transactional id (KIP-98). */
+/** Assigns a producer its id and epoch, fencing earlier producers with the same transactional id (KIP-98). */
 export const initProducerId: ApiSchema = defineApi({
   key: 22,
   name: 'InitProducerId',
@@ -11,19 +11,20 @@ export const initProducerId: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     transactionalId: string({
-      about: 'Id of a transactional producer; null for one that is merely idempotent.',
+      about: 'Transactional id; null for a producer that is only idempotent.',
       nullable: '0+',
     }),
     transactionTimeoutMs: int32({
       about: 'Time after which the coordinator aborts a transaction that its producer left open.',
     }),
     producerId: int64({
-      about: 'Id the producer has already, to raise its epoch (KIP-360); -1 for a new one.',
+      about:
+        "The producer's current id, if it wants an epoch bump (KIP-360); -1 requests a new id.",
       since: 3,
       default: -1,
     }),
     producerEpoch: int16({
-      about: 'Epoch the producer has already; -1 for none.',
+      about: "The producer's current epoch; -1 if it has none.",
       since: 3,
       default: -1,
     }),
@@ -39,12 +40,12 @@ export const initProducerId: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       ignorable: true,
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
-    producerId: int64({ about: 'Id to write with; -1 on an error.', default: -1 }),
-    producerEpoch: int16({ about: 'Epoch to write with.' }),
+    producerId: int64({ about: 'Assigned producer id; -1 on an error.', default: -1 }),
+    producerEpoch: int16({ about: 'Assigned producer epoch.' }),
     ongoingTxnProducerId: int64({
       about: 'Producer id of the transaction that was kept open; -1 when none was.',
       since: 6,

@@ -2,8 +2,8 @@ import { defineApi, int16, int32, int64, string, structs } from '../dsl/index.ts
 import type { ApiSchema } from '../dsl/index.ts'
 
 /**
- * Tells where a leader epoch ended, so that a reader can find out whether it has to truncate
- * (KIP-101, KIP-320).
+ * Returns the end offset of a leader epoch, so that a follower or consumer can detect log truncation (KIP-101,
+ * KIP-320).
  */
 export const offsetForLeaderEpoch: ApiSchema = defineApi({
   key: 23,
@@ -13,13 +13,13 @@ export const offsetForLeaderEpoch: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     replicaId: int32({
-      about: 'Node id of a follower that asks; -1 for a consumer, -2 for a debugging one.',
+      about: 'Node id of the requesting follower; -1 for a consumer, -2 for a debugging client.',
       since: 3,
       default: -2,
       ignorable: true,
     }),
     topics: structs(
-      { about: 'What to look up.' },
+      { about: 'Topics to look up.' },
       {
         topic: string({ about: 'Name of the topic.' }),
         partitions: structs(
@@ -28,11 +28,11 @@ export const offsetForLeaderEpoch: ApiSchema = defineApi({
             partition: int32({ about: 'Number of the partition.' }),
             currentLeaderEpoch: int32({
               about:
-                'Leader epoch the client knows, checked before anything is looked up; -1 when it does not.',
+                'Leader epoch known to the client, validated before the look-up; -1 when unknown.',
               default: -1,
               ignorable: true,
             }),
-            leaderEpoch: int32({ about: 'Epoch whose end is wanted.' }),
+            leaderEpoch: int32({ about: 'Leader epoch whose end offset is requested.' }),
           },
         ),
       },
@@ -40,25 +40,25 @@ export const offsetForLeaderEpoch: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       ignorable: true,
     }),
     topics: structs(
-      { about: 'What was found.' },
+      { about: 'Results by topic.' },
       {
         topic: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             partition: int32({ about: 'Number of the partition.' }),
             leaderEpoch: int32({
-              about: 'Largest epoch not above the one asked for; -1 when unknown.',
+              about: 'Largest leader epoch not above the requested one; -1 when unknown.',
               default: -1,
               ignorable: true,
             }),
             endOffset: int64({
-              about: 'Offset at which that epoch ended; -1 when unknown.',
+              about: 'End offset of the returned leader epoch; -1 when unknown.',
               default: -1,
             }),
           },

@@ -1,9 +1,7 @@
 import { defineApi, bool, int16, int32, int64, string } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/**
- * Commits or aborts a transaction. The coordinator decides in its log, then writes the markers.
- */
+/** Commits or aborts a transaction. The coordinator logs the decision, then writes the markers. */
 export const endTxn: ApiSchema = defineApi({
   key: 26,
   name: 'EndTxn',
@@ -12,13 +10,13 @@ export const endTxn: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     transactionalId: string({ about: 'Transactional id.' }),
-    producerId: int64({ about: 'Its producer id.' }),
-    producerEpoch: int16({ about: 'Its producer epoch.' }),
+    producerId: int64({ about: 'Producer id of the transaction.' }),
+    producerEpoch: int16({ about: 'Producer epoch of the transaction.' }),
     committed: bool({ about: 'True to commit, false to abort.' }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
     producerId: int64({

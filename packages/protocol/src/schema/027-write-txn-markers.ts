@@ -1,7 +1,7 @@
 import { defineApi, array, bool, int16, int32, int64, int8, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A transaction coordinator has markers written to partitions, which end a transaction there. */
+/** Sent by a transaction coordinator to partition leaders to write commit or abort markers. */
 export const writeTxnMarkers: ApiSchema = defineApi({
   key: 27,
   name: 'WriteTxnMarkers',
@@ -16,10 +16,10 @@ export const writeTxnMarkers: ApiSchema = defineApi({
         producerEpoch: int16({ about: 'Producer epoch of the transaction.' }),
         transactionResult: bool({ about: 'True for a commit marker, false for an abort marker.' }),
         topics: structs(
-          { about: 'Partitions to mark.' },
+          { about: 'Partitions to write the marker to.' },
           {
             name: string({ about: 'Name of the topic.' }),
-            partitionIndexes: array('int32', { about: 'Partitions to mark.' }),
+            partitionIndexes: array('int32', { about: 'Partitions to write the marker to.' }),
           },
         ),
         coordinatorEpoch: int32({
@@ -36,18 +36,18 @@ export const writeTxnMarkers: ApiSchema = defineApi({
   },
   response: {
     markers: structs(
-      { about: 'Outcome by transaction.' },
+      { about: 'Results by transaction.' },
       {
         producerId: int64({ about: 'Producer id of the transaction.' }),
         topics: structs(
-          { about: 'Outcome by topic.' },
+          { about: 'Results by topic.' },
           {
             name: string({ about: 'Name of the topic.' }),
             partitions: structs(
-              { about: 'Outcome by partition.' },
+              { about: 'Results by partition.' },
               {
                 partitionIndex: int32({ about: 'Number of the partition.' }),
-                errorCode: int16({ about: 'Outcome for the partition.' }),
+                errorCode: int16({ about: 'Error code for the partition.' }),
               },
             ),
           },

@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, int64, int64Wide, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Stores a group's offsets as part of a transaction: they count once it commits. */
+/** Commits a group's offsets as part of a transaction. They take effect when the transaction commits. */
 export const txnOffsetCommit: ApiSchema = defineApi({
   key: 28,
   name: 'TxnOffsetCommit',
@@ -10,18 +10,18 @@ export const txnOffsetCommit: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     transactionalId: string({ about: 'Transactional id.' }),
-    groupId: string({ about: 'Group whose offsets they are.' }),
+    groupId: string({ about: 'Id of the group.' }),
     producerId: int64({ about: 'Producer id of the transaction.' }),
     producerEpoch: int16({ about: 'Producer epoch of the transaction.' }),
     generationId: int32({
-      about: 'Generation or member epoch of the member that read; -1 when not checked (KIP-447).',
+      about: 'Generation or member epoch of the consumer; -1 skips the check (KIP-447).',
       since: 3,
       default: -1,
     }),
-    memberId: string({ about: 'Member that read; empty when not checked.', since: 3 }),
+    memberId: string({ about: 'Member id of the consumer; empty skips the check.', since: 3 }),
     groupInstanceId: string({
       about:
-        'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+        'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
       since: 3,
       nullable: '3+',
       default: null,
@@ -35,16 +35,16 @@ export const txnOffsetCommit: ApiSchema = defineApi({
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             committedOffset: int64Wide({
-              about: 'Offset to go on from: one more than the last record that is done.',
+              about: 'Offset to resume from: the offset of the last processed record plus one.',
             }),
             committedLeaderEpoch: int32({
-              about: 'Epoch of the last record that is done; -1 when unknown.',
+              about: 'Leader epoch of the last processed record; -1 when unknown.',
               since: 2,
               default: -1,
               ignorable: true,
             }),
             committedMetadata: string({
-              about: "Text of the client's own, kept beside the offset.",
+              about: 'Client-defined metadata stored with the offset.',
               nullable: '0+',
             }),
           },
@@ -54,17 +54,17 @@ export const txnOffsetCommit: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     topics: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         name: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
           },
         ),
       },

@@ -15,7 +15,7 @@ export const describeAcls: ApiSchema = defineApi({
       nullable: '0+',
     }),
     patternTypeFilter: int8({
-      about: '3 literal, 4 prefixed, 1 any, 2 everything that would apply to the name.',
+      about: '3 literal, 4 prefixed, 1 any, 2 every pattern that matches the name.',
       default: 3,
     }),
     principalFilter: string({ about: 'Principal as User:name; null matches any.', nullable: '0+' }),
@@ -25,20 +25,20 @@ export const describeAcls: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'SECURITY_DISABLED when the cluster has no authorizer.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
     }),
     resources: structs(
       { about: 'Resources with ACLs that match.' },
       {
         resourceType: int8({ about: 'Code of the resource type.' }),
-        resourceName: string({ about: 'Name of the resource, or its beginning.' }),
+        resourceName: string({ about: 'Name or name prefix of the resource.' }),
         patternType: int8({
-          about: '3 for exactly this name, 4 for every name that begins so.',
+          about: 'Pattern type: 3 literal name, 4 name prefix.',
           default: 3,
         }),
         acls: structs(

@@ -13,9 +13,9 @@ export const createAcls: ApiSchema = defineApi({
       { about: 'ACLs to add.' },
       {
         resourceType: int8({ about: 'Code of the resource type.' }),
-        resourceName: string({ about: 'Name of the resource, or its beginning.' }),
+        resourceName: string({ about: 'Name or name prefix of the resource.' }),
         resourcePatternType: int8({
-          about: '3 for exactly this name, 4 for every name that begins so.',
+          about: 'Pattern type: 3 literal name, 4 name prefix.',
           default: 3,
         }),
         principal: string({ about: 'Principal as User:name; User:* for all.' }),
@@ -27,14 +27,14 @@ export const createAcls: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     results: structs(
-      { about: 'Outcome by ACL, in the order of the request.' },
+      { about: 'Results by ACL, in request order.' },
       {
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
       },

@@ -10,7 +10,7 @@ export const deleteAcls: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     filters: structs(
-      { about: 'Filters; each is answered on its own.' },
+      { about: 'ACL filters; each gets its own result.' },
       {
         resourceTypeFilter: int8({ about: 'Code of the resource type; 1 matches any.' }),
         resourceNameFilter: string({
@@ -18,7 +18,7 @@ export const deleteAcls: ApiSchema = defineApi({
           nullable: '0+',
         }),
         patternTypeFilter: int8({
-          about: '3 literal, 4 prefixed, 1 any, 2 everything that would apply to the name.',
+          about: '3 literal, 4 prefixed, 1 any, 2 every pattern that matches the name.',
           default: 3,
         }),
         principalFilter: string({
@@ -33,14 +33,14 @@ export const deleteAcls: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     filterResults: structs(
-      { about: 'Outcome by filter, in the order of the request.' },
+      { about: 'Results by filter, in request order.' },
       {
-        errorCode: int16({ about: 'Outcome of the filter as a whole.' }),
+        errorCode: int16({ about: 'Error code for the whole filter.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
         matchingAcls: structs(
@@ -48,13 +48,13 @@ export const deleteAcls: ApiSchema = defineApi({
           {
             errorCode: int16({ about: 'NONE when this ACL was removed.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
             }),
             resourceType: int8({ about: 'Code of the resource type.' }),
-            resourceName: string({ about: 'Name of the resource, or its beginning.' }),
+            resourceName: string({ about: 'Name or name prefix of the resource.' }),
             patternType: int8({
-              about: '3 for exactly this name, 4 for every name that begins so.',
+              about: 'Pattern type: 3 literal name, 4 name prefix.',
               default: 3,
             }),
             principal: string({ about: 'Principal as User:name; User:* for all.' }),

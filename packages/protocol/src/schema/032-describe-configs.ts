@@ -1,7 +1,7 @@
 import { defineApi, array, bool, int16, int32, int8, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Shows the configuration of topics, brokers and groups, with where each value comes from. */
+/** Describes the configuration of topics, brokers and groups, including the source of each value. */
 export const describeConfigs: ApiSchema = defineApi({
   key: 32,
   name: 'DescribeConfigs',
@@ -10,28 +10,34 @@ export const describeConfigs: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     resources: structs(
-      { about: 'What to describe.' },
+      { about: 'Resources to describe.' },
       {
         resourceType: int8({ about: 'Code of the resource type.' }),
         resourceName: string({ about: 'Name of the resource: a topic, a node id, a group.' }),
-        configurationKeys: array('string', { about: 'Keys wanted; null for all.', nullable: '0+' }),
+        configurationKeys: array('string', {
+          about: 'Config keys to return; null for all.',
+          nullable: '0+',
+        }),
       },
     ),
     includeSynonyms: bool({
-      about: 'Whether to tell the values that lie below the one in effect.',
+      about: 'Whether to return synonyms, including values that are overridden.',
     }),
-    includeDocumentation: bool({ about: 'Whether to tell what each key means.', since: 3 }),
+    includeDocumentation: bool({
+      about: 'Whether to return the documentation of each key.',
+      since: 3,
+    }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     results: structs(
       { about: 'Configuration by resource.' },
       {
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
         resourceType: int8({ about: 'Code of the resource type.' }),
@@ -39,19 +45,23 @@ export const describeConfigs: ApiSchema = defineApi({
         configs: structs(
           { about: 'Keys with their values.' },
           {
-            name: string({ about: 'Name of the key.' }),
+            name: string({ about: 'Name of the config key.' }),
             value: string({
               about: 'The value in effect; null when sensitive or unset.',
               nullable: '0+',
             }),
-            readOnly: bool({ about: 'Whether it cannot be changed while the broker runs.' }),
+            readOnly: bool({
+              about: 'Whether the config cannot be changed while the broker runs.',
+            }),
             configSource: int8({
               about:
                 'Where the value comes from: 1 topic, 2 broker, 3 cluster-wide default, 4 file, 5 default, 6 logger, 7 client metrics, 8 group.',
               default: -1,
               ignorable: true,
             }),
-            isSensitive: bool({ about: 'Whether it is a secret, whose value is not told.' }),
+            isSensitive: bool({
+              about: 'Whether the config is a secret, whose value is not returned.',
+            }),
             synonyms: structs(
               {
                 about:
@@ -59,12 +69,14 @@ export const describeConfigs: ApiSchema = defineApi({
                 ignorable: true,
               },
               {
-                name: string({ about: 'Key at that level.' }),
+                name: string({ about: "Name of the synonym's config key." }),
                 value: string({
-                  about: 'Value at that level; null when sensitive or unset.',
+                  about: 'Value of the synonym; null when sensitive or unset.',
                   nullable: '0+',
                 }),
-                source: int8({ about: 'Code of the level, as configSource.' }),
+                source: int8({
+                  about: 'Source of the synonym, with the same codes as configSource.',
+                }),
               },
             ),
             configType: int8({
@@ -74,7 +86,7 @@ export const describeConfigs: ApiSchema = defineApi({
               ignorable: true,
             }),
             documentation: string({
-              about: 'What the key means; null when not asked for.',
+              about: 'Documentation of the key; null if not requested.',
               since: 3,
               nullable: '0+',
               ignorable: true,

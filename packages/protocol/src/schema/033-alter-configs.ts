@@ -13,31 +13,31 @@ export const alterConfigs: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     resources: structs(
-      { about: 'What to configure.' },
+      { about: 'Resources to configure.' },
       {
         resourceType: int8({ about: 'Code of the resource type.' }),
         resourceName: string({ about: 'Name of the resource: a topic, a node id, a group.' }),
         configs: structs(
-          { about: 'All that is to be set: keys left out go back to their defaults.' },
+          { about: 'The complete configuration; omitted keys revert to their defaults.' },
           {
-            name: string({ about: 'Name of the key.' }),
-            value: string({ about: 'Its value; null when unset.', nullable: '0+' }),
+            name: string({ about: 'Name of the config key.' }),
+            value: string({ about: 'The config value; null when unset.', nullable: '0+' }),
           },
         ),
       },
     ),
-    validateOnly: bool({ about: 'Whether to check only and change nothing.' }),
+    validateOnly: bool({ about: 'If true, validate the request without applying it.' }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     responses: structs(
-      { about: 'Outcome by resource.', item: 'Resource' },
+      { about: 'Results by resource.', item: 'Resource' },
       {
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
         resourceType: int8({ about: 'Code of the resource type.' }),

@@ -10,14 +10,14 @@ export const alterReplicaLogDirs: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     dirs: structs(
-      { about: 'Directories with the partitions that shall live there.' },
+      { about: 'Target directories, with the partitions to move to each.' },
       {
         path: string({ about: 'Absolute path of the directory.' }),
         topics: structs(
-          { about: 'Topics to move there.' },
+          { about: 'Topics to move to the directory.' },
           {
             name: string({ about: 'Name of the topic.' }),
-            partitions: array('int32', { about: 'Partitions to move there.' }),
+            partitions: array('int32', { about: 'Partitions to move to the directory.' }),
           },
         ),
       },
@@ -25,17 +25,17 @@ export const alterReplicaLogDirs: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     results: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         topicName: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
           },
         ),
       },

@@ -1,7 +1,7 @@
 import { defineApi, array, bool, int16, int32, int64, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Shows the log directories of a broker and what lies in them. */
+/** Describes a broker's log directories and the replicas in them. */
 export const describeLogDirs: ApiSchema = defineApi({
   key: 35,
   name: 'DescribeLogDirs',
@@ -10,16 +10,16 @@ export const describeLogDirs: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     topics: structs(
-      { about: 'Partitions asked about; null for all.', nullable: '0+' },
+      { about: 'Partitions to describe; null for all.', nullable: '0+' },
       {
         topic: string({ about: 'Name of the topic.' }),
-        partitions: array('int32', { about: 'Partitions asked about.' }),
+        partitions: array('int32', { about: 'Partitions to look up.' }),
       },
     ),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({
       about: 'CLUSTER_AUTHORIZATION_FAILED when the principal may not see the directories.',
@@ -30,22 +30,23 @@ export const describeLogDirs: ApiSchema = defineApi({
       { about: 'The directories.' },
       {
         errorCode: int16({ about: 'KAFKA_STORAGE_ERROR when the directory is offline.' }),
-        logDir: string({ about: 'Absolute path.' }),
+        logDir: string({ about: 'Absolute path of the log directory.' }),
         topics: structs(
-          { about: 'Topics that have replicas there.' },
+          { about: 'Topics with replicas in the directory.' },
           {
             name: string({ about: 'Name of the topic.' }),
             partitions: structs(
-              { about: 'Replicas that lie there.' },
+              { about: 'Replicas in the directory.' },
               {
                 partitionIndex: int32({ about: 'Number of the partition.' }),
                 partitionSize: int64({ about: "Size of the log's segments in bytes." }),
                 offsetLag: int64({
                   about:
-                    'How far the log is behind the high watermark, or a future copy behind the current one.',
+                    'How far the log lags the high watermark, or a future replica lags the current one.',
                 }),
                 isFutureKey: bool({
-                  about: 'Whether this copy is to replace the current one once it has caught up.',
+                  about:
+                    'Whether this is a future replica, which replaces the current one once it has caught up.',
                 }),
               },
             ),
@@ -58,13 +59,13 @@ export const describeLogDirs: ApiSchema = defineApi({
           ignorable: true,
         }),
         usableBytes: int64({
-          about: 'What is free on the volume; -1 when unknown.',
+          about: 'Free bytes on the volume; -1 when unknown.',
           since: 4,
           default: -1,
           ignorable: true,
         }),
         isCordoned: bool({
-          about: 'Whether new replicas keep out of the directory (KIP-1066).',
+          about: 'Whether the directory is cordoned, so that it gets no new replicas (KIP-1066).',
           since: 5,
           ignorable: true,
         }),

@@ -14,7 +14,7 @@ export const saslAuthenticate: ApiSchema = defineApi({
   response: {
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
     errorMessage: string({
-      about: 'A text that says no more than that the credentials were refused.',
+      about: 'Error message, which reveals only that the credentials were rejected.',
       nullable: '0+',
     }),
     authBytes: bytes({ about: "The server's token, in the mechanism's own format." }),

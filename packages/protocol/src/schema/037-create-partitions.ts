@@ -10,14 +10,14 @@ export const createPartitions: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     topics: structs(
-      { about: 'Topics to widen.' },
+      { about: 'Topics to add partitions to.' },
       {
         name: string({ about: 'Name of the topic.' }),
-        count: int32({ about: 'How many partitions the topic shall have in all.' }),
+        count: int32({ about: 'New total number of partitions.' }),
         assignments: structs(
           {
             about:
-              'Replicas of the new partitions, chosen by hand; null lets the controller place them.',
+              'Manual replica assignment for the new partitions; if null, the controller places the replicas.',
             nullable: '0+',
           },
           {
@@ -29,19 +29,19 @@ export const createPartitions: ApiSchema = defineApi({
       },
     ),
     timeoutMs: int32({ about: 'How long to wait until the partitions are created.' }),
-    validateOnly: bool({ about: 'Whether to check only and change nothing.' }),
+    validateOnly: bool({ about: 'If true, validate the request without applying it.' }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     results: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         name: string({ about: 'Name of the topic.' }),
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
           default: null,
         }),

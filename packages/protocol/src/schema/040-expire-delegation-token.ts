@@ -1,7 +1,7 @@
 import { defineApi, bytes, int16, int32, int64Wide } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Ends a delegation token, now or later. */
+/** Expires a delegation token, immediately or after a delay. */
 export const expireDelegationToken: ApiSchema = defineApi({
   key: 40,
   name: 'ExpireDelegationToken',
@@ -11,14 +11,14 @@ export const expireDelegationToken: ApiSchema = defineApi({
   request: {
     hmac: bytes({ about: 'HMAC of the token.' }),
     expiryTimePeriodMs: int64Wide({
-      about: 'When it shall expire, from now on; negative for at once.',
+      about: 'Time from now until the token expires; negative expires it immediately.',
     }),
   },
   response: {
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
-    expiryTimestampMs: int64Wide({ about: 'When it expires unless renewed.' }),
+    expiryTimestampMs: int64Wide({ about: 'When the token expires unless it is renewed.' }),
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
   },
 })

@@ -15,7 +15,7 @@ export const describeDelegationToken: ApiSchema = defineApi({
         nullable: '0+',
       },
       {
-        principalType: string({ about: 'Type of the principal, as User.' }),
+        principalType: string({ about: 'Type of the principal, such as User.' }),
         principalName: string({ about: 'Name of the principal.' }),
       },
     ),
@@ -28,29 +28,29 @@ export const describeDelegationToken: ApiSchema = defineApi({
         principalType: string({ about: 'Type of the owner.' }),
         principalName: string({ about: 'Name of the owner.' }),
         tokenRequesterPrincipalType: string({
-          about: 'Type of the principal that asked for it.',
+          about: 'Type of the principal that requested the token.',
           since: 3,
         }),
         tokenRequesterPrincipalName: string({
-          about: 'Name of the principal that asked for it.',
+          about: 'Name of the principal that requested the token.',
           since: 3,
         }),
-        issueTimestamp: int64Wide({ about: 'When it was made.' }),
-        expiryTimestamp: int64Wide({ about: 'When it expires unless renewed.' }),
-        maxTimestamp: int64Wide({ about: 'When it ends at the latest.' }),
+        issueTimestamp: int64Wide({ about: 'When the token was issued.' }),
+        expiryTimestamp: int64Wide({ about: 'When the token expires unless it is renewed.' }),
+        maxTimestamp: int64Wide({ about: 'Time beyond which the token cannot be renewed.' }),
         tokenId: string({ about: 'Id of the token.' }),
-        hmac: bytes({ about: 'HMAC of the id.' }),
+        hmac: bytes({ about: 'HMAC of the token id.' }),
         renewers: structs(
-          { about: 'Who else may renew it.' },
+          { about: 'Other principals that may renew the token.' },
           {
-            principalType: string({ about: 'Type of the principal, as User.' }),
+            principalType: string({ about: 'Type of the principal, such as User.' }),
             principalName: string({ about: 'Name of the principal.' }),
           },
         ),
       },
     ),
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
   },
 })

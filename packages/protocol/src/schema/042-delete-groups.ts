@@ -13,14 +13,15 @@ export const deleteGroups: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     results: structs(
-      { about: 'Outcome by group.' },
+      { about: 'Results by group.' },
       {
         groupId: string({ about: 'Id of the group.' }),
         errorCode: int16({
-          about: 'NON_EMPTY_GROUP while it has members, GROUP_ID_NOT_FOUND when there is none.',
+          about:
+            'NON_EMPTY_GROUP if the group has members, GROUP_ID_NOT_FOUND if it does not exist.',
         }),
       },
     ),

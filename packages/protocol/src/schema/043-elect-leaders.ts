@@ -14,7 +14,7 @@ export const electLeaders: ApiSchema = defineApi({
       since: 1,
     }),
     topicPartitions: structs(
-      { about: 'Partitions; null for all.', nullable: '0+' },
+      { about: 'Partitions to elect leaders for; null for all.', nullable: '0+' },
       {
         topic: string({ about: 'Name of the topic.' }),
         partitions: array('int32', { about: 'Partitions of the topic.' }),
@@ -24,22 +24,22 @@ export const electLeaders: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'Outcome of the request as a whole.', since: 1 }),
+    errorCode: int16({ about: 'Error code for the whole request.', since: 1 }),
     replicaElectionResults: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         topic: string({ about: 'Name of the topic.' }),
         partitionResult: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionId: int32({ about: 'Number of the partition.' }),
             errorCode: int16({
               about: 'ELECTION_NOT_NEEDED when the leader is already the right one.',
             }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
             }),
           },

@@ -1,7 +1,7 @@
 import { defineApi, bool, int16, int32, int8, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Changes single configuration keys and leaves the others alone (KIP-339). */
+/** Changes individual config keys and leaves the others unchanged (KIP-339). */
 export const incrementalAlterConfigs: ApiSchema = defineApi({
   key: 44,
   name: 'IncrementalAlterConfigs',
@@ -10,14 +10,14 @@ export const incrementalAlterConfigs: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     resources: structs(
-      { about: 'What to configure.' },
+      { about: 'Resources to configure.' },
       {
         resourceType: int8({ about: 'Code of the resource type.' }),
         resourceName: string({ about: 'Name of the resource: a topic, a node id, a group.' }),
         configs: structs(
           { about: 'Changes.' },
           {
-            name: string({ about: 'Name of the key.' }),
+            name: string({ about: 'Name of the config key.' }),
             configOperation: int8({
               about: '0 set, 1 delete, 2 append to a list, 3 remove from a list.',
             }),
@@ -29,18 +29,18 @@ export const incrementalAlterConfigs: ApiSchema = defineApi({
         ),
       },
     ),
-    validateOnly: bool({ about: 'Whether to check only and change nothing.' }),
+    validateOnly: bool({ about: 'If true, validate the request without applying it.' }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     responses: structs(
-      { about: 'Outcome by resource.', item: 'Resource' },
+      { about: 'Results by resource.', item: 'Resource' },
       {
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
         resourceType: int8({ about: 'Code of the resource type.' }),

@@ -1,7 +1,7 @@
 import { defineApi, array, bool, int16, int32, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Starts moves of partitions to other brokers, or cancels them (KIP-455). */
+/** Starts or cancels partition reassignments (KIP-455). */
 export const alterPartitionReassignments: ApiSchema = defineApi({
   key: 45,
   name: 'AlterPartitionReassignments',
@@ -14,21 +14,20 @@ export const alterPartitionReassignments: ApiSchema = defineApi({
       default: 60000,
     }),
     allowReplicationFactorChange: bool({
-      about: 'Whether a move may change the number of replicas (KIP-860).',
+      about: 'Whether a reassignment may change the replication factor (KIP-860).',
       since: 1,
       default: true,
     }),
     topics: structs(
-      { about: 'Partitions to move.' },
+      { about: 'Partitions to reassign.' },
       {
         name: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Partitions to move.' },
+          { about: 'Partitions to reassign.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             replicas: array('int32', {
-              about:
-                'Brokers that shall hold the partition, the preferred leader first; null cancels a move.',
+              about: 'Target replicas, the preferred leader first; null cancels the reassignment.',
               nullable: '0+',
               default: null,
             }),
@@ -39,30 +38,30 @@ export const alterPartitionReassignments: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     allowReplicationFactorChange: bool({
-      about: 'Whether moves were allowed to change the number of replicas.',
+      about: 'Whether the reassignments were allowed to change the replication factor.',
       since: 1,
       default: true,
       ignorable: true,
     }),
-    errorCode: int16({ about: 'Outcome of the request as a whole.' }),
+    errorCode: int16({ about: 'Error code for the whole request.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
     }),
     responses: structs(
-      { about: 'Outcome by topic.', item: 'Topic' },
+      { about: 'Results by topic.', item: 'Topic' },
       {
         name: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
             }),
           },

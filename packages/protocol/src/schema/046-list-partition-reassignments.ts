@@ -1,7 +1,7 @@
 import { defineApi, array, int16, int32, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Lists the moves of partitions that are under way. */
+/** Lists the partition reassignments in progress. */
 export const listPartitionReassignments: ApiSchema = defineApi({
   key: 46,
   name: 'ListPartitionReassignments',
@@ -9,37 +9,39 @@ export const listPartitionReassignments: ApiSchema = defineApi({
   flexible: '0+',
   listeners: ['broker', 'controller'],
   request: {
-    timeoutMs: int32({ about: 'How long to wait for the answer.', default: 60000 }),
+    timeoutMs: int32({ about: 'How long to wait for the response.', default: 60000 }),
     topics: structs(
-      { about: 'Partitions asked about; null for all.', nullable: '0+', default: null },
+      { about: 'Partitions to describe; null for all.', nullable: '0+', default: null },
       {
         name: string({ about: 'Name of the topic.' }),
-        partitionIndexes: array('int32', { about: 'Partitions asked about.' }),
+        partitionIndexes: array('int32', { about: 'Partitions to look up.' }),
       },
     ),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'Outcome of the request as a whole.' }),
+    errorCode: int16({ about: 'Error code for the whole request.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
     }),
     topics: structs(
-      { about: 'Topics with moves under way.' },
+      { about: 'Topics with reassignments in progress.' },
       {
         name: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Partitions that are being moved.' },
+          { about: 'Partitions that are being reassigned.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             replicas: array('int32', {
-              about: 'Brokers that hold a replica, old ones and new ones.',
+              about: 'All current replicas, including those being added or removed.',
             }),
-            addingReplicas: array('int32', { about: 'Brokers that are getting a replica.' }),
-            removingReplicas: array('int32', { about: 'Brokers that will give theirs up.' }),
+            addingReplicas: array('int32', { about: 'Replicas that the reassignment is adding.' }),
+            removingReplicas: array('int32', {
+              about: 'Replicas that the reassignment is removing.',
+            }),
           },
         ),
       },

@@ -23,17 +23,17 @@ export const offsetDelete: ApiSchema = defineApi({
     ),
   },
   response: {
-    errorCode: int16({ about: 'Outcome for the group as a whole.' }),
+    errorCode: int16({ about: 'Error code for the whole group.' }),
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       ignorable: true,
     }),
     topics: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         name: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             errorCode: int16({

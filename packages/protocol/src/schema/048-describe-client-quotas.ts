@@ -10,7 +10,7 @@ export const describeClientQuotas: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     components: structs(
-      { about: 'What an entity has to match, part by part.' },
+      { about: 'Filter components that an entity must match.' },
       {
         entityType: string({ about: 'user, client-id or ip.' }),
         matchType: int8({
@@ -19,35 +19,37 @@ export const describeClientQuotas: ApiSchema = defineApi({
         match: string({ about: 'Name to match; null for the default or any.', nullable: '0+' }),
       },
     ),
-    strict: bool({ about: 'Whether entities with further parts are left out.' }),
+    strict: bool({
+      about: 'Whether to exclude entities that have components not named in the filter.',
+    }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
     }),
     entries: structs(
       { about: 'Entities with their quotas; null on an error.', nullable: '0+' },
       {
         entity: structs(
-          { about: 'Parts that together name the entity.' },
+          { about: 'Components that together identify the quota entity.' },
           {
             entityType: string({ about: 'user, client-id or ip.' }),
             entityName: string({
-              about: 'Name of the part; null for the default entity.',
+              about: 'Name of the user, client id or IP address; null for the default entity.',
               nullable: '0+',
             }),
           },
         ),
         values: structs(
-          { about: 'Its quotas.' },
+          { about: 'Quotas of the entity.' },
           {
-            key: string({ about: 'Name of the quota, as producer_byte_rate.' }),
-            value: float64({ about: 'The limit.' }),
+            key: string({ about: 'Name of the quota, such as producer_byte_rate.' }),
+            value: float64({ about: 'The quota value.' }),
           },
         ),
       },

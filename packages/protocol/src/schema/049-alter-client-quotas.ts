@@ -13,11 +13,11 @@ export const alterClientQuotas: ApiSchema = defineApi({
       { about: 'Entities to change.' },
       {
         entity: structs(
-          { about: 'Parts that together name the entity.' },
+          { about: 'Components that together identify the quota entity.' },
           {
             entityType: string({ about: 'user, client-id or ip.' }),
             entityName: string({
-              about: 'Name of the part; null for the default entity.',
+              about: 'Name of the user, client id or IP address; null for the default entity.',
               nullable: '0+',
             }),
           },
@@ -25,33 +25,33 @@ export const alterClientQuotas: ApiSchema = defineApi({
         ops: structs(
           { about: 'Changes.' },
           {
-            key: string({ about: 'Name of the quota, as producer_byte_rate.' }),
-            value: float64({ about: 'The limit; without meaning where it is removed.' }),
+            key: string({ about: 'Name of the quota, such as producer_byte_rate.' }),
+            value: float64({ about: 'The quota value; ignored if the quota is removed.' }),
             remove: bool({ about: 'Whether the quota is removed instead of set.' }),
           },
         ),
       },
     ),
-    validateOnly: bool({ about: 'Whether to check only and change nothing.' }),
+    validateOnly: bool({ about: 'If true, validate the request without applying it.' }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     entries: structs(
-      { about: 'Outcome by entity.' },
+      { about: 'Results by entity.' },
       {
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
         entity: structs(
-          { about: 'Parts that together name the entity.' },
+          { about: 'Components that together identify the quota entity.' },
           {
             entityType: string({ about: 'user, client-id or ip.' }),
             entityName: string({
-              about: 'Name of the part; null for the default entity.',
+              about: 'Name of the user, client id or IP address; null for the default entity.',
               nullable: '0+',
             }),
           },

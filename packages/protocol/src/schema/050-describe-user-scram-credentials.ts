@@ -10,7 +10,7 @@ export const describeUserScramCredentials: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     users: structs(
-      { about: 'Users asked about; null or empty for all.', nullable: '0+' },
+      { about: 'Users to describe; null or empty for all.', nullable: '0+' },
       {
         name: string({ about: 'Name of the user.' }),
       },
@@ -18,11 +18,11 @@ export const describeUserScramCredentials: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'Outcome of the request as a whole.' }),
+    errorCode: int16({ about: 'Error code for the whole request.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
     }),
     results: structs(
@@ -31,17 +31,17 @@ export const describeUserScramCredentials: ApiSchema = defineApi({
         user: string({ about: 'Name of the user.' }),
         errorCode: int16({
           about:
-            'RESOURCE_NOT_FOUND when the user has none, DUPLICATE_RESOURCE when asked about twice.',
+            'RESOURCE_NOT_FOUND if the user has no credentials, DUPLICATE_RESOURCE if the user is listed twice.',
         }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
         credentialInfos: structs(
           { about: 'Mechanisms the user can authenticate with.' },
           {
             mechanism: int8({ about: '1 SCRAM-SHA-256, 2 SCRAM-SHA-512.' }),
-            iterations: int32({ about: 'How often the password was hashed.' }),
+            iterations: int32({ about: 'Number of SCRAM hash iterations.' }),
           },
         ),
       },

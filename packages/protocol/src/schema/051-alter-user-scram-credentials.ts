@@ -21,7 +21,7 @@ export const alterUserScramCredentials: ApiSchema = defineApi({
       {
         name: string({ about: 'Name of the user.' }),
         mechanism: int8({ about: '1 SCRAM-SHA-256, 2 SCRAM-SHA-512.' }),
-        iterations: int32({ about: 'How often the password was hashed; at least 4096.' }),
+        iterations: int32({ about: 'Number of SCRAM hash iterations; at least 4096.' }),
         salt: bytes({ about: 'Random bytes that the client chose.' }),
         saltedPassword: bytes({
           about: 'The hashed password, from which the stored keys are computed.',
@@ -31,15 +31,15 @@ export const alterUserScramCredentials: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     results: structs(
-      { about: 'Outcome by user.' },
+      { about: 'Results by user.' },
       {
         user: string({ about: 'Name of the user.' }),
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
       },

@@ -11,10 +11,7 @@ import {
 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/**
- * A candidate of the metadata quorum asks for a vote, or first asks whether it would get one
- * (KIP-595, KIP-996).
- */
+/** Sent by a candidate in the KRaft quorum to request a vote or pre-vote (KIP-595, KIP-996). */
 export const vote: ApiSchema = defineApi({
   key: 52,
   name: 'Vote',
@@ -23,12 +20,12 @@ export const vote: ApiSchema = defineApi({
   listeners: ['controller'],
   request: {
     clusterId: string({
-      about: 'Cluster that is meant, to be refused by any other; null when not checked.',
+      about: 'Expected cluster id; other clusters reject the request. Null skips the check.',
       nullable: '0+',
       default: null,
     }),
     voterId: int32({
-      about: 'Voter that is asked, so that a wrong node notices; -1 when unknown.',
+      about: 'Node id of the intended voter, which the receiver checks; -1 when unknown.',
       since: 1,
       default: -1,
       ignorable: true,
@@ -41,23 +38,23 @@ export const vote: ApiSchema = defineApi({
           { about: "The metadata log's partition." },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            replicaEpoch: int32({ about: 'Epoch in which the candidate stands.' }),
+            replicaEpoch: int32({ about: 'Epoch of the candidate.' }),
             replicaId: int32({ about: 'Node id of the candidate.' }),
             replicaDirectoryId: uuid({
-              about: 'Directory of the candidate.',
+              about: 'Directory id of the candidate.',
               since: 1,
               ignorable: true,
             }),
             voterDirectoryId: uuid({
-              about: 'Directory of the voter that is asked; zero when unknown.',
+              about: 'Directory id of the intended voter; zero when unknown.',
               since: 1,
               ignorable: true,
             }),
             lastOffsetEpoch: int32({ about: "Epoch of the last record in the candidate's log." }),
-            lastOffset: int64({ about: "End of the candidate's log." }),
+            lastOffset: int64({ about: 'Log end offset of the candidate.' }),
             preVote: bool({
               about:
-                'Whether this only asks if a vote would be granted, without a new epoch (KIP-996).',
+                'Whether this is a pre-vote, which checks for support without starting a new epoch (KIP-996).',
               since: 2,
             }),
           },
@@ -67,7 +64,7 @@ export const vote: ApiSchema = defineApi({
   },
   response: {
     errorCode: int16({
-      about: 'INCONSISTENT_CLUSTER_ID and the like: the request was not looked at.',
+      about: 'Error code for the whole request, such as INCONSISTENT_CLUSTER_ID.',
     }),
     topics: structs(
       { about: 'The metadata log.' },
@@ -79,19 +76,19 @@ export const vote: ApiSchema = defineApi({
             partitionIndex: int32({ about: 'Number of the partition.' }),
             errorCode: int16({
               about:
-                'FENCED_LEADER_EPOCH when the voter is in a later epoch, INVALID_VOTER_KEY when another node was meant.',
+                'FENCED_LEADER_EPOCH if the voter has a newer epoch, INVALID_VOTER_KEY if the request was for another node.',
             }),
-            leaderId: int32({ about: 'Leader of that epoch; -1 when unknown.' }),
-            leaderEpoch: int32({ about: 'Epoch the voter is in.' }),
-            voteGranted: bool({ about: 'Whether the candidate has the vote, or would have it.' }),
+            leaderId: int32({ about: 'Leader known to the responding node; -1 when unknown.' }),
+            leaderEpoch: int32({ about: 'Current epoch of the voter.' }),
+            voteGranted: bool({ about: 'Whether the vote or pre-vote was granted.' }),
           },
         ),
       },
     ),
     nodeEndpoints: structs(
-      { about: 'Where the leaders named above can be reached.', since: 1, tag: 0 },
+      { about: 'Endpoints of the leaders named in this response.', since: 1, tag: 0 },
       {
-        nodeId: int32({ about: 'Node id of a leader named above.' }),
+        nodeId: int32({ about: 'Node id of the leader.' }),
         host: string({ about: 'Host to connect to.' }),
         port: uint16({ about: 'Port to connect to.' }),
       },

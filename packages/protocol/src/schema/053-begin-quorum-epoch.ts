@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, string, structs, uint16, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A new leader of the metadata quorum makes itself known to a voter (KIP-595). */
+/** Sent by a newly elected KRaft leader to announce itself to a voter (KIP-595). */
 export const beginQuorumEpoch: ApiSchema = defineApi({
   key: 53,
   name: 'BeginQuorumEpoch',
@@ -10,12 +10,12 @@ export const beginQuorumEpoch: ApiSchema = defineApi({
   listeners: ['controller'],
   request: {
     clusterId: string({
-      about: 'Cluster that is meant, to be refused by any other; null when not checked.',
+      about: 'Expected cluster id; other clusters reject the request. Null skips the check.',
       nullable: '0+',
       default: null,
     }),
     voterId: int32({
-      about: 'Voter that is told; -1 when unknown.',
+      about: 'Node id of the receiving voter; -1 when unknown.',
       since: 1,
       default: -1,
       ignorable: true,
@@ -29,18 +29,18 @@ export const beginQuorumEpoch: ApiSchema = defineApi({
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             voterDirectoryId: uuid({
-              about: 'Directory of the voter that is told; zero when unknown.',
+              about: 'Directory id of the receiving voter; zero when unknown.',
               since: 1,
               ignorable: true,
             }),
-            leaderId: int32({ about: 'Leader of that epoch; -1 when unknown.' }),
+            leaderId: int32({ about: 'Leader known to the responding node; -1 when unknown.' }),
             leaderEpoch: int32({ about: 'Leader epoch.' }),
           },
         ),
       },
     ),
     leaderEndpoints: structs(
-      { about: 'Where the leader can be reached.', since: 1, ignorable: true },
+      { about: 'Endpoints of the leader.', since: 1, ignorable: true },
       {
         name: string({ about: 'Name of the listener.' }),
         host: string({ about: 'Host to connect to.' }),
@@ -50,7 +50,7 @@ export const beginQuorumEpoch: ApiSchema = defineApi({
   },
   response: {
     errorCode: int16({
-      about: 'INCONSISTENT_CLUSTER_ID and the like: the request was not looked at.',
+      about: 'Error code for the whole request, such as INCONSISTENT_CLUSTER_ID.',
     }),
     topics: structs(
       { about: 'The metadata log.' },
@@ -62,18 +62,18 @@ export const beginQuorumEpoch: ApiSchema = defineApi({
             partitionIndex: int32({ about: 'Number of the partition.' }),
             errorCode: int16({
               about:
-                'FENCED_LEADER_EPOCH when the voter is in a later epoch, INVALID_VOTER_KEY when another node was meant.',
+                'FENCED_LEADER_EPOCH if the voter has a newer epoch, INVALID_VOTER_KEY if the request was for another node.',
             }),
-            leaderId: int32({ about: 'Leader of that epoch; -1 when unknown.' }),
+            leaderId: int32({ about: 'Leader known to the responding node; -1 when unknown.' }),
             leaderEpoch: int32({ about: 'Leader epoch.' }),
           },
         ),
       },
     ),
     nodeEndpoints: structs(
-      { about: 'Where the leaders named above can be reached.', since: 1, tag: 0 },
+      { about: 'Endpoints of the leaders named in this response.', since: 1, tag: 0 },
       {
-        nodeId: int32({ about: 'Node id of a leader named above.' }),
+        nodeId: int32({ about: 'Node id of the leader.' }),
         host: string({ about: 'Host to connect to.' }),
         port: uint16({ about: 'Port to connect to.' }),
       },

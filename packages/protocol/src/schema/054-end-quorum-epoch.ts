@@ -1,7 +1,7 @@
 import { defineApi, array, int16, int32, string, structs, uint16, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A leader of the metadata quorum steps down and names who should stand next. */
+/** Sent by a resigning KRaft leader, with the voters it prefers as successors. */
 export const endQuorumEpoch: ApiSchema = defineApi({
   key: 54,
   name: 'EndQuorumEpoch',
@@ -10,7 +10,7 @@ export const endQuorumEpoch: ApiSchema = defineApi({
   listeners: ['controller'],
   request: {
     clusterId: string({
-      about: 'Cluster that is meant, to be refused by any other; null when not checked.',
+      about: 'Expected cluster id; other clusters reject the request. Null skips the check.',
       nullable: '0+',
       default: null,
     }),
@@ -22,22 +22,22 @@ export const endQuorumEpoch: ApiSchema = defineApi({
           { about: "The metadata log's partition." },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            leaderId: int32({ about: 'Leader that steps down.' }),
+            leaderId: int32({ about: 'Node id of the resigning leader.' }),
             leaderEpoch: int32({ about: 'Epoch that ends.' }),
             preferredSuccessors: array('int32', {
-              about: 'Voters by how far their logs reach, the furthest first.',
+              about: 'Voters ordered by log end offset, highest first.',
               until: 0,
               ignorable: true,
             }),
             preferredCandidates: structs(
               {
-                about: 'Voters by how far their logs reach, the furthest first.',
+                about: 'Voters ordered by log end offset, highest first.',
                 since: 1,
                 ignorable: true,
               },
               {
                 candidateId: int32({ about: 'Node id of the voter.' }),
-                candidateDirectoryId: uuid({ about: 'Directory of the voter.' }),
+                candidateDirectoryId: uuid({ about: 'Directory id of the voter.' }),
               },
             ),
           },
@@ -45,7 +45,7 @@ export const endQuorumEpoch: ApiSchema = defineApi({
       },
     ),
     leaderEndpoints: structs(
-      { about: 'Where the leader that steps down can be reached.', since: 1, ignorable: true },
+      { about: 'Endpoints of the resigning leader.', since: 1, ignorable: true },
       {
         name: string({ about: 'Name of the listener.' }),
         host: string({ about: 'Host to connect to.' }),
@@ -55,7 +55,7 @@ export const endQuorumEpoch: ApiSchema = defineApi({
   },
   response: {
     errorCode: int16({
-      about: 'INCONSISTENT_CLUSTER_ID and the like: the request was not looked at.',
+      about: 'Error code for the whole request, such as INCONSISTENT_CLUSTER_ID.',
     }),
     topics: structs(
       { about: 'The metadata log.' },
@@ -67,18 +67,18 @@ export const endQuorumEpoch: ApiSchema = defineApi({
             partitionIndex: int32({ about: 'Number of the partition.' }),
             errorCode: int16({
               about:
-                'FENCED_LEADER_EPOCH when the voter is in a later epoch, INVALID_VOTER_KEY when another node was meant.',
+                'FENCED_LEADER_EPOCH if the voter has a newer epoch, INVALID_VOTER_KEY if the request was for another node.',
             }),
-            leaderId: int32({ about: 'Leader of that epoch; -1 when unknown.' }),
+            leaderId: int32({ about: 'Leader known to the responding node; -1 when unknown.' }),
             leaderEpoch: int32({ about: 'Leader epoch.' }),
           },
         ),
       },
     ),
     nodeEndpoints: structs(
-      { about: 'Where the leaders named above can be reached.', since: 1, tag: 0 },
+      { about: 'Endpoints of the leaders named in this response.', since: 1, tag: 0 },
       {
-        nodeId: int32({ about: 'Node id of a leader named above.' }),
+        nodeId: int32({ about: 'Node id of the leader.' }),
         host: string({ about: 'Host to connect to.' }),
         port: uint16({ about: 'Port to connect to.' }),
       },

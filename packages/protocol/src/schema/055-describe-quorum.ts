@@ -13,23 +13,23 @@ import type { ApiSchema } from '../dsl/index.ts'
 
 const replicaState = shape('ReplicaState', {
   replicaId: int32({ about: 'Node id.' }),
-  replicaDirectoryId: uuid({ about: 'Directory of the node; zero when unknown.', since: 2 }),
-  logEndOffset: int64({ about: 'How far the node had got when it last fetched; -1 when unknown.' }),
+  replicaDirectoryId: uuid({ about: 'Directory id of the node; zero when unknown.', since: 2 }),
+  logEndOffset: int64({ about: 'Log end offset of the node at its last fetch; -1 when unknown.' }),
   lastFetchTimestamp: int64({
-    about: 'When the leader last heard a fetch of the node; -1 when unknown (KIP-836).',
+    about: 'When the leader last received a fetch from the node; -1 when unknown (KIP-836).',
     since: 1,
     default: -1,
     ignorable: true,
   }),
   lastCaughtUpTimestamp: int64({
-    about: 'When the node last had all that the leader had; -1 when unknown.',
+    about: 'When the node was last caught up with the leader; -1 when unknown.',
     since: 1,
     default: -1,
     ignorable: true,
   }),
 })
 
-/** Shows the metadata quorum: leader, voters, observers and how far each has got (KIP-595). */
+/** Describes the KRaft quorum: its leader, voters and observers, and their replication progress (KIP-595). */
 export const describeQuorum: ApiSchema = defineApi({
   key: 55,
   name: 'DescribeQuorum',
@@ -51,9 +51,9 @@ export const describeQuorum: ApiSchema = defineApi({
     ),
   },
   response: {
-    errorCode: int16({ about: 'Outcome of the request as a whole.' }),
+    errorCode: int16({ about: 'Error code for the whole request.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       since: 2,
       nullable: '2+',
       ignorable: true,
@@ -67,22 +67,25 @@ export const describeQuorum: ApiSchema = defineApi({
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             errorCode: int16({
-              about: 'NOT_LEADER_OR_FOLLOWER when this controller does not lead.',
+              about: 'NOT_LEADER_OR_FOLLOWER if this controller is not the leader.',
             }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               since: 2,
               nullable: '2+',
               ignorable: true,
             }),
-            leaderId: int32({ about: 'Leader of that epoch; -1 when unknown.' }),
+            leaderId: int32({ about: 'Leader known to the responding node; -1 when unknown.' }),
             leaderEpoch: int32({ about: 'Leader epoch.' }),
             highWatermark: int64({
               about: 'Offset up to which the log is committed; -1 when unknown.',
             }),
-            currentVoters: structs({ about: 'Nodes that vote.' }, replicaState),
+            currentVoters: structs({ about: 'Current voters of the quorum.' }, replicaState),
             observers: structs(
-              { about: 'Nodes that follow without a vote: brokers and controllers to be.' },
+              {
+                about:
+                  'Nodes that replicate without voting: brokers, and controllers that are not voters yet.',
+              },
               replicaState,
             ),
           },
@@ -90,11 +93,11 @@ export const describeQuorum: ApiSchema = defineApi({
       },
     ),
     nodes: structs(
-      { about: 'Where the voters can be reached (KIP-853).', since: 2 },
+      { about: 'Endpoints of the voters (KIP-853).', since: 2 },
       {
         nodeId: int32({ about: 'Node id of the voter.' }),
         listeners: structs(
-          { about: 'Where the voter can be reached.' },
+          { about: 'Listeners of the voter.' },
           {
             name: string({ about: 'Name of the listener.' }),
             host: string({ about: 'Host to connect to.' }),

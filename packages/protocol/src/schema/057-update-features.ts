@@ -13,34 +13,37 @@ export const updateFeatures: ApiSchema = defineApi({
     featureUpdates: structs(
       { about: 'Features to change.' },
       {
-        feature: string({ about: 'Name of the feature, as metadata.version.' }),
+        feature: string({ about: 'Name of the feature, such as metadata.version.' }),
         maxVersionLevel: int16({ about: 'New level; below 1 switches the feature off.' }),
-        allowDowngrade: bool({ about: 'Whether the level may go down.', until: 0 }),
+        allowDowngrade: bool({ about: 'Whether the feature level may be lowered.', until: 0 }),
         upgradeType: int8({
-          about: '1 up only, 2 down where nothing is lost, 3 down even where metadata is lost.',
+          about:
+            '1 upgrade only, 2 safe (lossless) downgrade, 3 unsafe downgrade that may lose metadata.',
           since: 1,
           default: 1,
         }),
       },
     ),
-    validateOnly: bool({ about: 'Whether to check only and change nothing.', since: 1 }),
+    validateOnly: bool({ about: 'If true, validate the request without applying it.', since: 1 }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'Outcome of the request as a whole: all features change or none.' }),
+    errorCode: int16({
+      about: 'Error code for the whole request; the features are updated atomically.',
+    }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
     }),
     results: structs(
-      { about: 'Outcome by feature.', until: 1, ignorable: true },
+      { about: 'Results by feature.', until: 1, ignorable: true },
       {
         feature: string({ about: 'Name of the feature.' }),
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
         }),
       },

@@ -13,7 +13,7 @@ export const envelope: ApiSchema = defineApi({
   listeners: ['controller'],
   request: {
     requestData: bytes({
-      about: 'The request as it came, header and body, read without copying.',
+      about: 'The original request, header and body, decoded without copying.',
       view: true,
     }),
     requestPrincipal: bytes({
@@ -24,12 +24,13 @@ export const envelope: ApiSchema = defineApi({
   },
   response: {
     responseData: bytes({
-      about: 'The answer, header and body; null on an error.',
+      about: 'The embedded response, header and body; null on an error.',
       nullable: '0+',
       default: null,
     }),
     errorCode: int16({
-      about: 'NOT_CONTROLLER and the like: the request inside was not looked at.',
+      about:
+        'Error code for the envelope, such as NOT_CONTROLLER; the embedded request was then not processed.',
     }),
   },
 })

@@ -12,7 +12,7 @@ import {
 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Reads a part of a metadata snapshot, piece by piece (KIP-630). */
+/** Reads one chunk of a metadata snapshot (KIP-630). */
 export const fetchSnapshot: ApiSchema = defineApi({
   key: 59,
   name: 'FetchSnapshot',
@@ -21,13 +21,13 @@ export const fetchSnapshot: ApiSchema = defineApi({
   listeners: ['controller'],
   request: {
     clusterId: string({
-      about: 'Cluster that is meant, to be refused by any other; null when not checked.',
+      about: 'Expected cluster id; other clusters reject the request. Null skips the check.',
       nullable: '0+',
       tag: 0,
       default: null,
     }),
     replicaId: int32({ about: 'Node that fetches.', default: -1 }),
-    maxBytes: int32({ about: 'Bytes to answer with at most.', default: 2147483647 }),
+    maxBytes: int32({ about: 'Size limit of the response.', default: 2147483647 }),
     topics: structs(
       { about: 'The metadata log.' },
       {
@@ -38,15 +38,15 @@ export const fetchSnapshot: ApiSchema = defineApi({
             partition: int32({ about: 'Number of the partition.' }),
             currentLeaderEpoch: int32({ about: 'Leader epoch the fetcher knows.' }),
             snapshotId: struct(
-              { about: 'Snapshot wanted.' },
+              { about: 'The snapshot to fetch.' },
               {
-                endOffset: int64({ about: 'Offset that follows the last one in the snapshot.' }),
+                endOffset: int64({ about: 'End offset of the snapshot (exclusive).' }),
                 epoch: int32({ about: 'Epoch of the last record in the snapshot.' }),
               },
             ),
-            position: int64({ about: 'Byte to go on from.' }),
+            position: int64({ about: 'Byte position in the snapshot to read from.' }),
             replicaDirectoryId: uuid({
-              about: 'Directory of the fetching node (KIP-853).',
+              about: 'Directory id of the fetching node (KIP-853).',
               since: 1,
               tag: 0,
               ignorable: true,
@@ -58,10 +58,10 @@ export const fetchSnapshot: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       ignorable: true,
     }),
-    errorCode: int16({ about: 'Outcome of the request as a whole.' }),
+    errorCode: int16({ about: 'Error code for the whole request.' }),
     topics: structs(
       { about: 'The metadata log.' },
       {
@@ -71,35 +71,36 @@ export const fetchSnapshot: ApiSchema = defineApi({
           {
             index: int32({ about: 'Number of the partition.' }),
             errorCode: int16({
-              about: 'SNAPSHOT_NOT_FOUND or POSITION_OUT_OF_RANGE: begin anew with a fetch.',
+              about:
+                'After SNAPSHOT_NOT_FOUND or POSITION_OUT_OF_RANGE, the follower starts over with a Fetch.',
             }),
             snapshotId: struct(
               { about: 'Snapshot that is being read.' },
               {
-                endOffset: int64({ about: 'Offset that follows the last one in the snapshot.' }),
+                endOffset: int64({ about: 'End offset of the snapshot (exclusive).' }),
                 epoch: int32({ about: 'Epoch of the last record in the snapshot.' }),
               },
             ),
             currentLeader: struct(
-              { about: 'Leader to turn to when this node is not it.', tag: 0 },
+              { about: 'The current leader, if this node is not the leader.', tag: 0 },
               {
                 leaderId: int32({ about: 'Node id of the leader; -1 when unknown.' }),
-                leaderEpoch: int32({ about: 'Its leader epoch; -1 when unknown.' }),
+                leaderEpoch: int32({ about: 'Epoch of the current leader; -1 when unknown.' }),
               },
             ),
             size: int64({ about: 'Size of the whole snapshot in bytes.' }),
-            position: int64({ about: 'Byte at which this piece begins.' }),
+            position: int64({ about: 'Byte position of this chunk in the snapshot.' }),
             unalignedRecords: records({
-              about: 'The piece: it may begin and end in the middle of a batch.',
+              about: 'The chunk, which may begin and end in the middle of a batch.',
             }),
           },
         ),
       },
     ),
     nodeEndpoints: structs(
-      { about: 'Where the leaders named above can be reached.', since: 1, tag: 0 },
+      { about: 'Endpoints of the leaders named in this response.', since: 1, tag: 0 },
       {
-        nodeId: int32({ about: 'Node id of a leader named above.' }),
+        nodeId: int32({ about: 'Node id of the leader.' }),
         host: string({ about: 'Host to connect to.' }),
         port: uint16({ about: 'Port to connect to.' }),
       },

@@ -1,7 +1,7 @@
 import { defineApi, bool, int16, int32, int8, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Shows the brokers or the controllers of the cluster (KIP-700, KIP-919). */
+/** Describes the brokers or the controllers of the cluster (KIP-700, KIP-919). */
 export const describeCluster: ApiSchema = defineApi({
   key: 60,
   name: 'DescribeCluster',
@@ -10,31 +10,31 @@ export const describeCluster: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     includeClusterAuthorizedOperations: bool({
-      about: 'Whether to tell what the principal may do with the cluster.',
+      about: "Whether to return the principal's authorized operations on the cluster.",
     }),
     endpointType: int8({ about: '1 brokers, 2 controllers.', since: 1, default: 1 }),
     includeFencedBrokers: bool({
-      about: 'Whether brokers that serve no clients at the moment are shown (KIP-1073).',
+      about: 'Whether to include fenced brokers (KIP-1073).',
       since: 2,
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({
-      about:
-        'MISMATCHED_ENDPOINT_TYPE when a broker is asked for controllers or the other way round.',
+      about: 'MISMATCHED_ENDPOINT_TYPE if controllers are requested from a broker, or the reverse.',
     }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
       default: null,
     }),
     endpointType: int8({ about: '1 brokers, 2 controllers.', since: 1, default: 1 }),
     clusterId: string({ about: 'Id of the cluster.' }),
     controllerId: int32({
-      about: 'Active controller, or a broker that takes requests for it; -1 when there is none.',
+      about:
+        'The active controller, or a broker that forwards requests to it; -1 when there is none.',
       default: -1,
     }),
     brokers: structs(
@@ -48,12 +48,12 @@ export const describeCluster: ApiSchema = defineApi({
           nullable: '0+',
           default: null,
         }),
-        isFenced: bool({ about: 'Whether it serves no clients at the moment.', since: 2 }),
+        isFenced: bool({ about: 'Whether the broker is fenced.', since: 2 }),
       },
     ),
     clusterAuthorizedOperations: int32({
       about:
-        'Allowed operations as bits by ACL operation code; the lowest int32 when not asked for.',
+        'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
       default: -2147483648,
     }),
   },

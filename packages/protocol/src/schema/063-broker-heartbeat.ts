@@ -1,7 +1,10 @@
 import { defineApi, array, bool, int16, int32, int64 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A broker shows the controller that it is alive, and is told whether it may serve. */
+/**
+ * Periodic heartbeat from a broker to the controller. The response says whether the broker is fenced or may shut
+ * down.
+ */
 export const brokerHeartbeat: ApiSchema = defineApi({
   key: 63,
   name: 'BrokerHeartbeat',
@@ -10,18 +13,28 @@ export const brokerHeartbeat: ApiSchema = defineApi({
   listeners: ['controller'],
   request: {
     brokerId: int32({ about: 'Node id of the broker.' }),
-    brokerEpoch: int64({ about: 'Epoch of this life of the broker.', default: -1 }),
-    currentMetadataOffset: int64({ about: 'How much of the metadata log it has applied.' }),
-    wantFence: bool({ about: 'Whether it asks to be kept from serving, as while it starts.' }),
-    wantShutDown: bool({ about: 'Whether it asks to stop: its leaderships move away first.' }),
+    brokerEpoch: int64({
+      about: "Broker epoch of the broker's current registration.",
+      default: -1,
+    }),
+    currentMetadataOffset: int64({
+      about: 'Highest metadata log offset that the broker has applied.',
+    }),
+    wantFence: bool({
+      about: 'Whether the broker wants to be fenced, for example during startup.',
+    }),
+    wantShutDown: bool({
+      about:
+        'Whether the broker requests a controlled shutdown, which first moves its leaderships.',
+    }),
     offlineLogDirs: array('uuid', {
-      about: 'Ids of its log directories that failed.',
+      about: "Ids of the broker's failed log directories.",
       since: 1,
       tag: 0,
     }),
     cordonedLogDirs: array('uuid', {
       about:
-        'Ids of its log directories that shall get no new replicas; null when unchanged (KIP-1066).',
+        "Ids of the broker's cordoned log directories, which get no new replicas; null when unchanged (KIP-1066).",
       since: 2,
       nullable: '2+',
       tag: 1,
@@ -30,11 +43,11 @@ export const brokerHeartbeat: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
-    isCaughtUp: bool({ about: 'Whether its metadata is close to the end of the log.' }),
-    isFenced: bool({ about: 'Whether it is kept from serving.', default: true }),
-    shouldShutDown: bool({ about: 'Whether it may stop now.' }),
+    isCaughtUp: bool({ about: 'Whether the broker has caught up with the metadata log.' }),
+    isFenced: bool({ about: 'Whether the broker is fenced.', default: true }),
+    shouldShutDown: bool({ about: 'Whether the broker may shut down now.' }),
   },
 })

@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, string } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Forgets a broker that is gone for good. */
+/** Unregisters a broker that was permanently removed. */
 export const unregisterBroker: ApiSchema = defineApi({
   key: 64,
   name: 'UnregisterBroker',
@@ -13,11 +13,11 @@ export const unregisterBroker: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
     }),
   },

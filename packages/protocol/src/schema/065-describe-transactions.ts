@@ -1,7 +1,7 @@
 import { defineApi, array, int16, int32, int64, string, structs } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Shows transactions by their ids (KIP-664). */
+/** Describes transactions by transactional id (KIP-664). */
 export const describeTransactions: ApiSchema = defineApi({
   key: 65,
   name: 'DescribeTransactions',
@@ -9,19 +9,25 @@ export const describeTransactions: ApiSchema = defineApi({
   flexible: '0+',
   listeners: ['broker'],
   request: {
-    transactionalIds: array('string', { about: 'Transactional ids asked about.' }),
+    transactionalIds: array('string', { about: 'Transactional ids to describe.' }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     transactionStates: structs(
       { about: 'The transactions.' },
       {
-        errorCode: int16({ about: 'TRANSACTIONAL_ID_NOT_FOUND when nothing is known of it.' }),
+        errorCode: int16({
+          about: 'TRANSACTIONAL_ID_NOT_FOUND if the transactional id is unknown.',
+        }),
         transactionalId: string({ about: 'Transactional id.' }),
-        transactionState: string({ about: 'State by name, as Ongoing or PrepareCommit.' }),
-        transactionTimeoutMs: int32({ about: 'Time after which the coordinator aborts it.' }),
+        transactionState: string({
+          about: 'State of the transaction, such as Ongoing or PrepareCommit.',
+        }),
+        transactionTimeoutMs: int32({
+          about: 'Time after which the coordinator aborts the transaction.',
+        }),
         transactionStartTimeMs: int64({
           about: 'When the open transaction began; -1 when none is open.',
         }),

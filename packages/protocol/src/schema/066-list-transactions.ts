@@ -9,10 +9,14 @@ export const listTransactions: ApiSchema = defineApi({
   flexible: '0+',
   listeners: ['broker'],
   request: {
-    stateFilters: array('string', { about: 'Only in one of these states by name; empty for all.' }),
-    producerIdFilters: array('int64', { about: 'Only of these producer ids; empty for all.' }),
+    stateFilters: array('string', {
+      about: 'Only transactions in one of these states; empty for all.',
+    }),
+    producerIdFilters: array('int64', {
+      about: 'Only transactions of these producer ids; empty for all.',
+    }),
     durationFilter: int64({
-      about: 'Only open for longer than this many ms; negative for all (KIP-994).',
+      about: 'Only transactions open for longer than this many ms; negative for all (KIP-994).',
       since: 1,
       default: -1,
     }),
@@ -25,18 +29,22 @@ export const listTransactions: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({
-      about: 'COORDINATOR_LOAD_IN_PROGRESS while a part of them is not loaded yet.',
+      about: 'COORDINATOR_LOAD_IN_PROGRESS while some transactions are still loading.',
     }),
-    unknownStateFilters: array('string', { about: 'Names in the filter that are no states.' }),
+    unknownStateFilters: array('string', {
+      about: 'Names in the state filter that are not valid states.',
+    }),
     transactionStates: structs(
       { about: 'The transactions.' },
       {
         transactionalId: string({ about: 'Transactional id.' }),
         producerId: int64({ about: 'Producer id of the transactional id.' }),
-        transactionState: string({ about: 'State by name, as Ongoing or PrepareCommit.' }),
+        transactionState: string({
+          about: 'State of the transaction, such as Ongoing or PrepareCommit.',
+        }),
       },
     ),
   },

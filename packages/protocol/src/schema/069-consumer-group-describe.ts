@@ -23,7 +23,7 @@ const assignment = shape('Assignment', {
   topicPartitions: structs({ about: 'Partitions by topic.' }, topicPartitions),
 })
 
-/** Shows consumer groups of the new protocol with their members (KIP-848). */
+/** Describes KIP-848 consumer groups and their members. */
 export const consumerGroupDescribe: ApiSchema = defineApi({
   key: 69,
   name: 'ConsumerGroupDescribe',
@@ -33,36 +33,39 @@ export const consumerGroupDescribe: ApiSchema = defineApi({
   request: {
     groupIds: array('string', { about: 'Ids of the groups.' }),
     includeAuthorizedOperations: bool({
-      about: 'Whether to tell what the principal may do with each group.',
+      about: "Whether to return the principal's authorized operations on each group.",
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     groups: structs(
-      { about: 'The groups, in the order asked for.' },
+      { about: 'The groups, in request order.' },
       {
         errorCode: int16({ about: 'GROUP_ID_NOT_FOUND when there is no such group of this type.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
           default: null,
         }),
         groupId: string({ about: 'Id of the group.' }),
         groupState: string({ about: 'Empty, Assigning, Reconciling, Stable or Dead.' }),
         groupEpoch: int32({
-          about: 'Raised whenever members, subscriptions or their topics change.',
+          about:
+            'Group epoch, incremented whenever members, subscriptions or subscribed topics change.',
         }),
-        assignmentEpoch: int32({ about: 'Group epoch that the target assignment was made for.' }),
+        assignmentEpoch: int32({
+          about: 'Group epoch for which the target assignment was computed.',
+        }),
         assignorName: string({ about: 'Assignor in use.' }),
         members: structs(
-          { about: 'Its members.' },
+          { about: 'Members of the group.' },
           {
             memberId: string({ about: 'Id of the member.' }),
             instanceId: string({
               about:
-                'Id of a static member, which keeps its place over a restart; null for others.',
+                'Instance id of a static member, which keeps its membership across restarts; null otherwise.',
               nullable: '0+',
               default: null,
             }),
@@ -71,17 +74,17 @@ export const consumerGroupDescribe: ApiSchema = defineApi({
               nullable: '0+',
               default: null,
             }),
-            memberEpoch: int32({ about: 'Epoch the member is at.' }),
-            clientId: string({ about: 'Name the client gave itself.' }),
+            memberEpoch: int32({ about: 'Current epoch of the member.' }),
+            clientId: string({ about: 'Client id of the member.' }),
             clientHost: string({ about: 'Address the client connects from.' }),
-            subscribedTopicNames: array('string', { about: 'Topics it reads.' }),
+            subscribedTopicNames: array('string', { about: 'Subscribed topics.' }),
             subscribedTopicRegex: string({
-              about: 'Regular expression it reads by; null when it does not.',
+              about: 'Regular expression that the member subscribes to; null if there is none.',
               nullable: '0+',
               default: null,
             }),
-            assignment: struct({ about: 'What it owns or is taking over.' }, assignment),
-            targetAssignment: struct({ about: 'What it shall own in the end.' }, assignment),
+            assignment: struct({ about: "The member's current assignment." }, assignment),
+            targetAssignment: struct({ about: "The member's target assignment." }, assignment),
             memberType: int8({
               about: '0 classic, 1 consumer, -1 unknown.',
               since: 1,
@@ -92,7 +95,7 @@ export const consumerGroupDescribe: ApiSchema = defineApi({
         ),
         authorizedOperations: int32({
           about:
-            'Allowed operations as bits by ACL operation code; the lowest int32 when not asked for.',
+            'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
           default: -2147483648,
         }),
       },

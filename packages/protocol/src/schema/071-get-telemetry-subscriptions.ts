@@ -1,7 +1,7 @@
 import { defineApi, array, bool, int16, int32, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A client asks which of its metrics the cluster wants (KIP-714). */
+/** Returns which client metrics the cluster wants a client to push (KIP-714). */
 export const getTelemetrySubscriptions: ApiSchema = defineApi({
   key: 71,
   name: 'GetTelemetrySubscriptions',
@@ -9,25 +9,28 @@ export const getTelemetrySubscriptions: ApiSchema = defineApi({
   flexible: '0+',
   listeners: ['broker'],
   request: {
-    clientInstanceId: uuid({ about: 'Id of the client; zero at first, the broker hands one out.' }),
+    clientInstanceId: uuid({
+      about: 'Client instance id; zero in the first request, so that the broker assigns one.',
+    }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
-    clientInstanceId: uuid({ about: 'Id to use from now on.' }),
-    subscriptionId: int32({ about: 'Version of the subscription, to be told with every push.' }),
+    clientInstanceId: uuid({ about: 'Client instance id to use from now on.' }),
+    subscriptionId: int32({ about: 'Version of the subscription, to be sent with every push.' }),
     acceptedCompressionTypes: array('int8', {
-      about: 'Codecs the broker reads, the dearest first.',
+      about: 'Compression codecs that the broker accepts, in order of preference.',
     }),
-    pushIntervalMs: int32({ about: 'How often to push.' }),
-    telemetryMaxBytes: int32({ about: 'Bytes of one push at most.' }),
+    pushIntervalMs: int32({ about: 'Interval at which the client should push metrics.' }),
+    telemetryMaxBytes: int32({ about: 'Size limit of one push, in bytes.' }),
     deltaTemporality: bool({
-      about: 'Whether counters are pushed as differences instead of sums.',
+      about: 'Whether counters are pushed as deltas instead of cumulative values.',
     }),
     requestedMetrics: array('string', {
-      about: 'Prefixes of the names wanted; an empty text stands for all, an empty list for none.',
+      about:
+        'Requested metric name prefixes; an empty string means all metrics, an empty list none.',
     }),
   },
 })

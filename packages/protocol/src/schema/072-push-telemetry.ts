@@ -11,7 +11,7 @@ export const pushTelemetry: ApiSchema = defineApi({
   request: {
     clientInstanceId: uuid({ about: 'Id of the client.' }),
     subscriptionId: int32({ about: 'Version of the subscription that the metrics follow.' }),
-    terminating: bool({ about: 'Whether this is the last push before the client ends.' }),
+    terminating: bool({ about: 'Whether this is the last push before the client closes.' }),
     compressionType: int8({
       about: 'Codec of the metrics: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.',
     }),
@@ -19,7 +19,7 @@ export const pushTelemetry: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
   },

@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, int64, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A broker tells the controller in which log directories its replicas lie (KIP-858). */
+/** Sent by a broker to report the log directories of its replicas to the controller (KIP-858). */
 export const assignReplicasToDirs: ApiSchema = defineApi({
   key: 73,
   name: 'AssignReplicasToDirs',
@@ -10,17 +10,20 @@ export const assignReplicasToDirs: ApiSchema = defineApi({
   listeners: ['controller'],
   request: {
     brokerId: int32({ about: 'Node id of the broker.' }),
-    brokerEpoch: int64({ about: 'Epoch of this life of the broker.', default: -1 }),
+    brokerEpoch: int64({
+      about: "Broker epoch of the broker's current registration.",
+      default: -1,
+    }),
     directories: structs(
       { about: 'Directories with the replicas in them.' },
       {
         id: uuid({ about: 'Id of the directory.' }),
         topics: structs(
-          { about: 'Topics with replicas there.' },
+          { about: 'Topics with replicas in the directory.' },
           {
             topicId: uuid({ about: 'Id of the topic.' }),
             partitions: structs(
-              { about: 'Partitions with a replica there.' },
+              { about: 'Partitions with a replica in the directory.' },
               {
                 partitionIndex: int32({ about: 'Number of the partition.' }),
               },
@@ -32,22 +35,24 @@ export const assignReplicasToDirs: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'STALE_BROKER_EPOCH when the broker registered anew meanwhile.' }),
+    errorCode: int16({
+      about: 'STALE_BROKER_EPOCH if the broker has registered again in the meantime.',
+    }),
     directories: structs(
-      { about: 'Outcome by directory.' },
+      { about: 'Results by directory.' },
       {
         id: uuid({ about: 'Id of the directory.' }),
         topics: structs(
-          { about: 'Outcome by topic.' },
+          { about: 'Results by topic.' },
           {
             topicId: uuid({ about: 'Id of the topic.' }),
             partitions: structs(
-              { about: 'Outcome by partition.' },
+              { about: 'Results by partition.' },
               {
                 partitionIndex: int32({ about: 'Number of the partition.' }),
-                errorCode: int16({ about: 'Outcome for the partition.' }),
+                errorCode: int16({ about: 'Error code for the partition.' }),
               },
             ),
           },

@@ -9,11 +9,14 @@ export const listConfigResources: ApiSchema = defineApi({
   flexible: '0+',
   listeners: ['broker'],
   request: {
-    resourceTypes: array('int8', { about: 'Codes of the types wanted; empty for all.', since: 1 }),
+    resourceTypes: array('int8', {
+      about: 'Codes of the resource types to list; empty for all.',
+      since: 1,
+    }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
     configResources: structs(

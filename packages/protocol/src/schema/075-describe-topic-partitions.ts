@@ -11,7 +11,7 @@ import {
 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Shows the partitions of topics page by page, with their eligible leaders (KIP-966). */
+/** Describes the partitions of topics with pagination, including eligible leader replicas (KIP-966). */
 export const describeTopicPartitions: ApiSchema = defineApi({
   key: 75,
   name: 'DescribeTopicPartitions',
@@ -20,40 +20,42 @@ export const describeTopicPartitions: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     topics: structs(
-      { about: 'Topics asked about; empty for all.' },
+      { about: 'Topics to describe; empty for all.' },
       {
         name: string({ about: 'Name of the topic.' }),
       },
     ),
     responsePartitionLimit: int32({
-      about: 'Partitions to answer with at most; the broker may send fewer.',
+      about: 'Maximum number of partitions in the response; the broker may return fewer.',
       default: 2000,
     }),
     cursor: struct(
-      { about: 'Where to go on; null at the start.', nullable: '0+', default: null },
+      { about: 'Pagination cursor; null for the first page.', nullable: '0+', default: null },
       {
-        topicName: string({ about: 'Topic to go on with.' }),
-        partitionIndex: int32({ about: 'Partition to go on with.' }),
+        topicName: string({ about: 'Topic at which the page starts.' }),
+        partitionIndex: int32({ about: 'Partition at which the page starts.' }),
       },
     ),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
       ignorable: true,
     }),
     topics: structs(
       { about: 'The topics, by name.' },
       {
-        errorCode: int16({ about: 'UNKNOWN_TOPIC_OR_PARTITION and the like.' }),
+        errorCode: int16({
+          about: 'Error code for the topic, such as UNKNOWN_TOPIC_OR_PARTITION.',
+        }),
         name: string({ about: 'Name of the topic.', nullable: '0+' }),
         topicId: uuid({ about: 'Id of the topic.', ignorable: true }),
         isInternal: bool({
-          about: 'Whether coordinators keep their state in it.',
+          about: 'Whether this is an internal topic that stores coordinator state.',
           ignorable: true,
         }),
         partitions: structs(
-          { about: 'Its partitions, as far as this page reaches.' },
+          { about: "The topic's partitions on this page." },
           {
             errorCode: int16({ about: 'LEADER_NOT_AVAILABLE when the partition has no leader.' }),
             partitionIndex: int32({ about: 'Number of the partition.' }),
@@ -69,33 +71,33 @@ export const describeTopicPartitions: ApiSchema = defineApi({
             isrNodes: array('int32', { about: 'Brokers whose replica is in sync.' }),
             eligibleLeaderReplicas: array('int32', {
               about:
-                'Brokers that may lead though out of sync, since they hold all that is committed.',
+                'Eligible leader replicas (ELR): outside the ISR, but known to have all committed records.',
               nullable: '0+',
               default: null,
             }),
             lastKnownElr: array('int32', {
-              about: 'Brokers that were eligible before they stopped without a clean end.',
+              about: 'Replicas that were in the ELR before an unclean shutdown.',
               nullable: '0+',
               default: null,
             }),
             offlineReplicas: array('int32', {
-              about: 'Brokers whose replica is down.',
+              about: 'Brokers whose replica is offline.',
               ignorable: true,
             }),
           },
         ),
         topicAuthorizedOperations: int32({
           about:
-            'Allowed operations as bits by ACL operation code; the lowest int32 when not asked for.',
+            'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
           default: -2147483648,
         }),
       },
     ),
     nextCursor: struct(
-      { about: 'Where the next page begins; null after the last.', nullable: '0+', default: null },
+      { about: 'Cursor for the next page; null on the last page.', nullable: '0+', default: null },
       {
-        topicName: string({ about: 'Topic to go on with.' }),
-        partitionIndex: int32({ about: 'Partition to go on with.' }),
+        topicName: string({ about: 'Topic at which the page starts.' }),
+        partitionIndex: int32({ about: 'Partition at which the page starts.' }),
       },
     ),
   },

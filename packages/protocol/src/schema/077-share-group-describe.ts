@@ -22,7 +22,7 @@ const assignment = shape('Assignment', {
   topicPartitions: structs({ about: 'Partitions by topic.' }, topicPartitions),
 })
 
-/** Shows share groups with their members (KIP-932). */
+/** Describes share groups and their members (KIP-932). */
 export const shareGroupDescribe: ApiSchema = defineApi({
   key: 77,
   name: 'ShareGroupDescribe',
@@ -32,31 +32,34 @@ export const shareGroupDescribe: ApiSchema = defineApi({
   request: {
     groupIds: array('string', { about: 'Ids of the groups.' }),
     includeAuthorizedOperations: bool({
-      about: 'Whether to tell what the principal may do with each group.',
+      about: "Whether to return the principal's authorized operations on each group.",
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     groups: structs(
-      { about: 'The groups, in the order asked for.' },
+      { about: 'The groups, in request order.' },
       {
         errorCode: int16({ about: 'GROUP_ID_NOT_FOUND when there is no such group of this type.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
           default: null,
         }),
         groupId: string({ about: 'Id of the group.' }),
         groupState: string({ about: 'Empty, Stable or Dead.' }),
         groupEpoch: int32({
-          about: 'Raised whenever members, subscriptions or their topics change.',
+          about:
+            'Group epoch, incremented whenever members, subscriptions or subscribed topics change.',
         }),
-        assignmentEpoch: int32({ about: 'Group epoch that the target assignment was made for.' }),
+        assignmentEpoch: int32({
+          about: 'Group epoch for which the target assignment was computed.',
+        }),
         assignorName: string({ about: 'Assignor in use.' }),
         members: structs(
-          { about: 'Its members.' },
+          { about: 'Members of the group.' },
           {
             memberId: string({ about: 'Id of the member.' }),
             rackId: string({
@@ -64,16 +67,16 @@ export const shareGroupDescribe: ApiSchema = defineApi({
               nullable: '0+',
               default: null,
             }),
-            memberEpoch: int32({ about: 'Epoch the member is at.' }),
-            clientId: string({ about: 'Name the client gave itself.' }),
+            memberEpoch: int32({ about: 'Current epoch of the member.' }),
+            clientId: string({ about: 'Client id of the member.' }),
             clientHost: string({ about: 'Address the client connects from.' }),
-            subscribedTopicNames: array('string', { about: 'Topics it reads.' }),
-            assignment: struct({ about: 'What it may read.' }, assignment),
+            subscribedTopicNames: array('string', { about: 'Subscribed topics.' }),
+            assignment: struct({ about: "The member's current assignment." }, assignment),
           },
         ),
         authorizedOperations: int32({
           about:
-            'Allowed operations as bits by ACL operation code; the lowest int32 when not asked for.',
+            'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
           default: -2147483648,
         }),
       },

@@ -14,10 +14,7 @@ import {
 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/**
- * Acquires records of a share group for a while, and acknowledges earlier ones on the way
- * (KIP-932).
- */
+/** Acquires records for a share group member for a limited time, and can also acknowledge earlier records (KIP-932). */
 export const shareFetch: ApiSchema = defineApi({
   key: 78,
   name: 'ShareFetch',
@@ -27,27 +24,32 @@ export const shareFetch: ApiSchema = defineApi({
   request: {
     groupId: string({ about: 'Id of the group.', nullable: '0+', default: null }),
     memberId: string({ about: 'Id of the member.', nullable: '0+' }),
-    shareSessionEpoch: int32({ about: 'Step of the share session; 0 starts one, -1 ends it.' }),
-    maxWaitMs: int32({
-      about: 'How long the answer may be held back while less than minBytes is there.',
+    shareSessionEpoch: int32({
+      about: 'Epoch of the share session; 0 opens a session, -1 closes it.',
     }),
-    minBytes: int32({ about: 'Bytes to gather before answering.' }),
-    maxBytes: int32({ about: 'Bytes to answer with at most.', default: 2147483647 }),
-    maxRecords: int32({ about: 'Records to acquire at most; whole batches may go above.' }),
+    maxWaitMs: int32({
+      about: 'How long the broker may delay the response while fewer than minBytes are available.',
+    }),
+    minBytes: int32({ about: 'Bytes to accumulate before responding.' }),
+    maxBytes: int32({ about: 'Size limit of the response.', default: 2147483647 }),
+    maxRecords: int32({
+      about: 'Maximum number of records to acquire; may be exceeded to complete a batch.',
+    }),
     batchSize: int32({
-      about: 'Records that belong together in one acquired batch, as far as possible.',
+      about: 'Preferred number of records in one acquired batch.',
     }),
     shareAcquireMode: int8({
-      about: '0 whole batches, 1 no more records than asked for (KIP-1206).',
+      about: '0 acquires whole batches, 1 strictly limits the number of records (KIP-1206).',
       since: 2,
       ignorable: true,
     }),
     isRenewAck: bool({
-      about: 'Whether acknowledgements renew locks: then nothing is fetched (KIP-1222).',
+      about:
+        'Whether the acknowledgements renew acquisition locks, in which case nothing is fetched (KIP-1222).',
       since: 2,
     }),
     topics: structs(
-      { about: 'What to fetch; in a session only what changed.' },
+      { about: 'Topics to fetch; within a session, only those that changed.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
@@ -55,16 +57,17 @@ export const shareFetch: ApiSchema = defineApi({
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             partitionMaxBytes: int32({
-              about: 'Bytes to answer with for this partition at most.',
+              about: 'Size limit for this partition in the response.',
               until: 0,
             }),
             acknowledgementBatches: structs(
-              { about: 'What became of records acquired before.' },
+              { about: 'Acknowledgements for previously acquired records.' },
               {
-                firstOffset: int64({ about: 'First record of the run.' }),
-                lastOffset: int64({ about: 'Last record of the run.' }),
+                firstOffset: int64({ about: 'First offset of the range.' }),
+                lastOffset: int64({ about: 'Last offset of the range (inclusive).' }),
                 acknowledgeTypes: array('int8', {
-                  about: 'One for all or one each: 0 gap, 1 accept, 2 release, 3 reject, 4 renew.',
+                  about:
+                    'One type for the whole range or one per offset: 0 gap, 1 accept, 2 release, 3 reject, 4 renew.',
                 }),
               },
             ),
@@ -73,63 +76,64 @@ export const shareFetch: ApiSchema = defineApi({
       },
     ),
     forgottenTopicsData: structs(
-      { about: 'What to drop from the session.', item: 'ForgottenTopic' },
+      { about: 'Partitions to remove from the session, by topic.', item: 'ForgottenTopic' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
-        partitions: array('int32', { about: 'Partitions to drop.' }),
+        partitions: array('int32', { about: 'Partitions to remove from the session.' }),
       },
     ),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'What is wrong with the session or with the request as a whole.' }),
+    errorCode: int16({ about: 'Error code for the session or the whole request.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
       default: null,
     }),
     acquisitionLockTimeoutMs: int32({
-      about: 'How long acquired records are kept for this member.',
+      about: 'How long acquired records stay locked for this member.',
     }),
     responses: structs(
-      { about: 'What was read, by topic.', item: 'Topic' },
+      { about: 'Fetched data by topic.', item: 'Topic' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'What was read, by partition.' },
+          { about: 'Fetched data by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome of the fetch.' }),
+            errorCode: int16({ about: 'Error code of the fetch.' }),
             errorMessage: string({
-              about: 'What went wrong with the fetch.',
+              about: 'Error message of the fetch.',
               nullable: '0+',
               default: null,
             }),
-            acknowledgeErrorCode: int16({ about: 'Outcome of the acknowledgements.' }),
+            acknowledgeErrorCode: int16({ about: 'Error code of the acknowledgements.' }),
             acknowledgeErrorMessage: string({
-              about: 'What went wrong with the acknowledgements.',
+              about: 'Error message of the acknowledgements.',
               nullable: '0+',
               default: null,
             }),
             currentLeader: struct(
-              { about: 'Leader to turn to when this node is not it.' },
+              { about: 'The current leader, if this node is not the leader.' },
               {
                 leaderId: int32({ about: 'Node id of the leader; -1 when unknown.' }),
-                leaderEpoch: int32({ about: 'Its leader epoch; -1 when unknown.' }),
+                leaderEpoch: int32({ about: 'Epoch of the current leader; -1 when unknown.' }),
               },
             ),
             records: records({
-              about: "Whole batches; only the acquired records in them are this member's.",
+              about:
+                'Complete record batches; the member may process only the acquired records in them.',
             }),
             acquiredRecords: structs(
-              { about: 'Records that this member now holds.' },
+              { about: 'Offset ranges that this member has acquired.' },
               {
-                firstOffset: int64({ about: 'First record of the run.' }),
-                lastOffset: int64({ about: 'Last record of the run.' }),
+                firstOffset: int64({ about: 'First offset of the range.' }),
+                lastOffset: int64({ about: 'Last offset of the range (inclusive).' }),
                 deliveryCount: int16({
-                  about: 'How often the records have been handed out, this time included.',
+                  about: 'Number of times the records have been delivered, including this time.',
                 }),
               },
             ),
@@ -138,9 +142,9 @@ export const shareFetch: ApiSchema = defineApi({
       },
     ),
     nodeEndpoints: structs(
-      { about: 'Where the leaders named above can be reached.' },
+      { about: 'Endpoints of the leaders named in this response.' },
       {
-        nodeId: int32({ about: 'Node id of a leader named above.' }),
+        nodeId: int32({ about: 'Node id of the leader.' }),
         host: string({ about: 'Host to connect to.' }),
         port: int32({ about: 'Port to connect to.' }),
         rack: string({

@@ -12,7 +12,7 @@ import {
 } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Tells what became of acquired records of a share group (KIP-932). */
+/** Acknowledges records that a share group member has acquired (KIP-932). */
 export const shareAcknowledge: ApiSchema = defineApi({
   key: 79,
   name: 'ShareAcknowledge',
@@ -22,7 +22,7 @@ export const shareAcknowledge: ApiSchema = defineApi({
   request: {
     groupId: string({ about: 'Id of the group.', nullable: '0+', default: null }),
     memberId: string({ about: 'Id of the member.', nullable: '0+' }),
-    shareSessionEpoch: int32({ about: 'Step of the share session; -1 ends it.' }),
+    shareSessionEpoch: int32({ about: 'Epoch of the share session; -1 closes it.' }),
     isRenewAck: bool({ about: 'Whether acknowledgements renew locks (KIP-1222).', since: 2 }),
     topics: structs(
       { about: 'Records to acknowledge, by topic.' },
@@ -33,12 +33,13 @@ export const shareAcknowledge: ApiSchema = defineApi({
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
             acknowledgementBatches: structs(
-              { about: 'What became of the records.' },
+              { about: 'Acknowledgements by offset range.' },
               {
-                firstOffset: int64({ about: 'First record of the run.' }),
-                lastOffset: int64({ about: 'Last record of the run.' }),
+                firstOffset: int64({ about: 'First offset of the range.' }),
+                lastOffset: int64({ about: 'Last offset of the range (inclusive).' }),
                 acknowledgeTypes: array('int8', {
-                  about: 'One for all or one each: 0 gap, 1 accept, 2 release, 3 reject, 4 renew.',
+                  about:
+                    'One type for the whole range or one per offset: 0 gap, 1 accept, 2 release, 3 reject, 4 renew.',
                 }),
               },
             ),
@@ -49,38 +50,38 @@ export const shareAcknowledge: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'What is wrong with the session or with the request as a whole.' }),
+    errorCode: int16({ about: 'Error code for the session or the whole request.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
       default: null,
     }),
     acquisitionLockTimeoutMs: int32({
-      about: 'How long records whose lock was renewed are kept for this member.',
+      about: 'How long records with a renewed lock stay locked for this member.',
       since: 2,
       ignorable: true,
     }),
     responses: structs(
-      { about: 'Outcome by topic.', item: 'Topic' },
+      { about: 'Results by topic.', item: 'Topic' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
               default: null,
             }),
             currentLeader: struct(
-              { about: 'Leader to turn to when this node is not it.' },
+              { about: 'The current leader, if this node is not the leader.' },
               {
                 leaderId: int32({ about: 'Node id of the leader; -1 when unknown.' }),
-                leaderEpoch: int32({ about: 'Its leader epoch; -1 when unknown.' }),
+                leaderEpoch: int32({ about: 'Epoch of the current leader; -1 when unknown.' }),
               },
             ),
           },
@@ -88,9 +89,9 @@ export const shareAcknowledge: ApiSchema = defineApi({
       },
     ),
     nodeEndpoints: structs(
-      { about: 'Where the leaders named above can be reached.' },
+      { about: 'Endpoints of the leaders named in this response.' },
       {
-        nodeId: int32({ about: 'Node id of a leader named above.' }),
+        nodeId: int32({ about: 'Node id of the leader.' }),
         host: string({ about: 'Host to connect to.' }),
         port: int32({ about: 'Port to connect to.' }),
         rack: string({

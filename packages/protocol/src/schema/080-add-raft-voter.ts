@@ -10,14 +10,14 @@ export const addRaftVoter: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     clusterId: string({
-      about: 'Cluster that is meant, to be refused by any other; null when not checked.',
+      about: 'Expected cluster id; other clusters reject the request. Null skips the check.',
       nullable: '0+',
     }),
     timeoutMs: int32({ about: 'How long to wait for the change.' }),
     voterId: int32({ about: 'Node id of the controller.' }),
-    voterDirectoryId: uuid({ about: 'Directory of its metadata log.' }),
+    voterDirectoryId: uuid({ about: "Directory id of the voter's metadata log." }),
     listeners: structs(
-      { about: 'Where it can be reached.' },
+      { about: 'Listeners of the node.' },
       {
         name: string({ about: 'Name of the listener.' }),
         host: string({ about: 'Host to connect to.' }),
@@ -25,18 +25,18 @@ export const addRaftVoter: ApiSchema = defineApi({
       },
     ),
     ackWhenCommitted: bool({
-      about: 'Whether to answer only once the change is committed (KIP-1186).',
+      about: 'Whether to respond only after the change is committed (KIP-1186).',
       since: 1,
       default: true,
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
       ignorable: true,
     }),

@@ -10,19 +10,19 @@ export const removeRaftVoter: ApiSchema = defineApi({
   listeners: ['broker', 'controller'],
   request: {
     clusterId: string({
-      about: 'Cluster that is meant, to be refused by any other; null when not checked.',
+      about: 'Expected cluster id; other clusters reject the request. Null skips the check.',
       nullable: '0+',
     }),
     voterId: int32({ about: 'Node id of the controller.' }),
-    voterDirectoryId: uuid({ about: 'Directory of its metadata log.' }),
+    voterDirectoryId: uuid({ about: "Directory id of the voter's metadata log." }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
       ignorable: true,
     }),

@@ -1,10 +1,7 @@
 import { defineApi, int16, int32, string, struct, structs, uint16, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/**
- * A voter tells the leader of the metadata quorum its addresses and the kraft.version it can run
- * (KIP-853).
- */
+/** Sent by a voter to report its endpoints and supported kraft.version range to the KRaft leader (KIP-853). */
 export const updateRaftVoter: ApiSchema = defineApi({
   key: 82,
   name: 'UpdateRaftVoter',
@@ -13,14 +10,14 @@ export const updateRaftVoter: ApiSchema = defineApi({
   listeners: ['controller'],
   request: {
     clusterId: string({
-      about: 'Cluster that is meant, to be refused by any other; null when not checked.',
+      about: 'Expected cluster id; other clusters reject the request. Null skips the check.',
       nullable: '0+',
     }),
     currentLeaderEpoch: int32({ about: 'Leader epoch the voter knows.' }),
     voterId: int32({ about: 'Node id of the voter.' }),
-    voterDirectoryId: uuid({ about: 'Directory of its metadata log.' }),
+    voterDirectoryId: uuid({ about: "Directory id of the voter's metadata log." }),
     listeners: structs(
-      { about: 'Where it can be reached.' },
+      { about: 'Listeners of the node.' },
       {
         name: string({ about: 'Name of the listener.' }),
         host: string({ about: 'Host to connect to.' }),
@@ -28,25 +25,25 @@ export const updateRaftVoter: ApiSchema = defineApi({
       },
     ),
     kRaftVersionFeature: struct(
-      { about: 'Range of kraft.version it can run.' },
+      { about: 'Range of kraft.version that the voter supports.' },
       {
-        minSupportedVersion: int16({ about: 'Lowest level it can run.' }),
-        maxSupportedVersion: int16({ about: 'Highest level it can run.' }),
+        minSupportedVersion: int16({ about: 'Lowest supported level.' }),
+        maxSupportedVersion: int16({ about: 'Highest supported level.' }),
       },
     ),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     errorCode: int16({ about: 'NONE when the request succeeded.' }),
     currentLeader: struct(
-      { about: 'Leader to turn to.', tag: 0 },
+      { about: 'The current leader of the quorum.', tag: 0 },
       {
-        leaderId: int32({ about: 'Its node id; -1 when unknown.', default: -1 }),
-        leaderEpoch: int32({ about: 'Its epoch; -1 when unknown.', default: -1 }),
-        host: string({ about: 'Its host.' }),
-        port: int32({ about: 'Its port.' }),
+        leaderId: int32({ about: 'Node id of the leader; -1 when unknown.', default: -1 }),
+        leaderEpoch: int32({ about: 'Epoch of the leader; -1 when unknown.', default: -1 }),
+        host: string({ about: 'Host of the leader.' }),
+        port: int32({ about: 'Port of the leader.' }),
       },
     ),
   },

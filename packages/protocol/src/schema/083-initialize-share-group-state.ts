@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, int64, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A group coordinator has the share coordinator begin the state of share partitions (KIP-932). */
+/** Sent by a group coordinator to the share coordinator to initialize the state of share partitions (KIP-932). */
 export const initializeShareGroupState: ApiSchema = defineApi({
   key: 83,
   name: 'InitializeShareGroupState',
@@ -11,16 +11,16 @@ export const initializeShareGroupState: ApiSchema = defineApi({
   request: {
     groupId: string({ about: 'Id of the group.' }),
     topics: structs(
-      { about: 'Partitions to begin.' },
+      { about: 'Partitions to initialize.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Partitions to begin.' },
+          { about: 'Partitions to initialize.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
             stateEpoch: int32({ about: "Epoch of the group's state for the partition." }),
             startOffset: int64({
-              about: "First offset to hand out; -1 leaves it to the group's setting.",
+              about: "First offset to deliver; -1 uses the group's offset reset setting.",
             }),
           },
         ),
@@ -29,16 +29,16 @@ export const initializeShareGroupState: ApiSchema = defineApi({
   },
   response: {
     results: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
               default: null,
             }),

@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, int64, int8, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A leader reads the state of share partitions from the share coordinator (KIP-932). */
+/** Sent by a partition leader to read the state of share partitions from the share coordinator (KIP-932). */
 export const readShareGroupState: ApiSchema = defineApi({
   key: 84,
   name: 'ReadShareGroupState',
@@ -28,28 +28,31 @@ export const readShareGroupState: ApiSchema = defineApi({
   },
   response: {
     results: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
               default: null,
             }),
             stateEpoch: int32({ about: "Epoch of the group's state for the partition." }),
-            startOffset: int64({ about: 'First offset that is not done with; -1 when unknown.' }),
+            startOffset: int64({
+              about:
+                'Start offset of the share partition, below which delivery is complete; -1 when unknown.',
+            }),
             stateBatches: structs(
-              { about: 'Runs of records in one state.' },
+              { about: 'Offset ranges whose records share one delivery state.' },
               {
-                firstOffset: int64({ about: 'First record of the run.' }),
-                lastOffset: int64({ about: 'Last record of the run.' }),
+                firstOffset: int64({ about: 'First offset of the range.' }),
+                lastOffset: int64({ about: 'Last offset of the range (inclusive).' }),
                 deliveryState: int8({ about: '0 available, 2 acknowledged, 4 archived.' }),
-                deliveryCount: int16({ about: 'How often the records have been handed out.' }),
+                deliveryCount: int16({ about: 'Number of times the records have been delivered.' }),
               },
             ),
           },

@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, int64, int8, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A leader has the share coordinator keep the state of share partitions (KIP-932). */
+/** Sent by a partition leader to persist the state of share partitions at the share coordinator (KIP-932). */
 export const writeShareGroupState: ApiSchema = defineApi({
   key: 85,
   name: 'WriteShareGroupState',
@@ -11,11 +11,11 @@ export const writeShareGroupState: ApiSchema = defineApi({
   request: {
     groupId: string({ about: 'Id of the group.' }),
     topics: structs(
-      { about: 'State to keep.' },
+      { about: 'State to write, by topic.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'State to keep, by partition.' },
+          { about: 'State to write, by partition.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
             stateEpoch: int32({ about: "Epoch of the group's state for the partition." }),
@@ -25,18 +25,18 @@ export const writeShareGroupState: ApiSchema = defineApi({
             startOffset: int64({ about: 'First offset in flight; -1 when unchanged.' }),
             deliveryCompleteCount: int32({
               about:
-                'How many records at or above the start offset are done with; -1 when unknown (KIP-1226).',
+                'Number of records at or above the start offset whose delivery is complete; -1 when unknown (KIP-1226).',
               since: 1,
               default: -1,
               ignorable: true,
             }),
             stateBatches: structs(
-              { about: 'States that changed.' },
+              { about: 'Offset ranges whose delivery state changed.' },
               {
-                firstOffset: int64({ about: 'First record of the run.' }),
-                lastOffset: int64({ about: 'Last record of the run.' }),
+                firstOffset: int64({ about: 'First offset of the range.' }),
+                lastOffset: int64({ about: 'Last offset of the range (inclusive).' }),
                 deliveryState: int8({ about: '0 available, 2 acknowledged, 4 archived.' }),
-                deliveryCount: int16({ about: 'How often the records have been handed out.' }),
+                deliveryCount: int16({ about: 'Number of times the records have been delivered.' }),
               },
             ),
           },
@@ -46,16 +46,16 @@ export const writeShareGroupState: ApiSchema = defineApi({
   },
   response: {
     results: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
               default: null,
             }),

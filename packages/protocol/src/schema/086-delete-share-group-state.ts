@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** A group coordinator has the share coordinator forget share partitions (KIP-932). */
+/** Sent by a group coordinator to the share coordinator to delete the state of share partitions (KIP-932). */
 export const deleteShareGroupState: ApiSchema = defineApi({
   key: 86,
   name: 'DeleteShareGroupState',
@@ -11,11 +11,11 @@ export const deleteShareGroupState: ApiSchema = defineApi({
   request: {
     groupId: string({ about: 'Id of the group.' }),
     topics: structs(
-      { about: 'Partitions to forget.' },
+      { about: 'Partitions whose state to delete.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Partitions to forget.' },
+          { about: 'Partitions whose state to delete.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
           },
@@ -25,16 +25,16 @@ export const deleteShareGroupState: ApiSchema = defineApi({
   },
   response: {
     results: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
               default: null,
             }),

@@ -28,27 +28,30 @@ export const readShareGroupStateSummary: ApiSchema = defineApi({
   },
   response: {
     results: structs(
-      { about: 'Outcome by topic.' },
+      { about: 'Results by topic.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
               default: null,
             }),
             stateEpoch: int32({ about: "Epoch of the group's state for the partition." }),
             leaderEpoch: int32({
-              about: 'Leader epoch of the share partition; -1 when none wrote yet.',
+              about: 'Leader epoch of the share partition; -1 if no leader has written state yet.',
             }),
-            startOffset: int64({ about: 'First offset that is not done with; -1 when unknown.' }),
+            startOffset: int64({
+              about:
+                'Start offset of the share partition, below which delivery is complete; -1 when unknown.',
+            }),
             deliveryCompleteCount: int32({
               about:
-                'How many records at or above the start offset are done with; -1 when unknown (KIP-1226).',
+                'Number of records at or above the start offset whose delivery is complete; -1 when unknown (KIP-1226).',
               since: 1,
               default: -1,
               ignorable: true,

@@ -20,9 +20,13 @@ const keyValue = shape('KeyValue', {
 
 const topicInfo = shape('TopicInfo', {
   name: string({ about: 'Name of the topic.' }),
-  partitions: int32({ about: 'How many partitions it needs; 0 when it follows from others.' }),
-  replicationFactor: int16({ about: "How many replicas it needs; 0 for the cluster's default." }),
-  topicConfigs: structs({ about: 'Configuration it needs.' }, keyValue),
+  partitions: int32({
+    about: 'Number of partitions of the topic; 0 if it is derived from other topics.',
+  }),
+  replicationFactor: int16({
+    about: "Replication factor of the topic; 0 for the cluster's default.",
+  }),
+  topicConfigs: structs({ about: 'Configuration of the topic.' }, keyValue),
 })
 
 const endpoint = shape('Endpoint', {
@@ -31,23 +35,23 @@ const endpoint = shape('Endpoint', {
 })
 
 const taskOffset = shape('TaskOffset', {
-  subtopologyId: string({ about: 'Id of the part of the topology.' }),
+  subtopologyId: string({ about: 'Id of the subtopology.' }),
   partition: int32({ about: 'Number of the partition.' }),
   offset: int64({ about: 'Offset in the changelog.' }),
 })
 
 const taskIds = shape('TaskIds', {
-  subtopologyId: string({ about: 'Id of the part of the topology.' }),
-  partitions: array('int32', { about: 'Tasks of the part, numbered by partition.' }),
+  subtopologyId: string({ about: 'Id of the subtopology.' }),
+  partitions: array('int32', { about: 'Tasks of the subtopology, identified by partition.' }),
 })
 
 const assignment = shape('Assignment', {
-  activeTasks: structs({ about: 'Tasks it runs.' }, taskIds),
-  standbyTasks: structs({ about: 'Tasks whose state it copies.' }, taskIds),
-  warmupTasks: structs({ about: 'Tasks it prepares for.' }, taskIds),
+  activeTasks: structs({ about: 'Active tasks.' }, taskIds),
+  standbyTasks: structs({ about: 'Standby tasks.' }, taskIds),
+  warmupTasks: structs({ about: 'Warm-up tasks.' }, taskIds),
 })
 
-/** Shows groups of Kafka Streams applications with their topology and members (KIP-1071). */
+/** Describes Kafka Streams groups, including their topology and members (KIP-1071). */
 export const streamsGroupDescribe: ApiSchema = defineApi({
   key: 89,
   name: 'StreamsGroupDescribe',
@@ -57,28 +61,31 @@ export const streamsGroupDescribe: ApiSchema = defineApi({
   request: {
     groupIds: array('string', { about: 'Ids of the groups.' }),
     includeAuthorizedOperations: bool({
-      about: 'Whether to tell what the principal may do with each group.',
+      about: "Whether to return the principal's authorized operations on each group.",
     }),
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     groups: structs(
-      { about: 'The groups, in the order asked for.' },
+      { about: 'The groups, in request order.' },
       {
         errorCode: int16({ about: 'GROUP_ID_NOT_FOUND when there is no such group of this type.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
           default: null,
         }),
         groupId: string({ about: 'Id of the group.' }),
         groupState: string({ about: 'Empty, NotReady, Assigning, Reconciling, Stable or Dead.' }),
         groupEpoch: int32({
-          about: 'Raised whenever members, subscriptions or their topics change.',
+          about:
+            'Group epoch, incremented whenever members, subscriptions or subscribed topics change.',
         }),
-        assignmentEpoch: int32({ about: 'Group epoch that the target assignment was made for.' }),
+        assignmentEpoch: int32({
+          about: 'Group epoch for which the target assignment was computed.',
+        }),
         topology: struct(
           {
             about: 'The topology in use; null when none was given.',
@@ -89,20 +96,22 @@ export const streamsGroupDescribe: ApiSchema = defineApi({
             epoch: int32({ about: 'Version of the topology.' }),
             subtopologies: structs(
               {
-                about: 'Its parts; null when they could not be worked out.',
+                about: 'The subtopologies; null if they could not be resolved.',
                 nullable: '0+',
                 default: null,
               },
               {
-                subtopologyId: string({ about: 'Id of the part of the topology.' }),
-                sourceTopics: array('string', { about: 'Topics it reads.' }),
-                repartitionSinkTopics: array('string', { about: 'Repartition topics it writes.' }),
+                subtopologyId: string({ about: 'Id of the subtopology.' }),
+                sourceTopics: array('string', { about: 'Subscribed topics.' }),
+                repartitionSinkTopics: array('string', {
+                  about: 'Repartition topics that the subtopology writes to.',
+                }),
                 stateChangelogTopics: structs(
-                  { about: 'Topics that back up its state.' },
+                  { about: "Changelog topics of the subtopology's state stores." },
                   topicInfo,
                 ),
                 repartitionSourceTopics: structs(
-                  { about: 'Repartition topics it reads.' },
+                  { about: 'Repartition topics that the subtopology reads from.' },
                   topicInfo,
                 ),
               },
@@ -110,13 +119,13 @@ export const streamsGroupDescribe: ApiSchema = defineApi({
           },
         ),
         members: structs(
-          { about: 'Its members.' },
+          { about: 'Members of the group.' },
           {
             memberId: string({ about: 'Id of the member.' }),
-            memberEpoch: int32({ about: 'Epoch the member is at.' }),
+            memberEpoch: int32({ about: 'Current epoch of the member.' }),
             instanceId: string({
               about:
-                'Id of a static member, which keeps its place over a restart; null for others.',
+                'Instance id of a static member, which keeps its membership across restarts; null otherwise.',
               nullable: '0+',
               default: null,
             }),
@@ -125,29 +134,38 @@ export const streamsGroupDescribe: ApiSchema = defineApi({
               nullable: '0+',
               default: null,
             }),
-            clientId: string({ about: 'Name the client gave itself.' }),
+            clientId: string({ about: 'Client id of the member.' }),
             clientHost: string({ about: 'Address the client connects from.' }),
             topologyEpoch: int32({ about: 'Version of the topology that the member runs.' }),
             processId: string({ about: 'Id of the application instance.' }),
             userEndpoint: struct(
               {
-                about: 'Where its state can be queried; null when nowhere.',
+                about: 'Endpoint for interactive queries; null if there is none.',
                 nullable: '0+',
                 default: null,
               },
               endpoint,
             ),
-            clientTags: structs({ about: 'Tags for placing standby tasks apart.' }, keyValue),
-            taskOffsets: structs({ about: 'How far the state of its tasks has got.' }, taskOffset),
-            taskEndOffsets: structs({ about: 'Ends of the changelogs of its tasks.' }, taskOffset),
-            assignment: struct({ about: 'What it runs or is taking over.' }, assignment),
-            targetAssignment: struct({ about: 'What it shall run in the end.' }, assignment),
-            isClassic: bool({ about: 'Whether it still uses the classic protocol.' }),
+            clientTags: structs(
+              { about: 'Tags for rack-aware placement of standby tasks.' },
+              keyValue,
+            ),
+            taskOffsets: structs(
+              { about: "Current changelog offsets of the member's tasks." },
+              taskOffset,
+            ),
+            taskEndOffsets: structs(
+              { about: "Changelog end offsets of the member's tasks." },
+              taskOffset,
+            ),
+            assignment: struct({ about: "The member's current assignment." }, assignment),
+            targetAssignment: struct({ about: "The member's target assignment." }, assignment),
+            isClassic: bool({ about: 'Whether the member uses the classic protocol.' }),
           },
         ),
         authorizedOperations: int32({
           about:
-            'Allowed operations as bits by ACL operation code; the lowest int32 when not asked for.',
+            'Authorized operations as a bit field indexed by ACL operation code; the minimum int32 if not requested.',
           default: -2147483648,
         }),
       },

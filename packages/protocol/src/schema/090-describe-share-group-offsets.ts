@@ -1,7 +1,7 @@
 import { defineApi, array, int16, int32, int64, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Shows where share groups begin to read (KIP-932). */
+/** Returns the start offsets of share groups (KIP-932). */
 export const describeShareGroupOffsets: ApiSchema = defineApi({
   key: 90,
   name: 'DescribeShareGroupOffsets',
@@ -10,14 +10,14 @@ export const describeShareGroupOffsets: ApiSchema = defineApi({
   listeners: ['broker'],
   request: {
     groups: structs(
-      { about: 'Groups asked about.' },
+      { about: 'Groups to look up.' },
       {
         groupId: string({ about: 'Id of the group.' }),
         topics: structs(
-          { about: 'Partitions asked about; null for all.', nullable: '0+' },
+          { about: 'Partitions to describe; null for all.', nullable: '0+' },
           {
             topicName: string({ about: 'Name of the topic.' }),
-            partitions: array('int32', { about: 'Partitions asked about.' }),
+            partitions: array('int32', { about: 'Partitions to look up.' }),
           },
         ),
       },
@@ -25,7 +25,7 @@ export const describeShareGroupOffsets: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
     groups: structs(
       { about: 'Offsets by group.' },
@@ -41,20 +41,20 @@ export const describeShareGroupOffsets: ApiSchema = defineApi({
               {
                 partitionIndex: int32({ about: 'Number of the partition.' }),
                 startOffset: int64({
-                  about: 'First offset that is not done with; -1 when none is known.',
+                  about:
+                    'Start offset of the share partition, below which delivery is complete; -1 when unknown.',
                 }),
                 leaderEpoch: int32({ about: 'Leader epoch of the share partition.' }),
                 lag: int64({
                   about:
-                    'How many records are still to be handed out or acknowledged; -1 when unknown (KIP-1226).',
+                    'Number of records not yet delivered or acknowledged; -1 when unknown (KIP-1226).',
                   since: 1,
                   default: -1,
                   ignorable: true,
                 }),
-                errorCode: int16({ about: 'Outcome for the partition.' }),
+                errorCode: int16({ about: 'Error code for the partition.' }),
                 errorMessage: string({
-                  about:
-                    'What went wrong, in words; null when nothing did or there is no more to say.',
+                  about: 'Description of the error; null if there is no error or no description.',
                   nullable: '0+',
                   default: null,
                 }),
@@ -62,9 +62,9 @@ export const describeShareGroupOffsets: ApiSchema = defineApi({
             ),
           },
         ),
-        errorCode: int16({ about: 'Outcome for the group as a whole.' }),
+        errorCode: int16({ about: 'Error code for the whole group.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
           default: null,
         }),

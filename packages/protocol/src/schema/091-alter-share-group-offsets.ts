@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, int64, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Moves where an empty share group begins to read (KIP-932). */
+/** Sets the start offsets of an empty share group (KIP-932). */
 export const alterShareGroupOffsets: ApiSchema = defineApi({
   key: 91,
   name: 'AlterShareGroupOffsets',
@@ -11,14 +11,14 @@ export const alterShareGroupOffsets: ApiSchema = defineApi({
   request: {
     groupId: string({ about: 'Id of the group.' }),
     topics: structs(
-      { about: 'Partitions to move.' },
+      { about: 'Partitions whose start offset to set.' },
       {
         topicName: string({ about: 'Name of the topic.' }),
         partitions: structs(
-          { about: 'Partitions to move.' },
+          { about: 'Partitions whose start offset to set.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            startOffset: int64({ about: 'First offset to hand out.' }),
+            startOffset: int64({ about: 'The new start offset.' }),
           },
         ),
       },
@@ -26,26 +26,26 @@ export const alterShareGroupOffsets: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'NON_EMPTY_GROUP while it has members.' }),
+    errorCode: int16({ about: 'NON_EMPTY_GROUP if the group has members.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
       default: null,
     }),
     responses: structs(
-      { about: 'Outcome by topic.', item: 'Topic' },
+      { about: 'Results by topic.', item: 'Topic' },
       {
         topicName: string({ about: 'Name of the topic.' }),
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: structs(
-          { about: 'Outcome by partition.' },
+          { about: 'Results by partition.' },
           {
             partitionIndex: int32({ about: 'Number of the partition.' }),
-            errorCode: int16({ about: 'Outcome for the partition.' }),
+            errorCode: int16({ about: 'Error code for the partition.' }),
             errorMessage: string({
-              about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+              about: 'Description of the error; null if there is no error or no description.',
               nullable: '0+',
               default: null,
             }),

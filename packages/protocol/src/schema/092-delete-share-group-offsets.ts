@@ -1,7 +1,7 @@
 import { defineApi, int16, int32, string, structs, uuid } from '../dsl/index.ts'
 import type { ApiSchema } from '../dsl/index.ts'
 
-/** Forgets where an empty share group reads in topics (KIP-932). */
+/** Deletes an empty share group's offsets for the given topics (KIP-932). */
 export const deleteShareGroupOffsets: ApiSchema = defineApi({
   key: 92,
   name: 'DeleteShareGroupOffsets',
@@ -11,7 +11,7 @@ export const deleteShareGroupOffsets: ApiSchema = defineApi({
   request: {
     groupId: string({ about: 'Id of the group.' }),
     topics: structs(
-      { about: 'Topics to forget.' },
+      { about: 'Topics whose offsets to delete.' },
       {
         topicName: string({ about: 'Name of the topic.' }),
       },
@@ -19,22 +19,22 @@ export const deleteShareGroupOffsets: ApiSchema = defineApi({
   },
   response: {
     throttleTimeMs: int32({
-      about: 'How long the client should pause before it sends more, in ms: it went over a quota.',
+      about: 'How long the client should pause because it exceeded a quota, in ms.',
     }),
-    errorCode: int16({ about: 'NON_EMPTY_GROUP while it has members.' }),
+    errorCode: int16({ about: 'NON_EMPTY_GROUP if the group has members.' }),
     errorMessage: string({
-      about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+      about: 'Description of the error; null if there is no error or no description.',
       nullable: '0+',
       default: null,
     }),
     responses: structs(
-      { about: 'Outcome by topic.', item: 'Topic' },
+      { about: 'Results by topic.', item: 'Topic' },
       {
         topicName: string({ about: 'Name of the topic.' }),
         topicId: uuid({ about: 'Id of the topic.' }),
-        errorCode: int16({ about: 'Outcome for this one.' }),
+        errorCode: int16({ about: 'Error code for this entry.' }),
         errorMessage: string({
-          about: 'What went wrong, in words; null when nothing did or there is no more to say.',
+          about: 'Description of the error; null if there is no error or no description.',
           nullable: '0+',
           default: null,
         }),

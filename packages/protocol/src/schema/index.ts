@@ -183,7 +183,7 @@ import { producerSnapshot } from './records/storage/producer-snapshot.ts'
 import { transactionLogKey } from './records/transaction/transaction-log-key.ts'
 import { transactionLogValue } from './records/transaction/transaction-log-value.ts'
 
-/** Every live API, by rising key. Keys 4 to 7 are gone from Kafka 4. */
+/** All current APIs, ordered by key. Kafka 4 removed keys 4 to 7. */
 export const apiSchemas: readonly ApiSchema[] = [
   produce,
   fetch,
@@ -279,7 +279,7 @@ export const apiSchemas: readonly ApiSchema[] = [
 /** The headers of requests and responses. */
 export const headerSchemas: readonly MessageSchema[] = [requestHeader, responseHeader]
 
-/** Everything that is kept in logs and files. */
+/** Schemas of all records stored in logs and files. */
 export const storedSchemas: readonly StoredSchema[] = [
   consumerProtocolAssignment,
   consumerProtocolSubscription,

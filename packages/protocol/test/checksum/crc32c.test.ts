@@ -11,12 +11,12 @@ describe('CRC-32C', () => {
     expect(portable.crc32c(check, 0, check.length)).toBe(0xe3069283)
   })
 
-  test('looks at the given range only', () => {
+  test('covers only the given range', () => {
     const padded = Buffer.concat([Buffer.from('xx'), check, Buffer.from('yyy')])
     expect(portable.crc32c(padded, 2, 2 + check.length)).toBe(0xe3069283)
   })
 
-  test('of the pieces one after the other is that of the whole', () => {
+  test('computed in pieces equals the CRC of the whole', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), fc.nat(), (bytes, cut) => {
         const middle = cut % (bytes.length + 1)
@@ -28,7 +28,7 @@ describe('CRC-32C', () => {
     )
   })
 
-  test('uses the native function from the length on where that is cheaper', () => {
+  test('uses the native function from NATIVE_CRC_BYTES_MIN bytes on', () => {
     const lengths: number[] = []
     const native = (bytes: Uint8Array): number => lengths.push(bytes.length)
     const checksum = createChecksum({ native })
@@ -38,7 +38,7 @@ describe('CRC-32C', () => {
     expect(lengths).toEqual([NATIVE_CRC_BYTES_MIN])
   })
 
-  test('is the same natively, whatever the length', (context) => {
+  test('is the same with the native function for any length', (context) => {
     const crc32c = nativeCrc32c()
     context.skip(crc32c === undefined, '@node-rs/crc32 has no binary for this platform')
     const native = createChecksum({ native: crc32c })

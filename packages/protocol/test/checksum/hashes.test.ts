@@ -19,7 +19,7 @@ describe('murmur2', () => {
     expect(murmur2(Buffer.from('abcd'))).toBe(-1323649548)
   })
 
-  test('chooses a partition that there is', () => {
+  test('chooses an existing partition', () => {
     fc.assert(
       fc.property(fc.uint8Array(), fc.integer({ min: 1, max: 5000 }), (key, count) => {
         const partition = partitionForKey(key, count)
@@ -36,20 +36,20 @@ describe('the hash of Java strings', () => {
     expect(javaHash('my-group')).toBe(-1906497762)
   })
 
-  test('chooses partition 0 where the hash has no positive', () => {
+  test('chooses partition 0 for a hash of -2^31', () => {
     expect(javaHash('polygenelubricants')).toBe(-0x80000000)
     expect(partitionForGroup('polygenelubricants', 50)).toBe(0)
   })
 })
 
 describe('xxHash', () => {
-  test('of 32 bits gives the values of its specification', () => {
+  test('xxh32 matches the values in its specification', () => {
     expect(xxh32(Buffer.from(''))).toBe(0x02cc5d05)
     expect(xxh32(Buffer.from('abc'))).toBe(0x32d153ff)
     expect(xxh32(Buffer.from('Nobody inspects the spammish repetition'))).toBe(0xe2293b2f)
   })
 
-  test('of 32 bits may be fed in pieces of any size', () => {
+  test('xxh32 accepts input in pieces of any size', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 50 })), (pieces) => {
         const whole = Buffer.concat(pieces)
@@ -60,7 +60,7 @@ describe('xxHash', () => {
     )
   })
 
-  test('XXH3 gives known values in each of its ranges of length', () => {
+  test('XXH3 matches the known empty hash and differs across its length ranges', () => {
     const bytes = (length: number): Uint8Array => Uint8Array.from({ length }, (_, at) => at)
     expect(xxh3(bytes(0))).toBe(0x2d06800538d394c2n)
     const distinct = new Set(
@@ -77,13 +77,13 @@ describe('the topic hash', () => {
     expect(topicHash({ name: 'topic-0', id, racks: [] })).toBe(-7935995357190211855n)
   })
 
-  test('does not hang on the order of the racks of a partition', () => {
+  test("does not depend on the order of a partition's racks", () => {
     const one = topicHash({ name: 't', id, racks: [['b', 'a']] })
     expect(topicHash({ name: 't', id, racks: [['a', 'b']] })).toBe(one)
     expect(topicHash({ name: 't', id, racks: [['a', 'c']] })).not.toBe(one)
   })
 
-  test('of a group does not hang on the order in which its topics are named', () => {
+  test('of a group does not depend on the order of its topics', () => {
     const one = groupMetadataHash(
       new Map([
         ['a', 1n],

@@ -49,7 +49,7 @@ function textsBelow(folder: string): Record<string, string> {
 }
 
 describe('the generated files', () => {
-  test('are what the schemas give: making them anew changes nothing', () => {
+  test('are up to date: regenerating them changes nothing', () => {
     const folder = mkdtempSync(join(tmpdir(), 'samsa-generated-'))
     try {
       execFileSync(process.execPath, [join(root, 'scripts/generate.ts'), folder])
@@ -68,7 +68,7 @@ describe('the generated files', () => {
     }
   })
 
-  test('say what the schemas say of keys, versions, listeners and headers', () => {
+  test("match the schemas' keys, versions, listeners and headers", () => {
     expect(protocol.apis.map(({ key }) => key)).toEqual(apiSchemas.map(({ key }) => key))
     expect(protocol.apis).toHaveLength(89)
     expect(storedSchemas).toHaveLength(92)
@@ -93,24 +93,24 @@ describe('the generated files', () => {
     }
   })
 
-  test('have no API for the keys that Kafka 4 took away', () => {
+  test('have no API for the keys that Kafka 4 removed', () => {
     for (const key of [4, 5, 6, 7, 93]) expect(protocol.apisByKey[key]).toBeUndefined()
   })
 })
 
-describe('a version that cannot express a message', () => {
-  test('refuses a field it lacks', () => {
+describe('encoding a message in a version that cannot express it', () => {
+  test('rejects a field that the version lacks', () => {
     const message = heartbeatRequest({ groupInstanceId: 'a' })
     expect(() => encoded(heartbeatApi.request, message, 2)).toThrow(EncodeError)
     expect(() => encoded(heartbeatApi.request, message, 3)).not.toThrow()
   })
 
-  test('drops a field it lacks when that may be ignored', () => {
+  test('drops an ignorable field that the version lacks', () => {
     const plain = encoded(fetchApi.request, fetchRequest(), 4)
     expect(encoded(fetchApi.request, fetchRequest({ rackId: 'r1' }), 4)).toEqual(plain)
   })
 
-  test('refuses null where it has none', () => {
+  test('rejects null in a non-nullable field', () => {
     const message = metadataRequest({ topics: null })
     expect(() => encoded(metadataApi.request, message, 0)).toThrow(EncodeError)
     expect(() => encoded(metadataApi.request, message, 1)).not.toThrow()
@@ -118,7 +118,7 @@ describe('a version that cannot express a message', () => {
     expect(() => encoded(joinGroupApi.response, answer, 6)).toThrow(EncodeError)
   })
 
-  test('refuses tagged fields, known or not, before it is flexible', () => {
+  test('rejects tagged fields in a non-flexible version', () => {
     const unknown = heartbeatRequest({
       unknownTaggedFields: [{ tag: 1, bytes: new Uint8Array(1) }],
     })
@@ -126,12 +126,12 @@ describe('a version that cannot express a message', () => {
     expect(() => encoded(heartbeatApi.request, unknown, 4)).not.toThrow()
   })
 
-  test('is refused when the schema lacks it', () => {
+  test('rejects a version outside the schema', () => {
     expect(() => encoded(heartbeatApi.request, heartbeatRequest(), 5)).toThrow(EncodeError)
     expect(() => encoded(fetchApi.request, fetchRequest(), 3)).toThrow(EncodeError)
   })
 
-  test('is refused in one sentence that names message, field and version', () => {
+  test('names the message, field and version in the error', () => {
     const message = heartbeatRequest({ groupInstanceId: 'a' })
     expect(() => encoded(heartbeatApi.request, message, 1)).toThrow(
       /HeartbeatRequest\.groupInstanceId .* version 1 /,
@@ -140,7 +140,7 @@ describe('a version that cannot express a message', () => {
 })
 
 describe('a message', () => {
-  test('has one shape, made or decoded, in every version', () => {
+  test('has the same object shape, created or decoded, in every version', () => {
     const made = Object.keys(fetchResponseTopicPartition())
     for (const version of [4, 11, 12, 18]) {
       const message = fetchResponse({
@@ -153,21 +153,21 @@ describe('a message', () => {
     }
   })
 
-  test('shares structures of defaults, which nobody can change by mistake', () => {
+  test('shares default structures, which are frozen', () => {
     const [one, other] = [fetchResponseTopicPartition(), fetchResponseTopicPartition()]
     expect(one.currentLeader).toBe(other.currentLeader)
     expect(() => (one.currentLeader.leaderId = 5)).toThrow(TypeError)
     expect(one.abortedTransactions).not.toBe(other.abortedTransactions)
   })
 
-  test('holds defaults where its version has no field', () => {
+  test('has defaults for fields that its version lacks', () => {
     const bytes = encoded(fetchApi.request, fetchRequest({ maxWaitMs: 7 }), 4)
     const decoded = fetchApi.request.decode(new Reader(bytes), 4)
     expect(decoded).toEqual(fetchRequest({ maxWaitMs: 7 }))
     expect(decoded.sessionEpoch).toBe(-1)
   })
 
-  test('keeps unknown tagged fields among the known ones, by rising tag', () => {
+  test('keeps unknown tagged fields, merged with the known ones in tag order', () => {
     const writer = new Writer()
     fetchApi.request.encode(
       writer,
@@ -239,7 +239,7 @@ describe('views and copies', () => {
     }
   })
 
-  test('uuids are texts of 22 characters', () => {
+  test('uuids are strings of 22 characters', () => {
     const topicId = uuid('BIT8IaktQLymf1wE4Mp8dw')
     const message = fetchResponse({ responses: [fetchResponseTopic({ topicId })] })
     const bytes = encoded(fetchApi.response, message, 13)

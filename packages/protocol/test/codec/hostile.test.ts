@@ -48,8 +48,8 @@ function refusal(run: () => unknown): DecodeError {
   throw new Error('nothing was thrown')
 }
 
-describe('bytes that are not what they claim', () => {
-  test('a mutated body is refused with DecodeError or read as a message that can be written', () => {
+describe('malformed input', () => {
+  test('a mutated body throws DecodeError or decodes to a message that can be encoded', () => {
     fc.assert(
       fc.property(
         sample,
@@ -62,7 +62,7 @@ describe('bytes that are not what they claim', () => {
     )
   })
 
-  test('a body cut short at any byte is a DecodeError, never a wrong message', () => {
+  test('a body truncated at any byte throws DecodeError', () => {
     for (const { name, codec, version, bytes } of samples.filter((_, index) => index % 20 === 0)) {
       const step = Math.max(1, Math.floor(bytes.byteLength / 64))
       for (let size = 0; size < bytes.byteLength; size += step) {
@@ -72,7 +72,7 @@ describe('bytes that are not what they claim', () => {
     }
   })
 
-  test('noise is refused by every decoder in every version with DecodeError and nothing else', () => {
+  test('random bytes cause no error but DecodeError, in every decoder and version', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(), (bytes, pick) => {
         const api = apis[pick % apis.length]!
@@ -85,7 +85,7 @@ describe('bytes that are not what they claim', () => {
     )
   })
 
-  test('a version that the schema lacks is a DecodeError of its own code', () => {
+  test('a version outside the schema throws PROTOCOL_UNSUPPORTED_VERSION', () => {
     for (const version of [-1, 5, 0.5 + 4, Number.NaN]) {
       const error = refusal(() =>
         heartbeatApi.request.decode(new Reader(new Uint8Array(64)), version),
@@ -96,8 +96,8 @@ describe('bytes that are not what they claim', () => {
 })
 
 /**
- * Bytes that V8's heap and array buffers hold once nothing more is freed: the buffers that one collection has
- * found are swept beside the program, and may be counted until the next.
+ * Size of V8's heap and array buffers after repeated collections. Buffers are swept concurrently and may be counted
+ * until the next collection.
  */
 function heldBytes(): number {
   setFlagsFromString('--expose-gc')
@@ -111,7 +111,7 @@ function heldBytes(): number {
   }
 }
 
-/** Bytes that are held more after `run`, its result included. */
+/** Growth of retained memory caused by `run`, including its result. */
 function growthBytes(run: () => unknown): number {
   const held: unknown[] = []
   const before = heldBytes()
@@ -121,7 +121,7 @@ function growthBytes(run: () => unknown): number {
   return after - before
 }
 
-/** What the machine compiles or collects meanwhile comes on top of some tries, and not of all. */
+/** Takes the minimum of several attempts, because JIT compilation and GC add noise to some of them. */
 function leastGrowthBytes(run: () => unknown): number {
   return Math.min(...Array.from({ length: 4 }, () => growthBytes(run)))
 }
@@ -130,9 +130,9 @@ interface Blowup {
   readonly name: string
   readonly codec: MessageCodec<unknown>
   readonly version: number
-  /** Elements that one repetition counts for. */
+  /** Number of reader elements that one repetition counts as. */
   readonly elements: number
-  /** A body of so many repetitions. */
+  /** Builds a body with `count` repetitions. */
   readonly bodyOf: (count: number) => Uint8Array
 }
 
@@ -203,7 +203,7 @@ const blowups: readonly Blowup[] = [
 describe('memory', () => {
   const frameBytes = 1_048_576
 
-  /** A frame of that size with as many elements as a reader allows, and padding behind the body. */
+  /** A frame of `frameBytes` with the maximum allowed number of elements, padded after the body. */
   function largestAllowed({ bodyOf, elements }: Blowup): Uint8Array {
     const body = bodyOf(Math.floor(elementsMaxOf(frameBytes) / elements))
     const frame = new Uint8Array(frameBytes)
@@ -219,7 +219,7 @@ describe('memory', () => {
       expect(growth).toBeLessThan(32 * frameBytes)
     })
 
-    test(`one more of ${blowup.name} is refused with a code of its own`, () => {
+    test(`one more of ${blowup.name} throws PROTOCOL_TOO_MANY_ELEMENTS`, () => {
       const body = blowup.bodyOf(Math.floor(elementsMaxOf(frameBytes) / blowup.elements) + 1)
       const frame = new Uint8Array(Math.max(frameBytes, body.byteLength))
       frame.set(body)
@@ -231,7 +231,7 @@ describe('memory', () => {
     })
   }
 
-  test('a list of millions of numbers or names is refused, since its answer would be far larger', () => {
+  test('a list of millions of numbers or names is rejected, because its response would be far larger', () => {
     const partitionIndexes = repeat(2_000_002, 0)
     const topics = [describeProducersRequestTopic({ partitionIndexes })]
     const numbers = encoded(describeProducersApi.request, describeProducersRequest({ topics }), 0)
@@ -248,7 +248,7 @@ describe('memory', () => {
     }
   })
 
-  test('a count or length beyond the bytes left is refused before anything is allocated', () => {
+  test('a count or length that exceeds the remaining bytes is rejected before any allocation', () => {
     const hostile = Buffer.alloc(64, 0xff)
     hostile.writeInt32BE(0x7fffffff, 0)
     const reads: readonly ((reader: Reader) => unknown)[] = [
@@ -267,7 +267,7 @@ describe('memory', () => {
       (reader) => reader.tagSize(),
     ]
     const compact = Buffer.from('ffffffff0700', 'hex')
-    // All at once: each measurement collects the whole heap several times.
+    // Measure all reads together, because each measurement runs several full collections.
     const growth = leastGrowthBytes(() => [
       ...reads.map((read) => refusal(() => read(new Reader(hostile)))),
       ...compactReads.map((read) => refusal(() => read(new Reader(compact)))),
@@ -287,8 +287,8 @@ describe('time', () => {
   }
 
   /**
-   * The best time of each, measured in turns. What else the machine does slows some samples, but not
-   * all: more are taken until `isEnough`.
+   * Best time of each function, measured alternately. Machine load slows some samples, so sampling continues until
+   * `isEnough`.
    */
   function bestMs(
     small: () => unknown,

@@ -28,7 +28,7 @@ function served(key: number): ServedVersions | undefined {
 }
 
 describe('negotiation', () => {
-  test('serves a version between the ends, with the reader at the body', () => {
+  test('serves a supported version, with the reader positioned at the body', () => {
     const decision = negotiate(frameOf(3, 12, 2), served)
     expect(decision).toMatchObject({
       kind: 'serve',
@@ -38,7 +38,7 @@ describe('negotiation', () => {
     expect(decision.kind === 'serve' && decision.reader.bytesLeft).toBe(4)
   })
 
-  test('closes on an unknown key, a version that is not served and a header cut short', () => {
+  test('closes on an unknown key, an unsupported version and a truncated header', () => {
     const frames = [
       frameOf(999, 0, 1),
       frameOf(-1, 0, 1),
@@ -51,7 +51,7 @@ describe('negotiation', () => {
     for (const frame of frames) expect(negotiate(frame, served).kind).toBe('close')
   })
 
-  test('answers ApiVersions of any other version with error 35 and the versions that would do', () => {
+  test('responds to an unsupported ApiVersions version with UNSUPPORTED_VERSION and the supported range', () => {
     for (const version of [5, 99, 32_767, -1, -32_768]) {
       const decision = negotiate(frameOf(18, version, version < 0 ? 1 : 2), served)
       expect(decision).toMatchObject({
@@ -63,7 +63,7 @@ describe('negotiation', () => {
   })
 })
 
-test('client software is called by letters, digits, dots and dashes, not at the ends', () => {
+test('a client software name has letters and digits, with dots and dashes only inside', () => {
   const legal = ['a', 'apache-kafka-java', '4.3.1', 'A-1.b']
   const illegal = ['', '-a', 'a-', '.', 'a b', 'é', 'a_b', 'a\n']
   expect(legal.filter((text) => !isClientSoftwareLegal(text))).toEqual([])

@@ -27,12 +27,12 @@ const refused: readonly (readonly [string, string, (reader: Reader) => unknown])
 
 describe('a reader', () => {
   for (const [name, hex, read] of refused) {
-    test(`refuses ${name}`, () => {
+    test(`rejects ${name}`, () => {
       expect(() => read(readerOf(hex))).toThrow(DecodeError)
     })
   }
 
-  test('refuses bytes beyond its end, even where the memory goes on', () => {
+  test('does not read past its end, even if the buffer continues', () => {
     const reader = new Reader(new Uint8Array(16), { position: 2, end: 5 })
     expect(reader.bytesLeft).toBe(3)
     expect(() => reader.int32()).toThrow(DecodeError)
@@ -49,7 +49,7 @@ describe('a reader reads', () => {
     expect(readerOf('00').compactNullableArray(4)).toBe(-1)
   })
 
-  test('the ends of what an int64 may be', () => {
+  test('the smallest and largest safe int64', () => {
     expect(readerOf('001fffffffffffff').int64()).toBe(Number.MAX_SAFE_INTEGER)
     expect(readerOf('ffe0000000000001').int64()).toBe(Number.MIN_SAFE_INTEGER)
   })
@@ -59,7 +59,7 @@ describe('a reader reads', () => {
     expect(readerOf('0002c328').string()).toBe('\ufffd(')
   })
 
-  test('a name that JavaScript gives a meaning as an ordinary text', () => {
+  test('__proto__ as an ordinary string', () => {
     const text = Buffer.from('__proto__').toString('hex')
     expect(readerOf(`0009${text}`).string()).toBe('__proto__')
   })
@@ -72,7 +72,7 @@ describe('a reader reads', () => {
     ])
   })
 
-  test('plain memory as well as buffers, from its own part of the memory', () => {
+  test('a Uint8Array view from its own offset', () => {
     const memory = Uint8Array.of(9, 9, 0, 0, 1, 2, 9)
     expect(new Reader(memory.subarray(2, 6)).int32()).toBe(258)
   })

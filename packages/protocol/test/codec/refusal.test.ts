@@ -3,7 +3,7 @@ import { apis, Reader, Writer } from '../../src/index.ts'
 
 const CODE = 42
 
-/** Every field that holds an error, at any depth. */
+/** Collects every error code field, at any depth. */
 function errorsIn(value: unknown): number[] {
   if (value === null || typeof value !== 'object') return []
   return Object.entries(value).flatMap(([name, inner]) =>
@@ -12,7 +12,7 @@ function errorsIn(value: unknown): number[] {
 }
 
 test.for(apis.map((api) => [api.name, api] as const))(
-  '%s can tell an error in each of its versions, and tells it once',
+  '%s has an error-only response in each version, with the error code exactly once',
   ([, api]) => {
     for (let version = api.versionMin; version <= api.versionMax; version++) {
       const writer = new Writer()

@@ -27,7 +27,7 @@ function roundTrip(codec: MessageCodec<unknown>, message: object, version: numbe
   return decoded
 }
 
-/** The first version that does not give back what it was given, and why; null when all do. */
+/** Describes the first version whose round trip loses data; null if there is none. */
 function firstLoss(schema: MessageSchema, codec: MessageCodec<unknown>): string | null {
   for (let version = schema.versions.min; version <= schema.versions.max; version++) {
     const lossless = fc.property(
@@ -49,7 +49,7 @@ describe('decoding is the inverse of encoding in every version', () => {
     })
   }
 
-  test('of everything stored', () => {
+  test('of every stored record type', () => {
     const all = [
       ...clientsSchemas,
       ...groupCoordinatorSchemas,
@@ -64,7 +64,7 @@ describe('decoding is the inverse of encoding in every version', () => {
     }
   })
 
-  test('of JSON, tagged fields at their defaults left out', () => {
+  test('of JSON, which omits tagged fields at their defaults', () => {
     for (const { response, versions } of apiSchemas) {
       const property = fc.property(
         arbitraryMessage({ ...response, flexible: null }, versions.max),

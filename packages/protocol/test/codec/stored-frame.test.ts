@@ -31,18 +31,18 @@ describe('a record of the metadata log', () => {
   test('is read back with its type and version', () => {
     const record = decodeMetadataRecord(bytes)
     expect(record).toEqual({ type: 2, version: 0, message: topic })
-    // The type tells the compiler which message it is.
+    // The record type narrows the message's TypeScript type.
     expect(record.type === MetadataRecordType.TopicRecord && record.message.name).toBe('orders')
   })
 
-  test('of another frame version, an unknown type or with bytes left over is refused', () => {
+  test('with another frame version, an unknown type or trailing bytes is rejected', () => {
     for (const hex of ['020200', '013f00', '010209']) {
       expect(() => decodeMetadataRecord(Buffer.from(hex, 'hex'))).toThrow(DecodeError)
     }
     expect(() => decodeMetadataRecord(Buffer.concat([bytes, Buffer.alloc(1)]))).toThrow(DecodeError)
   })
 
-  test('can be made by one writer for many', () => {
+  test('can be encoded with a reused writer', () => {
     const writer = new Writer()
     const [one, other] = ['a', 'b'].map((name) =>
       encodeMetadataRecord(MetadataRecordType.TopicRecord, 0, topicRecord({ name }), writer),
@@ -66,7 +66,7 @@ describe('a record of a coordinator', () => {
   const type = GroupCoordinatorRecordType.OffsetCommit
   const key = offsetCommitKey({ group: 'g', topic: 't', partition: 3 })
 
-  test('has a key that tells the type of its value', () => {
+  test('has a key that gives the type of its value', () => {
     expect(groupRecords.decodeKey(groupRecords.encodeKey(type, key))).toEqual({
       type,
       version: 0,
@@ -80,12 +80,12 @@ describe('a record of a coordinator', () => {
     })
   })
 
-  test('whose type is not known is passed over', () => {
+  test('of an unknown type is skipped', () => {
     expect(groupRecords.decodeKey(Buffer.from('006300', 'hex'))).toBeNull()
     expect(groupRecords.decodeKey(Buffer.from('ffff00', 'hex'))).toBeNull()
   })
 
-  test('whose value has an unknown version or bytes left over is refused', () => {
+  test('whose value has an unknown version or trailing bytes is rejected', () => {
     const value = groupRecords.encodeValue(type, 3, offsetCommitValue())
     const longer = Buffer.concat([value, Buffer.alloc(1)])
     expect(() => groupRecords.decodeValue(type, longer)).toThrow(DecodeError)
@@ -93,7 +93,7 @@ describe('a record of a coordinator', () => {
   })
 })
 
-test('a subscription of a newer client is read as our newest, an unknown version otherwise refused', () => {
+test('a newer subscription version is read as the newest known one, but only by the lenient decoder', () => {
   const schema = consumerProtocolSubscriptionSchema
   const message = consumerProtocolSubscription({ topics: ['t'], userData: null })
   const bytes = Buffer.concat([encodeVersioned(schema, 3, message), Buffer.from('extra')])
@@ -118,7 +118,7 @@ describe('the quorum-state file', () => {
     expect(quorumStateText(parseQuorumState(OLD).state, 0)).toBe(OLD)
   })
 
-  test('is refused when it is none, of another version, or holds what it should not', () => {
+  test('is rejected if it is malformed, has an unknown version or has invalid fields', () => {
     const texts = [
       '',
       '[]',
@@ -132,7 +132,7 @@ describe('the quorum-state file', () => {
     for (const text of texts) expect(() => parseQuorumState(text), text).toThrow(DecodeError)
   })
 
-  test('is refused when a member of its version is missing, or one of another version is there', () => {
+  test('is rejected if a field of its version is missing or a field of another version is present', () => {
     for (const text of [OLD, NEW]) {
       const { data_version: version, ...members } = JSON.parse(text) as Record<string, unknown>
       for (const name of Object.keys(members)) {

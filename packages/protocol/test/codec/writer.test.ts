@@ -16,8 +16,8 @@ function hex(pieces: readonly Uint8Array[]): string {
   return Buffer.concat(pieces).toString('hex')
 }
 
-describe('what was handed over', () => {
-  test('is never written again, however many messages follow', () => {
+describe('a finished message', () => {
+  test('is never overwritten, however many messages follow', () => {
     const writer = new Writer({ chunkBytes: 256 })
     fc.assert(
       fc.property(
@@ -48,7 +48,7 @@ describe('what was handed over', () => {
 })
 
 describe('records', () => {
-  test('large pieces are passed on as they came, small ones are copied', () => {
+  test('large pieces are passed on without copying, small ones are copied', () => {
     const writer = new Writer()
     const large = Buffer.alloc(RECORDS_COPY_BYTES_MAX, 1)
     const small = Buffer.alloc(RECORDS_COPY_BYTES_MAX - 1, 2)
@@ -63,7 +63,7 @@ describe('records', () => {
     expect(pieces[0]!.byteLength + pieces[4]!.byteLength).toBe(5)
   })
 
-  test('the size of a frame counts the pieces and stands in its first four bytes', () => {
+  test("the frame's size prefix includes the pieces", () => {
     const writer = new Writer({ chunkBytes: 64 })
     for (const size of [0, 10, RECORDS_COPY_BYTES_MAX, 100_000]) {
       writer.beginFrame()
@@ -79,7 +79,7 @@ describe('records', () => {
 })
 
 describe('tagged fields', () => {
-  test('take one byte for a size up to 127 and more above, with the value moved behind', () => {
+  test('have a one-byte size up to 127 and a longer one above, which shifts the value', () => {
     for (const size of [0, 1, 127, 128, 16_383, 16_384, 70_000]) {
       const writer = new Writer({ chunkBytes: 64 })
       writer.int32(5)
@@ -147,7 +147,7 @@ describe('numbers that do not fit', () => {
   })
 })
 
-test('texts of every length and script are read back', () => {
+test('strings of every length and script round-trip', () => {
   const unit = fc.constantFrom<'grapheme' | 'binary-ascii'>('grapheme', 'binary-ascii')
   const text = unit.chain((of) => fc.string({ unit: of, maxLength: 200 }))
   fc.assert(
@@ -167,7 +167,7 @@ test('texts of every length and script are read back', () => {
   )
 })
 
-test('uuids written over and over, in any order, keep their bytes', () => {
+test('uuids written repeatedly, in any order, keep their bytes', () => {
   const writer = new Writer()
   const id = fc.uint8Array({ minLength: 16, maxLength: 16 })
   fc.assert(

@@ -15,20 +15,20 @@ async function explode(bomb: string, way: BombWay): Promise<BombResult> {
   return JSON.parse(stdout) as BombResult
 }
 
-/** What is answered: linked lz4 blocks are refused before they are a bomb, as Apache Kafka does. */
+/** The expected result. Linked lz4 blocks are rejected before the size limit applies, as in Apache Kafka. */
 function answerTo(bomb: string, way: BombWay): string {
   if (way === 'decompressed') return 'COMPRESSION_OUTPUT_TOO_LARGE'
   return bomb === 'lz4 in linked blocks' ? '-1' : '10'
 }
 
-const ways: readonly BombWay[] = ['decompressed', 'appended', 'made anew']
+const ways: readonly BombWay[] = ['decompressed', 'appended', 'rebuilt']
 
 const canMeasure = existsSync('/proc/self/clear_refs')
 
-describe('a gigabyte in a bomb', () => {
+describe('a 1 GiB decompression bomb', () => {
   describe.each(bombs.map(({ name }) => name))('%s', (name) => {
     test.concurrent.for(ways)(
-      '%s, is refused with less than 16 MiB of growth',
+      '%s, is rejected with less than 16 MiB of memory growth',
       async (way, { skip, expect }) => {
         skip(!canMeasure, 'peak memory can be measured on Linux only')
         const { answer, growthBytes } = await explode(name, way)

@@ -25,7 +25,7 @@ const fast = createCompression({ lz4WasmBytes: lz4WasmBytes(), reuseContexts: tr
 const plain = createCompression()
 const OUTPUT_BYTES_MAX = 100_000
 
-/** The output, or the class of the error; anything but a codec's own error fails the test. */
+/** Returns the output or the error code. Any error but a `CompressionError` fails the test. */
 function outcomeOf(
   compression: Compression,
   codec: number,
@@ -41,7 +41,7 @@ function outcomeOf(
 }
 
 describe.each(codecs.map((codec) => [codecName(codec), codec] as const))('%s', (_name, codec) => {
-  test('fails on damaged input in its own ways only, the same with and without native contexts', () => {
+  test('throws only CompressionError on corrupt input, with and without context reuse', () => {
     fc.assert(
       fc.property(
         compressible(),
@@ -56,7 +56,7 @@ describe.each(codecs.map((codec) => [codecName(codec), codec] as const))('%s', (
             expect(outcomeOf(plain, codec, packed, rules)).toEqual(one)
             if (typeof one !== 'string') expect(one.length).toBeLessThanOrEqual(OUTPUT_BYTES_MAX)
           }
-          // The context that failed is not the one that serves the next batch.
+          // A failed context must not be reused for the next batch.
           expect(fast.decompress(codec, fast.compress(codec, bytes), bytes.length)).toEqual(bytes)
         },
       ),
@@ -64,7 +64,7 @@ describe.each(codecs.map((codec) => [codecName(codec), codec] as const))('%s', (
     )
   })
 
-  test('fails on noise in its own ways only', () => {
+  test('throws only CompressionError on random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const outcome = outcomeOf(fast, codec, bytes, FORMAT_RULES)
@@ -73,7 +73,7 @@ describe.each(codecs.map((codec) => [codecName(codec), codec] as const))('%s', (
     )
   })
 
-  test('refuses one byte more than the cap, and takes exactly the cap', () => {
+  test('accepts output of exactly the limit and rejects one byte more', () => {
     for (const length of [1, 100, 65_536, 200_000]) {
       const packed = fast.compress(codec, new Uint8Array(length).fill(97))
       for (const compression of [fast, plain]) {
@@ -85,12 +85,12 @@ describe.each(codecs.map((codec) => [codecName(codec), codec] as const))('%s', (
     }
   })
 
-  test('refuses its data cut short at every byte', () => {
+  test('detects truncation at every byte', () => {
     const bytes = Buffer.from('a value, and another value, and then a last one '.repeat(20))
     const packed = fast.compress(codec, bytes)
     for (let length = 0; length < packed.length; length++) {
       const outcome = outcomeOf(fast, codec, packed.subarray(0, length), FORMAT_RULES)
-      // Some ends are ends of the format: no frame, no block, no end mark that is missing.
+      // Some prefixes are valid in their format: they end at a frame or block boundary and need no end mark.
       if (typeof outcome === 'string') expect(outcome).toBe('COMPRESSION_CORRUPT')
       else expect(outcome.length).toBeLessThan(bytes.length)
     }
@@ -103,7 +103,7 @@ describe('gzip', () => {
   const read = (bytes: Uint8Array): string =>
     Buffer.from(fast.decompress(CODEC_GZIP, bytes, 1000)).toString()
 
-  test('reads several members, and nothing of the rubbish behind them', () => {
+  test('reads several members and ignores trailing garbage', () => {
     expect(read(Buffer.concat([member, other]))).toBe('first second')
     expect(read(Buffer.concat([member, other, Buffer.alloc(40, 7)]))).toBe('first second')
   })
@@ -117,7 +117,7 @@ describe('gzip', () => {
     }
   })
 
-  test('steps over the optional fields of a header', () => {
+  test('skips the optional header fields', () => {
     const flags = 0x04 | 0x08 | 0x10
     const extra = Buffer.from([3, 0, 1, 2, 3])
     const texts = Buffer.from('name\0comment\0')
@@ -137,23 +137,23 @@ describe('zstd', () => {
   const read = (bytes: Uint8Array, rules: DecodingRules = FORMAT_RULES): string =>
     Buffer.from(fast.decompress(CODEC_ZSTD, bytes, 1000, rules)).toString()
 
-  test('reads several frames and skips those to be skipped', () => {
+  test('reads several frames and ignores skippable ones', () => {
     expect(read(Buffer.concat([skippable, frame, skippable, other]))).toBe('first second')
   })
 
-  test('refuses rubbish behind a frame', () => {
+  test('rejects garbage after a frame', () => {
     expect(() => read(Buffer.concat([frame, Buffer.from('rubbish')]))).toThrow(
       CorruptCompressedDataError,
     )
   })
 
-  test('takes a second frame that is cut short for the end where Java does, and refuses it else', () => {
+  test("treats a truncated second frame as the end under Kafka's rules, and rejects it otherwise", () => {
     const cut = Buffer.concat([frame, other.subarray(0, 6)])
     expect(read(cut, KAFKA_RULES)).toBe('first ')
     expect(() => read(cut)).toThrow(CorruptCompressedDataError)
   })
 
-  test('keeps a frame with a huge window to 8 MiB of output', () => {
+  test('limits a frame with a huge window to 8 MiB of output', () => {
     // Window of 128 MiB, then RLE blocks of 128 KiB: 9 MiB in 300 bytes.
     const header = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x88])
     const block = (isLast: boolean): Buffer => Buffer.from([isLast ? 3 : 2, 0, 0x10, 0])
@@ -172,26 +172,26 @@ describe('snappy', () => {
   const read = (bytes: Uint8Array): string =>
     Buffer.from(fast.decompress(CODEC_SNAPPY, bytes, 1_000_000)).toString()
 
-  test('reads a bare block, and streams one after the other', () => {
+  test('reads a raw block, and concatenated streams', () => {
     expect(read(block)).toBe('hello hello hello hello')
     expect(read(Buffer.concat([framed, framed]))).toBe('hello hello hello hello'.repeat(2))
   })
 
-  test('refuses a length that so few bytes cannot hold before it takes memory for it', () => {
+  test('rejects an impossible declared length before allocating memory', () => {
     const liar = Buffer.from([0xff, 0xff, 0xff, 0xff, 0x07, 0x00, 0x61])
     expect(() => fast.decompress(CODEC_SNAPPY, liar, Number.MAX_SAFE_INTEGER)).toThrow(
       CorruptCompressedDataError,
     )
   })
 
-  test('refuses copies from before the start and blocks that end early', () => {
+  test('rejects back-references before the start and truncated blocks', () => {
     expect(() => read(Buffer.from([4, 0x01, 0x05]))).toThrow(CorruptCompressedDataError)
     expect(() => read(Buffer.from([4, 0x00, 0x61]))).toThrow(CorruptCompressedDataError)
   })
 })
 
 describe('lz4', () => {
-  /** A frame by hand: flags, descriptor, optional fields, blocks. */
+  /** Builds a frame by hand from flags, descriptor, optional fields and blocks. */
   function frameOf(flags: number, fields: Buffer, blocks: readonly Buffer[], end: Buffer): Buffer {
     const descriptor = Buffer.concat([Buffer.from([0x40 | flags, 0x40]), fields])
     const check = (xxh32(descriptor) >> 8) & 0xff
@@ -211,7 +211,7 @@ describe('lz4', () => {
   }
 
   const literals = (text: string): Buffer => Buffer.from([text.length << 4, ...Buffer.from(text)])
-  /** Four bytes from six back, which is in the block before, then "!". */
+  /** Copies four bytes from six bytes back, in the previous block, then the literal "!". */
   const reachingBack = Buffer.from([0x00, 6, 0, 0x10, 0x21])
   const content = Buffer.from('abcdefabcd!')
   const size = Buffer.from([content.length, 0, 0, 0, 0, 0, 0, 0])
@@ -225,7 +225,7 @@ describe('lz4', () => {
     expect(read(frameOf(0x1c, size, blocks, little32(xxh32(content))))).toBe('abcdefabcd!')
   })
 
-  test('reads linked blocks over more than the 64 KiB that a copy may reach back', () => {
+  test('reads linked blocks that exceed the 64 KiB history', () => {
     const text = Buffer.from('0123456789abcdef'.repeat(3000))
     const stored = Array.from({ length: 4 }, () => text)
     const magic = frameOf(0, Buffer.alloc(0), [], Buffer.alloc(0)).subarray(0, 7)
@@ -238,17 +238,17 @@ describe('lz4', () => {
     expect(Buffer.concat([expected, copied, Buffer.from('!')]).equals(output)).toBe(true)
   })
 
-  test('refuses linked blocks where Apache Kafka does', () => {
+  test("rejects linked blocks under Kafka's rules", () => {
     const frame = frameOf(0, Buffer.alloc(0), blocks, Buffer.alloc(0))
     expect(() => read(frame, KAFKA_RULES)).toThrow(CorruptCompressedDataError)
   })
 
-  test('refuses blocks that reach back where they must not', () => {
+  test('rejects back-references between independent blocks', () => {
     const frame = frameOf(0x20, Buffer.alloc(0), blocks, Buffer.alloc(0))
     expect(() => read(frame)).toThrow(CorruptCompressedDataError)
   })
 
-  test('refuses wrong checksums of header, block and content, and a wrong size', () => {
+  test('rejects wrong header, block and content checksums, and a wrong size', () => {
     const good = frameOf(0x1c, size, blocks, little32(xxh32(content)))
     const contentChecksum = good.length - 1
     const blockChecksum = good.length - 9
@@ -263,14 +263,14 @@ describe('lz4', () => {
     )
   })
 
-  test('steps over a wrong content checksum where Apache Kafka does', () => {
+  test("ignores a wrong content checksum under Kafka's rules", () => {
     const independent = [literals('abcdef')]
     const frame = frameOf(0x24, Buffer.alloc(0), independent, little32(1))
     expect(read(frame, KAFKA_RULES)).toBe('abcdef')
     expect(() => read(frame)).toThrow(CorruptCompressedDataError)
   })
 
-  test('refuses reserved bits, unknown versions and unknown block sizes', () => {
+  test('rejects reserved bits, unknown versions and unknown block sizes', () => {
     const good = frameOf(0x20, Buffer.alloc(0), [literals('abcdef')], Buffer.alloc(0))
     for (const [at, byte] of [
       [4, 0x61],

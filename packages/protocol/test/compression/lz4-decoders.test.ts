@@ -4,21 +4,21 @@ import { Lz4BlockDecoders } from '../../src/compression/lz4-block.ts'
 const KIB = 1024
 
 test.each([64 * KIB, 256 * KIB, 1024 * KIB, 4096 * KIB])(
-  'a decoder for blocks of %i bytes is used again, by one at a time',
+  'a decoder for blocks of %i bytes is reused, but never shared',
   (blockBytesMax) => {
     const decoders = new Lz4BlockDecoders()
     const first = decoders.take(blockBytesMax)
     const second = decoders.take(blockBytesMax)
     decoders.giveBack(first)
     const [third, fourth] = [decoders.take(blockBytesMax), decoders.take(blockBytesMax)]
-    // Not `toBe`, which compares the memories of two that differ.
+    // Avoid `toBe`, which would deep-compare the memories of two different decoders.
     expect([second === first, third === first, fourth === first]).toEqual([false, true, false])
   },
 )
 
 test('a short pattern may be repeated up to the very end of the output', () => {
   const decoder = new Lz4BlockDecoders().take(64 * KIB)
-  // Seven literals, four bytes from seven before, no further literals.
+  // Seven literals, a copy of four bytes from seven bytes back, and no further literals.
   const block = Uint8Array.from([0x70, 1, 2, 3, 4, 5, 6, 7, 7, 0, 0])
   const at = decoder.output.length - 11
   expect(decoder.decompress(block, 0, block.length, at, 11)).toBe(decoder.output.length)

@@ -21,13 +21,13 @@ import { compressible } from '../support/arbitrary-bytes.ts'
 const codecs = [CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD]
 const ways: readonly (readonly [string, Compression])[] = [
   [
-    'with all that is there',
+    'with all accelerators',
     createCompression({ lz4WasmBytes: lz4WasmBytes(), reuseContexts: true }),
   ],
-  ['with nothing loaded', createCompression()],
+  ['without accelerators', createCompression()],
 ]
 
-/** Around the blocks of snappy (32 KiB), lz4 (64 KiB) and our own pieces (128 KiB). */
+/** Sizes around the block sizes of snappy (32 KiB), lz4 (64 KiB) and `CHUNK_BYTES` (128 KiB). */
 const borders = [
   0, 1, 2, 15, 16, 17, 32_767, 32_768, 32_769, 65_535, 65_536, 65_537, 131_073, 300_001,
 ]
@@ -43,7 +43,7 @@ function sampleOf(kind: string, length: number): Uint8Array {
 
 describe.each(ways)('compression %s', (_way, compression) => {
   describe.each(codecs.map((codec) => [codecName(codec), codec] as const))('%s', (_name, codec) => {
-    test('gives back what it was given', () => {
+    test('round-trips any input', () => {
       fc.assert(
         fc.property(compressible(), (bytes) => {
           const packed = compression.compress(codec, bytes)
@@ -55,23 +55,20 @@ describe.each(ways)('compression %s', (_way, compression) => {
       )
     })
 
-    test.each(['text', 'noise', 'zeroes'])(
-      'does so with %s at the borders of its blocks',
-      (kind) => {
-        for (const length of borders) {
-          const bytes = sampleOf(kind, length)
-          const plain = compression.decompress(codec, compression.compress(codec, bytes), length)
-          expect(Buffer.compare(plain, bytes), `${length} bytes`).toBe(0)
-        }
-      },
-    )
+    test.each(['text', 'noise', 'zeroes'])('round-trips %s at its block boundaries', (kind) => {
+      for (const length of borders) {
+        const bytes = sampleOf(kind, length)
+        const plain = compression.decompress(codec, compression.compress(codec, bytes), length)
+        expect(Buffer.compare(plain, bytes), `${length} bytes`).toBe(0)
+      }
+    })
 
-    test('does not grow incompressible data by more than a fiftieth', () => {
+    test('grows incompressible data by at most 2 percent', () => {
       const noise = sampleOf('noise', 100_000)
       expect(compression.compress(codec, noise).length).toBeLessThan(102_000)
     })
 
-    test('keeps no output of an earlier batch', () => {
+    test('does not overwrite the output of an earlier batch', () => {
       const first = compression.decompress(
         codec,
         compression.compress(codec, sampleOf('text', 5000)),
@@ -107,7 +104,7 @@ describe.each(ways)('compression %s', (_way, compression) => {
     expect(compression.decompress(CODEC_NONE, bytes, 3)).toBe(bytes)
   })
 
-  test.each([5, 6, 7])('codec %i is refused by name', (codec) => {
+  test.each([5, 6, 7])('codec %i throws UnknownCodecError', (codec) => {
     expect(() => compression.compress(codec, new Uint8Array(3))).toThrow(UnknownCodecError)
     expect(() => compression.decompress(codec, new Uint8Array(3), 10)).toThrow(UnknownCodecError)
   })
@@ -128,7 +125,7 @@ test('levels change the size, and every level is read', () => {
   }
 })
 
-test('lz4 uses the module that it was given, and stores blocks without one', () => {
+test('lz4 compresses with the given module, and stores blocks uncompressed without one', () => {
   const text = sampleOf('zeroes', 60_000)
   expect(ways[0]![1].describe().compressesLz4).toBe(true)
   expect(ways[0]![1].compress(CODEC_LZ4, text).length).toBeLessThan(1000)
@@ -136,7 +133,7 @@ test('lz4 uses the module that it was given, and stores blocks without one', () 
   expect(ways[1]![1].compress(CODEC_LZ4, text).length).toBe(60_000 + 15)
 })
 
-test('native contexts are kept where the Node version is vouched for, and only there', () => {
+test('native contexts are reused only with reuseContexts', () => {
   expect(ways[0]![1].describe()).toMatchObject({ reusesGzipContext: true, reusesZstdContext: true })
   expect(ways[1]![1].describe()).toMatchObject({
     reusesGzipContext: false,

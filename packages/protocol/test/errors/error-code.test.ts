@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ErrorCode, errorMeaning, errorName } from '../../src/index.ts'
 
-test('the codes run from -1 to 133 without a gap, each with a name and a meaning of its own', () => {
+test('the codes run from -1 to 133 without a gap, each with its own name and description', () => {
   const codes = Object.values(ErrorCode)
   expect(codes).toEqual(Array.from({ length: 135 }, (_, index) => index - 1))
   for (const [name, code] of Object.entries(ErrorCode)) expect(errorName(code)).toBe(name)
@@ -9,12 +9,12 @@ test('the codes run from -1 to 133 without a gap, each with a name and a meaning
   expect(new Set(meanings).size).toBe(codes.length)
 })
 
-test('an unknown code has a name that says so and means UNKNOWN_SERVER_ERROR', () => {
+test('an unknown code is named UNKNOWN(code) and described as UNKNOWN_SERVER_ERROR', () => {
   expect(errorName(4_711)).toBe('UNKNOWN(4711)')
   expect(errorMeaning(4_711)).toBe(errorMeaning(ErrorCode.UNKNOWN_SERVER_ERROR))
 })
 
-test('whoever should refresh metadata may try again', () => {
+test('every error that requires a metadata refresh is retriable', () => {
   const codes = Object.values(ErrorCode).map(errorMeaning)
   expect(codes.filter((code) => code.refreshesMetadata && !code.isRetriable)).toEqual([])
   expect(errorMeaning(ErrorCode.NOT_LEADER_OR_FOLLOWER).refreshesMetadata).toBe(true)

@@ -24,7 +24,7 @@ import { newPlainTools, newTools } from '../support/tools.ts'
 const tools = newTools()
 const codec = fc.constantFrom(0, 1, 2, 3, 4)
 
-/** What a reader must find. */
+/** The records that a reader must return. */
 function expectedOf(
   fields: BatchFields,
   written: readonly NewRecord[],
@@ -60,7 +60,7 @@ function readOf(view: BatchView): unknown[] {
 const copy = (bytes: Uint8Array | null): Uint8Array | null => bytes && Uint8Array.from(bytes)
 
 describe('a batch that is built', () => {
-  test('reads as what was put into it, whatever the fields and the codec', () => {
+  test('reads back unchanged, for any fields and codec', () => {
     fc.assert(
       fc.property(batchFields(), codec, newRecords(), (fields, ofCodec, written) => {
         const batch = buildBatch(tools, { ...fields, codec: ofCodec }, written)
@@ -146,7 +146,7 @@ describe('a batch that is built', () => {
     )
   })
 
-  test('leaves nothing behind for the next one of its builder', () => {
+  test('leaves no state in its builder', () => {
     const builder = new BatchBuilder(tools, { leaderEpoch: 3 })
     const record = { key: Buffer.from('k'), value: null, timestamp: 5 }
     builder.append(record)
@@ -156,7 +156,7 @@ describe('a batch that is built', () => {
     expect(builder.build()).toEqual(first)
   })
 
-  test('takes the fields that are known last when it is built, for that batch only', () => {
+  test('accepts late fields in build, for that batch only', () => {
     const builder = new BatchBuilder(tools, { producerId: 4, producerEpoch: 1, baseSequence: 0 })
     const sequences = [{ baseSequence: 7 }, undefined, { baseSequence: 9, producerEpoch: 2 }].map(
       (last) => {
@@ -172,7 +172,7 @@ describe('a batch that is built', () => {
     ])
   })
 
-  test('without records is a header and no more', () => {
+  test('without records is only a header', () => {
     const batch = buildBatch(tools, { lastOffsetDelta: 4, maxTimestamp: 9 }, [])
     const view = new BatchView(batch)
     expect(batch).toHaveLength(RECORD_BATCH_OVERHEAD)
@@ -185,7 +185,7 @@ describe('a batch that is built', () => {
     expect([...records(view, tools.compression)]).toEqual([])
   })
 
-  test('may have holes in its offsets', () => {
+  test('may have gaps in its offsets', () => {
     const batch = buildBatch(tools, { baseOffset: 10, lastOffsetDelta: 9 }, [
       { key: null, value: null, offsetDelta: 2 },
       { key: null, value: null, offsetDelta: 7 },
@@ -196,7 +196,7 @@ describe('a batch that is built', () => {
     expect(new BatchView(batch).nextOffset).toBe(20)
   })
 
-  test('numbers sequences around the top of their range', () => {
+  test('wraps sequence numbers at 2^31', () => {
     const three = Array.from({ length: 3 }, () => ({ key: null, value: null }))
     const fields = { producerId: 4, producerEpoch: 0, baseSequence: 0x7ffffffe }
     const view = new BatchView(buildBatch(tools, fields, three))

@@ -23,12 +23,12 @@ import { hexOf } from '../support/vector-json.ts'
 const tools = newTools()
 
 describe('control records', () => {
-  test('have keys and end markers of the bytes that Apache Kafka writes', () => {
+  test('have the same key and end marker bytes as in Apache Kafka', () => {
     expect(hexOf(controlKey(CONTROL_COMMIT))).toBe('00000001')
     expect(hexOf(endMarkerValue(12))).toBe('00000000000c')
   })
 
-  test('tell their type and the coordinator epoch again, and nothing of what is none', () => {
+  test('return their type and coordinator epoch, or undefined for invalid bytes', () => {
     expect(controlTypeOf(controlKey(99))).toBe(99)
     expect(coordinatorEpochOf(endMarkerValue(0x7fffffff))).toBe(0x7fffffff)
     expect(controlTypeOf(null)).toBeUndefined()
@@ -38,7 +38,7 @@ describe('control records', () => {
     expect(coordinatorEpochOf(null)).toBeUndefined()
   })
 
-  test('of later key versions still tell their type', () => {
+  test('of later key versions still return their type', () => {
     expect(controlTypeOf(Uint8Array.of(0, 7, 0, 2, 1, 2, 3))).toBe(CONTROL_LEADER_CHANGE)
   })
 
@@ -115,7 +115,7 @@ describe('old message formats', () => {
   const key = Uint8Array.of(1)
   const value = Uint8Array.of(2, 3)
 
-  test('are read with what they have: key, value, and in format 1 a timestamp', () => {
+  test('are read with key, value and, in format 1, a timestamp', () => {
     expect(read(new Uint8Array(message(0, 7, 0, 0, key, null)))).toEqual([
       { offset: 7, timestamp: -1, key, value: null },
     ])
@@ -124,7 +124,7 @@ describe('old message formats', () => {
     ])
   })
 
-  test('count offsets inside a wrapper of format 1 back from its own', () => {
+  test('resolve the inner offsets of a format 1 wrapper from its offset', () => {
     const inner = Buffer.concat([message(1, 0, 0, 5, key, value), message(1, 1, 0, 6, key, value)])
     const packed = tools.compression.compress(CODEC_GZIP, inner)
     const wrapper = message(1, 51, CODEC_GZIP, 6, null, packed)
@@ -134,7 +134,7 @@ describe('old message formats', () => {
     ])
   })
 
-  test('take a wrapper at offset 0 as it is, since some producers sent those', () => {
+  test('keep the inner offsets of a wrapper at offset 0, which some producers sent', () => {
     const inner = Buffer.concat([message(1, 0, 0, 5, key, value), message(1, 1, 0, 6, key, value)])
     const wrapper = message(
       1,
@@ -147,7 +147,7 @@ describe('old message formats', () => {
     expect(read(wrapper)).toMatchObject([{ offset: 0 }, { offset: 1 }])
   })
 
-  test('give all messages of a wrapper with LogAppendTime its timestamp', () => {
+  test("give all inner messages the wrapper's timestamp with LogAppendTime", () => {
     const inner = Buffer.concat([message(1, 0, 0, 5, key, value), message(1, 1, 0, 6, key, value)])
     const wrapper = message(
       1,
@@ -160,7 +160,7 @@ describe('old message formats', () => {
     expect(read(wrapper)).toMatchObject([{ timestamp: 77 }, { timestamp: 77 }])
   })
 
-  test('do not nest wrappers, and do not wrap nothing', () => {
+  test('reject nested and empty wrappers', () => {
     const packed = tools.compression.compress(CODEC_GZIP, message(1, 0, 0, 5, key, value))
     const twice = tools.compression.compress(CODEC_GZIP, message(1, 0, CODEC_GZIP, 5, null, packed))
     expect(() => read(message(1, 0, CODEC_GZIP, 5, null, twice))).toThrow(InvalidRecordError)

@@ -45,7 +45,7 @@ const rules: fc.Arbitrary<AppendRules> = fc
 const codec = fc.constantFrom(0, 1, 2, 3, 4)
 const damages = fc.array(damage(), { minLength: 1, maxLength: 3 })
 
-/** A batch that was damaged; with the CRC and the length put right, or as it is. */
+/** A corrupted batch, optionally with its CRC and length recomputed. */
 const damaged = fc
   .tuple(batchFields(), codec, newRecords(), damages, fc.boolean(), fc.boolean())
   .map(([fields, ofCodec, written, harms, isHeaderSpared, isPutRight]) => {
@@ -61,7 +61,7 @@ const damaged = fc
     return new Uint8Array(bytes)
   })
 
-/** Reads all there is, strictly. */
+/** Reads every batch and record with strict checks. */
 function readAll(bytes: Uint8Array): void {
   const walker = new BatchWalker(bytes)
   while (walker.next()) {
@@ -88,7 +88,7 @@ function errorOf(action: () => void): unknown {
 }
 
 describe('damaged batches', () => {
-  test("are answered with one of Kafka's codes, or taken and then readable", () => {
+  test('are rejected with a Kafka error code, or accepted and then readable', () => {
     const validator = new BatchValidator(tools)
     fc.assert(
       fc.property(damaged, rules, (bytes, ofTopic) => {
@@ -108,7 +108,7 @@ describe('damaged batches', () => {
     )
   })
 
-  test('that are not compressed and were taken can be read by everyone', () => {
+  test('that are uncompressed and accepted pass a strict read', () => {
     fc.assert(
       fc.property(damaged, (bytes) => {
         const validator = new BatchValidator(tools)
@@ -124,7 +124,7 @@ describe('damaged batches', () => {
     )
   })
 
-  test('are read without any error but the known ones', () => {
+  test('throw only BrokerError when read', () => {
     fc.assert(
       fc.property(damaged, (bytes) => {
         const error = errorOf(() => readAll(bytes))
@@ -134,7 +134,7 @@ describe('damaged batches', () => {
     )
   })
 
-  test('of old formats are read without any error but the known ones', () => {
+  test('of old formats throw only BrokerError when read', () => {
     const message = Buffer.from(
       '00000000000000320000006b6e3062d20101000001977420dc09ffffffff0000002d1f8b08000000000000ff6360800389a80739e28c1c0c0c8cd34b14ee70024518b341441900d733959024000000',
       'hex',
@@ -166,7 +166,7 @@ describe('damaged batches', () => {
   })
 })
 
-describe('a batch made to be slow', () => {
+describe('a batch crafted to be slow', () => {
   const validator = new BatchValidator(tools)
   const megabyte = (piece: Buffer): Buffer[] =>
     Array.from({ length: Math.floor(1_000_000 / piece.length) }, () => piece)
@@ -205,12 +205,12 @@ describe('a batch made to be slow', () => {
         NOW_MS,
       )
       expect(outcome.kind).toMatch(/accepted|rejected/)
-      // A megabyte; quadratic work would take minutes.
+      // The input is a megabyte; quadratic work would take minutes.
       expect(Number(process.hrtime.bigint() - started) / 1e6).toBeLessThan(5000)
     }
   })
 
-  test('by claiming two billion headers ends at the end of its bytes', () => {
+  test('by declaring two billion headers is rejected with INVALID_RECORD', () => {
     const record = Buffer.from('140000000101' + 'feffffff0f' + '0000000000', 'hex')
     for (const ofCodec of [0, 1]) {
       const outcome = validator.validate(batchOf(record, 1, ofCodec), DEFAULT_APPEND_RULES, NOW_MS)

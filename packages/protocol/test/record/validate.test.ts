@@ -67,7 +67,7 @@ function reject(bytes: Uint8Array, rules: Partial<AppendRules> = {}): RejectedBa
   return outcome
 }
 
-/** Field changed by hand, CRC put right. */
+/** Overwrites one field and recomputes the CRC. */
 function withInt32(batch: Uint8Array, at: number, value: number): Uint8Array {
   const changed = Buffer.from(batch)
   changed.writeInt32BE(value, at)
@@ -76,7 +76,7 @@ function withInt32(batch: Uint8Array, at: number, value: number): Uint8Array {
 }
 
 describe('an ordinary batch', () => {
-  test('is taken as it is, in the buffer it came in', () => {
+  test('is accepted unchanged, without a copy', () => {
     const batch = batchOf([record('a', NOW_MS), record('b', NOW_MS + 7), record(null, NOW_MS + 2)])
     const before = Uint8Array.from(batch)
     const outcome = accept(batch)
@@ -92,20 +92,20 @@ describe('an ordinary batch', () => {
     expect(outcome.bytes).toEqual(before)
   })
 
-  test('loses the bytes that follow it', () => {
+  test('has trailing bytes removed', () => {
     const batch = batchOf([record('a')])
     const outcome = accept(Buffer.concat([batch, Buffer.alloc(9)]))
     expect(outcome.bytes).toHaveLength(batch.length)
   })
 
-  test('gets its max timestamp put right, and the CRC with it', () => {
+  test('has its max timestamp and CRC corrected', () => {
     const outcome = accept(batchOf([record('a', NOW_MS - 5)], { maxTimestamp: 3 }))
     const view = new BatchView(outcome.bytes)
     expect(view.maxTimestamp).toBe(NOW_MS - 5)
     expect(view.isValid(tools.checksum)).toBe(true)
   })
 
-  test('keeps timestamps over the whole range of int64 where the topic allows them', () => {
+  test('keeps timestamps over the whole int64 range if the topic allows them', () => {
     const largest = 2n ** 63n - 1n
     const outcome = accept(batchOf([record('a', 5), record('b', largest)], { maxTimestamp: 0 }), {
       timestampAfterMaxMs: Number(largest),
@@ -118,17 +118,17 @@ describe('an ordinary batch', () => {
 describe('the shape of a request', () => {
   const batch = batchOf([record('a')])
 
-  test('without a whole batch is refused', () => {
+  test('without a complete batch returns INVALID_RECORD', () => {
     for (const length of [0, 5, 12, 60, batch.length - 1]) {
       expect(reject(batch.slice(0, length)).errorCode).toBe(INVALID_RECORD)
     }
   })
 
-  test('with two batches is refused', () => {
+  test('with two batches returns INVALID_RECORD', () => {
     expect(reject(Buffer.concat([batch, batch])).errorCode).toBe(INVALID_RECORD)
   })
 
-  test('with zstd before version 7 is refused', () => {
+  test('with zstd before version 7 returns UNSUPPORTED_COMPRESSION_TYPE', () => {
     const packed = batchOf([record('a')], { codec: CODEC_ZSTD })
     expect(reject(packed, { apiVersion: 6 }).errorCode).toBe(UNSUPPORTED_COMPRESSION_TYPE)
     expect(accept(packed, { apiVersion: 7 }).recordsCount).toBe(1)
@@ -136,13 +136,13 @@ describe('the shape of a request', () => {
 })
 
 describe('a header', () => {
-  test('with a CRC that does not hold is refused', () => {
+  test('with a wrong CRC returns CORRUPT_MESSAGE', () => {
     const batch = batchOf([record('a')])
     batch[20]! ^= 1
     expect(reject(batch).errorCode).toBe(CORRUPT_MESSAGE)
   })
 
-  test('with a base offset of its own is refused', () => {
+  test('with a non-zero base offset returns INVALID_RECORD', () => {
     expect(reject(batchOf([record('a')], { baseOffset: 5 })).errorCode).toBe(INVALID_RECORD)
   })
 
@@ -152,23 +152,23 @@ describe('a header', () => {
     ['a negative count', 57, -1],
     ['a last offset delta that does not fit the count', 23, 5],
     ['a negative last offset delta', 23, -1],
-  ])('with %s is refused', (_what, at, value) => {
+  ])('with %s returns INVALID_RECORD', (_what, at, value) => {
     expect(reject(withInt32(batchOf([record('a'), record('b')]), at, value)).errorCode).toBe(
       INVALID_RECORD,
     )
   })
 
-  test('of a control batch is refused', () => {
+  test('of a control batch returns INVALID_RECORD', () => {
     expect(reject(batchOf([record('a')], { isControl: true })).errorCode).toBe(INVALID_RECORD)
   })
 
-  test('with a producer id and no sequence is refused', () => {
+  test('with a producer id and no sequence returns INVALID_RECORD', () => {
     const fields = { producerId: 4, producerEpoch: 0 }
     expect(reject(batchOf([record('a')], fields)).errorCode).toBe(INVALID_RECORD)
     expect(accept(batchOf([record('a')], { ...fields, baseSequence: 0 })).recordsCount).toBe(1)
   })
 
-  test('with compression type 5, 6 or 7 is refused in the way of Apache Kafka', () => {
+  test('with compression type 5, 6 or 7 returns UNKNOWN_SERVER_ERROR, as in Apache Kafka', () => {
     for (const type of [5, 6, 7]) {
       const batch = Buffer.from(batchOf([record('a')]))
       batch.writeInt16BE(type, 21)
@@ -179,20 +179,20 @@ describe('a header', () => {
 })
 
 describe('sizes', () => {
-  test('up to max.message.bytes are taken, one byte more is not', () => {
+  test('up to max.message.bytes are accepted, and one byte more returns MESSAGE_TOO_LARGE', () => {
     const batch = batchOf([record('a')])
     expect(accept(batch, { messageBytesMax: batch.length }).recordsCount).toBe(1)
     expect(reject(batch, { messageBytesMax: batch.length - 1 }).errorCode).toBe(MESSAGE_TOO_LARGE)
   })
 
-  test('count again when the batch was made anew', () => {
+  test('are checked again after a batch is rebuilt', () => {
     const values = Array.from({ length: 50 }, () => record('a'))
     const batch = batchOf(values, { codec: CODEC_GZIP })
     const rules = { targetCodec: CODEC_NONE, messageBytesMax: batch.length + 1 }
     expect(reject(batch, rules).errorCode).toBe(MESSAGE_TOO_LARGE)
   })
 
-  test('beyond a segment are refused', () => {
+  test('above segment.bytes return RECORD_LIST_TOO_LARGE', () => {
     const batch = batchOf([record('a')])
     expect(reject(batch, { segmentBytes: batch.length - 1 }).errorCode).toBe(RECORD_LIST_TOO_LARGE)
   })
@@ -210,7 +210,7 @@ describe('sizes', () => {
 })
 
 describe('records', () => {
-  test('without a key are refused by a compacted topic, each by its index', () => {
+  test('without a key are rejected by a compacted topic, each with its index', () => {
     for (const codec of [CODEC_NONE, CODEC_GZIP]) {
       const batch = batchOf([record('a'), record(null), record('c'), record(null)], { codec })
       const outcome = reject(batch, { isCompacted: true })
@@ -219,7 +219,7 @@ describe('records', () => {
     }
   })
 
-  test('from too far in the future or the past are refused, at the millisecond', () => {
+  test('too far in the future or the past are rejected, to the millisecond', () => {
     const edges = batchOf([record('a', NOW_MS + HOUR_MS), record('b', NOW_MS - 1000)])
     const beyond = batchOf([record('a', NOW_MS + HOUR_MS + 1), record('b', NOW_MS - 1001)])
     expect(accept(edges, { timestampBeforeMaxMs: 1000 }).recordsCount).toBe(2)
@@ -228,7 +228,7 @@ describe('records', () => {
     expect(outcome.recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([0, 1])
   })
 
-  test('in nanoseconds are taken where the limit is the largest long', () => {
+  test('with nanosecond timestamps are accepted if the limit is Long.MAX_VALUE', () => {
     const nanoseconds = batchOf([record('a', BigInt(NOW_MS) * 1_000_000n)])
     expect(reject(nanoseconds).errorCode).toBe(INVALID_TIMESTAMP)
     const limits = { timestampAfterMaxMs: Number.MAX_SAFE_INTEGER }
@@ -237,24 +237,24 @@ describe('records', () => {
     expect(accept(ancient, { timestampBeforeMaxMs: Number.MAX_SAFE_INTEGER }).recordsCount).toBe(1)
   })
 
-  test('without a timestamp are taken, however strict the topic', () => {
+  test('without a timestamp are accepted, however strict the topic', () => {
     const outcome = accept(batchOf([record('a', -1)]), { timestampBeforeMaxMs: 0 })
     expect(outcome).toMatchObject({ maxTimestamp: -1, offsetDeltaOfMaxTimestamp: -1 })
   })
 
-  test('with a bad time say so even when others have no key', () => {
+  test('with a bad timestamp return INVALID_TIMESTAMP even if others have no key', () => {
     const batch = batchOf([record(null), record('b', NOW_MS + 2 * HOUR_MS)])
     expect(reject(batch, { isCompacted: true }).errorCode).toBe(INVALID_TIMESTAMP)
   })
 
-  test('in error are listed up to a bound', () => {
+  test('with errors are listed up to RECORD_ERRORS_MAX', () => {
     const many = Array.from({ length: RECORD_ERRORS_MAX + 5 }, () => record(null))
     const outcome = reject(batchOf(many), { isCompacted: true })
     expect(outcome.recordErrors).toHaveLength(RECORD_ERRORS_MAX)
     expect(outcome.message).toContain(String(RECORD_ERRORS_MAX + 5))
   })
 
-  test('out of order are taken as they are, unless they are compressed', () => {
+  test('out of order are accepted unchanged, unless they are compressed', () => {
     const written = [
       { ...record('a'), offsetDelta: 1 },
       { ...record('b'), offsetDelta: 0 },
@@ -270,7 +270,7 @@ describe('records', () => {
 describe('LogAppendTime', () => {
   const rules = { timestampType: LOG_APPEND_TIME, timestampBeforeMaxMs: 0 } as const
 
-  test('of the topic sets type and max timestamp, whatever the records say', () => {
+  test('of the topic sets the timestamp type and max timestamp, regardless of the records', () => {
     for (const codec of [CODEC_NONE, CODEC_ZSTD]) {
       const outcome = accept(batchOf([record('a', 5), record('b', 9)], { codec }), rules)
       const view = new BatchView(outcome.bytes)
@@ -282,7 +282,7 @@ describe('LogAppendTime', () => {
     }
   })
 
-  test('set by a producer is cleared, or refused where it would count', () => {
+  test('set by a producer is cleared, or rejected if the topic uses LogAppendTime', () => {
     const batch = batchOf([record('a')], { timestampType: LOG_APPEND_TIME })
     const outcome = accept(Uint8Array.from(batch))
     expect(new BatchView(outcome.bytes).isLogAppendTime).toBe(false)
@@ -290,11 +290,11 @@ describe('LogAppendTime', () => {
   })
 })
 
-describe('a topic with a codec of its own', () => {
+describe('a topic with its own compression.type', () => {
   const written = [record('a', NOW_MS + 3), record(null, NOW_MS), record('c', NOW_MS + 9)]
   const codecs = [CODEC_NONE, CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD]
 
-  test('gets every batch in it, with the same records and fields', () => {
+  test('converts every batch to its codec, with the same records and fields', () => {
     const fields = { producerId: 77, producerEpoch: 2, baseSequence: 5, isTransactional: true }
     for (const codec of codecs) {
       for (const targetCodec of codecs) {
@@ -311,19 +311,19 @@ describe('a topic with a codec of its own', () => {
     }
   })
 
-  test('gets exactly the bytes of an uncompressed batch when it wants none', () => {
+  test('produces exactly the bytes of an uncompressed batch for codec none', () => {
     const outcome = accept(batchOf(written, { codec: CODEC_LZ4 }), { targetCodec: CODEC_NONE })
     expect(outcome.bytes).toEqual(batchOf(written))
   })
 
-  test("refuses negative timestamps and producers without an id, as Apache Kafka's builder does", () => {
+  test("rejects negative timestamps and transactional batches without a producer id, as Apache Kafka's builder does", () => {
     const negative = batchOf([record('a', -5)])
     expect(reject(negative, { targetCodec: CODEC_ZSTD }).errorCode).toBe(UNKNOWN_SERVER_ERROR)
     const transactional = batchOf([record('a')], { isTransactional: true })
     expect(reject(transactional, { targetCodec: CODEC_ZSTD }).errorCode).toBe(UNKNOWN_SERVER_ERROR)
   })
 
-  test('compresses with the level it asks for', () => {
+  test('compresses with the configured level', () => {
     const text = Array.from({ length: 300 }, (_, at) => record(`key ${at % 7} of ${at * 31}`))
     const sizes = [1, 9].map(
       (compressionLevel) =>
@@ -333,7 +333,7 @@ describe('a topic with a codec of its own', () => {
   })
 })
 
-describe('costly batches', () => {
+describe('expensive batches', () => {
   const noise = (length: number): Uint8Array => {
     let seed = 7
     return Uint8Array.from({ length }, () => (seed = (Math.imul(seed, 48_271) + 1) >>> 0) >> 16)
@@ -343,7 +343,7 @@ describe('costly batches', () => {
     return batchOf([{ key: null, value: noise(100_000), timestamp: NOW_MS }], { codec })
   }
 
-  /** As a thread gets them: in memory that it shares. */
+  /** Copies the bytes into shared memory, as a worker thread receives them. */
   const shared = (bytes: Uint8Array): Uint8Array => {
     const copy = new Uint8Array(new SharedArrayBuffer(bytes.length + 5)).subarray(5)
     copy.set(bytes)
@@ -351,7 +351,7 @@ describe('costly batches', () => {
   }
   const task = createValidationTask(tools)
 
-  test('come to the same in shared memory, whatever their codec and what becomes of it', () => {
+  test('give the same result in shared memory, for any source and target codec', () => {
     const headers = [{ key: Buffer.from('h\u00fc'), value: Buffer.from('v') }]
     const written = Array.from({ length: 300 }, (_, at) => ({ ...record(`k${at}`), headers }))
     for (const codec of [CODEC_NONE, CODEC_GZIP, CODEC_SNAPPY, CODEC_LZ4, CODEC_ZSTD]) {
@@ -367,7 +367,7 @@ describe('costly batches', () => {
     }
   })
 
-  test('are deferred when they are compressed and large, and come to the same in the end', () => {
+  test('are deferred when they are compressed and large, with the same result', () => {
     const batch = large(CODEC_GZIP)
     expect(batch.length).toBeGreaterThan(INLINE_COMPRESSED_BYTES_MAX)
     for (const rules of [
@@ -391,7 +391,7 @@ describe('costly batches', () => {
     expect(validator.begin(small, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('accepted')
   })
 
-  test('are deferred from 8 KiB on while threads relieve the event loop, but for those of lz4', () => {
+  test('are deferred above 8 KiB while threads relieve the event loop, except with lz4', () => {
     let isRelieved = true
     const judge = new BatchValidator(tools, { relievesLoop: () => isRelieved })
     let noise = 1
@@ -412,7 +412,7 @@ describe('costly batches', () => {
     expect(judge.begin(larger, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('accepted')
   })
 
-  test('are deferred when few bytes become many', () => {
+  test('are deferred when they decompress to a large size', () => {
     const value = new Uint8Array(5_000_000)
     const batch = batchOf([{ key: null, value, timestamp: NOW_MS }], { codec: CODEC_ZSTD })
     expect(batch.length).toBeLessThan(INLINE_COMPRESSED_BYTES_MAX)
@@ -422,7 +422,7 @@ describe('costly batches', () => {
     expect(validator.begin(batch, capped, NOW_MS)).toMatchObject({ errorCode: MESSAGE_TOO_LARGE })
   })
 
-  test('are deferred when thousands of them have to be refused one by one', () => {
+  test('are deferred when thousands of records must be rejected one by one', () => {
     const late = NOW_MS + 2 * HOUR_MS
     const few = Array.from({ length: 1_000 }, () => record('a', late))
     const refused = { kind: 'rejected', errorCode: INVALID_TIMESTAMP }
@@ -434,7 +434,7 @@ describe('costly batches', () => {
     expect(validator.finish(many, begun.input, verdict)).toMatchObject(refused)
   })
 
-  test('are refused at once when the header is bad already', () => {
+  test('are rejected immediately when the header is invalid', () => {
     const batch = large(CODEC_GZIP)
     batch[18]! ^= 1
     expect(validator.begin(batch, DEFAULT_APPEND_RULES, NOW_MS)).toMatchObject({
@@ -444,7 +444,7 @@ describe('costly batches', () => {
   })
 })
 
-test('a batch that is looked at in steps comes to what it would at once, whoever comes in between', () => {
+test('validating a batch in steps gives the same result, even with other batches in between', () => {
   const timestamps = Array.from({ length: 20_000 }, (_, index) => NOW_MS + (index % 777))
   const good = batchOf(timestamps.map((timestamp) => record('key', timestamp)))
   const changed = (change: (bytes: Uint8Array) => void): Uint8Array => {

@@ -14,7 +14,7 @@ import {
 const int32 = fc.integer({ min: -0x80000000, max: 0x7fffffff })
 const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
 
-/** Kafka's definition, in as many words. */
+/** A direct implementation of Kafka's definition. */
 function reference(value: bigint): number[] {
   let raw = BigInt.asUintN(64, (value << 1n) ^ (value >> 63n))
   const bytes: number[] = []
@@ -49,7 +49,7 @@ describe('varints', () => {
     )
   })
 
-  test('of up to four bytes are read packed, longer ones are left to others', () => {
+  test('of up to four bytes are read packed, and longer ones return 0', () => {
     fc.assert(
       fc.property(int32, (value) => {
         const bytes = Uint8Array.from([...reference(BigInt(value)), 1, 2, 3])

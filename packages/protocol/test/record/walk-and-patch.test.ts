@@ -26,11 +26,11 @@ function batchOf(count: number, baseOffset: number = 0): Uint8Array {
   return buildBatch(tools, { baseOffset }, written)
 }
 
-describe('batches one after the other', () => {
+describe('consecutive batches', () => {
   const batches = [batchOf(1), batchOf(3, 1), batchOf(2, 4)]
   const whole = Buffer.concat(batches)
 
-  test('are found in order, with what is cut short told', () => {
+  test('are found in order, and a truncated tail is reported', () => {
     fc.assert(
       fc.property(fc.nat({ max: whole.length }), (length) => {
         const found: number[] = []
@@ -48,7 +48,7 @@ describe('batches one after the other', () => {
     )
   })
 
-  test('are looked for in the given range only', () => {
+  test('are searched only in the given range', () => {
     const padded = Buffer.concat([Buffer.alloc(7, 0xff), whole, Buffer.alloc(100, 0xff)])
     const found: number[] = []
     const partialBytes = walkBatches(
@@ -65,7 +65,7 @@ describe('batches one after the other', () => {
     ['a length of −1', 8, 0xff],
     ['magic 3', 16, 3],
     ['magic −1', 16, 0xff],
-  ])('end with an error at %s, which says where', (_what, at, byte) => {
+  ])('end with an error at %s, which has the position', (_what, at, byte) => {
     const bad = Buffer.concat([batches[0]!, batches[1]!])
     bad.fill(byte, batches[0]!.length + at, batches[0]!.length + at + (at === 8 ? 4 : 1))
     const walker = new BatchWalker(bad)
@@ -91,7 +91,7 @@ describe('a batch of magic 2', () => {
     expect(() => ensureValid(view, tools.checksum)).toThrow('61')
   })
 
-  test('is not valid any more when any byte under its CRC changes', () => {
+  test('becomes invalid when any byte covered by its CRC changes', () => {
     const batch = batchOf(2)
     for (let at = 17; at < batch.length; at++) {
       const changed = Uint8Array.from(batch)
@@ -130,7 +130,7 @@ describe('a batch of magic 2', () => {
     expect([view.isLogAppendTime, view.maxTimestampWide]).toEqual([false, 2n ** 62n])
   })
 
-  test('is not touched when both are right already', () => {
+  test('is not modified when its timestamp type and max timestamp already match', () => {
     const batch = batchOf(3)
     const before = Uint8Array.from(batch)
     patchMaxTimestamp(batch, 0, 1002, CREATE_TIME, {
@@ -141,7 +141,7 @@ describe('a batch of magic 2', () => {
     expect(batch).toEqual(before)
   })
 
-  test('can be read anywhere in a buffer, and one view serves many', () => {
+  test('can be read at any position in a buffer, with a reused view', () => {
     const padded = Buffer.concat([Buffer.alloc(5), batchOf(2, 40)])
     const view = new BatchView(batchOf(1))
     expect(view.lastOffset).toBe(0)

@@ -48,7 +48,7 @@ test('tags of a structure run from 0 without a gap, and only flexible versions h
   }
 })
 
-/** Kafka's message definitions without prose, as JSON; beside the repository where they are at all. */
+/** Optional directory outside the repository with Kafka's message definitions, as JSON without descriptions. */
 const reference = process.env['SAMSA_REFERENCE']
 const folder = reference === undefined ? '' : join(reference, 'protocol/schemas')
 const isThere = reference !== undefined && existsSync(folder)
@@ -72,7 +72,7 @@ interface OfficialMessage {
   readonly commonStructs?: readonly OfficialField[]
 }
 
-/** Versions within `valid`, as a list, so that "0+" and "3+" agree where 3 is the oldest. */
+/** Lists the versions within `valid`, so that "0+" and "3+" are equal if 3 is the oldest. */
 function versionsIn(text: string | undefined, valid: VersionRange): readonly number[] {
   const match = /^(\d+)(?:-(\d+)|(\+))?$/.exec(text ?? '')
   if (match === null) return []
@@ -86,8 +86,8 @@ function rangeText(range: VersionRange | null): string {
   return Number.isFinite(range.max) ? `${range.min}-${range.max}` : `${range.min}+`
 }
 
-test('the schemas say what those of Kafka itself say', ({ skip }) => {
-  skip(!isThere, 'SAMSA_REFERENCE names no folder that holds protocol/schemas')
+test("the schemas match Apache Kafka's", ({ skip }) => {
+  skip(!isThere, 'SAMSA_REFERENCE does not name a directory that contains protocol/schemas')
   const official = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.json'))
     .map((path) => JSON.parse(readFileSync(join(folder, path), 'utf8')) as OfficialMessage)
@@ -140,7 +140,7 @@ function compare(
   }
 }
 
-/** Defaults that are the type's own, however they are written. */
+/** Spellings of a type's implicit default. */
 const zero: ReadonlySet<string | undefined> = new Set([undefined, '0', 'false', ''])
 
 function defaultText({ default: value }: Field): string {

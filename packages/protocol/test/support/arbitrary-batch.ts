@@ -10,7 +10,7 @@ import { compressible } from './arbitrary-bytes.ts'
 
 const int64 = (): fc.Arbitrary<bigint> => fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
 
-/** Mostly as clocks are, now and then anything. */
+/** Mostly realistic timestamps, sometimes arbitrary ones. */
 function timestamp(): fc.Arbitrary<number | bigint> {
   return fc.oneof(
     {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 
-/** Bytes as compressors like and dislike them: words that recur, runs, noise. */
+/** A mix of compressible and incompressible bytes: repeated words, runs and noise. */
 export function compressible(maxPieces: number = 40): fc.Arbitrary<Uint8Array> {
   const word = fc
     .constantFrom('value', ' the quick ', 'key-', '\u0000\u0000\u0000\u0000', 'é')
@@ -14,7 +14,7 @@ export function compressible(maxPieces: number = 40): fc.Arbitrary<Uint8Array> {
     .map((pieces) => new Uint8Array(Buffer.concat(pieces)))
 }
 
-/** What may happen to bytes on their way: cut short, one byte changed, some put in or taken out. */
+/** A corruption of bytes: truncation, a changed byte, an insertion or a deletion. */
 export type Damage = (bytes: Uint8Array) => Uint8Array
 
 export function damage(): fc.Arbitrary<Damage> {

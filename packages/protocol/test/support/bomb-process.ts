@@ -12,21 +12,21 @@ import {
 import { type Bomb, bombs } from './bombs.ts'
 import { newTools } from './tools.ts'
 
-/** What a bomb was told, and how much more memory the process held at the worst moment. */
+/** The result of opening a bomb, and the peak memory growth of the process. */
 export interface BombResult {
   readonly answer: string
   readonly growthBytes: number
 }
 
 /** How a bomb is opened. */
-export type BombWay = 'decompressed' | 'appended' | 'made anew'
+export type BombWay = 'decompressed' | 'appended' | 'rebuilt'
 
-/** Much more than a bomb may cost, so that it is not the cap that keeps the cost small. */
+/** Much larger than the allowed memory growth, so that the output limit is not what keeps the growth small. */
 const OUTPUT_BYTES_MAX = 32 * 1_048_576
 const MIB_SMALL = 4
 const MIB_LARGE = 1024
 
-/** Largest resident size since the last call, in bytes (Linux keeps it, and forgets it on demand). */
+/** Peak resident size since the last call, in bytes. Linux tracks it and resets it on request. */
 function peakBytes(): number {
   const [, kib] = /VmHWM:\s+(\d+) kB/.exec(readFileSync('/proc/self/status', 'utf8'))!
   writeFileSync('/proc/self/clear_refs', '5')
@@ -45,7 +45,7 @@ function batchOf(codec: number, payload: Uint8Array, tools: BatchTools): Uint8Ar
   return batch
 }
 
-/** Opens it; a large one fails. */
+/** Returns a function that opens the bomb; a large one must fail. */
 function open(bomb: Bomb, way: BombWay, mib: number, tools: BatchTools): () => string {
   const { codec } = bomb
   const payload = bomb.make(mib)
@@ -75,7 +75,7 @@ function open(bomb: Bomb, way: BombWay, mib: number, tools: BatchTools): () => s
 
 function run(bomb: Bomb, way: BombWay): BombResult {
   const tools = newTools()
-  // A small one first, so that code and contexts that stay are not counted.
+  // Warm up with a small bomb, so that compiled code and pooled contexts are not counted.
   open(bomb, way, MIB_SMALL, tools)()
   const openLarge = open(bomb, way, MIB_LARGE, tools)
   globalThis.gc!()

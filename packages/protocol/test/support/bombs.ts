@@ -8,11 +8,11 @@ import {
   createCompression,
 } from '../../src/compression/index.ts'
 
-/** Compressed zeroes behind a few bytes: the head of a record with a value of a gigabyte. */
+/** A decompression bomb: the start of a record with a 1 GB value, followed by compressed zeros. */
 export interface Bomb {
   readonly name: string
   readonly codec: number
-  /** With so many MiB of zeroes, a multiple of 4. */
+  /** Builds the bomb with `mib` MiB of zeros, a multiple of 4. */
   make(mib: number): Buffer
 }
 
@@ -35,7 +35,7 @@ function gzipMember(mib: number): Buffer {
   const header = Buffer.from('1f8b08000000000000ff', 'hex')
   const zeroes = Buffer.alloc(MIB)
   let crc = 0
-  // Nobody gets as far as the trailer of a large one.
+  // The trailer of a large member is never reached, so its CRC need not be correct.
   for (let at = 0; at < Math.min(mib, 4); at++) crc = crc32(zeroes, crc)
   const end = Buffer.from([0x03, 0x00])
   return Buffer.concat([header, ...repeated(piece, mib), end, little32(crc), little32(mib * MIB)])
@@ -62,7 +62,7 @@ function zstdFrames(frames: number, mibEach: number, head: string): Buffer {
   return Buffer.concat([first, ...repeated(zstdFrame(mibEach, head), frames)])
 }
 
-/** Blocks of 4 MiB unless told otherwise; the first one is the record's head. */
+/** Blocks are 4 MiB by default; the first one holds the start of the record. */
 function lz4Frame(mib: number, flags: number, blockBytes: number = 4 * MIB): Buffer {
   // One literal, a match one byte back for the rest, and the five literals that must end it.
   const matched = blockBytes - 6 - 19
@@ -123,7 +123,7 @@ export const bombs: readonly Bomb[] = [
     make: (mib) => zstdFrames(mib, 1, WINDOW_2_MIB),
   },
   {
-    name: 'zstd that says how much it is',
+    name: 'zstd with a declared content size',
     codec: CODEC_ZSTD,
     make: (mib) => zstdFrames(1, mib, SAYS_1_GIB),
   },

@@ -3,8 +3,8 @@ import { difference } from './same-value.ts'
 import type { MessageCodec } from '../../src/index.ts'
 
 /**
- * Feeds bytes to a decoder. Answers null when it behaved: it threw `DecodeError`, or gave a message
- * that can be written (or refused with `EncodeError`) and read back as the same.
+ * Feeds bytes to a decoder. Returns null if it threw `DecodeError`, or returned a message that either round-trips
+ * or fails with `EncodeError`. Otherwise describes the problem.
  */
 export function checkHostile(
   codec: MessageCodec<unknown>,

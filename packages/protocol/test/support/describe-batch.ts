@@ -18,7 +18,7 @@ import {
 } from '../../src/record/index.ts'
 import { hexOf } from './vector-json.ts'
 
-/** A batch as `batches.jsonl` shows it: names and order of members are the file's. */
+/** A batch in the format of `batches.jsonl`, with the same property names and order. */
 export type Described = Record<string, unknown>
 
 const controlNames: Readonly<Record<number, string>> = {
@@ -34,7 +34,7 @@ const controlNames: Readonly<Record<number, string>> = {
 /** Values longer than this are shown as length and CRC. */
 const SHOWN_BYTES_MAX = 10_000
 
-/** A number where it is exact, as the vectors' reader gives it. */
+/** Converts to a number if that is exact, as `parseVector` does. */
 export function exact(value: bigint): number | bigint {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number : value
@@ -92,7 +92,7 @@ export function describeBatch(batch: BatchView, tools: BatchTools): Described {
   return described
 }
 
-/** The file has one or the other, by size. */
+/** The vector has either the bytes or their CRC, depending on the size. */
 function describePayload(payload: Uint8Array, tools: BatchTools): Described {
   return {
     uncompressed: hexOf(payload),
@@ -126,7 +126,7 @@ function describeRecords(batch: BatchView, payload: Uint8Array, tools: BatchTool
 
 function describeControl(key: Uint8Array | null, value: Uint8Array | null): Described {
   const type = controlTypeOf(key)
-  if (type === undefined) throw new Error('the key is none of a control record')
+  if (type === undefined) throw new Error('the key is not a control record key')
   const control: Described = { type, name: controlNames[type] ?? 'UNKNOWN' }
   if (type === CONTROL_ABORT || type === CONTROL_COMMIT) {
     control['coordinatorEpoch'] = coordinatorEpochOf(value)
@@ -160,7 +160,7 @@ function describeLegacy(batch: LegacyBatchView, tools: BatchTools): Described {
   }
 }
 
-/** What of `expected` does not hold in `actual`; members that only `actual` has do not count. */
+/** Describes the first part of `expected` that `actual` does not match. Extra properties of `actual` are ignored. */
 export function missing(expected: unknown, actual: unknown, path: string = ''): string | null {
   if (Array.isArray(expected)) {
     if (!Array.isArray(actual) || actual.length !== expected.length) {

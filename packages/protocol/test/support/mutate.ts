@@ -1,4 +1,4 @@
-/** One change to bytes, as data: `at` and `value` are taken modulo what there is. */
+/** One mutation of a byte array. `at` and `value` are taken modulo their valid ranges. */
 export interface Mutation {
   readonly kind: 'set' | 'flip' | 'cut' | 'drop' | 'insert' | 'repeat' | 'count'
   readonly at: number
@@ -15,12 +15,12 @@ export const mutationKinds: readonly Mutation['kind'][] = [
   'count',
 ]
 
-/** Values that lengths and counts hate. */
+/** Boundary values for lengths and counts. */
 const hostileCounts: readonly number[] = [
   0x7fffffff, 0xffffffff, 0x80000000, 0x7fff, 0xffff, 0x8000, 0xfffffffe, 0x01000000,
 ]
 
-/** The bytes after the changes, in order; the input stays as it is. */
+/** Applies the mutations in order to a copy of the bytes. */
 export function mutate(bytes: Uint8Array, mutations: readonly Mutation[]): Uint8Array {
   let result = Buffer.from(bytes)
   for (const mutation of mutations) result = apply(result, mutation)

@@ -1,4 +1,4 @@
-/** Vectors of what a later part of the project builds. Anything else that is not known fails. */
+/** Vector files and kinds that this package does not implement. Any other unknown one fails. */
 export const notBuilt: {
   readonly files: readonly string[]
   readonly primitives: readonly string[]

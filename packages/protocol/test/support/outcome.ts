@@ -1,4 +1,4 @@
-/** What became of one vector. */
+/** The result of checking one vector. */
 export type Verdict = 'passed' | 'failed' | 'not built'
 
 export interface Failure {
@@ -7,7 +7,7 @@ export interface Failure {
   readonly why: string
 }
 
-/** Counts of a run, with what failed. */
+/** Counts and failures of a verification run. */
 export interface Outcome {
   passed: number
   notBuilt: number
@@ -16,7 +16,7 @@ export interface Outcome {
 
 export const newOutcome = (): Outcome => ({ passed: 0, notBuilt: 0, failures: [] })
 
-/** Runs one check: it answers null when the vector holds, else why it does not; a throw is a why. */
+/** Runs one check, which returns null on success or the reason for its failure. An exception counts as a failure. */
 export function record(outcome: Outcome, where: string, check: () => string | null): void {
   const why = outcomeOf(check)
   if (why === null) outcome.passed++

@@ -16,7 +16,7 @@ import {
 } from '../../src/record/index.ts'
 import { ProducerModel } from './producer-model.ts'
 
-/** What a leader answers one Produce request, in the words of `batches.jsonl`. */
+/** A leader's response to one Produce request, with the field names of `batches.jsonl`. */
 export interface Answer {
   readonly errorCode: number
   readonly recordErrors?: readonly number[]
@@ -31,7 +31,7 @@ export interface Answer {
 
 const TRANSACTIONAL_ID_AUTHORIZATION_FAILED = 53
 
-/** A partition's leader as far as records go: no disk, one batch after the other. */
+/** A minimal model of a partition leader that appends batches one at a time, without a disk. */
 export class LeaderModel {
   logEndOffset: number
   readonly #tools: BatchTools
@@ -55,7 +55,7 @@ export class LeaderModel {
     this.#producers = new ProducerModel()
   }
 
-  /** A request without a transactional id. */
+  /** Handles a Produce request that has no transactional id. */
   produce(records: Uint8Array): Answer {
     if (beginsTransactional(records)) return { errorCode: TRANSACTIONAL_ID_AUTHORIZATION_FAILED }
     const outcome = validateForAppend(records, this.#rules, this.#nowMs, this.#tools)
@@ -97,7 +97,7 @@ function beginsTransactional(records: Uint8Array): boolean {
   return batch.magic === MAGIC_V2 && isTransactional(batch.attributes)
 }
 
-/** The rules that topic configs make. A config that is not known here is an error. */
+/** Converts topic configs to append rules. Throws on an unknown config. */
 export function rulesOf(topicConfig: Readonly<Record<string, string>>): AppendRules {
   let rules: AppendRules = { ...DEFAULT_APPEND_RULES, partitionName: 'topic-0' }
   const levels = new Map<number, number>()
@@ -125,10 +125,10 @@ function ruleOf(name: string, value: string): Partial<AppendRules> {
       return { segmentBytes: Number(value) }
     case 'compression.type': {
       const codec = value === 'producer' ? CODEC_OF_PRODUCER : codecOfName(value)
-      if (codec === undefined) throw new Error(`no codec is called ${value}`)
+      if (codec === undefined) throw new Error(`unknown codec ${value}`)
       return { targetCodec: codec }
     }
     default:
-      throw new Error(`the topic config ${name} is not known here`)
+      throw new Error(`unknown topic config ${name}`)
   }
 }

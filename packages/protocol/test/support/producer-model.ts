@@ -1,6 +1,6 @@
 import type { BatchView } from '../../src/record/index.ts'
 
-/** What a log answers a batch with a producer id. */
+/** The result of checking a batch's producer epoch and sequence. */
 export interface SequenceAnswer {
   readonly errorCode: number
   /** Where the batch was stored before; undefined when it is new. */
@@ -24,9 +24,9 @@ interface KnownBatch {
 }
 
 /**
- * The rules for sequences of idempotent producers in a few lines (KIP-98: same epoch goes on where it
- * ended, a newer begins at 0, the last five batches are known again), so that the vectors' whole steps
- * can be checked here, where there is no log. The log has its own, which its own tests check.
+ * A minimal model of idempotent producer sequences (KIP-98): the same epoch continues its sequence, a newer one
+ * starts at 0, and the last five batches are detected as duplicates. It lets this package check complete vector
+ * steps without a log. The log has its own implementation and tests.
  */
 export class ProducerModel {
   readonly #producers = new Map<number, { epoch: number; batches: KnownBatch[] }>()
@@ -48,7 +48,7 @@ export class ProducerModel {
     return { errorCode: baseSequence === expected ? 0 : OUT_OF_ORDER_SEQUENCE_NUMBER }
   }
 
-  /** The batch, with its offset, is in the log. */
+  /** Records that the batch was appended at its offset. */
   add(batch: BatchView): void {
     const known = this.#producers.get(batch.producerId)
     const batches = known?.epoch === batch.producerEpoch ? known.batches : []

@@ -1,8 +1,8 @@
 import type { Records } from '../../src/index.ts'
 
 /**
- * Where two messages differ, as a path with both values; null when they are the same. Bytes are the
- * same when their content is, records when their pieces together are.
+ * Describes the first difference between two messages as a path with both values; null if they are equal. Bytes are
+ * compared by content, and records by their concatenated pieces.
  */
 export function difference(one: unknown, other: unknown, path: string = ''): string | null {
   if (one instanceof Uint8Array && other instanceof Uint8Array) {

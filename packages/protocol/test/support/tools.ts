@@ -6,12 +6,12 @@ import { createCompression } from '../../src/compression/index.ts'
 
 const load = createRequire(import.meta.url)
 
-/** Bytes of the lz4 module, as a server hands them in. */
+/** Bytes of the lz4 module, as a server passes them in. */
 export function lz4WasmBytes(): Uint8Array {
   return readFileSync(load.resolve('lz4-wasm/lz4_wasm_bg.wasm'))
 }
 
-/** The optional native CRC; undefined where it is not installed. */
+/** The optional native CRC; undefined if it is not installed. */
 export function nativeCrc32c(): NativeCrc32c | undefined {
   try {
     return (load('@node-rs/crc32') as { crc32c: NativeCrc32c }).crc32c
@@ -20,7 +20,7 @@ export function nativeCrc32c(): NativeCrc32c | undefined {
   }
 }
 
-/** What a node works with: all accelerators that there are. */
+/** Batch tools as a node uses them, with all available accelerators. */
 export function newTools(): BatchTools {
   return {
     checksum: createChecksum({ native: nativeCrc32c() }),
@@ -28,7 +28,7 @@ export function newTools(): BatchTools {
   }
 }
 
-/** What is left where nothing may be loaded and nothing undocumented is touched. */
+/** Batch tools without optional modules or undocumented Node APIs. */
 export function newPlainTools(): BatchTools {
   return { checksum: createChecksum(), compression: createCompression() }
 }

@@ -4,7 +4,7 @@ type Reviver = (name: string, value: unknown, context: { readonly source?: strin
 
 const parseExactly = JSON.parse as (text: string, reviver: Reviver) => unknown
 
-/** Reads one line; an integer that a double cannot hold comes as bigint. */
+/** Parses one line; an integer that a double cannot hold becomes a bigint. */
 export function parseVector(line: string): JsonObject {
   return parseExactly(line, (_name, value, { source = '' }) => {
     const isExact = typeof value !== 'number' || Number.isSafeInteger(value)
@@ -21,14 +21,14 @@ export function hexOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('hex')
 }
 
-/** JSON text with exact integers, for messages about what differs. */
+/** JSON text with exact integers, for failure messages. */
 export function textOf(value: unknown): string {
   return JSON.stringify(value, (_name, part: unknown) =>
     typeof part === 'bigint' ? `${part}n` : part,
   )
 }
 
-/** A member that must be there. */
+/** Returns a required property. */
 export function member(object: JsonObject, name: string): Json {
   const value = object[name]
   if (value === undefined) throw new Error(`the line has no "${name}"`)
@@ -37,7 +37,7 @@ export function member(object: JsonObject, name: string): Json {
 
 export function textMember(object: JsonObject, name: string): string {
   const value = member(object, name)
-  if (typeof value !== 'string') throw new Error(`"${name}" is not a text`)
+  if (typeof value !== 'string') throw new Error(`"${name}" is not a string`)
   return value
 }
 

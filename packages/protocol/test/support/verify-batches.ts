@@ -68,12 +68,13 @@ interface AppendLine {
   }[]
 }
 
-/** Clock and leader epoch of the vectors that do not say. */
+/** Default time and leader epoch for vectors that specify none. */
 const NOW_MS = 1_750_000_000_000
 const LEADER_EPOCH = 7
 
 /**
- * Checks one line of `batches.jsonl`: null when it holds, else why it does not. Numbers beyond 2^53 are expected as bigint.
+ * Checks one line of `batches.jsonl`; returns null on success or the reason for the failure. Numbers above 2^53
+ * must be bigints.
  */
 export function verifyBatch(line: unknown): string | null {
   const tools = newTools()
@@ -112,13 +113,13 @@ function verifyValid(line: ValidLine, tools: BatchTools): string | null {
   )
 }
 
-/** What two compressors need not agree on. */
+/** Removes the fields that depend on the compressor implementation. */
 function withoutCompressed(batch: Described): Described {
   const { sizeInBytes: _size, batchLength: _length, crc: _crc, ...rest } = batch
   return batch['compression'] === 'none' ? batch : rest
 }
 
-/** The batch made from its fields. Old formats are read only, so theirs are the bytes themselves. */
+/** Rebuilds a batch from its fields. Old formats cannot be written, so their original bytes are returned. */
 function encode(
   described: Described,
   at: number,
@@ -148,13 +149,13 @@ function encode(
     },
     newRecords(fields, walker.batch, tools),
   )
-  // Bits without a meaning are not the builder's to set.
+  // The builder does not set undefined attribute bits, so patch them in.
   Buffer.from(built.buffer).writeUInt16BE(fields.attributes & 0xffff, ATTRIBUTES_OFFSET)
   patchCrc(built, 0, tools.checksum)
   return built
 }
 
-/** The records, which were compared already; deltas from the bytes, where LogAppendTime hides them. */
+/** Yields the already compared records. Timestamp deltas come from the bytes, because LogAppendTime hides them. */
 function* newRecords(
   fields: Fields,
   batch: BatchView,
@@ -200,7 +201,7 @@ function verifyInvalid(line: InvalidLine, tools: BatchTools): string | null {
   return verifyAnswer(line.produce, leader.produce(bytesOfHex(line.hex)))
 }
 
-/** Where and after how much reading the batches one after the other fails; null when it does not. */
+/** Reads all batches and returns the stage and progress at which that fails; null if it succeeds. */
 function readAll(bytes: Uint8Array, tools: BatchTools): ReadFailure | null {
   let stage = 'batches'
   let wholeBatches = 0
@@ -225,7 +226,7 @@ function readAll(bytes: Uint8Array, tools: BatchTools): ReadFailure | null {
   }
 }
 
-/** One turn per record; Apache Kafka reads compressed ones to the end before it gives the first. */
+/** Yields once per record. Apache Kafka reads compressed records to the end before it returns the first. */
 function* recordsIn(batch: BatchView, tools: BatchTools): Generator<undefined, void> {
   if (batch.magic !== MAGIC_V2) {
     const legacy = new LegacyBatchView(batch.bytes, batch.position)
@@ -263,7 +264,10 @@ function verifyAnswer(expected: Expected, answer: Answer): string | null {
   return isRecompressed || stored === expected.stored ? null : `stored ${stored}`
 }
 
-/** What is in the log has the fields the vector lists; sizes only where no compressor decides them. */
+/**
+ * Checks the stored batch against the vector's fields. Sizes are compared only if they do not depend on the
+ * compressor.
+ */
 function verifyStored(
   batches: readonly Described[] | undefined,
   answer: Answer,

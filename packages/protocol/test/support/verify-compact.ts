@@ -8,7 +8,7 @@ import {
 import { type Described, describeAll, missing } from './describe-batch.ts'
 import { bytesOfHex, hexOf } from './vector-json.ts'
 
-/** A line of kind `compact`: batches, which of their records stay, and what Apache Kafka wrote. */
+/** A line of kind `compact`: the input batches, the records to retain, and what Apache Kafka wrote. */
 export interface CompactLine {
   readonly input: string
   readonly keepOffsets: readonly number[]
@@ -21,7 +21,7 @@ export interface CompactLine {
   readonly batches: readonly Described[]
 }
 
-/** Null when the same comes out, to the byte where no compressor decides them. */
+/** Returns null if the output matches; byte for byte unless it depends on the compressor. */
 export function verifyCompact(line: CompactLine, tools: BatchTools): string | null {
   const judge: RecordJudge = {
     judge: ({ count, offsets, stays }) => {
@@ -47,7 +47,7 @@ export function verifyCompact(line: CompactLine, tools: BatchTools): string | nu
   return missing(line.batches.map(withoutSizes), batches, 'batches')
 }
 
-/** What two compressors need not agree on. */
+/** Removes the fields that depend on the compressor implementation. */
 function withoutSizes(batch: Described): Described {
   const { sizeInBytes: _size, batchLength: _length, crc: _crc, ...rest } = batch
   return rest

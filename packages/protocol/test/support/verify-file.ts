@@ -13,7 +13,7 @@ import type { Outcome } from './outcome.ts'
 
 type LineCheck = (line: JsonObject) => string | null
 
-/** Verifies one file of a folder of vectors; `path` is relative to the folder, with `/`. */
+/** Verifies one file of a vector directory; `path` is relative to the directory and uses `/`. */
 export function verifyFile(outcome: Outcome, path: string, text: string): void {
   if (path === 'primitives.json') return verifyPrimitives(outcome, path, text)
   const lines = text.split('\n').filter((line) => line !== '')
@@ -23,7 +23,7 @@ export function verifyFile(outcome: Outcome, path: string, text: string): void {
   }
   const check = lineCheckOf(path)
   if (check === null) {
-    outcome.failures.push({ where: path, why: 'no such kind of vectors is known' })
+    outcome.failures.push({ where: path, why: 'unknown kind of vector file' })
     return
   }
   for (const [index, line] of lines.entries()) {
@@ -50,12 +50,12 @@ function rpcCheck(key: number, name: string, side: 'request' | 'response'): Line
   if (api === undefined || schema === undefined || api.name !== name) return null
   return (line) => {
     const isUnstable = Number(line['version']) > api.versionMaxStable
-    if (isUnstable !== (line['unstable'] === true)) return 'stable or not'
+    if (isUnstable !== (line['unstable'] === true)) return "the version's stability differs"
     return verifyMessage(schema[side], api[side], line)
   }
 }
 
-/** Each entry of a list counts; a kind that is no list counts once. */
+/** Each entry of a list counts as one vector; any other kind counts once. */
 function verifyPrimitives(outcome: Outcome, path: string, text: string): void {
   for (const [kind, content] of Object.entries(parseVector(text))) {
     const count = Array.isArray(content) ? content.length : 1

@@ -69,7 +69,7 @@ export function verifyFrame(line: JsonObject): string | null {
   const body = { schema: apiSchema[side], codec: api[side] }
   const hex = textMember(line, 'hex')
   const reader = exactReader(bytesOfHex(hex))
-  if (reader.int32() !== reader.bytesLeft) return 'the size is not that of the rest'
+  if (reader.int32() !== reader.bytesLeft) return 'the size prefix does not match the frame'
 
   const parts: readonly (readonly [Header, number, string])[] = [
     [header, headerVersion, 'header'],
@@ -92,25 +92,25 @@ export function verifyFrame(line: JsonObject): string | null {
   return encoded === hex ? null : `encoded ${encoded} instead of ${hex}`
 }
 
-/** What a broker's listener serves: every stable version of what belongs there. */
+/** Versions that a broker listener serves: all stable versions of the broker APIs. */
 function servedByBroker(key: number): ServedVersions | undefined {
   const api: AnyApi | undefined = apisByKey[key]
   if (api === undefined || !api.listeners.includes('broker')) return undefined
   return { min: api.versionMin, max: api.versionMaxStable }
 }
 
-/** A line of negotiation.jsonl: a framed request, and the framed answer or null for a close. */
+/** A line of negotiation.jsonl: a framed request, and the framed response or null if the connection closes. */
 export function verifyNegotiation(line: JsonObject): string | null {
   const frame = bytesOfHex(textMember(line, 'request'))
   const size = new Reader(frame).int32()
-  if (size !== frame.byteLength - 4) return 'the size is not that of the rest'
+  if (size !== frame.byteLength - 4) return 'the size prefix does not match the frame'
   const expected = line['response'] ?? null
   const answer = answerTo(frame.subarray(4))
   if (answer === expected) return null
-  return `answered ${answer ?? 'by closing'} instead of ${textOf(expected)}`
+  return `responded ${answer ?? 'by closing'} instead of ${textOf(expected)}`
 }
 
-/** The framed answer as hex; null when the connection is closed. */
+/** The framed response as hex; null if the connection is closed. */
 function answerTo(frame: Uint8Array): string | null {
   const decision = negotiate(frame, servedByBroker)
   switch (decision.kind) {

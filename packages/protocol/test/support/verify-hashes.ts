@@ -11,7 +11,7 @@ import { codecOfName, KAFKA_RULES, MAGIC_0_RULES } from '../../src/compression/i
 import { newTools } from './tools.ts'
 import { bytesOfHex, hexOf } from './vector-json.ts'
 
-/** Tells what does not hold of one entry. */
+/** Reports a failure of one entry. */
 type Tell = (why: string) => void
 
 type PartitionsOf = Readonly<Record<string, number>>
@@ -49,7 +49,7 @@ function verifyCrc32c(content: unknown, tell: Tell): void {
     expect(tellEntry, 'crc', checksum.crc32c(bytes, 0, bytes.length), crc)
     const half = bytes.length >> 1
     const seed = checksum.crc32c(bytes, 0, half)
-    expect(tellEntry, 'crc in two', checksum.crc32c(bytes, half, bytes.length, seed), crc)
+    expect(tellEntry, 'crc in two parts', checksum.crc32c(bytes, half, bytes.length, seed), crc)
   })
 }
 
@@ -112,7 +112,7 @@ function verifyCompression(content: unknown, tell: Tell): void {
     expect(tellEntry, 'crc', checksum.crc32c(plain, 0, plain.length), entry.crc32c)
     if (entry.plain !== undefined) expect(tellEntry, 'plain', hexOf(plain), entry.plain)
     const again = compression.decompress(codec, compression.compress(codec, plain), plain.length)
-    expect(tellEntry, 'there and back', Buffer.compare(again, plain), 0)
+    expect(tellEntry, 'round trip', Buffer.compare(again, plain), 0)
     return undefined
   })
 }
@@ -129,7 +129,7 @@ const kinds: Readonly<Record<string, (content: unknown, tell: Tell) => void>> = 
 /** Kinds of `primitives.json` that `verifyPrimitive` knows. */
 export const verifiablePrimitives: readonly string[] = Object.keys(kinds)
 
-/** Checks all entries of one kind of `primitives.json`; what does not hold, one text each. */
+/** Checks all entries of one kind in `primitives.json` and returns one message per failure. */
 export function verifyPrimitive(kind: string, content: unknown): string[] {
   const failures: string[] = []
   const verify = kinds[kind]

@@ -14,7 +14,7 @@ interface Unknown {
 
 type Struct = Record<string, unknown>
 
-/** The message of a vector: its JSON with its unknown tagged fields put in their places. */
+/** Builds a vector's message from its JSON and its unknown tagged fields. */
 export function messageOf(
   schema: MessageSchema,
   json: JsonObject,
@@ -31,14 +31,14 @@ export function messageOf(
   return message
 }
 
-/** `topics[0].partitions[1]`; the empty path is the message itself. */
+/** Resolves a path such as `topics[0].partitions[1]`; the empty path is the message itself. */
 function structAt(message: Struct, path: string): Struct {
   let struct = message
   for (const part of path.match(/[^.[\]]+/g) ?? []) struct = struct[part] as Struct
   return struct
 }
 
-/** What is wrong with decoding `bytes` to `expected` and back; null when nothing is. */
+/** Checks that `hex` decodes to the expected message and encodes back; returns null on success. */
 export function verifyBody(
   schema: MessageSchema,
   codec: MessageCodec<unknown>,

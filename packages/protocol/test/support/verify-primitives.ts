@@ -15,7 +15,7 @@ import {
 import { bytesOfHex, hexOf, textOf } from './vector-json.ts'
 import type { Json, JsonObject } from '../../src/dsl/index.ts'
 
-/** Why one entry does not hold; null when it does. */
+/** Returns why an entry fails, or null if it passes. */
 type Check = (entry: Json) => string | null
 
 function written(write: (writer: Writer) => void): string {
@@ -24,7 +24,7 @@ function written(write: (writer: Writer) => void): string {
   return hexOf(writer.finishBytes())
 }
 
-/** A `[value, hex]` pair, both ways. */
+/** Checks a `[value, hex]` pair in both directions. */
 function pair<Value>(
   valueOf: (json: Json) => Value,
   write: (writer: Writer, value: Value) => void,
@@ -45,7 +45,7 @@ function pair<Value>(
 const numberOf = (json: Json): number => Number(json)
 const bigintOf = (json: Json): bigint => BigInt(json as string)
 
-/** What a reader makes of bytes: a number, or null when it refuses them. */
+/** Reads a number from hex; null if the reader rejects the bytes. */
 function valueIn(hex: string, read: (reader: Reader) => number): number | null {
   try {
     return read(new Reader(bytesOfHex(hex)))
@@ -115,10 +115,10 @@ function oneUuid(entry: Json): string | null {
   if (written((to) => to.uuid(id)) !== hex) return `encoded ${written((to) => to.uuid(id))}`
   if (parseUuid(id) !== id) return 'its own text is not parsed'
   if (uuidHash(id) !== line['javaHash']) return `hash ${uuidHash(id)}`
-  return isReservedUuid(id) === line['reserved'] ? null : 'reserved or not'
+  return isReservedUuid(id) === line['reserved'] ? null : 'the reserved flag differs'
 }
 
-/** `rank` is the place in Kafka's order; equal ids may share places in any order. */
+/** `rank` is the position in Kafka's sort order; equal ids may be ranked in any order. */
 function uuids(content: Json): string[] {
   const entries = content as JsonObject[]
   const failures = entries.map(oneUuid).filter((why) => why !== null)
@@ -141,9 +141,11 @@ function badUuid(entry: Json): string | null {
 function topicName(entry: Json): string | null {
   const line = entry as JsonObject
   const name = line['name'] as string
-  if ((topicNameProblem(name) === null) !== line['valid']) return `"${name}": legal or not`
-  if (isInternalTopic(name) !== line['internal']) return `"${name}": internal or not`
-  if (hasCollisionCharacter(name) !== line['collisionChars']) return `"${name}": may collide or not`
+  if ((topicNameProblem(name) === null) !== line['valid'])
+    return `"${name}": the valid flag differs`
+  if (isInternalTopic(name) !== line['internal']) return `"${name}": the internal flag differs`
+  if (hasCollisionCharacter(name) !== line['collisionChars'])
+    return `"${name}": the collisionChars flag differs`
   return null
 }
 
@@ -155,7 +157,7 @@ const each =
       return why === null ? [] : [`${textOf(entry).slice(0, 80)}: ${why}`]
     })
 
-/** Checks by kind, each giving why entries do not hold. */
+/** Checks by kind; each returns one message per failed entry. */
 export const ownPrimitives: Readonly<Record<string, (content: Json) => string[]>> = {
   varint: each(
     pair(

@@ -7,7 +7,7 @@ import { bytesOfHex, hexOf, numberMember, textMember } from './vector-json.ts'
 import type { Json, JsonObject, StoredSchema } from '../../src/dsl/index.ts'
 import type { AnyRecordSchema, QuorumStateData } from '../../src/index.ts'
 
-/** A way to store a message: bytes around the body, and the message back out of them. */
+/** Encodes and decodes a stored message together with its framing. */
 interface Framing {
   encode(version: number, message: object): Uint8Array
   decode(bytes: Uint8Array): object
@@ -67,7 +67,8 @@ function verifyFramed(
   try {
     return difference(withoutCrc(framing.decode(bytesOfHex(framed))), withoutCrc(message))
   } catch (error) {
-    // The production reader refuses what no real record holds; `encoded` has covered these bytes.
+    // The production reader rejects numbers that no real record contains; `encoded` has already verified these
+    // bytes.
     const isBeyond =
       error instanceof protocol.DecodeError && error.code === 'PROTOCOL_NUMBER_TOO_LARGE'
     if (isBeyond && holdsBigint(json)) return null
@@ -75,7 +76,7 @@ function verifyFramed(
   }
 }
 
-/** A snapshot's stored CRC is computed, whatever the message says. */
+/** Ignores the `crc` field, because a snapshot's stored CRC is always computed. */
 function withoutCrc(message: object): object {
   return 'crc' in message ? { ...message, crc: 0 } : message
 }
@@ -167,7 +168,7 @@ function producerSnapshotFraming(schema: AnyRecordSchema): Framing {
   }
 }
 
-/** The text of the `quorum-state` file. */
+/** Verifies the text of the `quorum-state` file. */
 function verifyFile(stored: StoredSchema, line: JsonObject): string | null {
   const json = line['json'] as JsonObject
   const version = numberMember(line, 'version')

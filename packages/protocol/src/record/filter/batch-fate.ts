@@ -1,9 +1,9 @@
-/** What compaction does with a batch, whichever of its records stay. */
+/** How compaction treats a batch as a whole, regardless of which records it retains. */
 export interface BatchFate {
-  /** Its header stays when no record does: it says what a producer's last sequence was. */
+  /** Keep the header even if no record is retained, because it holds a producer's last sequence number. */
   readonly staysEmpty: boolean
-  /** A marker whose transaction has no records left: it gets a time from which it may go, too. */
+  /** The batch is a marker whose transaction has no records left, so it also gets a delete horizon. */
   readonly isMarkerOfNothing: boolean
-  /** Given to batches with tombstones or such markers that have none yet (KIP-534). */
+  /** Delete horizon for batches with tombstones or obsolete markers that have none yet (KIP-534). */
   readonly deleteHorizonMs: number
 }

@@ -30,9 +30,9 @@ import { type RecordJudge, RecordScan, scanRecords } from './record-scan.ts'
 import { copyKept, rewriteKept } from './write-kept.ts'
 
 /**
- * Takes records out of batches, as Apache Kafka's log cleaner writes them: offsets, sequences and
- * producer stay, timestamps count from the first record that is left or from the delete horizon, and a
- * compressed batch is compressed again. One per thread; it keeps what one batch needs for the next.
+ * Removes records from batches as Apache Kafka's log cleaner does: offsets, sequences and the producer are
+ * preserved, timestamps are rebased on the first retained record or the delete horizon, and a compressed batch is
+ * recompressed. Use one per thread; it reuses its buffers across batches.
  */
 export class BatchFilter {
   readonly #tools: BatchTools
@@ -46,8 +46,8 @@ export class BatchFilter {
   }
 
   /**
-   * Appends to `into` what is left of a valid batch; answers how many records are. Throws
-   * `InvalidRecordError` or a `CompressionError` for records that cannot be read.
+   * Appends the retained part of a valid batch to `into` and returns the number of retained records. Throws
+   * `InvalidRecordError` or a `CompressionError` if the records cannot be read.
    */
   filter(batch: BatchView, fate: BatchFate, judge: RecordJudge, into: ByteSink): number {
     const scan = this.#scan
@@ -73,7 +73,7 @@ export class BatchFilter {
     return scan.count
   }
 
-  /** Shows all records of a valid batch to `judge`, who only looks. Throws as `filter`. */
+  /** Passes all records of a valid batch to `selector` without writing anything. Throws like `filter`. */
   visit(batch: BatchView, judge: RecordJudge): void {
     const scan = this.#scan
     if (batch.magic !== MAGIC_V2) {
@@ -86,12 +86,12 @@ export class BatchFilter {
     else showAll(judge, recordsOf(batch, batch.isCompressed ? payload : batch.payload), scan)
   }
 
-  /** The records, decompressed; of a batch that is not compressed, all that it lies in. */
+  /** Returns the decompressed records or, for an uncompressed batch, its whole underlying buffer. */
   #payloadOf(batch: BatchView): Uint8Array {
     return batch.isCompressed ? decompressPayload(batch, this.#tools.compression) : batch.bytes
   }
 
-  /** False where the records have to be gone through with care. */
+  /** Runs the fast scan; returns false if the records need the slow path. */
   #scanAll(batch: BatchView, payload: Uint8Array): boolean {
     const { isCompressed, recordsCount, baseOffset } = batch
     if (!Number.isSafeInteger(batch.baseTimestamp)) return false
@@ -137,7 +137,7 @@ export class BatchFilter {
     return 0
   }
 
-  /** The header at `start` is still that of the old batch. */
+  /** Patches the header at `start`, which is still a copy of the original batch's. */
   #finish(
     batch: BatchView,
     start: number,
@@ -171,7 +171,7 @@ function maxTimestampOf(batch: BatchView, { timestampDeltas, count }: RecordScan
   return largest
 }
 
-/** Lets the deltas count from `newBase`; false when they did already. */
+/** Rebases the timestamp deltas on `newBase`; returns false if they need no change. */
 function moveTimestamps(
   batch: BatchView,
   { timestampDeltas, count }: RecordScan,

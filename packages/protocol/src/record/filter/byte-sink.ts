@@ -1,8 +1,8 @@
 const INITIAL_BYTES = 4096
-/** Shorter runs are copied byte by byte: a call to copy them takes longer. */
+/** Shorter ranges are copied byte by byte, which is faster than calling `set`. */
 const LONG_RUN_BYTES = 48
 
-/** Bytes written one after the other into a buffer that grows and is used again. */
+/** A growable, reusable output buffer. */
 export class ByteSink {
   bytes: Uint8Array
   sizeBytes: number
@@ -12,7 +12,7 @@ export class ByteSink {
     this.sizeBytes = 0
   }
 
-  /** Room for `count` more bytes; `bytes` may be another array afterwards. */
+  /** Ensures room for `count` more bytes. May replace `bytes` with a larger array. */
   reserve(count: number): void {
     const needed = this.sizeBytes + count
     if (needed <= this.bytes.length) return
@@ -30,7 +30,7 @@ export class ByteSink {
     this.sizeBytes = sizeBytes + end - start
   }
 
-  /** What was written since the last call, in an array of its own. */
+  /** Returns a copy of the written bytes and empties the buffer. */
   take(): Uint8Array {
     const taken = this.bytes.slice(0, this.sizeBytes)
     this.sizeBytes = 0

@@ -13,7 +13,7 @@ interface FoundRecord extends NewRecord {
 }
 
 /**
- * The records of a batch that the quick scan is not made for: every number exact, an object for each.
+ * Slow path for batches that `scanRecords` cannot handle: decodes each record into an object with exact numbers.
  * Throws `InvalidRecordError`.
  */
 export function recordsOf(batch: BatchView, payload: Uint8Array): readonly FoundRecord[] {
@@ -26,7 +26,7 @@ export function recordsOf(batch: BatchView, payload: Uint8Array): readonly Found
   return records
 }
 
-/** The messages of one of format 0 or 1. Throws as `readLegacyBatch`. */
+/** Decodes the messages of a format 0 or 1 batch. Throws like `readLegacyBatch`. */
 export function legacyRecordsOf(
   { bytes, position }: BatchView,
   { compression }: BatchTools,
@@ -35,7 +35,7 @@ export function legacyRecordsOf(
   return readLegacyBatch(message, compression, DECOMPRESSED_BYTES_MAX)
 }
 
-/** Shows the judge records that do not lie side by side; answers those that stay. */
+/** Passes already decoded records to the selector and returns those that it retains. */
 export function showAll(
   judge: RecordJudge,
   records: readonly FoundRecord[],
@@ -57,7 +57,7 @@ export function showAll(
   return records.filter((_, index) => scan.stays[index] === 1)
 }
 
-/** As `BatchFilter.filter`, but that nothing is appended when no record stays. */
+/** Slow path of `BatchFilter.filter`. Appends nothing if no record is retained. */
 export function filterCarefully(
   batch: BatchView,
   payload: Uint8Array,
@@ -96,7 +96,7 @@ export function filterCarefully(
   return kept.length
 }
 
-/** What stays of a message of format 0 or 1 comes out as a batch of today's format. */
+/** Filters a format 0 or 1 batch and writes the retained messages as a magic 2 batch. */
 export function filterLegacy(
   batch: BatchView,
   fate: BatchFate,

@@ -1,36 +1,36 @@
 import { exactVarlongBytes, readExactVarlong, readPacked, unzigzag } from '../varint.ts'
 
-/** Is shown all records of a batch at once, and says which of them stay. */
+/** Receives all records of a batch at once and selects those to retain. */
 export interface RecordJudge {
   /**
-   * Sets `scan.stays` for each of its `count` records. All at once, so that what is looked up for one
-   * can be fetched while the next ones are hashed.
+   * Sets `scan.isRetained` for each of the `count` records. Handling them together lets the memory look-up for one
+   * key overlap with hashing the next ones.
    */
   judge(scan: RecordScan): void
 }
 
-/** Length, attributes, timestamp, offset, key, value, headers: a byte each at least. */
+/** Minimum record size: one byte each for length, attributes, timestamp, offset, key, value and headers. */
 const RECORD_BYTES_MIN = 7
 
-/** Where the records of a batch lie; one of these serves batch after batch. */
+/** Positions and fields of a batch's records, as parallel arrays. Reused across batches. */
 export class RecordScan {
-  /** Records; after `settle` those that stay. */
+  /** Number of records; after `dropUnretained`, the number of retained ones. */
   count: number
-  /** After `settle`: some of those that stay have no value. */
+  /** Whether a retained record has a null value. Set by `dropUnretained`. */
   hasTombstones: boolean
-  /** What `keyAt` counts in. */
+  /** The buffer that `keyAt` indexes into. */
   bytes: Uint8Array
-  /** Of each: first byte, byte behind the timestamp, byte behind the record. */
+  /** Three positions per record: its start, the end of its timestamp, and its end. */
   places: Int32Array
-  /** Of each, as stored. */
+  /** Timestamp delta of each record, as stored. */
   timestampDeltas: Float64Array
   offsets: Float64Array
   keyAt: Int32Array
-  /** Negative where there is no key. */
+  /** Key length of each record; negative for a null key. */
   keyBytes: Int32Array
-  /** 1, or 0 where there is no value. */
+  /** 1 if the record has a value, 0 if it is null. */
   hasValue: Uint8Array
-  /** 1 where the judge keeps the record, else 0. */
+  /** 1 if the selector retains the record, else 0. */
   stays: Uint8Array
 
   constructor() {
@@ -61,7 +61,7 @@ export class RecordScan {
     this.stays = new Uint8Array(size)
   }
 
-  /** Forgets the records that do not stay. */
+  /** Removes the entries of records that are not retained. */
   settle(): void {
     const { count, places, timestampDeltas, stays } = this
     let kept = 0
@@ -79,9 +79,9 @@ export class RecordScan {
 }
 
 /**
- * Finds the records of `bytes[start, end)` (magic 2, not compressed). False where one is not well formed
- * or unusual (varints of more than 4 bytes, timestamps of more than 7): `RecordCursor` reads those, or
- * tells what is wrong with them. Makes no object.
+ * Locates the uncompressed magic 2 records in `bytes[start, end)` without allocating objects. Returns false if a
+ * record is malformed or unusual (varints over 4 bytes, timestamps over 7); `RecordCursor` then reads them or
+ * reports the error.
  */
 export function scanRecords(
   bytes: Uint8Array,
@@ -101,7 +101,7 @@ export function scanRecords(
     const recordEnd = at + unzigzag(length >>> 3)
     if (length === 0 || recordEnd > end) return false
 
-    at++ // attributes, without a meaning
+    at++ // attributes, unused
     const timestamp = readPacked(bytes, at)
     const timestampBytes = timestamp === 0 ? exactVarlongBytes(bytes, at) : timestamp & 7
     if (timestampBytes === 0) return false

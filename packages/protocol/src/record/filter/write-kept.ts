@@ -2,10 +2,10 @@ import { varlongBytes, writeVarint, writeVarlong } from '../varint.ts'
 import type { ByteSink } from './byte-sink.ts'
 import type { RecordScan } from './record-scan.ts'
 
-/** Bytes that a record may grow by when its timestamp counts from another one: 10 and a length's. */
+/** Maximum growth of a record when its timestamp is rebased: 10 bytes for the delta, plus a longer length prefix. */
 const GROWTH_BYTES_MAX = 14
 
-/** Appends the kept records of `bytes` as they lie there, neighbours in one piece. */
+/** Appends the retained records unchanged, copying adjacent ones together. */
 export function copyKept(bytes: Uint8Array, scan: RecordScan, into: ByteSink): void {
   const { places, count } = scan
   let index = 0
@@ -18,7 +18,7 @@ export function copyKept(bytes: Uint8Array, scan: RecordScan, into: ByteSink): v
   }
 }
 
-/** Appends the kept records with the timestamp deltas that `scan` has by now. */
+/** Appends the retained records with the rebased timestamp deltas from `scan`. */
 export function rewriteKept(bytes: Uint8Array, scan: RecordScan, into: ByteSink): void {
   const { places, timestampDeltas, count } = scan
   for (let index = 0; index < count; index++) {

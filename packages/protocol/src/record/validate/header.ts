@@ -16,15 +16,18 @@ import {
 } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 
-/** First version of Produce whose consumers know zstd (KIP-110). */
+/** First Produce version that allows zstd (KIP-110). */
 const ZSTD_API_VERSION = 7
-/** A batch of magic 2 that is smaller has no last offset delta, which is looked at before its CRC. */
+/**
+ * End of the last offset delta field. Kafka reads that field before checking the CRC, so a shorter batch gets a
+ * different error.
+ */
 const LAST_OFFSET_END = 27
 
 /**
- * Checks what can be seen without the records, in Apache Kafka's order, since the first thing that is
- * wrong decides the error: the request's shape, the append's, then the validator's. Points `view` at
- * the batch; undefined when all is well.
+ * Runs the checks that need only the batch header. They run in Apache Kafka's order (request shape, log append, log
+ * validator), because the first failure determines the error. Points `view` at the batch and returns undefined if
+ * it is valid.
  */
 export function checkHeader(
   bytes: Uint8Array,
@@ -38,7 +41,7 @@ export function checkHeader(
   return checkAppend(rules, checksum, view) ?? checkBatch(view)
 }
 
-/** Exactly one batch, of magic 2; bytes of a batch that is cut short may follow. */
+/** Requires exactly one batch, of magic 2. A trailing partial batch is allowed. */
 function checkShape(
   bytes: Uint8Array,
   rules: AppendRules,
@@ -46,7 +49,7 @@ function checkShape(
 ): RejectedBatch | undefined {
   const sizeBytes = batchSizeAt(bytes, 0, bytes.length)
   if (sizeBytes === PARTIAL_BATCH) {
-    return rejected(INVALID_RECORD, 'No whole record batch was sent: send one per partition.')
+    return rejected(INVALID_RECORD, 'No complete record batch was sent: send one per partition.')
   }
   if (sizeBytes < 0) return badHeader(bytes, 0, sizeBytes)
   if (view.magic !== MAGIC_V2) {
@@ -56,7 +59,7 @@ function checkShape(
   if (rules.apiVersion < ZSTD_API_VERSION) {
     if (view.codec > CODEC_ZSTD) return unknownCodec(view)
     if (view.codec === CODEC_ZSTD) {
-      const message = `zstd needs version ${ZSTD_API_VERSION} of Produce, this is ${rules.apiVersion}: use another codec.`
+      const message = `zstd requires Produce version ${ZSTD_API_VERSION}, but the request has version ${rules.apiVersion}: use another codec.`
       return rejected(UNSUPPORTED_COMPRESSION_TYPE, message)
     }
   }
@@ -75,14 +78,17 @@ function checkAppend(
   const { sizeBytes, baseOffset } = view
   const at = rules.partitionName
   if (baseOffset !== 0) {
-    return rejected(INVALID_RECORD, `${at}: the base offset is ${baseOffset}, a producer sends 0.`)
+    return rejected(
+      INVALID_RECORD,
+      `${at}: the base offset is ${baseOffset}, but a producer must send 0.`,
+    )
   }
   if (sizeBytes < LAST_OFFSET_END) return tooSmall(UNKNOWN_SERVER_ERROR, at, sizeBytes)
   if (sizeBytes > rules.messageBytesMax) return tooLarge(rules, sizeBytes)
   if (sizeBytes < RECORD_BATCH_OVERHEAD) return tooSmall(CORRUPT_MESSAGE, at, sizeBytes)
   const computed = view.computeCrc(checksum)
   if (computed !== view.crc) {
-    const message = `${at}: the batch is corrupt, CRC ${view.crc} came with bytes of CRC ${computed}: send it again.`
+    const message = `${at}: the batch is corrupt (stored CRC ${view.crc}, computed CRC ${computed}): send it again.`
     return rejected(CORRUPT_MESSAGE, message)
   }
   return view.codec > CODEC_ZSTD ? unknownCodec(view) : undefined
@@ -91,56 +97,64 @@ function checkAppend(
 function checkBatch(view: BatchView): RejectedBatch | undefined {
   const { lastOffsetDelta, recordsCount } = view
   if (lastOffsetDelta < 0) {
-    return rejected(INVALID_RECORD, `The last offset delta is ${lastOffsetDelta}, below 0.`)
+    return rejected(
+      INVALID_RECORD,
+      `The last offset delta is ${lastOffsetDelta}, but must not be negative.`,
+    )
   }
   if (recordsCount <= 0) {
-    return rejected(INVALID_RECORD, `The batch claims ${recordsCount} records: send one at least.`)
+    return rejected(
+      INVALID_RECORD,
+      `The batch declares ${recordsCount} records: send at least one.`,
+    )
   }
   if (recordsCount !== lastOffsetDelta + 1) {
-    const message = `The batch claims ${recordsCount} records and a last offset delta of ${lastOffsetDelta}, which must be one less.`
+    const message =
+      `The batch declares ${recordsCount} records and a last offset delta of ${lastOffsetDelta}, but the ` +
+      'delta must be one less than the count.'
     return rejected(INVALID_RECORD, message)
   }
   if (view.isControl) {
-    return rejected(INVALID_RECORD, 'Control batches are written by brokers only.')
+    return rejected(INVALID_RECORD, 'Only brokers may write control batches.')
   }
   if (view.hasProducerId && view.baseSequence < 0) {
-    const message = `The batch has a producer id, ${view.producerIdWide}, but sequence ${view.baseSequence}: number it from 0.`
+    const message = `The batch has producer id ${view.producerIdWide} but base sequence ${view.baseSequence}: sequence numbers start at 0.`
     return rejected(INVALID_RECORD, message)
   }
   return undefined
 }
 
-/** After the header, and again when a batch was made anew. */
+/** Checks `max.message.bytes`. Runs again after a batch is rebuilt with another codec. */
 export function checkSize(rules: AppendRules, sizeBytes: number): RejectedBatch | undefined {
   return sizeBytes > rules.messageBytesMax ? tooLarge(rules, sizeBytes) : undefined
 }
 
-/** The last check of all: the batch must fit into a segment. */
+/** The final check: the batch must fit in a segment. */
 export function checkSegment(rules: AppendRules, sizeBytes: number): RejectedBatch | undefined {
   if (sizeBytes <= rules.segmentBytes) return undefined
-  const message = `${rules.partitionName}: the batch has ${sizeBytes} bytes, a segment at most ${rules.segmentBytes} (segment.bytes).`
+  const message = `${rules.partitionName}: the batch of ${sizeBytes} bytes exceeds the segment size of ${rules.segmentBytes} (segment.bytes).`
   return rejected(RECORD_LIST_TOO_LARGE, message)
 }
 
 function tooLarge(rules: AppendRules, sizeBytes: number): RejectedBatch {
-  const message = `${rules.partitionName}: the batch has ${sizeBytes} bytes, at most ${rules.messageBytesMax} are allowed (max.message.bytes).`
+  const message = `${rules.partitionName}: the batch of ${sizeBytes} bytes exceeds the limit of ${rules.messageBytesMax} (max.message.bytes).`
   return rejected(MESSAGE_TOO_LARGE, message)
 }
 
 function tooSmall(errorCode: number, at: string, sizeBytes: number): RejectedBatch {
-  const message = `${at}: the batch has ${sizeBytes} bytes, its header alone has ${RECORD_BATCH_OVERHEAD}.`
+  const message = `${at}: the batch of ${sizeBytes} bytes is shorter than the ${RECORD_BATCH_OVERHEAD}-byte batch header.`
   return rejected(errorCode, message)
 }
 
 function unknownCodec(view: BatchView): RejectedBatch {
-  const message = `Compression type ${view.codec} is not known: use none, gzip, snappy, lz4 or zstd.`
+  const message = `Unknown compression type ${view.codec}: use none, gzip, snappy, lz4 or zstd.`
   return rejected(UNKNOWN_SERVER_ERROR, message)
 }
 
 function badHeader(bytes: Uint8Array, position: number, why: number): RejectedBatch {
   const what =
     why === BAD_BATCH_LENGTH
-      ? `batch length ${readInt32(bytes, position + BATCH_LENGTH_OFFSET)}`
-      : 'an unknown magic'
+      ? `invalid batch length ${readInt32(bytes, position + BATCH_LENGTH_OFFSET)}`
+      : 'unknown magic'
   return rejected(CORRUPT_MESSAGE, `There is no record batch at byte ${position}: ${what}.`)
 }

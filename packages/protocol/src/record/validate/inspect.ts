@@ -4,9 +4,9 @@ import { exactNumber } from '../varint.ts'
 import { type RecordWalk, walkRecords } from '../walker.ts'
 
 /**
- * Walks `count` records, fast as long as they are ordinary and lie within a piece, exactly where not.
- * Undefined when they are well formed and nothing follows; `walk` then holds what they were like.
- * Throws what decompression throws.
+ * Checks `count` records, using the fast walk for ordinary records within one chunk and `ExactWalker` for the rest.
+ * Returns undefined if all are well formed and no bytes follow; `walk` then holds their statistics. Decompression
+ * errors propagate.
  */
 export function inspectRecords(
   reader: ByteReader,
@@ -30,7 +30,7 @@ export function inspectRecords(
   return reader.hasMore() ? MORE_THAN_CLAIMED : undefined
 }
 
-/** The same record by record, for what has to be known of each. */
+/** Calls `visit` for each record, for checks that need per-record values. */
 export function inspectEach(
   reader: ByteReader,
   mode: WalkMode,
@@ -45,5 +45,5 @@ export function inspectEach(
 
 const MORE_THAN_CLAIMED: RecordFlaw = Object.freeze({
   kind: 'malformed',
-  why: 'there is more than the batch claims',
+  why: 'bytes follow the declared number of records',
 })

@@ -1,7 +1,7 @@
 /**
- * What becomes of bytes that Java reads as UTF-8 text and writes again: each malformed sequence is
- * U+FFFD. Text decoders of the web agree but for one thing: half of a surrogate pair, encoded by
- * itself, is one malformed sequence in Java and two or three there.
+ * Returns the bytes that Java produces by decoding `bytes` as UTF-8 and encoding them again: each malformed
+ * sequence becomes U+FFFD. WHATWG decoders differ only for an encoded lone surrogate, which is one malformed
+ * sequence in Java but two or three for them.
  */
 export function throughJavaText(bytes: Uint8Array): Uint8Array {
   if (bytes.every((byte) => byte < 0x80)) return bytes

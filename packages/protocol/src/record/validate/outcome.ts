@@ -1,4 +1,4 @@
-/** Error codes of the protocol that a Produce request's records can get here. */
+/** Error codes that batch validation can return in a Produce response. */
 export const UNKNOWN_SERVER_ERROR = -1
 export const CORRUPT_MESSAGE = 2
 export const MESSAGE_TOO_LARGE = 10
@@ -7,41 +7,41 @@ export const INVALID_TIMESTAMP = 32
 export const UNSUPPORTED_COMPRESSION_TYPE = 76
 export const INVALID_RECORD = 87
 
-/** A record that was refused (KIP-467). */
+/** A rejected record (KIP-467). */
 export interface RecordError {
   /** Index of the record in its batch. */
   readonly batchIndex: number
   readonly message: string
 }
 
-/** More records than these are refused, but not listed. */
+/** Maximum number of rejected records listed in a response. */
 export const RECORD_ERRORS_MAX = 1000
 
 /** The batch may be appended. */
 export interface AcceptedBatch {
   readonly kind: 'accepted'
   /**
-   * Exactly one whole batch: the given bytes, with timestamp type, max timestamp and CRC put right in
-   * place where need be, or a batch made anew. Base offset and leader epoch are the log's to set.
+   * Exactly one complete batch: either the input, with timestamp type, max timestamp and CRC patched in place if
+   * necessary, or a rebuilt batch. The log sets the base offset and leader epoch.
    */
   readonly bytes: Uint8Array
-  /** Made anew with the topic's codec: `bytes` is an array of its own. */
+  /** Whether the batch was rebuilt with the topic's codec, in which case `bytes` is a new array. */
   readonly isRebuilt: boolean
   readonly recordsCount: number
   readonly lastOffsetDelta: number
-  /** As the batch says it now; rounded beyond 2^53. */
+  /** The batch's max timestamp after validation; rounded above 2^53. */
   readonly maxTimestamp: number
-  /** Offset, counted from the batch's first, of the first record that has it. */
+  /** Offset delta of the first record that has the max timestamp. */
   readonly offsetDeltaOfMaxTimestamp: number
   /** −1 unless the topic has LogAppendTime. */
   readonly logAppendTimeMs: number
 }
 
-/** The batch is refused, whole. */
+/** The whole batch is rejected. */
 export interface RejectedBatch {
   readonly kind: 'rejected'
   readonly errorCode: number
-  /** What was sent cannot be a batch for any log, so that Apache Kafka does not ask the log. */
+  /** The bytes are not a valid batch for any log. Apache Kafka rejects them before it reaches the log. */
   readonly isMalformed: boolean
   readonly message: string
   /** At most `RECORD_ERRORS_MAX`. */

@@ -9,7 +9,7 @@ import { throughJavaText } from './java-text.ts'
 import { rejected, type RejectedBatch, UNKNOWN_SERVER_ERROR } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 
-/** The topic's codec is another: here is the batch with it. */
+/** The batch, rebuilt because the topic uses a different codec. */
 export interface RebuiltRecords {
   readonly kind: 'rebuilt'
   readonly bytes: Uint8Array
@@ -18,8 +18,8 @@ export interface RebuiltRecords {
 }
 
 /**
- * Makes the batch anew with the topic's codec: the same records, in the order they come, with offset
- * deltas 0, 1, 2 … The records have been found well formed.
+ * Rebuilds a batch with the topic's codec, keeping the record order and renumbering the offset deltas 0, 1, 2 … The
+ * records must already be validated.
  */
 export function rebuild(
   batch: BatchView,
@@ -49,7 +49,9 @@ export function rebuild(
   while (cursor.next()) {
     const timestamp = cursor.exactTimestamp
     if (timestamp < NO_TIMESTAMP) {
-      const message = `${rules.partitionName}: timestamp ${timestamp} is negative, which a topic with a codec of its own does not take.`
+      const message =
+        `${rules.partitionName}: timestamp ${timestamp} is negative, which is not allowed when the batch is ` +
+        "converted to the topic's compression.type."
       return rejected(UNKNOWN_SERVER_ERROR, message)
     }
     const { key, value } = cursor
@@ -59,18 +61,18 @@ export function rebuild(
   return { kind: 'rebuilt', bytes: builder.build(), maxTimestamp, indexOfMaxTimestamp }
 }
 
-/** Apache Kafka reads header keys as text, so that is what comes out. */
+/** Apache Kafka decodes header keys as UTF-8 text, which replaces invalid bytes. */
 function withTextKey({ key, value }: RecordHeader): RecordHeader {
   return { key: throughJavaText(key), value }
 }
 
-/** What Apache Kafka's builder refuses, where appending the batch as it is would not. */
+/** Finds header problems that Apache Kafka's batch builder rejects but a plain append accepts. */
 function flawOf(batch: BatchView): string | undefined {
   if (batch.producerIdWide === NO_PRODUCER_ID) {
-    return batch.isTransactional ? 'the batch is transactional and has no producer id' : undefined
+    return batch.isTransactional ? 'the batch is transactional but has no producer id' : undefined
   }
-  if (batch.producerEpoch === NO_PRODUCER_EPOCH) return 'the batch has a producer id and no epoch'
-  return batch.baseSequence < 0 ? 'the batch has a producer id and no sequence' : undefined
+  if (batch.producerEpoch === NO_PRODUCER_EPOCH) return 'the batch has a producer id but no epoch'
+  return batch.baseSequence < 0 ? 'the batch has a producer id but no sequence' : undefined
 }
 
 const NO_PRODUCER_ID = -1n

@@ -1,35 +1,35 @@
 import { CREATE_TIME, type TimestampType } from '../layout.ts'
 import { DECOMPRESSED_BYTES_MAX } from '../read.ts'
 
-/** `compression.type=producer`: batches stay as they come. */
+/** `compression.type=producer`: batches keep the producer's codec. */
 export const CODEC_OF_PRODUCER = -1
 
 /**
- * What decides about a Produce request's batch; plain data, made once per topic and version. Names in
- * brackets are Kafka's topic configs.
+ * Settings for validating a Produce request's batch. Plain data, created once per topic and API version. Names in
+ * brackets are Kafka topic configs.
  */
 export interface AppendRules {
-  /** `topic-partition`, for messages. */
+  /** `topic-partition`, for error messages. */
   readonly partitionName: string
-  /** Version of the Produce request: zstd needs 7. */
+  /** Version of the Produce request; zstd requires 7. */
   readonly apiVersion: number
-  /** [`max.message.bytes`], of the whole batch as it is compressed. */
+  /** [`max.message.bytes`]: limit on the compressed size of the whole batch. */
   readonly messageBytesMax: number
   /** [`segment.bytes`]: no batch may be larger. */
   readonly segmentBytes: number
-  /** [`cleanup.policy`] holds `compact`: every record needs a key. */
+  /** [`cleanup.policy`] includes `compact`, so every record needs a key. */
   readonly isCompacted: boolean
   /** [`message.timestamp.type`] */
   readonly timestampType: TimestampType
-  /** [`message.timestamp.before.max.ms`]; 2^53−1 and more is no limit, here and in the next one. */
+  /** [`message.timestamp.before.max.ms`]; 2^53−1 or more means no limit, as for `timestampAfterMaxMs`. */
   readonly timestampBeforeMaxMs: number
   /** [`message.timestamp.after.max.ms`] */
   readonly timestampAfterMaxMs: number
   /** [`compression.type`]: a codec, or `CODEC_OF_PRODUCER`. */
   readonly targetCodec: number
-  /** [`compression.gzip.level`, `compression.zstd.level`], of the target codec. */
+  /** [`compression.gzip.level`, `compression.zstd.level`]: level for the target codec. */
   readonly compressionLevel: number | undefined
-  /** What a batch may decompress to; MESSAGE_TOO_LARGE beyond. Not in Apache Kafka. */
+  /** Limit on a batch's decompressed size; larger batches get MESSAGE_TOO_LARGE. Apache Kafka has no such limit. */
   readonly decompressedBytesMax: number
 }
 

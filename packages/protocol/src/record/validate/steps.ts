@@ -6,14 +6,14 @@ import { checkHeader } from './header.ts'
 import type { RejectedBatch } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 
-/** A step takes less than 0.1 ms. */
+/** Step sizes, chosen so that a step takes less than 0.1 ms. */
 const STEP_BYTES = 262_144
 const STEP_RECORDS = 4_096
 
-/** Stands for a checksum that is summed up in steps: first it is only noted that it is wanted. */
+/** Stand-in for a checksum that is computed in steps. The first call only records that it is needed. */
 class SummedChecksum implements Checksum {
   isWanted = false
-  /** No CRC is below 0. */
+  /** −1 until computed, which matches no real CRC. */
   sum = -1
 
   crc32c(): number {
@@ -22,7 +22,7 @@ class SummedChecksum implements Checksum {
   }
 }
 
-/** `checkHeader`, with the same answer. Others may use `view` between two steps. */
+/** Incremental `checkHeader`, with the same result. Other callers may use `view` between steps. */
 export function* checkHeaderInSteps(
   bytes: Uint8Array,
   rules: AppendRules,
@@ -43,8 +43,8 @@ export function* checkHeaderInSteps(
 }
 
 /**
- * Walks the records of a batch that is not compressed. False where one is unusual or not well formed:
- * then somebody has to look who can say what is wrong.
+ * Incrementally walks the records of an uncompressed batch. Returns false if a record is unusual or malformed; the
+ * caller must then run the full validation.
  */
 export function* walkInSteps(
   { bytes, endPosition, recordsCount }: BatchView,

@@ -11,16 +11,16 @@ import {
 } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 
-/** The batch's largest timestamp and who has it. */
+/** The batch's largest timestamp and the index of the record that has it. */
 export interface LargestTimestamp {
-  /** A bigint where a number would not be exact. */
+  /** A bigint if a number would be inexact. */
   readonly timestamp: number | bigint
   readonly index: number
 }
 
 /**
- * What the walk's numbers say: the largest timestamp when no record can be in error, undefined when
- * each has to be looked at (a record may be in error, or timestamps are beyond 2^53).
+ * Fast check on the walk's statistics. Returns the largest timestamp if no record can be invalid, or undefined if
+ * each record must be checked (one may be invalid, or timestamps exceed 2^53).
  */
 export function judgeTogether(
   batch: BatchView,
@@ -41,23 +41,23 @@ export function judgeTogether(
   } else if (batch.isLogAppendTime) {
     return undefined
   }
-  // Apache Kafka begins its search at −1, so smaller ones do not count.
+  // Apache Kafka starts its search for the maximum at −1, so smaller timestamps are ignored.
   if (largest <= NO_TIMESTAMP) return { timestamp: NO_TIMESTAMP, index: -1 }
   return { timestamp: largest, index: batch.isLogAppendTime ? 0 : walk.maxTimestampIndex }
 }
 
 const LARGEST_INT64 = 2n ** 63n - 1n
 
-/** A limit beyond 2^53 was read as the nearest number: it is there to say that there is none. */
+/** A limit above 2^53 was clamped when it was parsed, and means no limit. */
 function exactLimit(ms: number): bigint {
   return ms < Number.MAX_SAFE_INTEGER ? BigInt(ms) : LARGEST_INT64
 }
 
-/** Looks at each record: exact over the whole range of int64, where sums wrap as Java's do. */
+/** Checks each record's key and timestamp, exactly over the whole int64 range. Overflow wraps as in Java. */
 export class RecordJudge {
   readonly #rules: AppendRules
   readonly #base: bigint
-  /** LogAppendTime set by the producer: every record has the batch's max timestamp. */
+  /** If the producer set LogAppendTime, the batch's max timestamp, which applies to every record. */
   readonly #fixed: bigint | undefined
   readonly #now: bigint
   readonly #beforeMax: bigint
@@ -88,11 +88,14 @@ export class RecordJudge {
       this.#refuse(index, 'A compacted topic needs a key in every record.')
     } else if (this.#rules.timestampType !== CREATE_TIME || timestamp === -1n) {
       if (this.#fixed !== undefined)
-        this.#refuseTimestamp(index, "LogAppendTime is the broker's to set.")
+        this.#refuseTimestamp(index, 'Only the broker may set the timestamp type to LogAppendTime.')
     } else if (this.#isOutOfRange(timestamp)) {
       const from = this.#now - this.#beforeMax
       const to = this.#now + this.#afterMax
-      this.#refuseTimestamp(index, `Timestamp ${timestamp} is not within ${from} and ${to}.`)
+      this.#refuseTimestamp(
+        index,
+        `Timestamp ${timestamp} is outside the allowed range of ${from} to ${to}.`,
+      )
     }
     if (timestamp > this.#largest) {
       this.#largest = timestamp
@@ -120,7 +123,7 @@ export class RecordJudge {
       return { timestamp: this.#largest, index: this.#largestIndex }
     }
     const first = this.#errors[0]!
-    const message = `${this.#rules.partitionName}: ${this.#errorsCount} records are refused, first record ${first.batchIndex}: ${first.message}`
+    const message = `${this.#rules.partitionName}: ${this.#errorsCount} records were rejected; the first is record ${first.batchIndex}: ${first.message}`
     const errorCode = this.#hasBadTimestamp ? INVALID_TIMESTAMP : INVALID_RECORD
     return rejected(errorCode, message, this.#errors)
   }

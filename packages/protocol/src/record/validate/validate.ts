@@ -19,52 +19,57 @@ import {
 } from './verdict.ts'
 
 /**
- * Compressed batches up to this size, some 0.2 ms of work, are looked at where they arrive: the way to
- * another thread and back costs CPU that nothing gives back (docs/adr/0007-lz4-module.md) …
+ * Compressed batches up to this size (about 0.2 ms of work) are validated on the event loop, because the round trip
+ * to a worker thread costs extra CPU (docs/adr/0007-lz4-module.md).
  */
 export const INLINE_COMPRESSED_BYTES_MAX = 65_536
-/** … or this one where threads relieve the event loop (docs/adr/0015-busy-event-loop.md) … */
+/**
+ * Lower limit for inline validation while worker threads are relieving a busy event loop
+ * (docs/adr/0015-busy-event-loop.md).
+ */
 export const INLINE_RELIEVED_BYTES_MAX = 8_192
-/** … or where they have to be compressed anew, which costs some ten times as much …  */
+/** Limit for inline validation of batches that must be recompressed, which costs about ten times as much. */
 const INLINE_REBUILT_BYTES_MAX = 8_192
-/** … unless they decompress to more than this. */
+/** A batch that decompresses to more than this is always validated in a worker thread. */
 export const INLINE_OUTPUT_BYTES_MAX = 262_144
 
-/** In the event loop, where nothing has to be decompressed; one by one they are a millisecond's work. */
+/**
+ * Limits for validating uncompressed batches on the event loop. Checking 4,096 records one by one takes about a
+ * millisecond.
+ */
 const PLAIN: JudgeLimits = { outputBytesMax: 0, oneByOneMax: 4_096, isWalked: false }
 const PLAIN_AND_WALKED: JudgeLimits = { ...PLAIN, isWalked: true }
 
 const NO_RELIEF: Pick<Compute, 'relievesLoop'> = { relievesLoop: () => false }
 
-/** A batch too costly to look at in the event loop: run `validationTask` on `input`, then `finish`. */
+/** A batch that is too expensive to validate on the event loop: run `validationTask` on `input`, then call `finish`. */
 export interface DeferredValidation {
   readonly kind: 'deferred'
   readonly input: ValidationInput
 }
 
-/** Plain data, for another thread. */
+/** Input of the validation task. Plain data, so that it can be sent to a worker thread. */
 export interface ValidationInput {
-  /** A view: `Compute` copies what the thread gets. */
+  /** A view of the batch; `Compute` copies it for the worker thread. */
   readonly batch: Uint8Array
   readonly rules: AppendRules
   readonly nowMs: number
 }
 
 /**
- * Validates the batches of Produce requests as Apache Kafka 4.3 does: `ProduceRequest`'s shape,
- * `UnifiedLog`'s header and CRC, `LogValidator`'s records, in that order. One per thread; it keeps
- * what one batch needs for the next.
+ * Validates the batches of Produce requests in the same order as Apache Kafka 4.3: `ProduceRequest` (shape),
+ * `UnifiedLog` (header and CRC), `LogValidator` (records). Use one per thread; it reuses its state across batches.
  *
  * ```ts
  * let outcome = validator.begin(bytes, rules, clock.nowMs())
  * if (outcome.kind === 'deferred') {
- *   const verdict = await compute.run(task, outcome.input)   // place in the queue taken before
- *   outcome = validator.finish(bytes, outcome.input, verdict)
+ *   const result = await compute.run(task, outcome.input) // reserve the append queue slot first
+ *   outcome = validator.finish(bytes, outcome.input, result)
  * }
  * ```
  *
- * `bytes` is what a partition of the request has as records. It is changed in place where the broker
- * has to put something right, so it must belong to the caller until the append is done.
+ * `bytes` is the records field of one partition in the request. It may be patched in place, so the caller must own
+ * it until the append is done.
  */
 export class BatchValidator {
   readonly #tools: BatchTools
@@ -79,7 +84,7 @@ export class BatchValidator {
     this.#walk = new RecordWalk()
   }
 
-  /** All at once, however long it takes. */
+  /** Validates a batch synchronously, however long it takes. */
   validate(bytes: Uint8Array, rules: AppendRules, nowMs: number): ValidationOutcome {
     const view = this.#view
     const refused = checkHeader(bytes, rules, this.#tools.checksum, view)
@@ -87,7 +92,7 @@ export class BatchValidator {
     return this.#settle(bytes, rules, nowMs, judge(view, rules, nowMs, this.#tools, this.#walk))
   }
 
-  /** The same, unless the records are costly to look at. */
+  /** Like `validate`, but returns a `DeferredValidation` if checking the records is expensive. */
   begin(
     bytes: Uint8Array,
     rules: AppendRules,
@@ -98,10 +103,7 @@ export class BatchValidator {
     return this.#begun(bytes, rules, nowMs, this.#judgeInline(rules, nowMs))
   }
 
-  /**
-   * The same for a batch that takes long by itself, a tenth of a millisecond a step. Others may be
-   * validated between two steps.
-   */
+  /** Like `begin`, for a large batch, in steps of about 0.1 ms. Other batches may be validated between steps. */
   *beginInSteps(
     bytes: Uint8Array,
     rules: AppendRules,
@@ -121,7 +123,7 @@ export class BatchValidator {
     return this.#begun(bytes, rules, nowMs, verdict)
   }
 
-  /** Brings in what `validationTask` made of a deferred batch. */
+  /** Completes a deferred validation with the result of `validationTask`. */
   finish(bytes: Uint8Array, input: ValidationInput, verdict: RecordsVerdict): ValidationOutcome {
     return this.#settle(bytes, input.rules, input.nowMs, verdict)
   }
@@ -159,7 +161,7 @@ export class BatchValidator {
     }
   }
 
-  /** A thread gains nothing with lz4: what it would do takes hardly longer than to tell it. */
+  /** lz4 stays on the event loop, because decompressing it costs hardly more than the handoff to a worker. */
   #isBetterElsewhere(codec: number): boolean {
     return codec !== CODEC_LZ4 && this.#compute.relievesLoop()
   }
@@ -196,7 +198,7 @@ export class BatchValidator {
   }
 }
 
-/** `BatchValidator.validate` for one batch. */
+/** Validates one batch with a temporary `BatchValidator`. */
 export function validateForAppend(
   bytes: Uint8Array,
   rules: AppendRules,
@@ -206,7 +208,7 @@ export function validateForAppend(
   return new BatchValidator(tools).validate(bytes, rules, nowMs)
 }
 
-/** The part of the work that `Compute` does elsewhere, with that thread's own tools. */
+/** Creates the task that validates records in a `Compute` worker, using that thread's own `tools`. */
 export function createValidationTask(
   tools: BatchTools,
 ): ComputeTask<ValidationInput, RecordsVerdict> {
@@ -229,7 +231,7 @@ function judge(
     const outputBytesMax = rules.decompressedBytesMax
     const limits = { outputBytesMax, oneByOneMax: Infinity, isWalked: false }
     const verdict = judgeRecords(view, rules, nowMs, tools, walk, limits)
-    assert(verdict !== undefined, 'as many records are looked at as there are')
+    assert(verdict !== undefined, 'validation without a record limit must return a result')
     return verdict
   } catch (error) {
     if (!(error instanceof DecompressedTooLargeError)) throw error

@@ -19,39 +19,39 @@ import { rebuild, type RebuiltRecords } from './rebuild.ts'
 import { CODEC_OF_PRODUCER, type AppendRules } from './rules.ts'
 import { judgeTogether, type LargestTimestamp, RecordJudge } from './timestamps.ts'
 
-/** What the records of a batch come to; plain data, so that it may come from another thread. */
+/** Result of validating a batch's records. Plain data, so that a worker thread can return it. */
 export type RecordsVerdict = RejectedBatch | KeptRecords | RebuiltRecords
 
-/** The records stay as they are. */
+/** The records are valid and are appended unchanged. */
 export interface KeptRecords {
   readonly kind: 'kept'
   readonly maxTimestamp: number | bigint
-  /** −1 when no record has a timestamp. */
+  /** −1 if no record has a timestamp. */
   readonly indexOfMaxTimestamp: number
 }
 
-/** Codec that the topic wants this batch to have. */
+/** Returns the codec that the batch must be stored with in this topic. */
 export function targetCodecOf(batch: BatchView, rules: AppendRules): number {
   return rules.targetCodec === CODEC_OF_PRODUCER ? batch.codec : rules.targetCodec
 }
 
-/** How far one look at a batch may go. */
+/** Limits on the work of one validation attempt. */
 export interface JudgeLimits {
-  /** What its records may decompress to. */
+  /** Maximum decompressed size of the records. */
   readonly outputBytesMax: number
   /**
-   * Records that may be looked at one by one, which takes ten times as long: those of a batch that is
-   * refused, nearly always.
+   * Maximum number of records to check one by one, which is ten times slower. Almost only invalid batches need
+   * this.
    */
   readonly oneByOneMax: number
-  /** The walk has been over all of them and found them well formed. */
+  /** Whether the walk has already found all records well formed. */
   readonly isWalked: boolean
 }
 
 /**
- * Looks at the records of a batch whose header was found good, as Apache Kafka's `LogValidator` does.
- * Throws `DecompressedTooLargeError` beyond `outputBytesMax`, so that the caller can decide what a
- * large batch means, and nothing else. Undefined beyond `oneByOneMax`.
+ * Validates the records of a batch with a valid header, like Apache Kafka's `LogValidator`. Returns undefined if
+ * `oneByOneMax` is exceeded. Throws only `DecompressedTooLargeError`, if `outputBytesMax` is exceeded, so that the
+ * caller can defer or reject the batch.
  */
 export function judgeRecords(
   batch: BatchView,
@@ -81,7 +81,7 @@ export function judgeRecords(
       largest = judge.verdict()
       if ('kind' in largest) return largest
     }
-    // Apache Kafka would make such a batch anew and then miss the keys that it stepped over.
+    // Apache Kafka would try to rebuild such a batch and fail, because it skipped the keys.
     if (mode === 'skipping' && !walk.isInOrder) {
       return rejected(UNKNOWN_SERVER_ERROR, `${rules.partitionName}: ${OUT_OF_ORDER}`)
     }
@@ -103,7 +103,7 @@ const OUT_OF_ORDER =
 
 type RecordsOf = <Result>(use: (reader: ByteReader) => Result) => Result
 
-/** A reader over the batch's records, decompressed piece by piece. */
+/** Calls `use` with a reader over the batch's records, which are decompressed chunk by chunk. */
 function overRecords<Result>(
   batch: BatchView,
   tools: BatchTools,
@@ -127,7 +127,7 @@ function refusal(rules: AppendRules, index: number, flaw: RecordFlaw): RejectedB
   return rejected(errorCode, `${rules.partitionName}: record ${index} is invalid: ${flaw.why}.`)
 }
 
-/** What a batch that decompresses to more than is allowed is told. */
+/** Builds the rejection for a batch that exceeds the decompressed size limit. */
 export function refusalOfBomb(rules: AppendRules, error: DecompressedTooLargeError): RejectedBatch {
   return rejected(MESSAGE_TOO_LARGE, `${rules.partitionName}: ${error.message}`)
 }

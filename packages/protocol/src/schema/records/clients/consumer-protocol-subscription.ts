@@ -7,11 +7,11 @@ export const consumerProtocolSubscription: StoredSchema = defineRecord({
   name: 'ConsumerProtocolSubscription',
   versions: '0-3',
   fields: {
-    topics: array('string', { about: 'Topics it reads.' }),
-    userData: bytes({ about: "Bytes of the assignor's own.", nullable: '0+', default: null }),
+    topics: array('string', { about: 'Subscribed topics.' }),
+    userData: bytes({ about: 'Assignor-specific data.', nullable: '0+', default: null }),
     ownedPartitions: structs(
       {
-        about: 'Partitions it still reads, for cooperative rebalances (KIP-429).',
+        about: 'Partitions that the consumer still owns, for cooperative rebalances (KIP-429).',
         since: 1,
         ignorable: true,
       },
@@ -21,7 +21,7 @@ export const consumerProtocolSubscription: StoredSchema = defineRecord({
       },
     ),
     generationId: int32({
-      about: 'Generation in which it got them; -1 when unknown (KIP-792).',
+      about: 'Generation in which the owned partitions were assigned; -1 when unknown (KIP-792).',
       since: 2,
       default: -1,
       ignorable: true,

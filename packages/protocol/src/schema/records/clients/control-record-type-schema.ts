@@ -1,7 +1,7 @@
 import { defineRecord, int16 } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key of a control record, which says what the record means. */
+/** Key of a control record, which holds the control record type. */
 export const controlRecordTypeSchema: StoredSchema = defineRecord({
   origin: 'clients',
   name: 'ControlRecordTypeSchema',

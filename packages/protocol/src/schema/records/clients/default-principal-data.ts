@@ -8,8 +8,10 @@ export const defaultPrincipalData: StoredSchema = defineRecord({
   versions: '0',
   flexible: '0+',
   fields: {
-    type: string({ about: 'Type of the principal, as User.' }),
-    name: string({ about: 'Its name.' }),
-    tokenAuthenticated: bool({ about: 'Whether it authenticated with a delegation token.' }),
+    type: string({ about: 'Type of the principal, such as User.' }),
+    name: string({ about: 'Name of the principal.' }),
+    tokenAuthenticated: bool({
+      about: 'Whether the client authenticated with a delegation token.',
+    }),
   },
 })

@@ -7,6 +7,6 @@ export const endTxnMarker: StoredSchema = defineRecord({
   name: 'EndTxnMarker',
   versions: '0',
   fields: {
-    coordinatorEpoch: int32({ about: 'Epoch of the coordinator that wrote it.' }),
+    coordinatorEpoch: int32({ about: 'Epoch of the coordinator that wrote the marker.' }),
   },
 })

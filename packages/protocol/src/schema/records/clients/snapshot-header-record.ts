@@ -8,9 +8,9 @@ export const snapshotHeaderRecord: StoredSchema = defineRecord({
   versions: '0',
   flexible: '0+',
   fields: {
-    version: int16({ about: 'Version of this message, which stands in front of it.' }),
+    version: int16({ about: 'Version of this message, stored as its first field.' }),
     lastContainedLogTimestamp: int64({
-      about: 'Timestamp of the last record that the snapshot stands for.',
+      about: 'Timestamp of the last log record that the snapshot covers.',
     }),
   },
 })

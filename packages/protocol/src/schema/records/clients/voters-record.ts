@@ -10,21 +10,21 @@ import {
 } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Control record: the voters of the metadata quorum from here on (KIP-853). */
+/** Control record that sets the KRaft voter set from this offset on (KIP-853). */
 export const votersRecord: StoredSchema = defineRecord({
   origin: 'clients',
   name: 'VotersRecord',
   versions: '0',
   flexible: '0+',
   fields: {
-    version: int16({ about: 'Version of this message, which stands in front of it.' }),
+    version: int16({ about: 'Version of this message, stored as its first field.' }),
     voters: structs(
       { about: 'The voters.' },
       {
         voterId: int32({ about: 'Node id.' }),
-        voterDirectoryId: uuid({ about: 'Directory of its metadata log.' }),
+        voterDirectoryId: uuid({ about: "Directory id of the voter's metadata log." }),
         endpoints: structs(
-          { about: 'Where it can be reached.' },
+          { about: 'Listeners of the node.' },
           {
             name: string({ about: 'Name of the listener.' }),
             host: string({ about: 'Host to connect to.' }),
@@ -32,10 +32,10 @@ export const votersRecord: StoredSchema = defineRecord({
           },
         ),
         kRaftVersionFeature: struct(
-          { about: 'Range of kraft.version it can run.' },
+          { about: 'Range of kraft.version that the voter supports.' },
           {
-            minSupportedVersion: int16({ about: 'Lowest level it can run.' }),
-            maxSupportedVersion: int16({ about: 'Highest level it can run.' }),
+            minSupportedVersion: int16({ about: 'Lowest supported level.' }),
+            maxSupportedVersion: int16({ about: 'Highest supported level.' }),
           },
         ),
       },

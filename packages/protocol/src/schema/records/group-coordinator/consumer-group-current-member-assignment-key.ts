@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: what a consumer-group member owns. */
+/** Record key for a consumer group member's current assignment. */
 export const consumerGroupCurrentMemberAssignmentKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupCurrentMemberAssignmentKey',

@@ -5,13 +5,14 @@ const topicPartitions = shape('TopicPartitions', {
   topicId: uuid({ about: 'Id of the topic.' }),
   partitions: array('int32', { about: 'Partitions of the topic.' }),
   assignmentEpochs: array('int32', {
-    about: 'Group epoch at which each partition was assigned, in their order; null when unknown.',
+    about:
+      'Group epoch at which each partition was assigned, in partition list order; null when unknown.',
     nullable: '0+',
     tag: 0,
   }),
 })
 
-/** What a consumer-group member owns and has yet to give up. */
+/** A consumer group member's current assignment, including partitions pending revocation. */
 export const consumerGroupCurrentMemberAssignmentValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupCurrentMemberAssignmentValue',
@@ -19,16 +20,17 @@ export const consumerGroupCurrentMemberAssignmentValue: StoredSchema = defineRec
   versions: '0',
   flexible: '0+',
   fields: {
-    memberEpoch: int32({ about: 'Epoch it is at.' }),
+    memberEpoch: int32({ about: 'Current epoch of the member.' }),
     previousMemberEpoch: int32({
-      about: 'Epoch it was at before, accepted once more when an answer was lost.',
+      about: 'Previous member epoch, which is still accepted in case a response was lost.',
     }),
     state: int8({
-      about: '0 stable, 1 has partitions to give up, 2 waits for partitions, 127 unknown.',
+      about:
+        '0 stable, 1 has partitions to revoke, 2 waits for partitions to be released, 127 unknown.',
     }),
-    assignedPartitions: structs({ about: 'Partitions it owns.' }, topicPartitions),
+    assignedPartitions: structs({ about: 'Partitions that the member owns.' }, topicPartitions),
     partitionsPendingRevocation: structs(
-      { about: 'Partitions it has been told to give up.' },
+      { about: 'Partitions that the member must revoke.' },
       topicPartitions,
     ),
   },

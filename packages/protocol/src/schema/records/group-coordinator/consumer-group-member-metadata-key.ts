@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a consumer-group member. */
+/** Record key for a consumer group member's metadata. */
 export const consumerGroupMemberMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupMemberMetadataKey',

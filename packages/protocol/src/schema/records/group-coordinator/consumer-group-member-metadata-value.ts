@@ -1,7 +1,7 @@
 import { defineRecord, array, bytes, int32, string, struct, structs } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** A consumer-group member as it described itself. */
+/** Metadata that a consumer group member sent in its heartbeats. */
 export const consumerGroupMemberMetadataValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupMemberMetadataValue',
@@ -10,38 +10,41 @@ export const consumerGroupMemberMetadataValue: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     instanceId: string({
-      about: 'Id of a static member, which keeps its place over a restart; null for others.',
+      about:
+        'Instance id of a static member, which keeps its membership across restarts; null otherwise.',
       nullable: '0+',
     }),
     rackId: string({ about: 'Rack of the member; null when unknown.', nullable: '0+' }),
-    clientId: string({ about: 'Name the client gave itself.' }),
+    clientId: string({ about: 'Client id of the member.' }),
     clientHost: string({ about: 'Address the client connects from.' }),
-    subscribedTopicNames: array('string', { about: 'Topics it reads.' }),
+    subscribedTopicNames: array('string', { about: 'Subscribed topics.' }),
     subscribedTopicRegex: string({
-      about: 'Regular expression it reads by; null when it does not.',
+      about: 'Regular expression that the member subscribes to; null if there is none.',
       nullable: '0+',
     }),
     rebalanceTimeoutMs: int32({
-      about: 'How long it may take to give up partitions; -1 when unknown.',
+      about: 'How long the member may take to revoke partitions; -1 when unknown.',
       default: -1,
     }),
     serverAssignor: string({
-      about: 'Assignor it would like; null when indifferent.',
+      about: 'Preferred server-side assignor; null without preference.',
       nullable: '0+',
     }),
     classicMemberMetadata: struct(
       {
-        about: 'What is kept of a member that uses the classic protocol (KIP-848).',
+        about: 'Extra metadata of a member that uses the classic protocol (KIP-848).',
         nullable: '0+',
         tag: 0,
       },
       {
-        sessionTimeoutMs: int32({ about: 'Silence after which it is taken for dead.' }),
+        sessionTimeoutMs: int32({
+          about: 'Time without a heartbeat after which the member is removed.',
+        }),
         supportedProtocols: structs(
-          { about: 'Assignors it can use.' },
+          { about: 'Assignors that the member supports.' },
           {
             name: string({ about: 'Name of the assignor.' }),
-            metadata: bytes({ about: 'What the assignor needs of this member.' }),
+            metadata: bytes({ about: "The member's input to the assignor." }),
           },
         ),
       },

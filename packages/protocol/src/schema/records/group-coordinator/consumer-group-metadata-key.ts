@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a consumer group. */
+/** Record key for a consumer group's metadata. */
 export const consumerGroupMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupMetadataKey',

@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: partitions of a consumer group's topics. No longer written since 4.1. */
+/** Record key for the partition metadata of a consumer group's topics. No longer written since Kafka 4.1. */
 export const consumerGroupPartitionMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupPartitionMetadataKey',

@@ -1,10 +1,7 @@
 import { defineRecord, array, int32, string, structs, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/**
- * Partitions of a consumer group's topics as of the last assignment. No longer written since 4.1:
- * a hash took its place.
- */
+/** Partition metadata of a consumer group's topics at the last assignment. Replaced by a hash in Kafka 4.1. */
 export const consumerGroupPartitionMetadataValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupPartitionMetadataValue',
@@ -17,12 +14,12 @@ export const consumerGroupPartitionMetadataValue: StoredSchema = defineRecord({
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         topicName: string({ about: 'Name of the topic.' }),
-        numPartitions: int32({ about: 'How many partitions it has.' }),
+        numPartitions: int32({ about: 'Number of partitions of the topic.' }),
         partitionMetadata: structs(
           { about: 'Partitions with the racks of their replicas.' },
           {
             partition: int32({ about: 'Number of the partition.' }),
-            racks: array('string', { about: 'Racks of its replicas.' }),
+            racks: array('string', { about: "Racks of the partition's replicas." }),
           },
         ),
       },

@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a regular expression of a consumer group. */
+/** Record key for a consumer group's resolved regular expression. */
 export const consumerGroupRegularExpressionKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupRegularExpressionKey',

@@ -1,7 +1,7 @@
 import { defineRecord, array, int64 } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Topics that a regular expression of a consumer group stood for. */
+/** The topics that a consumer group's regular expression matched. */
 export const consumerGroupRegularExpressionValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupRegularExpressionValue',
@@ -10,7 +10,7 @@ export const consumerGroupRegularExpressionValue: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     topics: array('string', { about: 'Topics that matched.' }),
-    version: int64({ about: 'Metadata offset it was resolved at.' }),
-    timestamp: int64({ about: 'When it was resolved.' }),
+    version: int64({ about: 'Metadata offset at which the expression was resolved.' }),
+    timestamp: int64({ about: 'When the expression was resolved.' }),
   },
 })

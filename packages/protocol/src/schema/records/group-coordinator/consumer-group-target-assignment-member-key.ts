@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: what a consumer-group member shall own in the end. */
+/** Record key for a consumer group member's target assignment. */
 export const consumerGroupTargetAssignmentMemberKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupTargetAssignmentMemberKey',

@@ -1,7 +1,7 @@
 import { defineRecord, array, structs, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** What a consumer-group member shall own in the end. */
+/** A consumer group member's target assignment. */
 export const consumerGroupTargetAssignmentMemberValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupTargetAssignmentMemberValue',
@@ -10,7 +10,7 @@ export const consumerGroupTargetAssignmentMemberValue: StoredSchema = defineReco
   flexible: '0+',
   fields: {
     topicPartitions: structs(
-      { about: 'Partitions it shall own.' },
+      { about: 'Partitions in the target assignment.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: array('int32', { about: 'Partitions of the topic.' }),

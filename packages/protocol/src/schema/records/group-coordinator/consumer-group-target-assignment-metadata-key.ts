@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: the target assignment of a consumer group. */
+/** Record key for a consumer group's target assignment metadata. */
 export const consumerGroupTargetAssignmentMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ConsumerGroupTargetAssignmentMetadataKey',

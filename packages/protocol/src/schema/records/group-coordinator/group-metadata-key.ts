@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a classic group. */
+/** Record key for a classic group's metadata. */
 export const groupMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'GroupMetadataKey',

@@ -5,23 +5,25 @@ const memberMetadata = shape('MemberMetadata', {
   memberId: string({ about: 'Id of the member.' }),
   groupInstanceId: string({
     about:
-      'Id of a static member, which keeps its place over a restart (KIP-345); null for others.',
+      'Instance id of a static member, which keeps its membership across restarts (KIP-345); null otherwise.',
     since: 3,
     nullable: '3+',
     default: null,
     ignorable: true,
   }),
-  clientId: string({ about: 'Name the client gave itself.' }),
+  clientId: string({ about: 'Client id of the member.' }),
   clientHost: string({ about: 'Address the client connects from.' }),
   rebalanceTimeout: int32({
-    about: 'How long the group waits for it to join again, in ms.',
+    about: 'How long the group waits for the member to rejoin in a rebalance, in ms.',
     since: 1,
     default: -1,
     ignorable: true,
   }),
-  sessionTimeout: int32({ about: 'Silence in ms after which it is taken for dead.' }),
-  subscription: bytes({ about: 'What it told the assignor.' }),
-  assignment: bytes({ about: 'What it was assigned.' }),
+  sessionTimeout: int32({
+    about: 'Time without a heartbeat after which the member is removed, in ms.',
+  }),
+  subscription: bytes({ about: "The member's input to the assignor." }),
+  assignment: bytes({ about: "The member's assignment." }),
 })
 
 /** A classic group with its members, written at every generation. */
@@ -32,7 +34,7 @@ export const groupMetadataValue: StoredSchema = defineRecord({
   versions: '0-4',
   flexible: '4+',
   fields: {
-    protocolType: string({ about: 'What the members do: "consumer", "connect" and so on.' }),
+    protocolType: string({ about: 'Protocol type, such as "consumer" or "connect".' }),
     generation: int32({ about: 'Number of the generation.' }),
     protocol: string({
       about: 'Assignor of the generation; null when there are no members.',
@@ -43,7 +45,7 @@ export const groupMetadataValue: StoredSchema = defineRecord({
       nullable: '0+',
     }),
     currentStateTimestamp: int64({
-      about: 'When the group came into this state; -1 when unknown.',
+      about: 'When the group entered its current state; -1 when unknown.',
       since: 2,
       default: -1,
       ignorable: true,

@@ -1,7 +1,7 @@
 import { defineRecord, int32, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a committed offset, as brokers before 0.9 wrote it. */
+/** Record key for a committed offset, as written by brokers before Kafka 0.9. */
 export const legacyOffsetCommitKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'LegacyOffsetCommitKey',

@@ -8,8 +8,8 @@ export const legacyOffsetCommitValue: StoredSchema = defineRecord({
   type: 0,
   versions: '0',
   fields: {
-    offset: int64Wide({ about: 'Offset to go on from.' }),
-    metadata: string({ about: "Text of the client's own." }),
-    commitTimestamp: int64Wide({ about: 'When it was committed.' }),
+    offset: int64Wide({ about: 'Committed offset to resume from.' }),
+    metadata: string({ about: 'Client-defined metadata.' }),
+    commitTimestamp: int64Wide({ about: 'When the offset was committed.' }),
   },
 })

@@ -1,7 +1,7 @@
 import { defineRecord, int32, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a committed offset. */
+/** Record key for a committed offset. */
 export const offsetCommitKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'OffsetCommitKey',

@@ -9,17 +9,17 @@ export const offsetCommitValue: StoredSchema = defineRecord({
   versions: '0-4',
   flexible: '4+',
   fields: {
-    offset: int64Wide({ about: 'Offset to go on from.' }),
+    offset: int64Wide({ about: 'Committed offset to resume from.' }),
     leaderEpoch: int32({
-      about: 'Epoch of the last record that is done; -1 when unknown.',
+      about: 'Leader epoch of the last processed record; -1 when unknown.',
       since: 3,
       default: -1,
       ignorable: true,
     }),
-    metadata: string({ about: "Text of the client's own." }),
-    commitTimestamp: int64Wide({ about: 'When it was committed.' }),
+    metadata: string({ about: 'Client-defined metadata.' }),
+    commitTimestamp: int64Wide({ about: 'When the offset was committed.' }),
     expireTimestamp: int64Wide({
-      about: 'When it expires, where the client asked for that; -1 otherwise.',
+      about: 'When the offset expires, if the client set a retention time; -1 otherwise.',
       since: 1,
       until: 1,
       default: -1n,

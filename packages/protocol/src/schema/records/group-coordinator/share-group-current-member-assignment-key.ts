@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: what a share-group member may read. */
+/** Record key for a share group member's current assignment. */
 export const shareGroupCurrentMemberAssignmentKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupCurrentMemberAssignmentKey',

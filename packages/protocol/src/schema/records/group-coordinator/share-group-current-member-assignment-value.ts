@@ -6,7 +6,7 @@ const topicPartitions = shape('TopicPartitions', {
   partitions: array('int32', { about: 'Partitions of the topic.' }),
 })
 
-/** What a share-group member may read. */
+/** A share group member's current assignment. */
 export const shareGroupCurrentMemberAssignmentValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupCurrentMemberAssignmentValue',
@@ -14,9 +14,9 @@ export const shareGroupCurrentMemberAssignmentValue: StoredSchema = defineRecord
   versions: '0',
   flexible: '0+',
   fields: {
-    memberEpoch: int32({ about: 'Epoch it is at.' }),
-    previousMemberEpoch: int32({ about: 'Epoch it was at before.' }),
-    state: int8({ about: '0 stable.' }),
-    assignedPartitions: structs({ about: 'Partitions it may read.' }, topicPartitions),
+    memberEpoch: int32({ about: 'Current epoch of the member.' }),
+    previousMemberEpoch: int32({ about: 'Previous epoch of the member.' }),
+    state: int8({ about: 'State of the member; always 0 (stable).' }),
+    assignedPartitions: structs({ about: 'Partitions assigned to the member.' }, topicPartitions),
   },
 })

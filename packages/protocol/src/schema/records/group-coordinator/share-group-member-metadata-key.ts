@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a share-group member. */
+/** Record key for a share group member's metadata. */
 export const shareGroupMemberMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupMemberMetadataKey',

@@ -1,7 +1,7 @@
 import { defineRecord, array, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** A share-group member as it described itself. */
+/** Metadata that a share group member sent in its heartbeats. */
 export const shareGroupMemberMetadataValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupMemberMetadataValue',
@@ -10,8 +10,8 @@ export const shareGroupMemberMetadataValue: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     rackId: string({ about: 'Rack of the member; null when unknown.', nullable: '0+' }),
-    clientId: string({ about: 'Name the client gave itself.' }),
+    clientId: string({ about: 'Client id of the member.' }),
     clientHost: string({ about: 'Address the client connects from.' }),
-    subscribedTopicNames: array('string', { about: 'Topics it reads.' }),
+    subscribedTopicNames: array('string', { about: 'Subscribed topics.' }),
   },
 })

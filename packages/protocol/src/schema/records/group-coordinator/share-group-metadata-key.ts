@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a share group. */
+/** Record key for a share group's metadata. */
 export const shareGroupMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupMetadataKey',

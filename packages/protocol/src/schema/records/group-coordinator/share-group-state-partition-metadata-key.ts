@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: which share partitions of a group have state. */
+/** Record key for the list of a share group's partitions that have state. */
 export const shareGroupStatePartitionMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupStatePartitionMetadataKey',

@@ -21,10 +21,13 @@ export const shareGroupStatePartitionMetadataValue: StoredSchema = defineRecord(
   flexible: '0+',
   fields: {
     initializingTopics: structs(
-      { about: 'Partitions whose state is being begun.' },
+      { about: 'Partitions whose state is being initialized.' },
       topicPartitionsInfo,
     ),
-    initializedTopics: structs({ about: 'Partitions whose state has begun.' }, topicPartitionsInfo),
+    initializedTopics: structs(
+      { about: 'Partitions whose state is initialized.' },
+      topicPartitionsInfo,
+    ),
     deletingTopics: structs({ about: 'Topics whose state is being deleted.' }, topicInfo),
   },
 })

@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: what a share-group member shall read in the end. */
+/** Record key for a share group member's target assignment. */
 export const shareGroupTargetAssignmentMemberKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupTargetAssignmentMemberKey',

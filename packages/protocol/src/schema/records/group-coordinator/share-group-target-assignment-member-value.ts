@@ -1,7 +1,7 @@
 import { defineRecord, array, structs, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** What a share-group member shall read in the end. */
+/** A share group member's target assignment. */
 export const shareGroupTargetAssignmentMemberValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupTargetAssignmentMemberValue',
@@ -10,7 +10,7 @@ export const shareGroupTargetAssignmentMemberValue: StoredSchema = defineRecord(
   flexible: '0+',
   fields: {
     topicPartitions: structs(
-      { about: 'Partitions it shall read.' },
+      { about: 'Partitions in the target assignment.' },
       {
         topicId: uuid({ about: 'Id of the topic.' }),
         partitions: array('int32', { about: 'Partitions of the topic.' }),

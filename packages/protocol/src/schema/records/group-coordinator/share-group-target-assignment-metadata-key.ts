@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: the target assignment of a share group. */
+/** Record key for a share group's target assignment metadata. */
 export const shareGroupTargetAssignmentMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'ShareGroupTargetAssignmentMetadataKey',

@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: what a streams-group member runs. */
+/** Record key for a streams group member's current assignment. */
 export const streamsGroupCurrentMemberAssignmentKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupCurrentMemberAssignmentKey',

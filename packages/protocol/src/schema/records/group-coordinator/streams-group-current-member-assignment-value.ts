@@ -2,16 +2,17 @@ import { defineRecord, array, int32, int8, shape, string, structs } from '../../
 import type { StoredSchema } from '../../../dsl/index.ts'
 
 const taskIds = shape('TaskIds', {
-  subtopologyId: string({ about: 'Id of the part of the topology.' }),
-  partitions: array('int32', { about: 'Tasks of the part, numbered by partition.' }),
+  subtopologyId: string({ about: 'Id of the subtopology.' }),
+  partitions: array('int32', { about: 'Tasks of the subtopology, identified by partition.' }),
   assignmentEpochs: array('int32', {
-    about: 'Group epoch at which each partition was assigned, in their order; null when unknown.',
+    about:
+      'Group epoch at which each partition was assigned, in partition list order; null when unknown.',
     nullable: '0+',
     tag: 0,
   }),
 })
 
-/** What a streams-group member runs and has yet to give up. */
+/** A streams group member's current assignment, including tasks pending revocation. */
 export const streamsGroupCurrentMemberAssignmentValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupCurrentMemberAssignmentValue',
@@ -19,24 +20,26 @@ export const streamsGroupCurrentMemberAssignmentValue: StoredSchema = defineReco
   versions: '0',
   flexible: '0+',
   fields: {
-    memberEpoch: int32({ about: 'Epoch it is at.' }),
+    memberEpoch: int32({ about: 'Current epoch of the member.' }),
     previousMemberEpoch: int32({
-      about: 'Epoch it was at before, accepted once more when an answer was lost.',
+      about: 'Previous member epoch, which is still accepted in case a response was lost.',
     }),
-    state: int8({ about: '0 stable, 1 has tasks to give up, 2 waits for tasks, 127 unknown.' }),
-    activeTasks: structs({ about: 'Tasks it runs.' }, taskIds),
-    standbyTasks: structs({ about: 'Tasks whose state it copies.' }, taskIds),
-    warmupTasks: structs({ about: 'Tasks it prepares for.' }, taskIds),
+    state: int8({
+      about: '0 stable, 1 has tasks to revoke, 2 waits for tasks to be released, 127 unknown.',
+    }),
+    activeTasks: structs({ about: 'Active tasks.' }, taskIds),
+    standbyTasks: structs({ about: 'Standby tasks.' }, taskIds),
+    warmupTasks: structs({ about: 'Warm-up tasks.' }, taskIds),
     activeTasksPendingRevocation: structs(
-      { about: 'Tasks it has been told to stop running.' },
+      { about: 'Active tasks that the member must revoke.' },
       taskIds,
     ),
     standbyTasksPendingRevocation: structs(
-      { about: 'Tasks whose copies it has been told to give up.' },
+      { about: 'Standby tasks that the member must revoke.' },
       taskIds,
     ),
     warmupTasksPendingRevocation: structs(
-      { about: 'Tasks it has been told to stop preparing for.' },
+      { about: 'Warm-up tasks that the member must revoke.' },
       taskIds,
     ),
   },

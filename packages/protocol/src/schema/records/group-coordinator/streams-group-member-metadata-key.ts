@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a streams-group member. */
+/** Record key for a streams group member's metadata. */
 export const streamsGroupMemberMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupMemberMetadataKey',

@@ -11,7 +11,7 @@ const keyValue = shape('KeyValue', {
   value: string({ about: 'Value.' }),
 })
 
-/** A streams-group member as it described itself. */
+/** Metadata that a streams group member sent in its heartbeats. */
 export const streamsGroupMemberMetadataValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupMemberMetadataValue',
@@ -20,23 +20,27 @@ export const streamsGroupMemberMetadataValue: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     instanceId: string({
-      about: 'Id of a static member, which keeps its place over a restart; null for others.',
+      about:
+        'Instance id of a static member, which keeps its membership across restarts; null otherwise.',
       nullable: '0+',
     }),
     rackId: string({ about: 'Rack of the member; null when unknown.', nullable: '0+' }),
-    clientId: string({ about: 'Name the client gave itself.' }),
+    clientId: string({ about: 'Client id of the member.' }),
     clientHost: string({ about: 'Address the client connects from.' }),
-    rebalanceTimeoutMs: int32({ about: 'How long it may take to give up tasks.', default: -1 }),
-    topologyEpoch: int32({ about: 'Version of the topology it runs.' }),
+    rebalanceTimeoutMs: int32({
+      about: 'How long the member may take to revoke tasks.',
+      default: -1,
+    }),
+    topologyEpoch: int32({ about: 'Version of the topology that the member runs.' }),
     processId: string({ about: 'Id of the application instance.' }),
     userEndpoint: struct(
       {
-        about: 'Where its state can be queried; null when nowhere.',
+        about: 'Endpoint for interactive queries; null if there is none.',
         nullable: '0+',
         default: null,
       },
       endpoint,
     ),
-    clientTags: structs({ about: 'Tags for placing standby tasks apart.' }, keyValue),
+    clientTags: structs({ about: 'Tags for rack-aware placement of standby tasks.' }, keyValue),
   },
 })

@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a streams group. */
+/** Record key for a streams group's metadata. */
 export const streamsGroupMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupMetadataKey',

@@ -3,10 +3,10 @@ import type { StoredSchema } from '../../../dsl/index.ts'
 
 const lastAssignmentConfig = shape('LastAssignmentConfig', {
   key: string({ about: 'Name of the setting.' }),
-  value: string({ about: 'Its value.' }),
+  value: string({ about: 'Value of the setting.' }),
 })
 
-/** A streams group: its epoch and what that is based on. */
+/** A streams group's epoch and the metadata it is based on. */
 export const streamsGroupMetadataValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupMetadataValue',
@@ -14,18 +14,21 @@ export const streamsGroupMetadataValue: StoredSchema = defineRecord({
   versions: '0',
   flexible: '0+',
   fields: {
-    epoch: int32({ about: 'Raised whenever members, subscriptions or their topics change.' }),
+    epoch: int32({
+      about:
+        'Group epoch, incremented whenever members, subscriptions or subscribed topics change.',
+    }),
     metadataHash: int64Wide({
       about: 'Hash of the topics that the group reads, with their partitions and racks (KIP-1101).',
     }),
     validatedTopologyEpoch: int32({
-      about: 'Version of the topology that was found fit for the topics there are.',
+      about: 'Topology epoch that was last validated against the existing topics.',
       tag: 0,
       default: -1,
     }),
     lastAssignmentConfigs: structs(
       {
-        about: 'Settings that the last assignment was made with; null when unknown.',
+        about: 'Settings used for the last assignment; null when unknown.',
         nullable: '0+',
         tag: 1,
       },

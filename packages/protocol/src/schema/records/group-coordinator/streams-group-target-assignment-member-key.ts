@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: what a streams-group member shall run in the end. */
+/** Record key for a streams group member's target assignment. */
 export const streamsGroupTargetAssignmentMemberKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupTargetAssignmentMemberKey',

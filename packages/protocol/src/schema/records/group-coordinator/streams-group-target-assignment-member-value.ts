@@ -2,11 +2,11 @@ import { defineRecord, array, shape, string, structs } from '../../../dsl/index.
 import type { StoredSchema } from '../../../dsl/index.ts'
 
 const taskIds = shape('TaskIds', {
-  subtopologyId: string({ about: 'Id of the part of the topology.' }),
-  partitions: array('int32', { about: 'Tasks of the part, numbered by partition.' }),
+  subtopologyId: string({ about: 'Id of the subtopology.' }),
+  partitions: array('int32', { about: 'Tasks of the subtopology, identified by partition.' }),
 })
 
-/** What a streams-group member shall run in the end. */
+/** A streams group member's target assignment. */
 export const streamsGroupTargetAssignmentMemberValue: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupTargetAssignmentMemberValue',
@@ -14,8 +14,8 @@ export const streamsGroupTargetAssignmentMemberValue: StoredSchema = defineRecor
   versions: '0',
   flexible: '0+',
   fields: {
-    activeTasks: structs({ about: 'Tasks it shall run.' }, taskIds),
-    standbyTasks: structs({ about: 'Tasks whose state it shall copy.' }, taskIds),
-    warmupTasks: structs({ about: 'Tasks it shall prepare for.' }, taskIds),
+    activeTasks: structs({ about: 'Active tasks in the target assignment.' }, taskIds),
+    standbyTasks: structs({ about: 'Standby tasks in the target assignment.' }, taskIds),
+    warmupTasks: structs({ about: 'Warm-up tasks in the target assignment.' }, taskIds),
   },
 })

@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: the target assignment of a streams group. */
+/** Record key for a streams group's target assignment metadata. */
 export const streamsGroupTargetAssignmentMetadataKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupTargetAssignmentMetadataKey',

@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: the topology of a streams group. */
+/** Record key for a streams group's topology. */
 export const streamsGroupTopologyKey: StoredSchema = defineRecord({
   origin: 'group-coordinator',
   name: 'StreamsGroupTopologyKey',

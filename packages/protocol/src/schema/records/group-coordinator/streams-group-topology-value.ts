@@ -2,15 +2,19 @@ import { defineRecord, array, int16, int32, shape, string, structs } from '../..
 import type { StoredSchema } from '../../../dsl/index.ts'
 
 const topicConfig = shape('TopicConfig', {
-  key: string({ about: 'Name of the key.' }),
-  value: string({ about: 'Its value.' }),
+  key: string({ about: 'Name of the config key.' }),
+  value: string({ about: 'Value of the setting.' }),
 })
 
 const topicInfo = shape('TopicInfo', {
   name: string({ about: 'Name of the topic.' }),
-  partitions: int32({ about: 'How many partitions it needs; 0 when it follows from others.' }),
-  replicationFactor: int16({ about: "How many replicas it needs; 0 for the cluster's default." }),
-  topicConfigs: structs({ about: 'Configuration it needs.' }, topicConfig),
+  partitions: int32({
+    about: 'Number of partitions of the topic; 0 if it is derived from other topics.',
+  }),
+  replicationFactor: int16({
+    about: "Replication factor of the topic; 0 for the cluster's default.",
+  }),
+  topicConfigs: structs({ about: 'Configuration of the topic.' }, topicConfig),
 })
 
 /** The topology of a streams group. */
@@ -23,23 +27,35 @@ export const streamsGroupTopologyValue: StoredSchema = defineRecord({
   fields: {
     epoch: int32({ about: 'Version of the topology.' }),
     subtopologies: structs(
-      { about: 'Parts of the topology that run on their own.' },
+      { about: 'The subtopologies, which run independently.' },
       {
-        subtopologyId: string({ about: 'Id of the part of the topology.' }),
-        sourceTopics: array('string', { about: 'Topics it reads.' }),
-        sourceTopicRegex: array('string', { about: 'Regular expressions of topics it reads.' }),
-        stateChangelogTopics: structs({ about: 'Topics that back up its state.' }, topicInfo),
-        repartitionSinkTopics: array('string', { about: 'Repartition topics it writes.' }),
-        repartitionSourceTopics: structs({ about: 'Repartition topics it reads.' }, topicInfo),
+        subtopologyId: string({ about: 'Id of the subtopology.' }),
+        sourceTopics: array('string', { about: 'Subscribed topics.' }),
+        sourceTopicRegex: array('string', {
+          about: "Regular expressions for the subtopology's source topics.",
+        }),
+        stateChangelogTopics: structs(
+          { about: "Changelog topics of the subtopology's state stores." },
+          topicInfo,
+        ),
+        repartitionSinkTopics: array('string', {
+          about: 'Repartition topics that the subtopology writes to.',
+        }),
+        repartitionSourceTopics: structs(
+          { about: 'Repartition topics that the subtopology reads from.' },
+          topicInfo,
+        ),
         copartitionGroups: structs(
           { about: 'Topics that must have the same number of partitions.' },
           {
-            sourceTopics: array('int16', { about: "Places of the topics in the part's list." }),
+            sourceTopics: array('int16', {
+              about: "Indexes into the subtopology's topic list of the same name.",
+            }),
             sourceTopicRegex: array('int16', {
-              about: "Places of the expressions in the part's list.",
+              about: "Indexes into the subtopology's list of regular expressions.",
             }),
             repartitionSourceTopics: array('int16', {
-              about: "Places of the topics in the part's list.",
+              about: "Indexes into the subtopology's topic list of the same name.",
             }),
           },
         ),

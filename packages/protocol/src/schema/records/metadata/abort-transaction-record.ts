@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Drops the records since the last BeginTransactionRecord (KIP-868). */
+/** Aborts a metadata transaction, discarding the records since the last BeginTransactionRecord (KIP-868). */
 export const abortTransactionRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'AbortTransactionRecord',
@@ -10,7 +10,7 @@ export const abortTransactionRecord: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     reason: string({
-      about: 'Why they are dropped; null when not told.',
+      about: 'Why the transaction was aborted; null if no reason was given.',
       nullable: '0+',
       tag: 0,
       default: null,

@@ -11,8 +11,8 @@ export const accessControlEntryRecord: StoredSchema = defineRecord({
   fields: {
     id: uuid({ about: 'Id of the ACL, by which it is removed.' }),
     resourceType: int8({ about: 'Code of the resource type.' }),
-    resourceName: string({ about: 'Name of the resource, or its beginning.' }),
-    patternType: int8({ about: '3 for exactly this name, 4 for every name that begins so.' }),
+    resourceName: string({ about: 'Name or name prefix of the resource.' }),
+    patternType: int8({ about: 'Pattern type: 3 literal name, 4 name prefix.' }),
     principal: string({ about: 'Principal as User:name; User:* for all.' }),
     host: string({ about: 'Host address the ACL is for; * for all.' }),
     operation: int8({ about: 'Code of the operation.' }),

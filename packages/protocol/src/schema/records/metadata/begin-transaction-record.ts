@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Begins a run of metadata records that count only together (KIP-868). */
+/** Begins a metadata transaction, whose records are applied atomically (KIP-868). */
 export const beginTransactionRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'BeginTransactionRecord',
@@ -10,7 +10,7 @@ export const beginTransactionRecord: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     name: string({
-      about: 'What they are for; null when not told.',
+      about: 'Name of the transaction; null if it has none.',
       nullable: '0+',
       tag: 0,
       default: null,

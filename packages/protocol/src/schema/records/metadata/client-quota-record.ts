@@ -10,17 +10,17 @@ export const clientQuotaRecord: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     entity: structs(
-      { about: 'Parts that together name the entity.' },
+      { about: 'Components that together identify the quota entity.' },
       {
         entityType: string({ about: 'user, client-id or ip.' }),
         entityName: string({
-          about: 'Name of the part; null for the default entity.',
+          about: 'Name of the user, client id or IP address; null for the default entity.',
           nullable: '0+',
         }),
       },
     ),
-    key: string({ about: 'Name of the quota, as producer_byte_rate.' }),
-    value: float64({ about: 'The limit; without meaning where it is removed.' }),
+    key: string({ about: 'Name of the quota, such as producer_byte_rate.' }),
+    value: float64({ about: 'The quota value; ignored if the quota is removed.' }),
     remove: bool({ about: 'Whether the quota is removed instead of set.' }),
   },
 })

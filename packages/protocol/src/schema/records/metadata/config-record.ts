@@ -11,7 +11,7 @@ export const configRecord: StoredSchema = defineRecord({
   fields: {
     resourceType: int8({ about: 'Code of the resource type.' }),
     resourceName: string({ about: 'Name of the resource: a topic, a node id, a group.' }),
-    name: string({ about: 'Name of the key.' }),
+    name: string({ about: 'Name of the config key.' }),
     value: string({ about: 'The value; null deletes the key.', nullable: '0+' }),
   },
 })

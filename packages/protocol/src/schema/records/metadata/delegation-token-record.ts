@@ -1,7 +1,7 @@
 import { defineRecord, array, int64Wide, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Makes or renews a delegation token (KIP-900). */
+/** Creates or renews a delegation token (KIP-900). */
 export const delegationTokenRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'DelegationTokenRecord',
@@ -10,11 +10,11 @@ export const delegationTokenRecord: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     owner: string({ about: 'Principal that the token belongs to, as User:name.' }),
-    requester: string({ about: 'Principal that asked for it.' }),
-    renewers: array('string', { about: 'Principals that may renew it.' }),
-    issueTimestamp: int64Wide({ about: 'When it was made.' }),
-    maxTimestamp: int64Wide({ about: 'When it ends at the latest.' }),
-    expirationTimestamp: int64Wide({ about: 'When it expires unless renewed.' }),
+    requester: string({ about: 'Principal that requested the token.' }),
+    renewers: array('string', { about: 'Principals that may renew the token.' }),
+    issueTimestamp: int64Wide({ about: 'When the token was issued.' }),
+    maxTimestamp: int64Wide({ about: 'Time beyond which the token cannot be renewed.' }),
+    expirationTimestamp: int64Wide({ about: 'When the token expires unless it is renewed.' }),
     tokenId: string({ about: 'Id of the token.' }),
   },
 })

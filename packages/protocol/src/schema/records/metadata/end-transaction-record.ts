@@ -1,7 +1,7 @@
 import { defineRecord } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Makes the records since the last BeginTransactionRecord count (KIP-868). */
+/** Commits a metadata transaction: the records since the last BeginTransactionRecord (KIP-868). */
 export const endTransactionRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'EndTransactionRecord',

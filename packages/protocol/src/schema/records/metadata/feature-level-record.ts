@@ -9,7 +9,7 @@ export const featureLevelRecord: StoredSchema = defineRecord({
   versions: '0',
   flexible: '0+',
   fields: {
-    name: string({ about: 'Name of the feature, as metadata.version.' }),
-    featureLevel: int16({ about: 'The level; 0 is off.' }),
+    name: string({ about: 'Name of the feature, such as metadata.version.' }),
+    featureLevel: int16({ about: 'The feature level; 0 disables the feature.' }),
   },
 })

@@ -1,7 +1,7 @@
 import { defineRecord, int32, int64 } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Keeps a broker from serving. BrokerRegistrationChangeRecord has taken its place. */
+/** Fences a broker. Superseded by BrokerRegistrationChangeRecord. */
 export const fenceBrokerRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'FenceBrokerRecord',
@@ -10,6 +10,6 @@ export const fenceBrokerRecord: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     id: int32({ about: 'Node id of the broker.' }),
-    epoch: int64({ about: 'Life of the broker that is meant.' }),
+    epoch: int64({ about: 'Broker epoch of the affected registration.' }),
   },
 })

@@ -1,9 +1,7 @@
 import { defineRecord } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/**
- * Changes nothing: the controller writes it now and then to show that the log goes on (KIP-835).
- */
+/** Has no effect. The controller writes it periodically so that the metadata log advances while idle (KIP-835). */
 export const noOpRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'NoOpRecord',

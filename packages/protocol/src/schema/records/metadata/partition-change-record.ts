@@ -1,7 +1,7 @@
 import { defineRecord, array, int32, int8, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Changes a partition: what is not told stays as it was. */
+/** Changes a partition. Fields at their default value stay unchanged. */
 export const partitionChangeRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'PartitionChangeRecord',
@@ -12,13 +12,14 @@ export const partitionChangeRecord: StoredSchema = defineRecord({
     partitionId: int32({ about: 'Number of the partition.', default: -1 }),
     topicId: uuid({ about: 'Id of the topic.' }),
     isr: array('int32', {
-      about: 'Replicas in sync; null when unchanged.',
+      about: 'The new ISR; null when unchanged.',
       nullable: '0+',
       tag: 0,
       default: null,
     }),
     leader: int32({
-      about: 'Leader; -1 none, -2 unchanged. Any other raises the leader epoch.',
+      about:
+        'The new leader; -1 for none, -2 when unchanged. Any value but -2 increments the leader epoch.',
       tag: 1,
       default: -2,
     }),
@@ -29,13 +30,13 @@ export const partitionChangeRecord: StoredSchema = defineRecord({
       default: null,
     }),
     removingReplicas: array('int32', {
-      about: 'Brokers that will give theirs up; null when unchanged.',
+      about: 'Replicas that a reassignment is removing; null when unchanged.',
       nullable: '0+',
       tag: 3,
       default: null,
     }),
     addingReplicas: array('int32', {
-      about: 'Brokers that are getting one; null when unchanged.',
+      about: 'Replicas that a reassignment is adding; null when unchanged.',
       nullable: '0+',
       tag: 4,
       default: null,
@@ -54,15 +55,14 @@ export const partitionChangeRecord: StoredSchema = defineRecord({
       default: null,
     }),
     eligibleLeaderReplicas: array('int32', {
-      about: 'Brokers that may lead though out of sync; null when unchanged (KIP-966).',
+      about: 'Eligible leader replicas (ELR); null when unchanged (KIP-966).',
       since: 2,
       nullable: '2+',
       tag: 6,
       default: null,
     }),
     lastKnownElr: array('int32', {
-      about:
-        'Brokers that were eligible before they stopped without a clean end; null when unchanged.',
+      about: 'Replicas that were in the ELR before an unclean shutdown; null when unchanged.',
       since: 2,
       nullable: '2+',
       tag: 7,

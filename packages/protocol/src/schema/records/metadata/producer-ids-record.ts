@@ -1,7 +1,7 @@
 import { defineRecord, int32, int64 } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Hands a block of producer ids to a broker. */
+/** Allocates a block of producer ids to a broker. */
 export const producerIdsRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'ProducerIdsRecord',
@@ -10,7 +10,10 @@ export const producerIdsRecord: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     brokerId: int32({ about: 'Node id of the broker.' }),
-    brokerEpoch: int64({ about: 'Epoch of this life of the broker.', default: -1 }),
+    brokerEpoch: int64({
+      about: "Broker epoch of the broker's current registration.",
+      default: -1,
+    }),
     nextProducerId: int64({ about: 'First id after the block.' }),
   },
 })

@@ -1,7 +1,7 @@
 import { defineRecord, string, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Creates a topic; its partitions follow. */
+/** Creates a topic. Its PartitionRecords follow. */
 export const topicRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'TopicRecord',

@@ -1,7 +1,7 @@
 import { defineRecord, int32, int64 } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Forgets a broker. */
+/** Removes a broker's registration. */
 export const unregisterBrokerRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'UnregisterBrokerRecord',
@@ -10,6 +10,6 @@ export const unregisterBrokerRecord: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     brokerId: int32({ about: 'Node id of the broker.' }),
-    brokerEpoch: int64({ about: 'Life of the broker that is meant.' }),
+    brokerEpoch: int64({ about: 'Broker epoch of the affected registration.' }),
   },
 })

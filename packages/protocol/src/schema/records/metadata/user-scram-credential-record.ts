@@ -12,8 +12,8 @@ export const userScramCredentialRecord: StoredSchema = defineRecord({
     name: string({ about: 'Name of the user.' }),
     mechanism: int8({ about: '1 SCRAM-SHA-256, 2 SCRAM-SHA-512.' }),
     salt: bytes({ about: 'Random bytes the password was hashed with.' }),
-    storedKey: bytes({ about: "Key by which the client's proof is checked." }),
-    serverKey: bytes({ about: 'Key with which the server proves itself.' }),
-    iterations: int32({ about: 'How often the password was hashed.' }),
+    storedKey: bytes({ about: "Key used to verify the client's proof." }),
+    serverKey: bytes({ about: "Key used to compute the server's signature." }),
+    iterations: int32({ about: 'Number of SCRAM hash iterations.' }),
   },
 })

@@ -1,7 +1,7 @@
 import { defineRecord, int8 } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** State of the move away from ZooKeeper, for logs of earlier versions. */
+/** ZooKeeper migration state, found in logs written by earlier Kafka versions. */
 export const zkMigrationStateRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'ZkMigrationStateRecord',

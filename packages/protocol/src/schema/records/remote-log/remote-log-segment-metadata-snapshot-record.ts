@@ -22,19 +22,21 @@ export const remoteLogSegmentMetadataSnapshotRecord: StoredSchema = defineRecord
     segmentId: uuid({ about: 'Id of the segment.' }),
     startOffset: int64({ about: 'First offset of the segment.' }),
     endOffset: int64({ about: 'Last offset of the segment.' }),
-    brokerId: int32({ about: 'Broker that did it.' }),
-    maxTimestampMs: int64Wide({ about: 'Largest timestamp of its records; -1 when unknown.' }),
-    eventTimestampMs: int64({ about: 'When this was written.' }),
+    brokerId: int32({ about: 'Broker that wrote this event.' }),
+    maxTimestampMs: int64Wide({
+      about: 'Largest record timestamp in the segment; -1 when unknown.',
+    }),
+    eventTimestampMs: int64({ about: 'When this record was written.' }),
     segmentLeaderEpochs: structs(
       { about: 'Leader epochs in the segment.' },
       {
-        leaderEpoch: int32({ about: 'The epoch.' }),
-        offset: int64({ about: 'Its first offset.' }),
+        leaderEpoch: int32({ about: 'The leader epoch.' }),
+        offset: int64({ about: 'First offset of the leader epoch in the segment.' }),
       },
     ),
     segmentSizeInBytes: int32({ about: 'Size of the segment.' }),
     customMetadata: bytes({
-      about: "Bytes of the storage plug-in's own; null when none.",
+      about: 'Data specific to the remote storage plug-in; null when none.',
       nullable: '0+',
       default: null,
     }),

@@ -19,7 +19,7 @@ export const remoteLogSegmentMetadataUpdateRecord: StoredSchema = defineRecord({
   flexible: '0+',
   fields: {
     remoteLogSegmentId: struct(
-      { about: 'Which segment.' },
+      { about: 'Identifies the remote segment.' },
       {
         topicIdPartition: struct(
           { about: 'Partition of the segment.' },
@@ -32,10 +32,10 @@ export const remoteLogSegmentMetadataUpdateRecord: StoredSchema = defineRecord({
         id: uuid({ about: 'Id of the segment.' }),
       },
     ),
-    brokerId: int32({ about: 'Broker that did it.' }),
-    eventTimestampMs: int64({ about: 'When this was written.' }),
+    brokerId: int32({ about: 'Broker that wrote this event.' }),
+    eventTimestampMs: int64({ about: 'When this record was written.' }),
     customMetadata: bytes({
-      about: "Bytes of the storage plug-in's own; null when none.",
+      about: 'Data specific to the remote storage plug-in; null when none.',
       nullable: '0+',
       default: null,
     }),

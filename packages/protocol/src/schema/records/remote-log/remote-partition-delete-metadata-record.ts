@@ -17,8 +17,8 @@ export const remotePartitionDeleteMetadataRecord: StoredSchema = defineRecord({
         partition: int32({ about: 'Number of the partition.' }),
       },
     ),
-    brokerId: int32({ about: 'Broker that did it.' }),
-    eventTimestampMs: int64({ about: 'When this was written.' }),
+    brokerId: int32({ about: 'Broker that wrote this event.' }),
+    eventTimestampMs: int64({ about: 'When this record was written.' }),
     remotePartitionDeleteState: int8({ about: '0 to be deleted, 1 being deleted, 2 deleted.' }),
   },
 })

@@ -1,7 +1,7 @@
 import { defineRecord, int32, string, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: the whole state of a share partition. */
+/** Record key for a snapshot of a share partition's state. */
 export const shareSnapshotKey: StoredSchema = defineRecord({
   origin: 'share',
   name: 'ShareSnapshotKey',

@@ -1,7 +1,7 @@
 import { defineRecord, int32, string, uuid } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a change to the state of a share partition. */
+/** Record key for an update to a share partition's state. */
 export const shareUpdateKey: StoredSchema = defineRecord({
   origin: 'share',
   name: 'ShareUpdateKey',

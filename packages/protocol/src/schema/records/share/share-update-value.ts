@@ -11,20 +11,23 @@ export const shareUpdateValue: StoredSchema = defineRecord({
   fields: {
     snapshotEpoch: int32({ about: 'Snapshot that the change is based on.' }),
     leaderEpoch: int32({ about: 'Leader epoch of the share partition.' }),
-    startOffset: int64({ about: 'First offset that is not done with; -1 when unknown.' }),
+    startOffset: int64({
+      about:
+        'Start offset of the share partition, below which delivery is complete; -1 when unknown.',
+    }),
     deliveryCompleteCount: int32({
       about:
-        'How many records at or above the start offset are done with; -1 when unknown (KIP-1226).',
+        'Number of records at or above the start offset whose delivery is complete; -1 when unknown (KIP-1226).',
       tag: 0,
       default: -1,
     }),
     stateBatches: structs(
-      { about: 'Runs of records in one state.' },
+      { about: 'Offset ranges whose records share one delivery state.' },
       {
-        firstOffset: int64({ about: 'First record of the run.' }),
-        lastOffset: int64({ about: 'Last record of the run.' }),
+        firstOffset: int64({ about: 'First offset of the range.' }),
+        lastOffset: int64({ about: 'Last offset of the range (inclusive).' }),
         deliveryState: int8({ about: '0 available, 2 acknowledged, 4 archived.' }),
-        deliveryCount: int16({ about: 'How often the records have been handed out.' }),
+        deliveryCount: int16({ about: 'Number of times the records have been delivered.' }),
       },
     ),
   },

@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Key: a transactional id. */
+/** Record key for the state of a transactional id. */
 export const transactionLogKey: StoredSchema = defineRecord({
   origin: 'transaction',
   name: 'TransactionLogKey',

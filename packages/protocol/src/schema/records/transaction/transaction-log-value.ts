@@ -21,20 +21,20 @@ export const transactionLogValue: StoredSchema = defineRecord({
     producerId: int64({ about: 'Producer id in use.' }),
     previousProducerId: int64({
       about:
-        'Producer id before, accepted once more when an answer was lost; -1 when none (KIP-890).',
+        'Previous producer id, which is still accepted in case a response was lost; -1 when none (KIP-890).',
       since: 1,
       tag: 0,
       default: -1,
     }),
     nextProducerId: int64({
-      about: 'Producer id after the transaction that is being ended; -1 when it stays.',
+      about: 'Producer id to use after the current transaction completes; -1 when unchanged.',
       since: 1,
       tag: 1,
       default: -1,
     }),
     producerEpoch: int16({ about: 'Producer epoch in use.' }),
     nextProducerEpoch: int16({
-      about: 'Producer epoch after the transaction that is being ended; -1 when it stays.',
+      about: 'Producer epoch to use after the current transaction completes; -1 when unchanged.',
       since: 1,
       tag: 3,
       default: -1,
@@ -53,12 +53,12 @@ export const transactionLogValue: StoredSchema = defineRecord({
         partitionIds: array('int32', { about: 'Partitions of the topic.' }),
       },
     ),
-    transactionLastUpdateTimestampMs: int64({ about: 'When this was written.' }),
+    transactionLastUpdateTimestampMs: int64({ about: 'When this record was written.' }),
     transactionStartTimestampMs: int64({
       about: 'When the open transaction began; -1 when none is open.',
     }),
     clientTransactionVersion: int16({
-      about: 'Level of transaction.version that the client works by.',
+      about: 'Level of transaction.version that the client uses.',
       since: 1,
       tag: 2,
     }),
