@@ -6,32 +6,32 @@ type Call = (...args: unknown[]) => unknown
 interface Rule {
   readonly operations: readonly Operation[]
   readonly path: RegExp
-  /** What the call becomes. */
+  /** Replaces a matching disk call. */
   apply(name: Operation, path: string, call: () => unknown, args: readonly unknown[]): unknown
 }
 
-/** Calls that wait. */
+/** Disk calls that are blocked by `FailingDisk.hold`. */
 export interface HeldCalls {
-  /** What they are about, each path once. */
+  /** Paths of the blocked calls. */
   readonly paths: ReadonlySet<string>
-  /** Calls from now on do not wait. */
+  /** Stops blocking new calls; those already blocked keep waiting. */
   close(): void
-  /** Lets them go, and all that come after them. */
+  /** Resumes the blocked calls and stops blocking new ones. */
   release(): void
 }
 
-/** How errors name an operation, where it is not its own name. */
+/** Operation names used in errors, if they differ from the method name. */
 const told: Partial<Record<Operation, string>> = {
   writev: 'write',
   writevNow: 'write',
   readNow: 'read',
   datasync: 'sync',
 }
-/** Their callback comes last. */
+/** Operations whose last argument is a callback. */
 const withCallback: readonly Operation[] = ['read', 'writev', 'datasync']
 const atOnce: readonly Operation[] = ['readNow', 'writevNow']
 
-/** A disk that fails, or keeps who asks waiting, as a test says, by operation and path. */
+/** Wraps a disk so that a test can fail or block calls by operation and path. */
 export class FailingDisk {
   readonly disk: Disk
   readonly #paths: Map<FileDescriptor, string>
@@ -49,13 +49,13 @@ export class FailingDisk {
     })
   }
 
-  /** Until the returned function is called. */
+  /** Fails matching calls until the returned function is called. */
   fail(operations: readonly Operation[], path: RegExp, code: DiskFailure = 'DISK_IO'): () => void {
     return this.#add({
       operations,
       path,
       apply: (name, where, _call, args) => {
-        const error = new DiskError(code, told[name] ?? name, where, 'asked for by the test')
+        const error = new DiskError(code, told[name] ?? name, where, 'fault injected by the test')
         if (atOnce.includes(name)) throw error
         if (!withCallback.includes(name)) return Promise.reject(error)
         const done = args.at(-1) as Call
@@ -65,7 +65,7 @@ export class FailingDisk {
     })
   }
 
-  /** Not for operations that are done at once. */
+  /** Blocks matching calls. Does not work for synchronous operations. */
   hold(operations: readonly Operation[], path: RegExp): HeldCalls {
     const paths = new Set<string>()
     const held: (() => void)[] = []

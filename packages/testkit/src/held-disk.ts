@@ -2,12 +2,12 @@ import { DiskError } from '@samsa/base'
 import type { Disk, DiskDone, FileDescriptor, OpenMode, SyncClass } from '@samsa/base'
 
 /**
- * A disk whose syncs can be held back or made to fail; it remembers operations on names in order. All
- * else goes to the disk below.
+ * Wraps a disk so that syncs can be blocked or failed, and logs syncs and renames in order. All other calls pass
+ * through.
  */
 export class HeldDisk {
   readonly disk: Disk
-  /** `sync quorum …`, `rename … …`, `syncDirectory …`, last parts of paths only. */
+  /** Log of operations, such as `sync quorum …`, `rename … …` and `syncDirectory …`, with base names only. */
   readonly events: string[]
   isHolding: boolean
   isSyncFailing: boolean
@@ -50,7 +50,7 @@ export class HeldDisk {
     return this.#held.length
   }
 
-  /** Lets held syncs go, and all that come after them. */
+  /** Resumes the blocked syncs and stops blocking new ones. */
   release(): void {
     this.isHolding = false
     const held = this.#held
@@ -67,7 +67,7 @@ export class HeldDisk {
   ): void {
     const go = (): void => {
       if (this.isSyncFailing) {
-        done(new DiskError('DISK_IO', 'sync', path, 'made to fail'))
+        done(new DiskError('DISK_IO', 'sync', path, 'fault injected by the test'))
         return
       }
       below.datasync(file, syncClass, (error) => {

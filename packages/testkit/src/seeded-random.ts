@@ -1,7 +1,7 @@
 import { assert, type Random, uuid, type Uuid, v4UuidText } from '@samsa/base'
 import { Prng } from './doors/prng.ts'
 
-/** The same draws in the same order for the same seed, outside of a simulation. Not for secrets. */
+/** A deterministic seeded `Random` for use outside a simulation. Not cryptographically secure. */
 export class SeededRandom implements Random {
   readonly #prng: Prng
 

@@ -11,8 +11,8 @@ import {
 import { realWorld, worldInMemory } from './support/worlds.ts'
 
 const workerUrl = new URL('./support/compute-worker.ts', import.meta.url)
-/** A paused stream has taken bytes from the system all the same, which then sees nothing thrown away. */
-const livesOfStreams = netLifeCases.filter(({ promise }) => !promise.includes('throws away'))
+/** A paused stream still reads from the OS, so the kernel sees no unread data and sends no reset. */
+const livesOfStreams = netLifeCases.filter(({ promise }) => !promise.includes('with unread data'))
 const streams = { net: { readsIntoOwnBuffer: false } }
 
 conforms('the real clock', clockCases, () => realWorld())

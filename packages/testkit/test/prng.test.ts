@@ -10,7 +10,7 @@ test('a seed always draws the same numbers, on every machine', () => {
   expect(words).toEqual([660_444_221, 3_652_823_732, 77_672_526, 910_233_633])
 })
 
-test('streams of different names or seeds have nothing in common', () => {
+test('streams with different names or seeds differ', () => {
   const draw = (prng: Prng): string => Array.from({ length: 4 }, () => prng.word()).join()
   const drawn = [
     draw(Prng.of(1, 'disk')),
@@ -22,7 +22,7 @@ test('streams of different names or seeds have nothing in common', () => {
   expect(draw(Prng.of(1, 'disk'))).toBe(drawn[0])
 })
 
-test('the bits of the words are even', () => {
+test('every bit of a word is set about half the time', () => {
   const prng = new Prng(7)
   const ones = new Array<number>(32).fill(0)
   for (let draw = 0; draw < 4000; draw++) {
@@ -41,13 +41,13 @@ test('ranges include both ends and nothing beyond', () => {
   expect(prng.chance(1)).toBe(true)
 })
 
-test('filled bytes do not depend on how they are aligned, only on their number', () => {
+test('filled bytes depend only on their count, not on their alignment', () => {
   const whole = new Prng(3).fill(new Uint8Array(11))
   const view = new Prng(3).fill(new Uint8Array(20).subarray(5, 16))
   expect([...view]).toEqual([...whole])
 })
 
-test('events leave the queue by time, then phase, then order of arrival', () => {
+test('events leave the queue by time, then phase, then scheduling order', () => {
   const event = fc.record({
     atUs: fc.nat(20),
     phase: fc.constantFrom(Phase.timer, Phase.io, Phase.afterIo),

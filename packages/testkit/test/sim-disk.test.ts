@@ -19,7 +19,7 @@ const cutAndRestart = (host: SimHost, mode: CrashMode): void => {
   host.restart()
 }
 
-/** A file with `synced` durable and `later` written behind it, in writes of 1 KiB. */
+/** Creates a file with `syncedBytes` durable bytes, followed by `laterBytes` unsynced ones in writes of 1 KiB. */
 async function scene(
   simulation: Simulation,
   host: SimHost,
@@ -61,7 +61,7 @@ describe('a crash', () => {
     expect(host.volume.bytesOf('/data/x')).toHaveLength(13_000)
   })
 
-  /** What may be behind the synced bytes, and that each outcome does come. */
+  /** For each mode: what may follow the synced bytes, and the minimum number of distinct outcomes. */
   const outcomes: readonly [CrashMode, RegExp, number][] = [
     ['dropUnsynced', /^$/, 1],
     ['keepPrefix', /^(L{1024}){0,9}(L{784})?$/, 8],
@@ -72,22 +72,25 @@ describe('a crash', () => {
     ['keepAll', /^L{10000}$/, 1],
   ]
 
-  test.each(outcomes)('in mode %s leaves behind it only %s', async (mode, pattern, variety) => {
-    const seen = new Set<string>()
-    for (let seed = 0; seed < 60; seed++) {
-      const { simulation, host } = machine(seed)
-      await scene(simulation, host, 3000, 10_000)
-      cutAndRestart(host, mode)
-      const later = Buffer.from(host.volume.bytesOf('/data/x') ?? [])
-        .toString()
-        .slice(3000)
-      expect(later).toMatch(pattern)
-      seen.add(later)
-    }
-    expect(seen.size).toBeGreaterThanOrEqual(variety)
-  })
+  test.each(outcomes)(
+    'in mode %s leaves only %s after the synced bytes',
+    async (mode, pattern, variety) => {
+      const seen = new Set<string>()
+      for (let seed = 0; seed < 60; seed++) {
+        const { simulation, host } = machine(seed)
+        await scene(simulation, host, 3000, 10_000)
+        cutAndRestart(host, mode)
+        const later = Buffer.from(host.volume.bytesOf('/data/x') ?? [])
+          .toString()
+          .slice(3000)
+        expect(later).toMatch(pattern)
+        seen.add(later)
+      }
+      expect(seen.size).toBeGreaterThanOrEqual(variety)
+    },
+  )
 
-  test('tears a write at a border of 512 bytes of the file', async () => {
+  test('tears a write at a 512-byte boundary of the file', async () => {
     const sizes = new Set<number>()
     for (let seed = 0; seed < 200; seed++) {
       const { simulation, host } = machine(seed)
@@ -106,7 +109,7 @@ describe('a crash', () => {
     for (const size of sizes) expect(size % 512).toBe(0)
   })
 
-  test('loses names whose directory was not synced, with their files', async () => {
+  test('loses new files whose directory was not synced', async () => {
     const { simulation, host } = machine(1)
     const { disk } = host.doors
     await simulation.complete(async () => {
@@ -162,7 +165,7 @@ describe('a crash', () => {
     expect(host.volume.usedBytes).toBe(4)
   })
 
-  test('loses a write that was still under way, and one whose sync was', async () => {
+  test('loses a write that was in flight, and one whose sync was in flight', async () => {
     const { simulation, host } = machine(1, { diskSyncUs: { low: 10_000, high: 10_000 } })
     const { disk } = host.doors
     const file = await simulation.complete(() => disk.open('/data/x', 'create'))
@@ -224,7 +227,7 @@ describe('a crash', () => {
 })
 
 describe('a fault', () => {
-  test('strikes the operation it was asked for, after those it skips, as often as asked', async () => {
+  test('fails the chosen operation the given number of times, after the skipped ones', async () => {
     const { simulation, host } = machine(1)
     const { disk } = host.doors
     const fault = host.volume.inject({
@@ -255,20 +258,20 @@ describe('a fault', () => {
     expect(fault.hits).toBe(2)
   })
 
-  test('that lasts strikes until it is removed', async () => {
+  test('with infinite times fails until it is removed', async () => {
     const { simulation, host } = machine(1)
     const { disk } = host.doors
     const fault = host.volume.inject({ operation: 'read', code: 'DISK_IO', times: Infinity })
     const file = await simulation.complete(() => disk.open('/data/x', 'create'))
     for (let round = 0; round < 3; round++) {
-      expect(() => disk.readNow(file, new Uint8Array(1), 0)).toThrow('told to fail')
+      expect(() => disk.readNow(file, new Uint8Array(1), 0)).toThrow('fault injected')
     }
     fault.remove()
     expect(disk.readNow(file, new Uint8Array(1), 0)).toBe(0)
     expect(fault.hits).toBe(3)
   })
 
-  test('of a sync loses what it was to make durable, although the next sync succeeds', async () => {
+  test('in a sync loses the unsynced data, although the next sync succeeds', async () => {
     const { simulation, host } = machine(1)
     const { disk } = host.doors
     host.volume.inject({ operation: 'datasync', code: 'DISK_IO' })
@@ -287,7 +290,7 @@ describe('a fault', () => {
 })
 
 describe('a volume', () => {
-  test('that is full takes what fits, then refuses, and has room again after a removal', async () => {
+  test('that is full accepts what fits, then fails with DISK_FULL until a file is removed', async () => {
     const { simulation, host } = machine(1, { diskBytesMax: 10_000 })
     const { disk } = host.doors
     await simulation.complete(async () => {
@@ -325,7 +328,7 @@ describe('a volume', () => {
     expect(host.volume.usedBytes).toBe(0)
   })
 
-  test('has only so many open files', async () => {
+  test('limits the number of open files', async () => {
     const { simulation, host } = machine(1, { openFilesMax: 2 })
     const { disk } = host.doors
     await simulation.complete(async () => {
@@ -341,7 +344,7 @@ describe('a volume', () => {
 })
 
 describe('a write', () => {
-  test('is sometimes short, by either way of writing', async () => {
+  test('is sometimes short, whether synchronous or not', async () => {
     const { simulation, host } = machine(1, { shortWriteChance: 0.5 })
     const { disk } = host.doors
     const counts = await simulation.complete(async () => {
@@ -372,7 +375,7 @@ describe('a write', () => {
     })
   })
 
-  test('may be overtaken by a later one, as on a pool of threads', async () => {
+  test('may be overtaken by a later one, as on a thread pool', async () => {
     const winners = new Set<string>()
     for (let seed = 0; seed < 40; seed++) {
       const { simulation, host } = machine(seed)

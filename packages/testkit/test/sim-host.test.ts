@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 
 import { Simulation } from '../src/index.ts'
 
-test('a killed node runs no callback any more: timers, disk, network, tasks', async () => {
+test('a killed node runs no more callbacks: timers, disk, network, tasks', async () => {
   const simulation = new Simulation({ seed: 3 })
   const host = simulation.host('a')
   host.volume.makeDirectories('/data')
@@ -24,7 +24,7 @@ test('a killed node runs no callback any more: timers, disk, network, tasks', as
   expect(ran).toEqual([])
 })
 
-test('a restarted node has fresh doors on the old volume, and clocks that go on', async () => {
+test('a restarted node has new doors, the old volume and a wall clock that continues', async () => {
   const simulation = new Simulation({ seed: 3 })
   const host = simulation.host('a')
   host.volume.makeDirectories('/data')
@@ -55,7 +55,7 @@ test('a directory lock ends with its node', async () => {
   expect(host.volume.filePaths()).toEqual(['/data/.lock'])
 })
 
-test('a wall clock that is set jumps, and intervals do not', () => {
+test('jumpClock moves the wall clock but not the monotonic clock', () => {
   const simulation = new Simulation({ seed: 3 })
   const host = simulation.host('a')
   const { clock } = host.doors
@@ -66,7 +66,7 @@ test('a wall clock that is set jumps, and intervals do not', () => {
   expect(clock.monotonicMs() - monotonicMs).toBeLessThan(1)
 })
 
-test('a frozen node misses nothing: timers first, then what came over the network', async () => {
+test('a frozen node misses nothing: timers run first, then network events', async () => {
   const simulation = new Simulation({ seed: 3 })
   const [node, peer] = [simulation.host('node'), simulation.host('peer')]
   const events: string[] = []
@@ -90,7 +90,7 @@ test('a frozen node misses nothing: timers first, then what came over the networ
 
 test('a node is killed only while it runs, and restarted only when it does not', () => {
   const host = new Simulation({ seed: 3 }).host('a')
-  expect(() => host.restart()).toThrow('running already')
+  expect(() => host.restart()).toThrow('already running')
   host.kill('dropUnsynced')
   expect(() => host.kill()).toThrow('cannot be killed')
   expect(host.state).toBe('down')

@@ -12,7 +12,7 @@ interface Scene {
   readonly far: SocketProbe
 }
 
-/** A connection from `client` to `server`, whose socket is handed to `accept` or probed. */
+/** Creates a simulation with an established connection from `client` to `server`. */
 async function connected(
   seed: number,
   settings: ConstructorParameters<typeof Simulation>[0]['settings'] = {},
@@ -31,7 +31,7 @@ async function connected(
   })
 }
 
-/** How the other end closed, within the virtual time given. */
+/** Runs for `withinMs` of virtual time and returns how the socket closed, or 'open'. */
 async function closeOf(
   { simulation }: Scene,
   probe: SocketProbe,
@@ -45,8 +45,8 @@ async function closeOf(
   return outcome
 }
 
-describe('bytes on their way', () => {
-  test('are cut anywhere, from one byte on, differently for every seed', async () => {
+describe('bytes in flight', () => {
+  test('are split at any point, down to one byte, differently for every seed', async () => {
     const sizes = new Set<number>()
     const shapes = new Set<string>()
     for (let seed = 0; seed < 40; seed++) {
@@ -70,7 +70,7 @@ describe('bytes on their way', () => {
     expect(shapes.size).toBeGreaterThan(15)
   })
 
-  test('stay the writer’s until the window takes them: changing them earlier is seen', async () => {
+  test('are copied only when they enter the window, so earlier changes are visible', async () => {
     const { simulation, near, far } = await connected(1, { windowBytes: { low: 1000, high: 1000 } })
     far.socket.pause()
     const bytes = Buffer.alloc(3000, 'r')
@@ -85,7 +85,7 @@ describe('bytes on their way', () => {
     expect(far.received.toString()).toBe('r'.repeat(1000) + 'w'.repeat(2000))
   })
 
-  test('are garbage after the call that handed them out', async () => {
+  test('are overwritten after the call that delivered them', async () => {
     const simulation = new Simulation({ seed: 2 })
     const host = simulation.host('a')
     const kept: Uint8Array[] = []
@@ -114,8 +114,8 @@ describe('bytes on their way', () => {
   })
 })
 
-describe('the end of a node', () => {
-  test('as a process is told to its peers', async () => {
+describe('the death of a node', () => {
+  test("by a process kill closes its peers' connections", async () => {
     const scene = await connected(4)
     scene.server.kill()
     await scene.simulation.run({ untilMs: scene.simulation.nowMs + 100 })
@@ -124,7 +124,7 @@ describe('the end of a node', () => {
     expect(await closeOf(scene, scene.near, 100)).toMatchObject({ code: 'NET_RESET' })
   })
 
-  test('as a process that had bytes to read is told as a reset, which loses what was queued', async () => {
+  test('by a process kill with unread data resets the connection and loses queued writes', async () => {
     const scene = await connected(4, { windowBytes: { low: 2000, high: 2000 } })
     const { simulation, server, near, far } = scene
     far.socket.pause()
@@ -139,7 +139,7 @@ describe('the end of a node', () => {
     expect(near.socket.unsentBytes).toBe(0)
   })
 
-  test('by a power cut is told by nobody, until what is sent is given up', async () => {
+  test('by a power failure goes unnoticed until a write times out', async () => {
     const scene = await connected(5, { retransmitTimeoutMs: 20_000 })
     scene.server.kill('dropUnsynced')
     expect(await closeOf(scene, scene.near, 600_000)).toBe('open')
@@ -148,7 +148,7 @@ describe('the end of a node', () => {
     expect(await closeOf(scene, scene.near, 20_000)).toMatchObject({ code: 'NET_TIMED_OUT' })
   })
 
-  test('is told by a reset when it comes back and gets what was meant for its earlier life', async () => {
+  test('is noticed through a reset when the restarted host receives data of the old connection', async () => {
     const scene = await connected(6)
     scene.server.kill('dropUnsynced')
     scene.near.socket.write([pattern(10)], () => {})
@@ -157,7 +157,7 @@ describe('the end of a node', () => {
     expect(await closeOf(scene, scene.near, 100)).toMatchObject({ code: 'NET_RESET' })
   })
 
-  test('frees its ports for its next life', async () => {
+  test('frees its ports for its next incarnation', async () => {
     const scene = await connected(7)
     scene.server.kill()
     const doors = scene.server.restart()
@@ -179,7 +179,7 @@ describe('a connect', () => {
   const connectTo = (simulation: Simulation, host: string): SocketProbe =>
     new SocketProbe(simulation.host('client').doors.net.connect({ host, port: 9092 }))
 
-  test('to a stopped node is refused, to one without power times out, to no host is unreachable', async () => {
+  test('to a stopped node is refused, to a powered-off host times out, and to an unknown host is unreachable', async () => {
     const simulation = new Simulation({ seed: 1, settings: { connectTimeoutMs: 10_000 } })
     simulation.host('stopped').kill()
     simulation.host('down').kill('keepAll')
@@ -198,7 +198,7 @@ describe('a connect', () => {
     ])
   })
 
-  test('into a black hole stands once the hole is gone', async () => {
+  test('to an isolated host succeeds once the network heals', async () => {
     const simulation = new Simulation({ seed: 1 })
     const server = simulation.host('server')
     simulation.host('client')
@@ -217,7 +217,7 @@ describe('a connect', () => {
     expect(probe.calls).toEqual(['connect'])
   })
 
-  test('is answered over both paths: cutting the way back alone is enough to lose it', async () => {
+  test('needs both directions: blocking only the return path makes it time out', async () => {
     const simulation = new Simulation({ seed: 1, settings: { connectTimeoutMs: 5000 } })
     const server = simulation.host('server')
     let accepts = 0
@@ -232,7 +232,7 @@ describe('a connect', () => {
   })
 })
 
-describe('a path that is cut', () => {
+describe('a blocked path', () => {
   test('holds what is sent, and delivers it in order when it heals', async () => {
     const scene = await connected(8)
     const { simulation, near, far } = scene
@@ -249,7 +249,7 @@ describe('a path that is cut', () => {
     expect(far.calls).toEqual(['data'])
   })
 
-  test('for acknowledgements alone ends the sender, whose bytes have all arrived', async () => {
+  test('that drops only acknowledgements times out the sender, although all bytes arrived', async () => {
     const scene = await connected(9, { retransmitTimeoutMs: 10_000 })
     const { simulation, near, far } = scene
     simulation.network.cut('server', 'client')
@@ -259,7 +259,7 @@ describe('a path that is cut', () => {
     expect(far.calls).toEqual(['data'])
   })
 
-  test('by two causes is whole again when both have healed it', async () => {
+  test('with two causes works again when both are healed', async () => {
     const scene = await connected(8)
     const { simulation, near, far } = scene
     const [one, other] = [simulation.network.newCuts(), simulation.network.newCuts()]
@@ -274,7 +274,7 @@ describe('a path that is cut', () => {
     expect(far.received.equals(pattern(100))).toBe(true)
   })
 
-  test('for the connections that stand alone lets new ones through', async () => {
+  test('that affects only existing connections lets new ones through', async () => {
     const scene = await connected(9, { retransmitTimeoutMs: 10_000 })
     const { simulation, near, far, server } = scene
     simulation.network.silence('client', 'server')
@@ -290,7 +290,7 @@ describe('a path that is cut', () => {
     expect(probe.calls).toEqual(['connect'])
   })
 
-  test('does not touch other hosts, nor a host’s own connections', async () => {
+  test('affects neither other hosts nor loopback connections', async () => {
     const scene = await connected(10)
     const { simulation, server } = scene
     simulation.network.isolate('server')
@@ -309,7 +309,7 @@ describe('a path that is cut', () => {
     })
   })
 
-  test('leaves a connection that a reset has reached at both ends closed', async () => {
+  test('by a reset closes the connection at both ends', async () => {
     const scene = await connected(11)
     scene.simulation.network.reset('client', 'server')
     expect(await closeOf(scene, scene.near, 10)).toMatchObject({ code: 'NET_RESET' })
@@ -317,7 +317,7 @@ describe('a path that is cut', () => {
   })
 })
 
-test('a host that lets nobody in refuses others, and keeps what stands and what it begins itself', async () => {
+test('a host that refuses new connections keeps its existing and outgoing ones', async () => {
   const { simulation, client, near, far, server } = await connected(13)
   const dial = async (from: SimHost, host: string): Promise<string[]> => {
     const probe = new SocketProbe(from.doors.net.connect({ host, port: 9092 }))
@@ -344,7 +344,7 @@ test('a closed connection leaves nothing behind in the network', async () => {
   expect(simulation.network.openSockets).toBe(0)
 })
 
-test('a hundred thousand events of timers and promises take less than two seconds of the processor', async () => {
+test('a hundred thousand timer and promise events take less than two seconds of CPU time', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { clock } = simulation.host('a').doors
   const tick = async (): Promise<void> => {

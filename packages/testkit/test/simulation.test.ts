@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { Simulation, withPoisonedGlobals } from '../src/index.ts'
 import { chatter } from './support/chatter.ts'
 
-/** As planted code would call it; the linter keeps ours from writing it down. */
+/** Calls `Math.random` indirectly, because the linter bans direct calls. */
 const chance = (): unknown => Reflect.apply(Reflect.get(Math, 'random') as () => number, Math, [])
 const globals = (): unknown => [
   Date,
@@ -18,7 +18,7 @@ async function traceOf(seed: number): Promise<Simulation> {
   return simulation
 }
 
-test('two runs of one seed go through the doors in exactly the same way', async () => {
+test('two runs with the same seed make exactly the same door calls', async () => {
   const one = await traceOf(5)
   const other = await traceOf(5)
   expect(one.trace.count).toBeGreaterThan(1000)
@@ -28,7 +28,7 @@ test('two runs of one seed go through the doors in exactly the same way', async 
   expect(other.nowMs).toBe(one.nowMs)
 })
 
-test('every seed goes its own way', async () => {
+test('different seeds give different traces', async () => {
   const hashes = new Set<string>()
   for (let seed = 0; seed < 10; seed++) {
     const simulation = new Simulation({ seed })
@@ -73,7 +73,7 @@ test('microtasks of an event have all run before the next event', async () => {
   expect(order).toEqual(['first', 'first microtasks', 'second', 'second microtasks'])
 })
 
-test('a run ends at the time asked for, with what is later left for the next run', async () => {
+test('a run ends at untilMs and leaves later events for the next run', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { clock } = simulation.host('a').doors
   const ran: number[] = []
@@ -84,7 +84,7 @@ test('a run ends at the time asked for, with what is later left for the next run
   expect(await simulation.run({ untilMs: 1000 })).toMatchObject({ reason: 'idle', nowMs: 1000 })
 })
 
-test('a run that never ends is ended by its number of events', async () => {
+test('an endless run stops at eventsMax', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { clock } = simulation.host('a').doors
   const again = (): void => void clock.setTimer(1, again)
@@ -92,7 +92,7 @@ test('a run that never ends is ended by its number of events', async () => {
   expect(await simulation.run({ eventsMax: 500 })).toMatchObject({ reason: 'events', events: 500 })
 })
 
-test('what an event or a promise of it throws ends the run with that error', async () => {
+test('an error or unhandled rejection in an event ends the run with that error', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { clock } = simulation.host('a').doors
   clock.setTimer(1, () => {
@@ -111,10 +111,10 @@ test('what an event or a promise of it throws ends the run with that error', asy
   expect((await simulation.run()).reason).toBe('idle')
 })
 
-test('work that does not end says so, with the seed that does it again', async () => {
+test('work that never completes fails with an error that names the seed', async () => {
   const simulation = new Simulation({ seed: 77 })
   await expect(simulation.complete(() => new Promise(() => {}))).rejects.toThrow(
-    /did not end \(idle\) \(seed 77, /,
+    /did not complete \(idle\) \(seed 77, /,
   )
   const { clock } = simulation.host('a').doors
   const again = (): void => void clock.setTimer(1000, again)
@@ -122,7 +122,7 @@ test('work that does not end says so, with the seed that does it again', async (
   await expect(simulation.complete(() => new Promise(() => {}), 5000)).rejects.toThrow('(time)')
 })
 
-test('waiting for time to pass in a loop ends, since looking at the clock takes time', async () => {
+test('a busy-wait loop ends, because reading the clock advances time', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { clock } = simulation.host('a').doors
   await simulation.complete(async () => {
@@ -143,7 +143,7 @@ test.each([
   ['crypto.randomUUID', () => crypto.randomUUID()],
   ['process.hrtime.bigint', () => process.hrtime.bigint()],
   ['fetch', () => fetch('http://127.0.0.1:1')],
-])('%s in an event fails the run, even where the error is swallowed', async (name, call) => {
+])('%s in an event fails the run, even if the error is swallowed', async (name, call) => {
   const simulation = new Simulation({ seed: 1 })
   const { clock } = simulation.host('a').doors
   clock.setTimer(1, () => {
@@ -155,14 +155,14 @@ test.each([
     try {
       void call()
     } catch {
-      // The planted code hides what it did.
+      // Swallow the error on purpose.
     }
   }
   clock.setTimer(1, () => void hides())
   await expect(simulation.run()).rejects.toThrow(name.replace('new ', ''))
 })
 
-test('modules of Node that reach the world are closed during a run and open again after it', async () => {
+test("Node's I/O modules are blocked during a run and work again after it", async () => {
   const fs = await import('node:fs')
   const net = await import('node:net')
   const nodeCrypto = await import('node:crypto')
@@ -183,7 +183,7 @@ test('modules of Node that reach the world are closed during a run and open agai
   expect(nodeCrypto.randomBytes(3)).toHaveLength(3)
 })
 
-test('pure functions stay open: dates of a given time, synchronous zlib, hashes', async () => {
+test('pure functions stay available: dates of a given time, synchronous zlib, hashes', async () => {
   const zlib = await import('node:zlib')
   const nodeCrypto = await import('node:crypto')
   const simulation = new Simulation({ seed: 1 })
@@ -206,7 +206,7 @@ test('globals are untouched before, between and after runs', async () => {
   expect(Date.now()).toBeGreaterThan(0)
 })
 
-test('a plain function is tried for ways round the doors without a simulation', () => {
+test('withPoisonedGlobals detects door bypasses without a simulation', () => {
   expect(withPoisonedGlobals(() => 1 + 1)).toBe(2)
   expect(() => withPoisonedGlobals(() => Date.now())).toThrow('Date.now was called')
   expect(() =>
@@ -221,7 +221,7 @@ test('a plain function is tried for ways round the doors without a simulation', 
   expect(chance()).toBeLessThan(1)
 })
 
-test('a simulation beside one that still runs is refused, and harms neither that one nor the next', async () => {
+test('a second concurrent simulation is rejected, without affecting the first or later ones', async () => {
   const listeners = process.listeners('unhandledRejection')
   const work = (simulation: Simulation) => (): Promise<void> =>
     new Promise((resolve) => {
@@ -229,7 +229,7 @@ test('a simulation beside one that still runs is refused, and harms neither that
     })
   const [first, second] = [new Simulation({ seed: 1 }), new Simulation({ seed: 2 })]
   const running = first.complete(work(first))
-  await expect(second.complete(work(second))).rejects.toThrow('another simulation still runs')
+  await expect(second.complete(work(second))).rejects.toThrow('another simulation is still running')
   await running
   await second.complete(work(second))
   expect(process.listeners('unhandledRejection')).toEqual(listeners)

@@ -1,6 +1,6 @@
 import type { Address, NetError, Socket, SocketHandlers } from '@samsa/base'
 
-/** A socket whose peer is the test: bytes are pushed in, writes are collected until `drain`. */
+/** A socket whose peer is the test: `receive` injects bytes, and writes stay pending until `drain`. */
 export class FakeSocket implements Socket {
   readonly local: Address = { host: '127.0.0.1', port: 9092 }
   readonly remote: Address = { host: '127.0.0.1', port: 50_000 }
@@ -32,7 +32,7 @@ export class FakeSocket implements Socket {
     if (this.#drainsItself) this.drain()
   }
 
-  /** What the system takes of a file is up to the test. */
+  /** Returns how many bytes `sendFile` accepts; set by the test. */
   takesOfFile: (position: number, sizeBytes: number) => number = () => 0
 
   sendFile(_file: number, position: number, sizeBytes: number): number {
@@ -55,7 +55,7 @@ export class FakeSocket implements Socket {
     this.isDestroyed = true
   }
 
-  /** The peer read everything. */
+  /** Completes all pending writes, as if the peer had read everything. */
   drain(): void {
     const waiting = this.#waiting
     this.#waiting = []

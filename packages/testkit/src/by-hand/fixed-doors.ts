@@ -1,7 +1,7 @@
 import type { Clock, Random, Timer, Uuid } from '@samsa/base'
 import { uuid } from '@samsa/base'
 
-/** Time that stands still; what is to run after I/O runs when the test says so. */
+/** A frozen clock. Timers and `afterIo` callbacks run only when the test calls `turn`. */
 export class StillClock implements Clock {
   nowMs = 1_750_000_000_000
   #waiting: (() => void)[] = []
@@ -31,7 +31,7 @@ export class StillClock implements Clock {
     return this.#waiting.length
   }
 
-  /** One turn: what waits now, not what that makes wait. */
+  /** Runs the callbacks that are queued now, but not those that they queue. */
   turn(): void {
     const waiting = this.#waiting
     this.#waiting = []
@@ -39,7 +39,7 @@ export class StillClock implements Clock {
   }
 }
 
-/** Draws that can be foretold: integers go round, ids count up. */
+/** A predictable `Random`: integers cycle and UUIDs count up. */
 export class CountingRandom implements Random {
   #count = 0
 
@@ -62,7 +62,7 @@ export class CountingRandom implements Random {
   }
 }
 
-/** The `number`th id: not reserved, and equal numbers give equal ids. */
+/** Returns a deterministic, non-reserved UUID for `number`. */
 export function testUuid(number: number): Uuid {
   const bytes = Buffer.alloc(16)
   bytes[0] = 0x10

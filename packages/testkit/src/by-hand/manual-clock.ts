@@ -5,7 +5,7 @@ interface Pending {
   readonly callback: () => void
 }
 
-/** Time that stands still until the test moves it. I/O is real, so `afterIo` is too. */
+/** A clock that moves only when the test advances it. I/O is real, so `afterIo` uses the real event loop. */
 export class ManualClock implements Clock {
   #nowMs = 1000
   readonly #timers: Set<Pending> = new Set()
@@ -36,12 +36,12 @@ export class ManualClock implements Clock {
     setImmediate(() => setImmediate(callback))
   }
 
-  /** Time passes and nothing runs: the process stands still. */
+  /** Advances time without running timers, as if the process were paused. */
   standStill(ms: number): void {
     this.#nowMs += ms
   }
 
-  /** Runs what is due on the way, in order, each at its own time. */
+  /** Advances time, running each timer that becomes due at its own time. */
   async advance(ms: number): Promise<void> {
     const untilMs = this.#nowMs + ms
     for (;;) {
@@ -57,7 +57,7 @@ export class ManualClock implements Clock {
   }
 }
 
-/** Lets everything that is ready happen: microtasks, then one turn of the loop. */
+/** Waits for pending microtasks and one event loop turn. */
 export function turn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }
@@ -66,7 +66,7 @@ export function turn(): Promise<void> {
 export async function until(condition: () => boolean, what: string): Promise<void> {
   const deadlineMs = Date.now() + 60_000
   while (!condition()) {
-    if (Date.now() > deadlineMs) throw new Error(`it never happened: ${what}`)
+    if (Date.now() > deadlineMs) throw new Error(`timed out waiting for: ${what}`)
     await turn()
   }
 }

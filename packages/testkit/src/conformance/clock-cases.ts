@@ -12,7 +12,7 @@ function sleep(clock: Clock, ms: number): Promise<void> {
 
 export const clockCases: readonly DoorCase[] = [
   {
-    promise: 'a timer without delay does not run inside the call that sets it',
+    promise: 'a zero-delay timer does not fire synchronously',
     async check({ doors: { clock } }) {
       let isSet = false
       const ran = new Promise<boolean>((resolve) => {
@@ -23,7 +23,7 @@ export const clockCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a timer runs no earlier than its delay, fractions included',
+    promise: 'a timer never fires before its delay, even a fractional one',
     async check({ doors: { clock } }) {
       for (const delayMs of [0, 0.3, 1, 1.5, 2.9, 4.25, 7.999]) {
         const before = clock.monotonicMs()
@@ -58,7 +58,7 @@ export const clockCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a timer that cancels another one due at the same time keeps it from running',
+    promise: 'a timer can cancel another one that is due at the same time',
     async check({ doors: { clock } }) {
       const ran: string[] = []
       const both = [
@@ -76,7 +76,7 @@ export const clockCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'timers run in the order of their delays, not of being set',
+    promise: 'timers fire in order of delay, not of creation',
     async check({ doors: { clock } }) {
       const ran: number[] = []
       const delays = [40, 10, 30, 0, 20]
@@ -86,7 +86,7 @@ export const clockCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'monotonic time never goes back and moves while nothing else happens',
+    promise: 'monotonic time never decreases, and advances in a busy loop',
     async check({ doors: { clock } }) {
       const start = clock.monotonicMs()
       let last = start
@@ -101,7 +101,7 @@ export const clockCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'wall time is whole milliseconds of this century and goes with monotonic time',
+    promise: 'wall time is a plausible integer and advances with monotonic time',
     async check({ doors: { clock } }) {
       const wallBefore = clock.wallMs()
       const before = clock.monotonicMs()
@@ -114,7 +114,7 @@ export const clockCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'what is asked for after I/O does not run inside the call, and comes once',
+    promise: 'an afterIo callback runs asynchronously and exactly once',
     async check({ doors: { clock } }) {
       let runs = 0
       clock.afterIo(() => runs++)
@@ -125,7 +125,7 @@ export const clockCases: readonly DoorCase[] = [
   },
   {
     promise:
-      'after a stall, data that has come is handed out before what an overdue timer asks for after I/O',
+      'after a stall, received data is delivered before the afterIo callback of an overdue timer',
     async check(world) {
       const { clock } = world.doors
       const { near, far, close } = await acceptOne(world)

@@ -38,7 +38,7 @@ const countTask: ComputeTask<{ memory: SharedArrayBuffer; add: Uint8Array }, num
   },
 }
 
-/** For the worker that serves them. */
+/** The tasks that a conformance worker thread must register. */
 export const conformanceTasks: readonly ComputeTask<never, unknown>[] = [
   sumTask,
   doubleTask,
@@ -48,7 +48,7 @@ export const conformanceTasks: readonly ComputeTask<never, unknown>[] = [
 
 export const computeCases: readonly DoorCase[] = [
   {
-    promise: 'a task answers with what it computed, arrays of bytes in and out',
+    promise: 'a task returns its result, with byte arrays as input and output',
     async check({ doors: { compute } }) {
       const parts = [Uint8Array.of(1, 2, 3), new Uint8Array(100_000).fill(1)]
       expect(await compute.run(sumTask, parts)).toEqual({ sum: 100_006, count: 2 })
@@ -56,7 +56,7 @@ export const computeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'views of a larger buffer arrive as the bytes they show',
+    promise: 'a view of a larger buffer arrives as just the viewed bytes',
     async check({ doors: { compute } }) {
       const whole = Uint8Array.from({ length: 64 }, (_, index) => index)
       expect(await compute.run(doubleTask, whole.subarray(10, 13))).toEqual(
@@ -66,7 +66,7 @@ export const computeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'shared memory is the same for the caller and for one task after the other',
+    promise: 'shared memory is shared between the caller and successive tasks',
     async check({ doors: { compute } }) {
       const memory = new SharedArrayBuffer(8)
       expect(await compute.run(countTask, { memory, add: Uint8Array.of(0, 1, 0) })).toBe(2)
@@ -75,7 +75,7 @@ export const computeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'what a task throws rejects the call, with its name, message and code',
+    promise: 'an error thrown by a task rejects the call with the same name, message and code',
     async check({ doors: { compute } }) {
       const failure: unknown = await compute.run(failTask, 'no such luck').catch((error) => error)
       expect(failure).toMatchObject({
@@ -86,7 +86,7 @@ export const computeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a task never completes inside the call',
+    promise: 'a task never completes synchronously',
     async check({ doors: { compute } }) {
       let isOver = false
       const running = compute.run(sumTask, []).then(() => (isOver = true))
@@ -97,7 +97,7 @@ export const computeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'many tasks at once each get their own answer, failures among them',
+    promise: 'concurrent tasks each get their own result or error',
     async check({ doors: { compute } }) {
       const answers = await Promise.allSettled(
         Array.from({ length: 40 }, (_, index) =>

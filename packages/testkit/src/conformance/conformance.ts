@@ -1,30 +1,30 @@
 import { assert, type Doors } from '@samsa/base'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 
-/** What the behaviours of the doors are tried in, real or simulated. */
+/** The real or simulated environment in which door conformance cases run. */
 export interface DoorWorld {
-  /** The node whose doors are tried. */
+  /** Doors of the node under test. */
   readonly doors: Doors
-  /** Doors of whoever talks to it over the network; the same ones where there is one process only. */
+  /** Doors of the node's network peer; the same as `doors` if both run in one process. */
   readonly peer: Doors
-  /** What the peer calls the node's host. */
+  /** Host name under which the peer reaches the node. */
   readonly host: string
   /** An empty directory of the node. */
   readonly root: string
-  /** Runs `work` to its end, moving virtual time where time is virtual. */
+  /** Runs `work` to completion, advancing virtual time in a simulation. */
   run(work: () => Promise<void>): Promise<void>
-  /** The node's loop stands still for `ms`; the network does not. */
+  /** Blocks the node's event loop for `ms` while the network keeps running. */
   stall(ms: number): void
   close(): Promise<void>
 }
 
-/** One promise that every implementation of a door keeps. */
+/** One guarantee that every implementation of a door must meet. */
 export interface DoorCase {
   readonly promise: string
   check(world: DoorWorld): Promise<void>
 }
 
-/** A test for each case, each in a world of its own. */
+/** Defines a test for each case, each with a new `DoorWorld`. */
 export function conforms(
   title: string,
   cases: readonly DoorCase[],
@@ -41,7 +41,7 @@ export function conforms(
     })
     test.each(cases)('$promise', async (entry) => {
       const { world } = current
-      assert(world !== undefined, 'a world was made for this case')
+      assert(world !== undefined, 'beforeEach must have created a world for this case')
       await expect(world.run(() => entry.check(world))).resolves.toBeUndefined()
     })
   })

@@ -1,6 +1,6 @@
 import type { Disk, FileDescriptor, SyncClass } from '@samsa/base'
 
-/** The completion-based calls as promises, for tests. */
+/** Promise wrappers around the callback-based disk calls, for tests. */
 export function readAt(
   disk: Disk,
   file: FileDescriptor,
@@ -12,7 +12,7 @@ export function readAt(
   })
 }
 
-/** Writes all of `pieces`, going on behind short writes as every caller must. */
+/** Writes all of `pieces`, continuing after short writes as every caller must. */
 export async function writeAt(
   disk: Disk,
   file: FileDescriptor,
@@ -26,7 +26,7 @@ export async function writeAt(
   }
 }
 
-/** One call; may be short. */
+/** A single write call, which may be short. */
 export function writeOnce(
   disk: Disk,
   file: FileDescriptor,
@@ -48,7 +48,7 @@ export function syncFile(
   })
 }
 
-/** A new file with this text. */
+/** Creates a file with this text. */
 export async function writeText(disk: Disk, path: string, text: string): Promise<void> {
   const file = await disk.open(path, 'create')
   await writeAt(disk, file, [Buffer.from(text)], 0)

@@ -4,10 +4,10 @@ import { expect } from 'vitest'
 import type { DoorCase } from './conformance.ts'
 import { readAt, syncFile, textOf, writeAt, writeOnce, writeText } from './disk-calls.ts'
 
-/** What can be done with an open file. */
+/** Conformance cases for operations on open files. */
 export const diskFileCases: readonly DoorCase[] = [
   {
-    promise: 'pieces are written one behind the other at their position and read back',
+    promise: 'pieces are written consecutively at their position and can be read back',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       await writeAt(disk, file, [Buffer.from('abc'), Buffer.from(''), Buffer.from('defg')], 0)
@@ -19,7 +19,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'more pieces than one system call takes are all written',
+    promise: 'a write with more pieces than one system call accepts is complete',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       const pieces = Array.from({ length: 2500 }, (_, index) => Buffer.from(`${index},`))
@@ -30,7 +30,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a read across the end is short, and at or behind the end it is empty',
+    promise: 'a read across the end of the file is short, and a read at or past the end is empty',
     async check({ doors: { disk }, root }) {
       await writeText(disk, `${root}/a`, '0123456789')
       const file = await disk.open(`${root}/a`, 'read')
@@ -44,7 +44,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a write behind the end leaves zeros between',
+    promise: 'a write past the end of the file fills the gap with zeros',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       await writeAt(disk, file, [Buffer.from('a')], 0)
@@ -54,7 +54,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'truncate cuts a file, and lengthens it with zeros',
+    promise: 'truncate shortens a file, or extends it with zeros',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       await writeAt(disk, file, [Buffer.from('abcdef')], 0)
@@ -66,7 +66,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'immediate calls and completions see the same file',
+    promise: 'synchronous and asynchronous calls see the same file',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       let written = 0
@@ -84,7 +84,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'two descriptors of a file see what the other writes',
+    promise: "two descriptors of a file see each other's writes",
     async check({ doors: { disk }, root }) {
       const one = await disk.open(`${root}/a`, 'create')
       const other = await disk.open(`${root}/a`, 'write')
@@ -97,7 +97,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'what is held can be read after its descriptor is closed and its name is gone',
+    promise: 'a held file stays readable after it is closed and unlinked',
     async check({ doors: { disk }, root }) {
       await writeText(disk, `${root}/a`, 'held')
       const file = await disk.open(`${root}/a`, 'read')
@@ -118,7 +118,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'no completion is called inside the call, not even for nothing to do',
+    promise: 'no callback is called synchronously, even for an empty operation',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       let isInside = true
@@ -138,7 +138,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'writing no pieces moves no bytes',
+    promise: 'writing no pieces writes no bytes',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       expect(await writeOnce(disk, file, [], 3)).toBe(0)
@@ -148,7 +148,8 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'every caller of datasync is answered once, whatever their number and class',
+    promise:
+      'every datasync callback is called exactly once, for any number of calls and any sync class',
     async check({ doors: { disk }, root }) {
       const files = await Promise.all(
         ['a', 'b', 'c', 'd'].map((name) => disk.open(`${root}/${name}`, 'create')),
@@ -165,7 +166,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'close waits for what is under way and takes nothing new',
+    promise: 'close waits for operations in flight and rejects new ones',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       const ended: string[] = []
@@ -179,7 +180,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a descriptor that is closed is refused by every call',
+    promise: 'every call on a closed descriptor fails',
     async check({ doors: { disk }, root }) {
       const file = await disk.open(`${root}/a`, 'create')
       await disk.close(file)
@@ -192,7 +193,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a file opened for reading refuses to be written or cut',
+    promise: 'a file opened for reading cannot be written or truncated',
     async check({ doors: { disk }, root }) {
       await writeText(disk, `${root}/a`, 'kept')
       const file = await disk.open(`${root}/a`, 'read')
@@ -204,7 +205,7 @@ export const diskFileCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a file without a name is still there for whoever has it open',
+    promise: 'an unlinked file stays readable while it is open',
     async check({ doors: { disk }, root }) {
       await writeText(disk, `${root}/a`, 'still here')
       const file = await disk.open(`${root}/a`, 'read')

@@ -14,7 +14,7 @@ async function failureOf(work: Promise<unknown>): Promise<DiskFailure | 'none'> 
   }
 }
 
-/** What can be done with names: opening, directories, renames, the lock. */
+/** Conformance cases for operations on paths: open, directories, rename and locking. */
 export const diskNameCases: readonly DoorCase[] = [
   {
     promise: 'a missing file can be created but not opened for reading or writing',
@@ -27,7 +27,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'creating keeps what is there, and creating exclusively refuses it',
+    promise: 'create keeps an existing file, and exclusive create fails on one',
     async check({ doors: { disk }, root }) {
       await disk.close(await disk.open(`${root}/a`, 'exclusive'))
       await writeText(disk, `${root}/a`, 'kept')
@@ -37,7 +37,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'status tells size, kind and identity, and nothing about what is not there',
+    promise: 'status returns size, type and inode, or undefined for a missing path',
     async check({ doors: { disk, clock }, root }) {
       await writeText(disk, `${root}/a`, '12345')
       const file = await disk.status(`${root}/a`)
@@ -52,7 +52,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a renamed file takes the place of another at once and keeps its identity',
+    promise: 'rename atomically replaces the target and keeps the inode',
     async check({ doors: { disk }, root }) {
       await writeText(disk, `${root}/old`, 'old')
       await writeText(disk, `${root}/new`, 'new')
@@ -64,7 +64,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a directory is renamed with all that is in it, while its files are open',
+    promise: 'a directory can be renamed with its contents while its files are open',
     async check({ doors: { disk }, root }) {
       await disk.makeDirectory(`${root}/d`)
       const file = await disk.open(`${root}/d/a`, 'create')
@@ -107,7 +107,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'what is not there cannot be renamed, removed, listed or synced',
+    promise: 'a missing path cannot be renamed, removed, listed or synced',
     async check({ doors: { disk }, root }) {
       expect(await failureOf(disk.rename(`${root}/a`, `${root}/b`))).toBe('DISK_NOT_FOUND')
       expect(await failureOf(disk.unlink(`${root}/a`))).toBe('DISK_NOT_FOUND')
@@ -120,7 +120,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a directory is made once, and removed only when it is empty',
+    promise: 'a directory can be created only once, and removed only when it is empty',
     async check({ doors: { disk }, root }) {
       await disk.makeDirectory(`${root}/d`)
       expect(await failureOf(disk.makeDirectory(`${root}/d`))).toBe('DISK_EXISTS')
@@ -132,7 +132,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a listing has every name, sorted',
+    promise: 'list returns every name, sorted',
     async check({ doors: { disk }, root }) {
       for (const name of ['b-1', 'a', 'b', '.hidden', 'B', 'b-10', 'b-2']) {
         await writeText(disk, `${root}/${name}`, '')
@@ -142,7 +142,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a directory can be synced after its names have changed',
+    promise: 'a directory can be synced after its entries have changed',
     async check({ doors: { disk }, root }) {
       await writeText(disk, `${root}/a`, 'a')
       await disk.syncDirectory(root)
@@ -152,7 +152,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a whole file is read up to a limit and refused above it',
+    promise: 'readFile reads a file up to the size limit and fails above it',
     async check({ doors: { disk }, root }) {
       await writeText(disk, `${root}/a`, '0123456789')
       await writeText(disk, `${root}/empty`, '')
@@ -162,7 +162,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'an absolute path names what the path names, and is its own absolute path',
+    promise: 'absolutePath refers to the same directory and is idempotent',
     async check({ doors: { disk }, root }) {
       const absolute = disk.absolutePath(`${root}/`)
       expect(absolute).toMatch(/^\/.*[^/]$/)
@@ -171,7 +171,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'the volume has room, and less of it than it has altogether',
+    promise: "the volume's usable size is positive and at most its total size",
     async check({ doors: { disk }, root }) {
       const { totalBytes, usableBytes } = await disk.volume(root)
       expect(usableBytes).toBeGreaterThan(0)
@@ -179,7 +179,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a directory has one holder, until it lets go',
+    promise: 'a directory lock is exclusive until it is released',
     async check({ doors: { disk }, root }) {
       const lock = await disk.lockDirectory(root)
       expect(await disk.list(root)).toContain('.lock')
@@ -202,7 +202,7 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a failure says what was tried, and on which path',
+    promise: 'a disk error names the operation and the path',
     async check({ doors: { disk }, root }) {
       const error = await disk.open(`${root}/missing`, 'read').catch((thrown: unknown) => thrown)
       expect(error).toMatchObject({

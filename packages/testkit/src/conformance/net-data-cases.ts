@@ -5,7 +5,7 @@ import { acceptOne, pattern, pingPong } from './net-probe.ts'
 
 const MIB = 1024 * 1024
 
-/** What the two ends of a connection that stands may rely on. */
+/** Conformance cases for data transfer over an established connection. */
 export const netDataCases: readonly DoorCase[] = [
   {
     promise: 'bytes arrive complete and in order, both ways at once',
@@ -22,7 +22,7 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'the pieces of many writes arrive one behind the other',
+    promise: 'the pieces of many writes arrive in order',
     async check(world) {
       const { near, far, close } = await acceptOne(world)
       const writes = Array.from({ length: 200 }, (_, index) => [
@@ -38,7 +38,7 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'more pieces than one system call takes arrive as one write',
+    promise: 'a write with more pieces than one system call accepts arrives complete',
     async check(world) {
       const { near, far, close } = await acceptOne(world)
       const pieces = Array.from({ length: 3000 }, (_, index) => pattern(40, index))
@@ -50,7 +50,7 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a write is done after the call, in the order of the writes',
+    promise: 'write callbacks are called asynchronously and in order',
     async check(world) {
       const { near, far, close } = await acceptOne(world)
       const order: number[] = []
@@ -71,7 +71,7 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'bytes may be changed once their write is done',
+    promise: 'a buffer may be modified once its write has completed',
     async check(world) {
       const { near, far, close } = await acceptOne(world)
       const expected: Buffer[] = []
@@ -86,7 +86,7 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'unsent bytes are those whose write is not done',
+    promise: 'unsentBytes counts the bytes of incomplete writes',
     async check(world) {
       const { near, far, close } = await acceptOne(world)
       expect(near.socket.unsentBytes).toBe(0)
@@ -99,7 +99,7 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a write of nothing is done',
+    promise: 'an empty write completes',
     async check(world) {
       const { near, close } = await acceptOne(world)
       expect(await near.write()).toBeNull()
@@ -108,7 +108,8 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a paused reader is handed nothing, holds its writer back, and misses nothing',
+    promise:
+      'a paused reader receives nothing, applies backpressure to the writer and loses no data',
     async check(world) {
       const connection = await acceptOne(world)
       const { near, far, close } = connection
@@ -129,7 +130,7 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'pausing inside a delivery stops the next one, and both calls may be repeated',
+    promise: 'pause stops further deliveries, and pause and resume are idempotent',
     async check(world) {
       const connection = await acceptOne(world)
       const { near, far, close } = connection
@@ -153,7 +154,7 @@ export const netDataCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a reader of one connection does not disturb another',
+    promise: 'concurrent connections do not interfere with each other',
     async check(world) {
       const connections = await Promise.all([1, 2, 3, 4].map(() => acceptOne(world)))
       for (const [index, { near }] of connections.entries()) {

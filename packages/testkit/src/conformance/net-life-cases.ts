@@ -4,10 +4,10 @@ import { expect } from 'vitest'
 import type { DoorCase } from './conformance.ts'
 import { acceptOne, beginOne, listenOptions, pattern, pingPong, SocketProbe } from './net-probe.ts'
 
-/** How connections and listeners begin and end. */
+/** Conformance cases for opening and closing connections and listeners. */
 export const netLifeCases: readonly DoorCase[] = [
   {
-    promise: 'a listener on port 0 tells the port it was given',
+    promise: 'a listener on port 0 reports its assigned port',
     async check(world) {
       const listener = await world.doors.net.listen(listenOptions(world, 0), () => {})
       expect(listener.address.port).toBeGreaterThan(0)
@@ -15,7 +15,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a port has one listener, and is free again when that is closed',
+    promise: 'a port allows one listener, and is free again after that listener closes',
     async check(world) {
       const { net } = world.doors
       const listener = await net.listen(listenOptions(world, 0), () => {})
@@ -30,7 +30,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a connection outlives the listener it came through',
+    promise: 'a connection outlives the listener that accepted it',
     async check(world) {
       const connection = await acceptOne(world)
       await connection.listener.close()
@@ -50,7 +50,8 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a connection that nobody listens for is refused, and what was written answered',
+    promise:
+      'connecting to a port without a listener fails with NET_REFUSED, and pending writes fail',
     async check(world) {
       const listener = await world.doors.net.listen(listenOptions(world, 0), () => {})
       const address = { host: world.host, port: listener.address.port }
@@ -65,7 +66,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'an address that cannot be one fails the connection, not whoever asked for it',
+    promise: 'an invalid address fails the connection instead of throwing',
     async check(world) {
       const addresses = [
         { host: 'no\0host', port: 9092 },
@@ -82,7 +83,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'what is written before the connection stands is sent first',
+    promise: 'data written before the connection is established is sent first',
     async check(world) {
       const { listener, near, accepted } = await beginOne(world)
       const first = near.write(Buffer.from('one '), Buffer.from('two '))
@@ -99,7 +100,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'an end arrives behind all bytes, and the other direction stays open',
+    promise: 'the end of the stream arrives after all bytes, and the other direction stays open',
     async check(world) {
       const { near, far, close } = await acceptOne(world)
       const bytes = pattern(500_000)
@@ -118,7 +119,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a connection that was ended before it stood sends what was written, then the end',
+    promise: 'a socket ended before it connects still sends its data, then the end of the stream',
     async check(world) {
       const { listener, near, accepted } = await beginOne(world)
       near.socket.write([Buffer.from('bye')], () => {})
@@ -132,7 +133,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'writing after the end is refused and harms nobody',
+    promise: 'a write after end fails with NET_CLOSED and sends nothing',
     async check(world) {
       const { near, far, close } = await acceptOne(world)
       near.socket.end()
@@ -144,8 +145,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise:
-      'destroying answers every write with an error, then closes, and hands out no more data',
+    promise: 'destroy fails every pending write, then closes, and delivers no more data',
     async check(world) {
       const { near, far, listener } = await acceptOne(world)
       far.socket.pause()
@@ -162,7 +162,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'an end that throws away what it was sent resets the other',
+    promise: 'destroying a socket with unread data resets the peer',
     async check(world) {
       const connection = await acceptOne(world)
       const { near, far, listener } = connection
@@ -177,7 +177,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'writing to a peer that is gone ends the connection with a reset',
+    promise: 'writing to a closed peer ends the connection with a reset',
     async check(world) {
       const { near, far, listener } = await acceptOne(world)
       far.socket.destroy()
@@ -208,7 +208,7 @@ export const netLifeCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'no handler is called from inside a method of its socket',
+    promise: 'no handler is called synchronously from a socket method',
     async check(world) {
       const { near, far, close } = await acceptOne(world)
       far.socket.write([pattern(100_000)], () => {})

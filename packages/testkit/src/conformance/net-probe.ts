@@ -2,16 +2,16 @@ import type { Listener, ListenOptions, NetError, Socket } from '@samsa/base'
 
 import type { DoorWorld } from './conformance.ts'
 
-/** A socket whose events can be waited for. */
+/** Wraps a socket so that its events can be awaited. */
 export class SocketProbe {
   readonly socket: Socket
   readonly connected: Promise<void>
   readonly ended: Promise<void>
   readonly closed: Promise<NetError | null>
   receivedBytes: number
-  /** Names of the handlers in the order of their calls, data only once in a row. */
+  /** Names of the called handlers, in order. Consecutive `data` calls appear once. */
   readonly calls: string[]
-  /** Set around a call of a method to see whether a handler is called from inside it. */
+  /** True during a socket method call, to detect handlers that are called synchronously. */
   isInsideMethod: boolean
   wasCalledInside: boolean
   readonly #chunks: Uint8Array[]
@@ -43,7 +43,7 @@ export class SocketProbe {
     return Buffer.concat(this.#chunks)
   }
 
-  /** Resolves once that many bytes have come altogether. */
+  /** Resolves once `bytes` bytes have been received in total. */
   has(bytes: number): Promise<void> {
     if (this.receivedBytes >= bytes) return Promise.resolve()
     return new Promise((resolve) => {
@@ -58,7 +58,7 @@ export class SocketProbe {
     })
   }
 
-  /** Calls a method and notes whether a handler was called before it returned. */
+  /** Calls `method` and records whether a handler was called before it returned. */
   inside(method: () => void): void {
     this.isInsideMethod = true
     method()
@@ -85,16 +85,16 @@ export interface ProbedConnection {
   readonly listener: Listener
   readonly near: SocketProbe
   readonly far: SocketProbe
-  /** Ends both sides and the listener. */
+  /** Destroys both sockets and closes the listener. */
   readonly close: () => Promise<void>
 }
 
-/** Where a node listens for its peer; port 0 for a free one. */
+/** Options with which the node listens for its peer; port 0 picks a free port. */
 export function listenOptions(world: DoorWorld, port: number): ListenOptions {
   return { host: world.host === 'localhost' ? '127.0.0.1' : '', port, backlog: 10 }
 }
 
-/** A connection of the peer (`near`) that was only just begun; `accepted` is the node's side of it. */
+/** Starts a connection from the peer (`near`) without waiting for it; `accepted` resolves to the node's side. */
 export async function beginOne(world: DoorWorld): Promise<{
   readonly listener: Listener
   readonly near: SocketProbe
@@ -125,14 +125,14 @@ export async function acceptOne(world: DoorWorld): Promise<ProbedConnection> {
   }
 }
 
-/** Bytes that tell where they belong: a mix-up or a loss shows. */
+/** Returns bytes whose values depend on their position, so that lost or reordered data is detectable. */
 export function pattern(sizeBytes: number, salt = 0): Buffer {
   const bytes = Buffer.allocUnsafe(sizeBytes)
   for (let index = 0; index < sizeBytes; index++) bytes[index] = index * 7 + (index >> 8) + salt
   return bytes
 }
 
-/** As many exchanges of one byte as it takes for anything under way to have arrived. */
+/** Exchanges one byte `rounds` times, which gives other data in flight time to arrive. */
 export async function pingPong({ near, far }: ProbedConnection, rounds: number): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     const farBytes = far.receivedBytes

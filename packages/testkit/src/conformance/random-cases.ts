@@ -4,14 +4,14 @@ import type { DoorCase } from './conformance.ts'
 
 export const randomCases: readonly DoorCase[] = [
   {
-    promise: 'bytes come in the number asked for, and differ from call to call',
+    promise: 'bytes returns the requested count and differs between calls',
     async check({ doors: { random } }) {
       for (const count of [0, 1, 3, 16, 1000]) expect(random.bytes(count)).toHaveLength(count)
       expect(random.bytes(16)).not.toEqual(random.bytes(16))
     },
   },
   {
-    promise: 'an integer lies below its bound, for bounds of 1 to 2^32',
+    promise: 'an integer is below its bound, for bounds of 1 to 2^32',
     async check({ doors: { random } }) {
       for (const below of [1, 2, 3, 10, 1000, 2 ** 31, 2 ** 32 - 1, 2 ** 32]) {
         for (let draw = 0; draw < 50; draw++) {
@@ -22,7 +22,7 @@ export const randomCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'every integer below a small bound is drawn about as often as the others',
+    promise: 'integers below a small bound are uniformly distributed',
     async check({ doors: { random } }) {
       const counts = [0, 0, 0, 0, 0, 0]
       for (let draw = 0; draw < 6000; draw++) {
@@ -33,7 +33,7 @@ export const randomCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'an integer below nothing, below a fraction or below more than 2^32 is refused',
+    promise: 'a bound that is not positive, is fractional or exceeds 2^32 is rejected',
     async check({ doors: { random } }) {
       for (const below of [0, -1, 1.5, 2 ** 32 + 1, NaN]) {
         expect(() => random.integer(below)).toThrow('integer below')
@@ -41,7 +41,7 @@ export const randomCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'fractions lie in [0, 1) and use the whole of it',
+    promise: 'fractions are in [0, 1) and cover the whole range',
     async check({ doors: { random } }) {
       let sum = 0
       for (let draw = 0; draw < 2000; draw++) {
@@ -53,7 +53,7 @@ export const randomCases: readonly DoorCase[] = [
     },
   },
   {
-    promise: 'a uuid is a v4 one in 22 characters that no tool takes for an option',
+    promise: 'a uuid is version 4, has 22 characters and does not start with a dash',
     async check({ doors: { random } }) {
       const seen = new Set<string>()
       for (let draw = 0; draw < 300; draw++) {

@@ -1,6 +1,6 @@
 const EMPTY = new Uint8Array(0)
 
-/** The bytes of a file: a growing array, with zeros where nothing was written. */
+/** The content of a simulated file: a growable array in which unwritten ranges are zero. */
 export class ByteStore {
   #bytes: Uint8Array
   #sizeBytes: number

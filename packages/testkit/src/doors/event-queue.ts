@@ -1,6 +1,6 @@
 /**
- * In which part of a loop's turn an event runs, among those of one instant: as in Node, overdue timers
- * come before the sockets' data, and what asked for the end of a turn comes last.
+ * Order of events with the same virtual time. As in Node's event loop, overdue timers run first, then I/O, then
+ * end-of-turn callbacks.
  */
 export const Phase = { timer: 0, io: 1, afterIo: 2 } as const
 export type Phase = (typeof Phase)[keyof typeof Phase]
@@ -9,14 +9,14 @@ export interface SimEvent {
   /** Microseconds of virtual time. */
   atUs: number
   readonly phase: Phase
-  /** Order of scheduling: the last word between two events. */
+  /** Scheduling order, the final tie-breaker between events. */
   readonly seq: number
-  /** Whose event it is; `undefined` for the network between hosts. */
+  /** The process that owns the event; `undefined` for network events between hosts. */
   readonly owner: EventOwner | undefined
   run: (() => void) | undefined
 }
 
-/** A process on a host: its events wait while it is frozen and vanish when it has died. */
+/** A simulated process. Its events are delayed while it is frozen and dropped once it has died. */
 export interface EventOwner {
   readonly isAlive: boolean
   readonly frozenUntilUs: number

@@ -11,9 +11,9 @@ import timersPromises from 'node:timers/promises'
 import workerThreads from 'node:worker_threads'
 import zlib from 'node:zlib'
 
-/** What the simulation needs of the real machine: turns, and the ways round the doors, to close them. */
+/** The simulation's access to the real Node.js runtime: event loop turns, and guards against bypassing the doors. */
 
-/** Runs `turn` again and again, each time after all microtasks have run, until it answers false. */
+/** Calls `turn` repeatedly until it returns false, draining microtasks between calls. */
 export function runTurns(turn: () => boolean, onPause: (isPaused: boolean) => void): Promise<void> {
   return new Promise((resolve) => {
     let isOver = false
@@ -21,7 +21,7 @@ export function runTurns(turn: () => boolean, onPause: (isPaused: boolean) => vo
     const step = (): void => {
       isOver ||= !turn()
     }
-    // Node runs all immediates of a batch in one go, and only microtasks between two of them.
+    // Node runs all immediates of a batch together, with only microtasks between them.
     const batch = (): void => {
       setImmediate(onPause, false)
       for (let index = 0; index < turns; index++) setImmediate(step)
@@ -42,7 +42,7 @@ const TURNS_PER_BATCH_MAX = 512
 type AnyFunction = (...parameters: unknown[]) => unknown
 type Holder = Record<string, unknown>
 
-/** Where a function lies that no simulated code may call. */
+/** Location of a function that simulated code must not call. */
 interface Hidden {
   readonly holder: Holder
   readonly key: string
@@ -50,9 +50,9 @@ interface Hidden {
 }
 
 /**
- * Puts a guard before every global and module function by which code could learn of the real world
- * outside its doors. The guard throws while `isForbidden` says so, and tells `onViolation`, since the
- * code may swallow the error. The answer takes the guards away again.
+ * Guards every global and module function through which code could bypass its doors. While `isForbidden` is true, a
+ * guard throws, and also calls `onViolation` in case the code swallows the error. Returns a function that removes
+ * the guards.
  */
 export function guardGlobals(
   isForbidden: () => boolean,
@@ -73,7 +73,7 @@ export function guardGlobals(
   }
 }
 
-/** Runs `action` with every way round the doors closed; throws when it took one, even if it hid that. */
+/** Runs `action` with the door guards active. Throws if it bypassed a door, even if it swallowed the error. */
 export function withPoisonedGlobals<Value>(action: () => Value): Value {
   const violations: Error[] = []
   const remove = guardGlobals(
@@ -93,14 +93,14 @@ export function withPoisonedGlobals<Value>(action: () => Value): Value {
 const OF_SIMULATION = Symbol.for('samsa.simulation')
 
 /**
- * Calls `onRejection` for rejections that nobody handles, instead of whoever listened before. Two at a time
- * would take each other's place for ever: the second one throws.
+ * Replaces the process's `unhandledRejection` listeners with `onRejection`. Throws if another simulation has
+ * already done so, because overlapping ones would never restore the original listeners.
  */
 export function catchRejections(onRejection: (reason: unknown) => void): () => void {
   const before = process.listeners('unhandledRejection')
   if (before.some((listener) => OF_SIMULATION in listener)) {
     throw new Error(
-      'another simulation still runs in this process: that of a test whose time was up, or one not awaited',
+      'another simulation is still running in this process: its test timed out, or it was not awaited',
     )
   }
   Object.assign(onRejection, { [OF_SIMULATION]: true })
@@ -133,7 +133,8 @@ function hiddenFunctions(): readonly Hidden[] {
     ...every(dns, 'dns', /^(lookup|resolve)/),
     ...every(childProcess, 'child_process', /^(exec|spawn|fork)/),
     ...pick(workerThreads, 'worker_threads', ['Worker', 'MessageChannel']),
-    // The synchronous ones are pure; the others run on the pool and come back when they like.
+    // zlib's synchronous functions are pure. The asynchronous ones run on the thread pool and complete
+    // nondeterministically.
     ...every(
       zlib,
       'zlib',
@@ -175,7 +176,7 @@ function every(
 
 function violation(name: string): Error {
   return new Error(
-    `${name} was called in a simulation: the world is reached through the doors only`,
+    `${name} was called in a simulation: use the injected doors for I/O, time and randomness`,
   )
 }
 
@@ -203,7 +204,7 @@ function guardOf(
   })
 }
 
-/** `new Date(5)` is arithmetic; `new Date()`, `Date()` and `Date.now()` look at the clock. */
+/** `new Date(5)` is allowed; `new Date()`, `Date()` and `Date.now()` read the real clock. */
 function guardedDate(isForbidden: () => boolean, onViolation: (error: Error) => void): unknown {
   const refuse = (name: string): void => {
     if (!isForbidden()) return
@@ -229,7 +230,7 @@ function guardedDate(isForbidden: () => boolean, onViolation: (error: Error) => 
 
 function replace(holder: Holder, key: string, value: unknown): () => void {
   const own = Object.getOwnPropertyDescriptor(holder, key)
-  // `getRandomValues` of node:crypto is fixed and stays open; the linter keeps product code from it.
+  // `getRandomValues` of node:crypto cannot be redefined and stays unguarded; the linter bans it in product code.
   if (own?.configurable === false) return () => {}
   Object.defineProperty(holder, key, {
     value,

@@ -1,9 +1,8 @@
 import { uniformInteger } from '@samsa/base'
 
 /**
- * xoshiro128** (Blackman and Vigna, 2018), seeded by splitmix32: small, fast, the same everywhere. Each
- * part of a simulation has a stream of its own, split off by name, so that one more draw in one part
- * does not shift the others.
+ * xoshiro128** (Blackman and Vigna, 2018), seeded by splitmix32: small, fast and platform independent. Each part of
+ * a simulation has its own named stream, so that an extra draw in one part does not affect the others.
  */
 export class Prng {
   readonly #state: Uint32Array
@@ -57,7 +56,7 @@ export class Prng {
     return probability > 0 && this.fraction() < probability
   }
 
-  /** One of them; there has to be one. */
+  /** Picks a random element; `items` must not be empty. */
   pick<Item>(items: readonly Item[]): Item {
     return items[this.integer(items.length)]!
   }
@@ -72,7 +71,7 @@ export class Prng {
     return bytes
   }
 
-  /** A stream that depends on this one's seed and `name`, not on how much was drawn since. */
+  /** Creates an independent stream that depends only on `seed` and `name`. */
   static of(seed: number, name: string): Prng {
     let hash = mix32(seed >>> 0)
     for (let index = 0; index < name.length; index++) {
@@ -86,7 +85,7 @@ function rotateLeft(word: number, bits: number): number {
   return (word << bits) | (word >>> (32 - bits))
 }
 
-/** The finisher of splitmix32. */
+/** The finalizer of splitmix32. */
 function mix32(word: number): number {
   let mixed = word
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x21f0aaad)

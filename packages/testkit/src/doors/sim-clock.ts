@@ -20,7 +20,7 @@ class SimTimer implements Timer {
   }
 }
 
-/** Virtual time as one process sees it: its monotonic clock begins near 0 when it starts. */
+/** The virtual clock of one simulated process. Its monotonic time starts near 0 when the process starts. */
 export class SimClock implements Clock {
   readonly #process: SimProcess
   readonly #simulation: SimWorld
@@ -50,7 +50,7 @@ export class SimClock implements Clock {
   }
 
   setTimer(delayMs: number, callback: () => void): Timer {
-    assert(delayMs >= 0 && delayMs <= DELAY_MS_MAX, `a timer's delay of ${delayMs} ms`)
+    assert(delayMs >= 0 && delayMs <= DELAY_MS_MAX, `timer delay of ${delayMs} ms is out of range`)
     const latenessUs = this.#random.integer(this.#simulation.settings.timerLatenessUsMax + 1)
     const delayUs = Math.ceil(delayMs * 1000) + latenessUs
     this.#process.record('clock.setTimer', delayUs >>> 0)

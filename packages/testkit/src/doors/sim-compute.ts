@@ -6,8 +6,8 @@ import type { SimProcess } from './sim-process.ts'
 import { checksumOfText } from './trace.ts'
 
 /**
- * Runs tasks after a while of virtual time. Input and output are cloned as a thread's would be, so what
- * is changed meanwhile on one side does not reach the other.
+ * Runs tasks after a virtual delay. Input and output are cloned as for a worker thread, so changes on one side do
+ * not reach the other.
  */
 export class SimCompute implements Compute {
   readonly #process: SimProcess
@@ -18,7 +18,7 @@ export class SimCompute implements Compute {
     this.#random = process.simulation.random(`compute/${process.host.name}/${process.life}`)
   }
 
-  /** Simulated time stands still while an event loop works: it always has some to spare. */
+  /** Always false: computation takes no virtual time, so a simulated event loop is never busy. */
   relievesLoop(): boolean {
     return false
   }

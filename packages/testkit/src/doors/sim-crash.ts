@@ -1,15 +1,15 @@
 /**
- * What a volume keeps of the writes and names that were not synced when the power failed.
+ * Which unsynced writes and directory changes a volume keeps after a power failure.
  *
- * | mode | data | names |
+ * | mode | file data | directory changes |
  * | --- | --- | --- |
- * | `dropUnsynced` | nothing | nothing |
- * | `keepPrefix` | of each file the first few writes | the first few changes |
- * | `tearLast` | the same, and the next write up to a 512 byte border | the first few changes |
- * | `keepBlocks` | any 4 KiB blocks, in no order | the first few changes |
- * | `zeroFill` | the sizes, filled with zeros | the first few changes |
- * | `loseNames` | everything | nothing: renames and new files are gone |
- * | `keepAll` | everything | everything |
+ * | `dropUnsynced` | none | none |
+ * | `keepPrefix` | a random prefix of each file's writes | a random prefix |
+ * | `tearLast` | the same, plus the next write up to a 512-byte boundary | a random prefix |
+ * | `keepBlocks` | random 4 KiB blocks | a random prefix |
+ * | `zeroFill` | file sizes only, filled with zeros | a random prefix |
+ * | `loseNames` | all | none: renames and new files are lost |
+ * | `keepAll` | all | all |
  */
 export type CrashMode =
   | 'dropUnsynced'

@@ -1,6 +1,6 @@
 /**
- * Paths between hosts that one cause has cut. Several causes may cut the same one: it is whole again once
- * all of them have healed theirs.
+ * The network paths blocked by one fault. Several faults may block the same path, which works again only after all
+ * of them are healed.
  */
 export class SimCuts {
   readonly #paths: Set<string>
@@ -17,17 +17,17 @@ export class SimCuts {
     return this.#paths.has(path)
   }
 
-  /** Nothing of `from` reaches `to` any more; the other way round is another path. */
+  /** Blocks traffic from `from` to `to`. The reverse direction is not affected. */
   cut(from: string, to: string): void {
     if (from !== to) this.#paths.add(pathOf(from, to))
   }
 
-  /** Both ways between `name` and every other host: connects to it are black-holed. */
+  /** Blocks both directions between `name` and every other host; connection attempts are black-holed. */
   isolate(name: string): void {
     this.split([name])
   }
 
-  /** Both ways between these hosts and all others. */
+  /** Blocks both directions between these hosts and all others. */
   split(names: readonly string[]): void {
     const others = this.#hostNames().filter((name) => !names.includes(name))
     for (const name of names) {
@@ -38,7 +38,7 @@ export class SimCuts {
     }
   }
 
-  /** Every path that was cut here is whole again, and what was held goes on at once. */
+  /** Unblocks the paths of this fault and immediately retries held traffic. */
   heal(): void {
     this.#paths.clear()
     this.#onHealed()

@@ -17,20 +17,20 @@ export type DiskOperation =
   | 'datasync'
   | 'lock'
 
-/** An operation that shall fail. */
+/** A disk failure to inject. */
 export interface DiskFault {
   readonly operation: DiskOperation
   readonly code: DiskFailure
-  /** Only for paths that hold this text. */
+  /** Only fail paths that contain this text. */
   readonly path?: string
-  /** How many matching operations pass before. Default 0. */
+  /** Number of matching operations that succeed first. Default 0. */
   readonly skip?: number
-  /** How many fail then. Default 1; `Infinity` until removed. */
+  /** Number of operations that then fail. Default 1; `Infinity` means until the fault is removed. */
   readonly times?: number
 }
 
 export interface InjectedFault {
-  /** How often it has struck. */
+  /** Number of operations that this fault has failed. */
   readonly hits: number
   remove(): void
 }
@@ -43,10 +43,10 @@ interface Rule extends InjectedFault {
 
 export type DiskWatcher = (operation: DiskOperation, path: string) => void
 
-/** Failures that tests ask for. A failed datasync loses what it was to make durable. */
+/** The disk faults injected by a test. A failed datasync loses the data that it should have made durable. */
 export class DiskFaults {
   readonly #rules: Set<Rule>
-  /** Told of every operation right before it takes effect. */
+  /** Called right before every disk operation takes effect. */
   watcher: DiskWatcher | undefined
 
   constructor() {
@@ -65,7 +65,7 @@ export class DiskFaults {
     return rule
   }
 
-  /** The error that `operation` on `path` has to fail with, if any. */
+  /** Returns the injected error for `operation` on `path`, if any. */
   strike(operation: DiskOperation, path: string): DiskError | undefined {
     this.watcher?.(operation, path)
     for (const rule of this.#rules) {
@@ -77,7 +77,7 @@ export class DiskFaults {
       }
       rule.hits++
       if (rule.hits >= (fault.times ?? 1)) this.#rules.delete(rule)
-      return new DiskError(fault.code, operation, path, 'the simulation was told to fail it')
+      return new DiskError(fault.code, operation, path, 'fault injected by the simulation')
     }
     return undefined
   }

@@ -4,7 +4,7 @@ import { SimFile } from './sim-file.ts'
 import { SimDirectory } from './sim-names.ts'
 import { notFound, type SimVolume } from './sim-volume.ts'
 
-/** The calls of the disk door that change or look up names, as Linux answers them. */
+/** Path operations of the simulated disk, with Linux semantics. */
 
 export function statusOf(volume: SimVolume, path: string): FileStatus | undefined {
   try {

@@ -31,9 +31,9 @@ interface Descriptor {
 }
 
 /**
- * Files of a simulated volume. Everything takes virtual time and several operations may overtake each
- * other, as on a pool of threads; the bytes of a write are taken at its end, so that changing them too
- * early shows. The immediate calls take their time from the process.
+ * The disk door of a simulated volume. Every operation takes virtual time, and operations may be reordered as on a
+ * thread pool. A write copies its bytes on completion, which exposes callers that modify the buffer too early.
+ * Synchronous calls advance the virtual clock directly.
  */
 export class SimDisk implements Disk {
   readonly #process: SimProcess
@@ -42,7 +42,7 @@ export class SimDisk implements Disk {
   readonly #files: OpenFiles
   readonly #descriptors: Map<FileDescriptor, Descriptor>
   readonly #syncs: SyncScheduler<OpenFile>
-  /** No number below it is free. */
+  /** No descriptor number below this one is free. */
   #lowestFree: number
 
   constructor(process: SimProcess, volume: SimVolume) {
@@ -144,7 +144,7 @@ export class SimDisk implements Disk {
       const { node } = this.#volume.find('read', path)
       if (!(node instanceof SimFile)) throw notFound('read', path)
       if (node.sizeBytes > sizeBytesMax) {
-        const detail = `it has ${node.sizeBytes} bytes, at most ${sizeBytesMax} are read`
+        const detail = `the file has ${node.sizeBytes} bytes, more than the limit of ${sizeBytesMax}`
         throw new DiskError('DISK_TOO_LARGE', 'read', path, detail)
       }
       return node.bytes()
@@ -280,7 +280,7 @@ export class SimDisk implements Disk {
     return count
   }
 
-  /** What is durable at its end is what was written before it began. */
+  /** A sync makes durable only what was written before it started. */
   #issueSync(open: OpenFile, done: DiskDone): void {
     const { file } = this.#descriptorOf(open)
     const { mark } = file
@@ -343,7 +343,7 @@ export class SimDisk implements Disk {
     return descriptor
   }
 
-  /** The lowest free one, as POSIX hands them out: use after close finds another file. */
+  /** Returns the lowest free descriptor, as POSIX does, so that a use after close hits another file. */
   #freeNumber(): FileDescriptor {
     while (this.#descriptors.has(this.#lowestFree)) this.#lowestFree++
     return this.#lowestFree

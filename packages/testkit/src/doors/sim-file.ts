@@ -2,15 +2,12 @@ import { ByteStore } from './byte-store.ts'
 import type { Prng } from './prng.ts'
 import { BLOCK_BYTES, type CrashMode, SECTOR_BYTES } from './sim-crash.ts'
 
-/** A change that the device may not have yet. */
+/** A file change that may not have reached the device yet. */
 type Change =
   | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly sizeBytes: number }
 
-/**
- * A file by inode: what readers see (the page cache), what the device has, and the changes between the
- * two in order.
- */
+/** A simulated inode: its page cache content, its durable content, and the unsynced changes between them, in order. */
 export class SimFile {
   readonly inode: number
   modifiedMs: number
@@ -40,12 +37,12 @@ export class SimFile {
     return this.#unsynced.length
   }
 
-  /** Tells the changes made so far from later ones. */
+  /** Number of changes so far; pass it to `syncTo` or `dropTo`. */
   get mark(): number {
     return this.#syncedCount + this.#unsynced.length
   }
 
-  /** The same file for another volume; nobody has it open there. */
+  /** Copies the file for another volume, with no open descriptors. */
   clone(): SimFile {
     const clone = new SimFile(this.inode)
     clone.modifiedMs = this.modifiedMs
@@ -75,27 +72,27 @@ export class SimFile {
     this.#cached.truncate(sizeBytes)
   }
 
-  /** The file holds these bytes, durably: the scene of a test. */
+  /** Durably replaces the file's content, for test setup. */
   replace(bytes: Uint8Array): void {
     this.#takeTo(this.mark)
     this.#cached.replace(bytes)
     this.#durable.replace(bytes)
   }
 
-  /** The device has every change made before `mark` was taken. */
+  /** Makes durable every change made before `mark` was taken. */
   syncTo(mark: number): void {
     for (const change of this.#takeTo(mark)) apply(this.#durable, change)
   }
 
   /**
-   * A sync failed: the system counts the pages as clean all the same, so those changes never reach the
-   * device, although readers still see them and a second sync succeeds.
+   * Simulates a failed sync: the kernel marks the pages clean anyway, so these changes never reach the device,
+   * although readers still see them and a second sync succeeds.
    */
   dropTo(mark: number): void {
     this.#takeTo(mark)
   }
 
-  /** The power failed: readers see what the device has, and of the rest what `mode` leaves. */
+  /** Simulates a power failure: keeps the durable content, plus the unsynced changes that `mode` preserves. */
   crash(mode: CrashMode, random: Prng): void {
     const lost = this.#unsynced
     const sizeBytes = this.#cached.sizeBytes

@@ -12,8 +12,8 @@ import type { CrashMode } from './sim-crash.ts'
 import type { SimWorld } from './sim-world.ts'
 
 /**
- * How a node goes. `process`: as by SIGKILL; the system lives on, keeps what was written and closes the
- * sockets. Any other: the power fails; the volume keeps what that mode says, and peers hear nothing.
+ * How a node is killed. `process` acts like SIGKILL: the OS keeps the written data and closes the sockets. Any
+ * other mode is a power failure: the volume keeps what that `CrashMode` preserves, and peers are not notified.
  */
 export type KillMode = 'process' | CrashMode
 
@@ -22,17 +22,20 @@ interface Life {
   readonly doors: Doors
 }
 
-/** A machine: a volume that outlives its node, an address, clocks of its own, and one node at a time. */
+/**
+ * A simulated machine that runs one node at a time, with its own address, clocks and a volume that outlives the
+ * node.
+ */
 export class SimHost implements SimMachine {
   readonly name: string
-  /** What `socket.remote.host` says at the other end. */
+  /** The host's IP address, which peers see as `socket.remote.host`. */
   readonly address: string
   readonly volume: SimVolume
   readonly #simulation: SimWorld
   readonly #network: SimNetwork
   #life: Life
   #state: HostState
-  /** Added to the wall clock; changed by `jumpClock`. */
+  /** Offset added to the wall clock; changed by `jumpClock`. */
   wallOffsetMs: number
 
   constructor(simulation: SimWorld, network: SimNetwork, name: string, index: number) {
@@ -46,7 +49,7 @@ export class SimHost implements SimMachine {
     this.#life = this.#newLife(0)
   }
 
-  /** Of the node that runs now; dead with it. */
+  /** Doors of the currently running node. They stop working when it is killed. */
   get doors(): Doors {
     return this.#life.doors
   }
@@ -59,9 +62,9 @@ export class SimHost implements SimMachine {
     return this.#life.process
   }
 
-  /** Ends the node between two events: no callback of it runs any more, not even for its sockets. */
+  /** Kills the node between two events. None of its callbacks runs afterwards, not even for its sockets. */
   kill(mode: KillMode = 'process'): void {
-    assert(this.#state === 'running', `${this.name} is ${this.#state}, it cannot be killed`)
+    assert(this.#state === 'running', `${this.name} cannot be killed because it is ${this.#state}`)
     this.process.record('host.kill', 0)
     this.process.isAlive = false
     const isPowerCut = mode !== 'process'
@@ -71,9 +74,9 @@ export class SimHost implements SimMachine {
     if (isPowerCut) this.volume.crash(mode)
   }
 
-  /** Fresh doors, on the volume as the last node left it. */
+  /** Starts a new process and returns its doors. The volume is as the previous node left it. */
   restart(): Doors {
-    assert(this.#state !== 'running', `${this.name} is running already`)
+    assert(this.#state !== 'running', `${this.name} is already running`)
     this.#state = 'running'
     this.#life = this.#newLife(this.process.life + 1)
     this.process.record('host.restart', 0)
@@ -81,18 +84,18 @@ export class SimHost implements SimMachine {
     return this.doors
   }
 
-  /** The node stands still, as in a long collection of garbage; the system and its network do not. */
+  /** Pauses the node for `ms`, like a long GC pause. The OS and the network keep running. */
   freeze(ms: number): void {
     const untilUs = this.#simulation.nowUs + Math.round(ms * 1000)
     this.process.frozenUntilUs = Math.max(this.process.frozenUntilUs, untilUs)
   }
 
-  /** Nothing that it does would happen now: whoever calls into the node must ask. */
+  /** Whether the node is paused. Tests that call into the node directly must check this first. */
   get isFrozen(): boolean {
     return this.process.frozenUntilUs > this.#simulation.nowUs
   }
 
-  /** Somebody sets the wall clock, forward or back; intervals are not touched. */
+  /** Moves the wall clock forward or back. The monotonic clock is not affected. */
   jumpClock(ms: number): void {
     this.wallOffsetMs += ms
   }

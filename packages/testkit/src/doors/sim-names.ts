@@ -2,7 +2,7 @@ import type { Prng } from './prng.ts'
 import type { CrashMode } from './sim-crash.ts'
 import { SimFile } from './sim-file.ts'
 
-/** A directory: the names that lookups see, and those that the device has. */
+/** A simulated directory, with its visible entries and its durable entries. */
 export class SimDirectory {
   readonly inode: number
   names: Map<string, SimFile | SimDirectory>
@@ -17,17 +17,20 @@ export class SimDirectory {
   }
 }
 
-/** A name that was set or taken away. */
+/** A directory entry that was set or removed. */
 interface NameChange {
   readonly directory: SimDirectory
   readonly name: string
   readonly node: SimFile | SimDirectory | undefined
 }
 
-/** What stands for a file or directory in another volume. */
+/** Maps a file or directory to its copy in another volume. */
 export type TwinOf = <Node extends SimFile | SimDirectory>(node: Node) => Node
 
-/** For one copy of a volume: each file and directory has one twin, whatever names it. */
+/**
+ * Creates the mapping for one volume copy. Each file and directory is copied once, however many entries refer to
+ * it.
+ */
 export function twins(): TwinOf {
   const known = new Map<SimFile | SimDirectory, SimFile | SimDirectory>()
   const twinOf: TwinOf = (node) => {
@@ -49,8 +52,8 @@ export function twins(): TwinOf {
 }
 
 /**
- * The journal of a file system's names: changes are seen at once and durable once one of the directories
- * they touch is synced, in order. One entry (a rename has two changes) is kept or lost as a whole.
+ * The file system's journal of directory changes. A change is visible immediately and becomes durable, in order,
+ * when a directory that it touches is synced. Each entry is atomic; a rename is one entry with two changes.
  */
 export class NameJournal {
   #entries: (readonly NameChange[])[]
@@ -76,7 +79,7 @@ export class NameJournal {
     this.#entries = left
   }
 
-  /** The same changes, about the nodes that `twinOf` gives. */
+  /** Copies the journal, mapping its files and directories through `twinOf`. */
   clone(twinOf: TwinOf): NameJournal {
     const clone = new NameJournal()
     clone.#entries = this.#entries.map((entry) =>
@@ -89,13 +92,16 @@ export class NameJournal {
     return clone
   }
 
-  /** Makes everything so far durable, for tests that set a scene. */
+  /** Makes all changes so far durable, for test setup. */
   syncAll(): void {
     for (const entry of this.#entries) applyDurably(entry)
     this.#entries = []
   }
 
-  /** Lookups below `root` see what the device has, and of the rest what `mode` leaves. */
+  /**
+   * Simulates a power failure below `root`: keeps the durable entries, plus the unsynced changes that `mode`
+   * preserves.
+   */
   crash(root: SimDirectory, mode: CrashMode, random: Prng): void {
     const kept = keptCount(this.#entries.length, mode, random)
     for (const entry of this.#entries.slice(0, kept)) applyDurably(entry)

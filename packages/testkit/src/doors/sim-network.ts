@@ -20,8 +20,8 @@ const EPHEMERAL_PORT_LAST = 60_999
 const CONNECT_RETRY_US = 1_000_000
 
 /**
- * The wire between hosts: who listens where, who reaches whom, how long it takes. Paths are one-way and
- * open unless cut; a host always reaches itself.
+ * The simulated network: listeners, reachability and latency between hosts. Paths are one-way and open unless
+ * blocked; a host can always reach itself.
  */
 export class SimNetwork implements Wire {
   readonly random: Prng
@@ -32,9 +32,9 @@ export class SimNetwork implements Wire {
   readonly #pipes: Set<Pipe>
   readonly #causes: SimCuts[]
   readonly #cuts: SimCuts
-  /** Names of hosts that let nobody in. */
+  /** Names of the hosts that refuse new connections. */
   readonly #refusing: Set<string>
-  /** By the names of hosts whose links are slow. */
+  /** Extra latency by host name. */
   readonly #delaysUs: Map<string, number>
   #nextPort: number
 
@@ -52,7 +52,7 @@ export class SimNetwork implements Wire {
     this.#nextPort = EPHEMERAL_PORT_FIRST
   }
 
-  /** For a cause of trouble that heals only what it has cut itself. */
+  /** Creates a set of blocked paths that can be healed independently of other faults. */
   newCuts(): SimCuts {
     const names = (): readonly string[] => this.#hosts().map(({ name }) => name)
     const cuts = new SimCuts(names, () => this.retryHeld())
@@ -60,17 +60,17 @@ export class SimNetwork implements Wire {
     return cuts
   }
 
-  /** Nothing of `from` reaches `to` any more; the other way round is another path. */
+  /** Blocks traffic from `from` to `to`. The reverse direction is not affected. */
   cut(from: string, to: string): void {
     this.#cuts.cut(from, to)
   }
 
-  /** Both ways between `name` and every other host: connects to it are black-holed. */
+  /** Blocks both directions between `name` and every other host; connection attempts are black-holed. */
   isolate(name: string): void {
     this.#cuts.isolate(name)
   }
 
-  /** Every path is whole again, whoever has cut it, and what was held goes on at once. */
+  /** Unblocks all paths of all faults and immediately retries held traffic. */
   heal(): void {
     for (const cuts of this.#causes) cuts.heal()
   }
@@ -78,34 +78,34 @@ export class SimNetwork implements Wire {
   /** Ends the connections between two hosts with a reset at both ends. */
   reset(one: string, other: string): void {
     for (const pipe of this.#between(one, other)) {
-      pipe.sender.onFailed('NET_RESET', 'it was reset')
+      pipe.sender.onFailed('NET_RESET', 'connection reset')
     }
   }
 
   /**
-   * Connections that stand between two hosts carry nothing any more, as when something on the way has
-   * forgotten them; new ones work.
+   * Drops all traffic on existing connections between two hosts, as if a NAT had lost their state. New connections
+   * work.
    */
   silence(one: string, other: string): void {
     for (const pipe of this.#between(one, other)) pipe.isSilent = true
   }
 
   /**
-   * New connections from other hosts to `name` are refused, as by a firewall, until the returned function is
-   * called; those that stand go on, and so does whatever it begins itself.
+   * Refuses new connections from other hosts to `name`, like a firewall, until the returned function is called.
+   * Existing and outgoing connections keep working.
    */
   refuse(name: string): () => void {
     this.#refusing.add(name)
     return () => void this.#refusing.delete(name)
   }
 
-  /** What `name` sends to other hosts and gets from them takes `ms` longer, until the returned function is called. */
+  /** Adds `ms` of latency to all traffic between `name` and other hosts, until the returned function is called. */
   delay(name: string, ms: number): () => void {
     this.#delaysUs.set(name, Math.round(ms * 1000))
     return () => void this.#delaysUs.delete(name)
   }
 
-  /** Ends of connections that have not said their last word, of nodes that live. */
+  /** Number of sockets of running nodes whose `onClose` has not been called yet. */
   get openSockets(): number {
     let count = 0
     for (const sockets of this.#sockets.values()) count += sockets.size
@@ -126,7 +126,7 @@ export class SimNetwork implements Wire {
     return this.random.between(low, high) + (from === to ? 0 : delayUs)
   }
 
-  /** A machine came back: what was sent to it meanwhile arrives, and is answered with resets. */
+  /** Retries held traffic. After a host restarts, segments sent to it in the meantime arrive and trigger resets. */
   retryHeld(): void {
     for (const pipe of this.#pipes) {
       if (pipe.sender.isDestroyed && pipe.receiver.isDestroyed) this.#pipes.delete(pipe)
@@ -134,7 +134,7 @@ export class SimNetwork implements Wire {
     }
   }
 
-  /** Throws `NET_ADDRESS_IN_USE`. Port 0 takes a free one. */
+  /** Throws `NET_ADDRESS_IN_USE`. Port 0 picks a free port. */
   listen(
     process: SimProcess,
     wanted: Address,
@@ -174,7 +174,7 @@ export class SimNetwork implements Wire {
     return socket
   }
 
-  /** The host that `name` means to `from`: itself by `localhost`, others by name or address. */
+  /** Resolves a host name or address as seen from `from`; `localhost` is `from` itself. */
   #resolve(from: SimMachine, name: string): SimMachine | undefined {
     if (isLoopback(name) || name === from.address) return from
     const hosts = this.#hosts()
@@ -189,11 +189,11 @@ export class SimNetwork implements Wire {
     this.#pipes.delete(inbound)
   }
 
-  /** The system of `from` tells `socket` that nobody has this connection any more. */
+  /** Sends a TCP reset from the host `from` to `socket`. */
   sendReset(from: SimMachine, socket: PipeEnd): void {
     const to = socket.process.host
     this.#simulation.schedule(this.latencyUs(from, to), Phase.io, undefined, () => {
-      if (this.reaches(from, to)) socket.onFailed('NET_RESET', 'it was reset by the peer')
+      if (this.reaches(from, to)) socket.onFailed('NET_RESET', 'connection reset by peer')
     })
   }
 
@@ -212,7 +212,7 @@ export class SimNetwork implements Wire {
     })
   }
 
-  /** A first segment on its way, sent again each second until somebody answers. */
+  /** Sends a SYN and repeats it every second until the target responds or the attempt times out. */
   #knock(socket: SimSocket, target: SimMachine, sinceUs: number): void {
     const from = socket.process.host
     this.#simulation.schedule(this.latencyUs(from, target), Phase.io, undefined, () => {
@@ -223,7 +223,7 @@ export class SimNetwork implements Wire {
       }
       const { connectTimeoutMs } = this.#simulation.settings
       if (this.#simulation.nowUs - sinceUs >= connectTimeoutMs * 1000) {
-        socket.onFailed('NET_TIMED_OUT', 'nobody answers')
+        socket.onFailed('NET_TIMED_OUT', 'connect timed out')
         return
       }
       this.#simulation.schedule(CONNECT_RETRY_US, Phase.io, undefined, () => {
@@ -240,7 +240,7 @@ export class SimNetwork implements Wire {
     const backUs = this.latencyUs(target, client.process.host)
     if (listener === undefined) {
       this.#simulation.schedule(backUs, Phase.io, undefined, () => {
-        client.onFailed('NET_REFUSED', 'nobody listens there')
+        client.onFailed('NET_REFUSED', 'connection refused')
       })
       return
     }

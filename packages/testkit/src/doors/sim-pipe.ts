@@ -5,7 +5,7 @@ import type { Prng } from './prng.ts'
 import type { SimMachine, SimProcess } from './sim-process.ts'
 import type { SimWorld } from './sim-world.ts'
 
-/** What travels: bytes, or the end of them. */
+/** A TCP segment: data, or the FIN that ends the stream. */
 export type Segment = Uint8Array | 'fin'
 
 /** A socket at the end of a pipe. */
@@ -13,21 +13,21 @@ export interface PipeEnd {
   readonly process: SimProcess
   readonly isConnected: boolean
   readonly isDestroyed: boolean
-  /** Something has come from the peer. */
+  /** Called when a segment arrives from the peer. */
   onSegment(segment: Segment): void
-  /** All bytes of a write are in the window. */
+  /** Called when all bytes of a write have entered the send window. */
   onWritten(sizeBytes: number, done: QueuedWrite['done']): void
   onEndSent(): void
-  /** The connection is over for a reason that is not the socket's. */
+  /** Called when the connection fails for an external reason, such as a reset or timeout. */
   onFailed(code: NetFailure, detail: string): void
 }
 
-/** What lies between the hosts of a pipe. */
+/** The network between the two hosts of a pipe. */
 export interface Wire {
   readonly random: Prng
   reaches(from: SimMachine, to: SimMachine): boolean
   latencyUs(from: SimMachine, to: SimMachine): number
-  /** The system of `from` tells the other end that nobody has this connection any more. */
+  /** Sends a TCP reset from the host `from` to the other end. */
   sendReset(from: SimMachine, to: PipeEnd): void
 }
 
@@ -42,17 +42,17 @@ interface QueuedWrite {
 const RETRY_US = 1_000_000
 
 /**
- * One direction of a connection. Bytes stay the writer's until the window has room for them; they are
- * copied then, and only then is the write done. The window's room comes back when the reader has taken
- * bytes and its acknowledgement has travelled back. On the way bytes are cut anywhere, never reordered.
+ * One direction of a simulated connection. Bytes are copied once the window has room for them, and only then does
+ * the write complete. Window space is freed when the reader has consumed the bytes and its acknowledgement has
+ * arrived. Data may be split at any point, but is never reordered.
  *
- * Where the path is cut, or the reader's machine is down, segments are held and sent again, until the
- * path is whole or the sender gives up.
+ * While the path is blocked or the reader's host is down, segments are held and retransmitted until the path works
+ * again or the sender times out.
  */
 export class Pipe {
   readonly sender: PipeEnd
   readonly receiver: PipeEnd
-  /** Something on the way has forgotten the connection: nothing gets through any more. */
+  /** Whether all traffic on this connection is silently dropped. */
   isSilent: boolean
   readonly #wire: Wire
   readonly #simulation: SimWorld
@@ -60,13 +60,13 @@ export class Pipe {
   readonly #windowBytes: number
   readonly #tinyChance: number
   readonly #queue: QueuedWrite[]
-  /** On the way or waiting for the reader. */
+  /** Bytes in flight or waiting for the reader. */
   #windowUsedBytes: number
   #lastArrivalUs: number
   #isPumpScheduled: boolean
   #isFinWanted: boolean
   #isFinSent: boolean
-  /** In order, not let through. */
+  /** Undelivered segments that wait for retransmission, in order. */
   #held: Segment[]
   #heldAckBytes: number
   #stallsSinceUs: number
@@ -121,30 +121,30 @@ export class Pipe {
     })
   }
 
-  /** Takes away what the writer still owns; its callbacks are the caller's to answer. */
+  /** Removes and returns the incomplete writes. The caller must invoke their callbacks. */
   takeQueued(): readonly Pick<QueuedWrite, 'sizeBytes' | 'done'>[] {
     return this.#queue.splice(0)
   }
 
-  /** The sender's socket is closed: what is in the window still travels, then the end follows. */
+  /** Called when the sender closes: data already in the window is still delivered, followed by a FIN. */
   closeAfterWindow(): void {
     if (this.#isFinSent) return
     this.#isFinSent = true
     this.#transmit('fin')
   }
 
-  /** The sender's socket is closed although bytes have come that nobody read. */
+  /** Resets the connection, because the sender closed its socket with unread data. */
   reset(): void {
     this.#wire.sendReset(this.sender.process.host, this.receiver)
   }
 
-  /** The reader has taken bytes: the acknowledgement travels back. */
+  /** Sends the acknowledgement for bytes that the reader has consumed. */
   acknowledge(bytes: number): void {
     const latencyUs = this.#wire.latencyUs(this.receiver.process.host, this.sender.process.host)
     this.#simulation.schedule(latencyUs, Phase.io, undefined, () => this.#onAcknowledged(bytes))
   }
 
-  /** Tries again what was held: a second has passed, or the network has changed. */
+  /** Retransmits held segments. Called every second and when the network changes. */
   retry(): void {
     const sinceUs = this.#stallsSinceUs
     const held = this.#held
@@ -225,7 +225,7 @@ export class Pipe {
       return
     }
     if (receiver.isDestroyed || !receiver.process.isAlive) {
-      // Nobody has this connection any more: the other system says so.
+      // The receiving socket no longer exists, so its host responds with a reset.
       if (segment !== 'fin') this.#wire.sendReset(receiver.process.host, sender)
       return
     }
@@ -243,7 +243,7 @@ export class Pipe {
     if (this.#queue.length > 0 || this.#isFinWanted) this.schedulePump()
   }
 
-  /** Tries again every second of virtual time, and ends the connection when that was in vain too long. */
+  /** Retries every second of virtual time, and fails the connection after the retransmit timeout. */
   #stall(): void {
     this.#stallsSinceUs = Math.min(this.#stallsSinceUs, this.#simulation.nowUs)
     if (this.#isRetryScheduled) return
@@ -264,6 +264,6 @@ export class Pipe {
     this.#held = []
     this.#heldAckBytes = 0
     this.#stallsSinceUs = Infinity
-    this.sender.onFailed('NET_TIMED_OUT', 'nobody acknowledged what was sent')
+    this.sender.onFailed('NET_TIMED_OUT', 'retransmission timed out')
   }
 }

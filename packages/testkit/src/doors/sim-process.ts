@@ -1,23 +1,23 @@
 import type { EventOwner } from './event-queue.ts'
 import type { SimWorld } from './sim-world.ts'
 
-/** `stopped`: the system is up and refuses connections; `down`: nothing answers. */
+/** `stopped`: the OS is up and refuses connections. `down`: the host does not respond at all. */
 export type HostState = 'running' | 'stopped' | 'down'
 
-/** What a process and the network know of a host. */
+/** The view of a host that processes and the network need. */
 export interface SimMachine {
   readonly name: string
   readonly address: string
   readonly state: HostState
-  /** Added to the wall clock. */
+  /** Offset added to the wall clock. */
   readonly wallOffsetMs: number
 }
 
-/** One life of a node on its host: what it set in motion ends with it. */
+/** One incarnation of a node on its host. Its pending events are dropped when it dies. */
 export class SimProcess implements EventOwner {
   readonly host: SimMachine
   readonly simulation: SimWorld
-  /** 0 for the first life. */
+  /** Incarnation number, starting at 0. */
   readonly life: number
   isAlive: boolean
   frozenUntilUs: number

@@ -4,7 +4,7 @@ import type { Prng } from './prng.ts'
 import type { SimProcess } from './sim-process.ts'
 import { checksumOf } from './trace.ts'
 
-/** Replays from the seed; each life of each host has a stream of its own. */
+/** Seeded randomness, with a separate stream for each incarnation of each host. */
 export class SimRandom implements Random {
   readonly #process: SimProcess
   readonly #prng: Prng

@@ -17,11 +17,11 @@ type WriteDone = (error: NetError | null) => void
 /**
  * One end of a simulated connection.
  *
- * | state | `isConnected` | leaves by |
+ * | state | `isConnected` | ends with |
  * | --- | --- | --- |
- * | connecting | no | the peer accepts, refuses or stays silent; destroy |
- * | open | yes | FIN both ways, a reset, a time-out, destroy |
- * | destroyed | – | the last callback, in an event of its own |
+ * | connecting | no | accept, refusal, timeout or destroy |
+ * | open | yes | FIN in both directions, reset, timeout or destroy |
+ * | destroyed | – | `onClose`, in a separate event |
  */
 export class SimSocket implements Socket, PipeEnd {
   readonly process: SimProcess
@@ -29,7 +29,7 @@ export class SimSocket implements Socket, PipeEnd {
   readonly remote: Address
   isConnected: boolean
   isDestroyed: boolean
-  /** Set by the network once both ends are there. */
+  /** Set by the network once both ends exist. */
   outbound: Pipe | undefined
   inbound: Pipe | undefined
   readonly #scratch: Uint8Array
@@ -43,10 +43,7 @@ export class SimSocket implements Socket, PipeEnd {
   #isEndWanted: boolean
   #received: Segment[]
 
-  /**
-   * `scratch` is what readers are handed bytes in; all sockets of a process share it. `onGone` is called
-   * before the socket says its last word.
-   */
+  /** `scratch` is the read buffer, shared by all sockets of a process. `onGone` is called just before `onClose`. */
   constructor(
     process: SimProcess,
     local: Address,
@@ -77,13 +74,13 @@ export class SimSocket implements Socket, PipeEnd {
     return this.#unsentBytes
   }
 
-  /** Bytes have come that the reader has not taken. */
+  /** Whether received data is waiting for the reader. */
   get hasUnread(): boolean {
     return this.#received.some((segment) => segment !== 'fin')
   }
 
   start(handlers: SocketHandlers): void {
-    assert(this.#handlers === undefined, 'a socket is started once')
+    assert(this.#handlers === undefined, 'a socket must be started only once')
     this.#handlers = handlers
     this.#scheduleDelivery()
   }
@@ -98,7 +95,7 @@ export class SimSocket implements Socket, PipeEnd {
     else this.outbound?.write(pieces, sizeBytes, done)
   }
 
-  /** Never: its bytes are taken as any others. */
+  /** The simulation has no sendfile: always returns 0, so the caller falls back to ordinary writes. */
   sendFile(): number {
     return 0
   }
@@ -126,7 +123,7 @@ export class SimSocket implements Socket, PipeEnd {
     this.#close('NET_CLOSED', null)
   }
 
-  /** The connection stands; `outbound` and `inbound` are set. */
+  /** Called when the connection is established; `outbound` and `inbound` are set. */
   onConnected(): void {
     this.isConnected = true
     for (const { pieces, sizeBytes, done } of this.#early.splice(0)) {
@@ -137,7 +134,6 @@ export class SimSocket implements Socket, PipeEnd {
     this.#handlers?.onConnect?.()
   }
 
-  /** Something has come from the peer. */
   onSegment(segment: Segment): void {
     this.#received.push(segment)
     if (!this.#isReady()) return
@@ -145,7 +141,6 @@ export class SimSocket implements Socket, PipeEnd {
     else this.#deliver()
   }
 
-  /** All bytes of a write are in the window. */
   onWritten(sizeBytes: number, done: WriteDone): void {
     this.#unsentBytes -= sizeBytes
     done(null)
@@ -155,7 +150,7 @@ export class SimSocket implements Socket, PipeEnd {
     this.#closeIfBothEnded()
   }
 
-  /** The connection is over for a reason that is not ours; what was queued is lost. */
+  /** Fails the connection after a reset or timeout. Queued writes are lost. */
   onFailed(code: NetFailure, detail: string): void {
     if (this.isDestroyed || !this.process.isAlive) return
     this.isDestroyed = true
@@ -163,14 +158,14 @@ export class SimSocket implements Socket, PipeEnd {
     this.#close(code, new NetError(code, `connection with ${host}:${port}: ${detail}`))
   }
 
-  /** The process is gone and its system closes the socket for it. */
+  /** Closes the socket as the OS does when its process dies. After a power failure the peer is not notified. */
   abandon(isPowerCut: boolean): void {
     if (this.isDestroyed) return
     if (isPowerCut) this.isDestroyed = true
     else this.#leave()
   }
 
-  /** Tells the peer: a reset where it sent what nobody read, else what is on the way and then the end. */
+  /** Notifies the peer: with a reset if unread data remains, otherwise with a FIN after the data in flight. */
   #leave(): void {
     this.isDestroyed = true
     if (!this.isConnected || this.outbound === undefined) return
@@ -191,7 +186,7 @@ export class SimSocket implements Socket, PipeEnd {
     })
   }
 
-  /** One piece, or several that came before the reader looked, as one. */
+  /** Delivers as many received segments as fit in the read buffer in one `onData` call. */
   #deliver(): void {
     let count = 0
     for (
@@ -216,7 +211,7 @@ export class SimSocket implements Socket, PipeEnd {
     try {
       this.#handlers?.onData(bytes)
     } finally {
-      // The bytes were valid during the call: whoever kept them reads garbage.
+      // The bytes are valid only during the call. Overwrite them to expose handlers that keep a reference.
       bytes.fill(0xdb)
     }
   }
@@ -235,7 +230,7 @@ export class SimSocket implements Socket, PipeEnd {
     this.#close('NET_CLOSED', null)
   }
 
-  /** Answers what is queued, then says good-bye; all in an event of its own. */
+  /** Fails the queued writes and then calls `onClose`, in a separate event. */
   #close(code: NetFailure, error: NetError | null): void {
     this.#received = []
     const queued = [...this.#early.splice(0), ...(this.outbound?.takeQueued() ?? [])]
@@ -256,7 +251,10 @@ export class SimSocket implements Socket, PipeEnd {
   #answer(sizeBytes: number, done: WriteDone, code: NetFailure): void {
     this.#unsentBytes -= sizeBytes
     done(
-      new NetError(code, `connection with ${this.remote.host}:${this.remote.port}: it is closed`),
+      new NetError(
+        code,
+        `connection with ${this.remote.host}:${this.remote.port}: the socket is closed`,
+      ),
     )
   }
 }

@@ -11,14 +11,14 @@ import {
 import { SimFile } from './sim-file.ts'
 import { NameJournal, SimDirectory, twins } from './sim-names.ts'
 
-/** A path taken apart: the directory that holds the name, the name, and what it stands for now. */
+/** A resolved path: the parent directory, the last name, and the file or directory with that name, if any. */
 export interface Place {
   readonly directory: SimDirectory
   readonly name: string
   readonly node: SimFile | SimDirectory | undefined
 }
 
-/** A volume as it was at a moment, with what was not synced then. */
+/** A snapshot of a volume, including its unsynced changes. */
 export interface VolumeImage {
   readonly root: SimDirectory
   readonly journal: NameJournal
@@ -26,15 +26,15 @@ export interface VolumeImage {
   readonly usedBytes: number
 }
 
-/** The file system of a host. It outlives the host's nodes; a crash leaves what `CrashMode` says. */
+/** The file system of a simulated host. It outlives the host's nodes; `CrashMode` decides what survives a crash. */
 export class SimVolume {
-  /** Set to `usedBytes`, it makes the volume full. */
+  /** Capacity of the volume. Set it to `usedBytes` to simulate a full disk. */
   sizeBytesMax: number
-  /** Names keep their case and are found in any case, as by default on macOS and Windows. */
+  /** Whether names are case-preserving but case-insensitive, the default on macOS and Windows. */
   foldsCase: boolean
   journal: NameJournal
   readonly faults: DiskFaults
-  /** Paths locked by the node that runs. */
+  /** Paths locked by the running node. */
   readonly locks: Set<string>
   readonly #random: Prng
   #root: SimDirectory
@@ -57,17 +57,17 @@ export class SimVolume {
     return this.#usedBytes
   }
 
-  /** Makes an operation fail that will come; see `DiskFault`. */
+  /** Makes a future operation fail; see `DiskFault`. */
   inject(fault: DiskFault): InjectedFault {
     return this.faults.inject(fault)
   }
 
-  /** `watcher` is told of every operation right before it takes effect, until it is replaced. */
+  /** Sets the function that is called right before every disk operation takes effect. */
   watch(watcher: DiskWatcher | undefined): void {
     this.faults.watcher = watcher
   }
 
-  /** A copy to go back to, or to give to another simulation's host. */
+  /** Takes a snapshot that can be restored later, also on a host of another simulation. */
   image(): VolumeImage {
     const twinOf = twins()
     return {
@@ -78,7 +78,7 @@ export class SimVolume {
     }
   }
 
-  /** Takes a copy of the image in place of all that is here. No node may be running. */
+  /** Replaces the volume's content with a copy of `image`. No node may be running. */
   restore(image: VolumeImage): void {
     const twinOf = twins()
     this.#root = twinOf(image.root)
@@ -87,7 +87,7 @@ export class SimVolume {
     this.#usedBytes = image.usedBytes
   }
 
-  /** Makes a file of these bytes, durably, or replaces what it held: the scene of a test. */
+  /** Durably creates or overwrites a file, for test setup. */
   placeFile(path: string, bytes: Uint8Array): void {
     const { directory, name, node } = this.find('write', path)
     if (node instanceof SimDirectory) throw new Error(`${path} is a directory`)
@@ -99,7 +99,7 @@ export class SimVolume {
     this.journal.syncAll()
   }
 
-  /** Takes a file away, durably; fine when there is none. */
+  /** Durably removes a file, if it exists. */
   removeFile(path: string): void {
     const { directory, name, node } = this.find('unlink', path)
     if (!(node instanceof SimFile)) return
@@ -108,7 +108,7 @@ export class SimVolume {
     this.unlinked(node)
   }
 
-  /** Takes a directory away with all that is in it, durably; fine when there is none. No node may be running. */
+  /** Durably removes a directory and its contents, if it exists. No node may be running. */
   removeTree(path: string): void {
     const { directory, name } = this.find('removeDirectory', path)
     this.journal.change([{ directory, name, node: undefined }])
@@ -116,7 +116,7 @@ export class SimVolume {
     this.onProcessDied()
   }
 
-  /** Makes the directories of `path`, durably: the scene of a test. */
+  /** Durably creates the directories of `path`, for test setup. */
   makeDirectories(path: string): void {
     let directory = this.#root
     for (const name of partsOf(path)) {
@@ -131,7 +131,7 @@ export class SimVolume {
     this.journal.syncAll()
   }
 
-  /** What a reader would see, or `undefined` where there is no such file. */
+  /** Returns a file's content as a reader would see it, or `undefined` if there is no such file. */
   bytesOf(path: string): Uint8Array | undefined {
     const { node } = this.find('read', path)
     return node instanceof SimFile ? node.bytes() : undefined
@@ -152,7 +152,7 @@ export class SimVolume {
     return new SimDirectory(this.#nextInode++)
   }
 
-  /** Throws `DISK_NOT_FOUND` when a directory on the way is missing. */
+  /** Resolves a path. Throws `DISK_NOT_FOUND` if a parent directory is missing. */
   find(operation: string, path: string): Place {
     const parts = partsOf(path)
     const name = parts.pop()
@@ -193,7 +193,7 @@ export class SimVolume {
     file.truncate(sizeBytes)
   }
 
-  /** A file without a name lives on while it is open. */
+  /** An unlinked file keeps its space while it is open. */
   unlinked(file: SimFile): void {
     file.isLinked = false
     this.closed(file)
@@ -203,7 +203,7 @@ export class SimVolume {
     if (!file.isLinked && file.openCount === 0) this.#usedBytes -= file.sizeBytes
   }
 
-  /** Descriptors and locks end with the process; files that had no name any more are gone. */
+  /** Releases the dead process's descriptors and locks, and frees unlinked files. */
   onProcessDied(): void {
     this.locks.clear()
     const files = this.#linkedFiles()

@@ -3,17 +3,17 @@ import type { Prng } from './prng.ts'
 import type { SimulationSettings } from './simulation-options.ts'
 import type { Trace } from './trace.ts'
 
-/** A simulation as its parts see it: time, chance, and the record of what they do. */
+/** The interface of a simulation to its components: virtual time, randomness and the trace. */
 export interface SimWorld {
   readonly settings: SimulationSettings
   readonly trace: Trace
   /** Virtual time since the simulation began. */
   readonly nowMs: number
   readonly nowUs: number
-  /** A stream of random numbers of its own for what `name` says. */
+  /** Returns an independent random number stream for `name`. */
   random(name: string): Prng
-  /** Time passes within an event. */
+  /** Advances virtual time within the current event. */
   spendUs(us: number): void
-  /** Runs `run` at `delayUs` from now; never in this call, and not at all when its owner has died. */
+  /** Schedules `run` for `delayUs` from now. It never runs synchronously, and is dropped if its owner dies. */
   schedule(delayUs: number, phase: Phase, owner: EventOwner | undefined, run: () => void): SimEvent
 }

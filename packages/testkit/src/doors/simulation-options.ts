@@ -1,32 +1,32 @@
-/** How the simulated world behaves. Times are virtual; ranges are drawn from, both ends included. */
+/** Parameters of the simulation. Times are virtual; values are drawn at random from ranges, both ends included. */
 export interface SimulationSettings {
   /** Wall time at the start, ms since 1970. */
   readonly startWallMs: number
-  /** A timer runs up to this much after its time. */
+  /** Maximum delay of a timer after its due time. */
   readonly timerLatenessUsMax: number
 
   readonly diskReadUs: Range
   readonly diskWriteUs: Range
   readonly diskSyncUs: Range
   readonly diskMetadataUs: Range
-  /** How often a write takes only part of its bytes, 0 … 1. */
+  /** Probability of a short write, 0 … 1. */
   readonly shortWriteChance: number
-  /** Of a host's volume. */
+  /** Capacity of each host's volume. */
   readonly diskBytesMax: number
-  /** Descriptors that a host may have open. */
+  /** Maximum number of open file descriptors per host. */
   readonly openFilesMax: number
 
   readonly netLatencyUs: Range
   readonly loopbackLatencyUs: Range
-  /** Bytes on their way to a reader that has not taken them: the window of one direction. */
+  /** TCP window per direction: how many sent bytes the reader may leave unconsumed. */
   readonly windowBytes: Range
-  /** Longest piece that a reader is handed at once. */
+  /** Maximum number of bytes delivered to a reader at once. */
   readonly deliveryBytesMax: number
-  /** How often a piece is cut to 1 … 16 bytes on average, 0 … 0.5; some connections more, some less. */
+  /** Average probability that a segment is split to 1 … 16 bytes, 0 … 0.5; varies by connection. */
   readonly tinyDeliveryChance: number
-  /** Until an attempt to connect that nobody answers is given up. */
+  /** Time after which a connection attempt without a response fails. */
   readonly connectTimeoutMs: number
-  /** Until bytes that nobody acknowledges end the connection. */
+  /** Time after which unacknowledged data fails the connection. */
   readonly retransmitTimeoutMs: number
 
   readonly computeUs: Range
@@ -37,7 +37,7 @@ export interface Range {
   readonly high: number
 }
 
-/** A quick machine with a slow disk, and a local network. */
+/** Models a fast machine with a slow disk on a local network. */
 export const defaultSettings: SimulationSettings = {
   startWallMs: 1_780_000_000_000,
   timerLatenessUsMax: 1000,

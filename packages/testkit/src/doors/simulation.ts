@@ -10,7 +10,7 @@ import { defaultSettings, type SimulationSettings } from './simulation-options.t
 import { Trace } from './trace.ts'
 
 export interface SimulationOptions {
-  /** 32 bits; everything that the simulation decides follows from it. */
+  /** 32-bit seed that determines every random decision of the simulation. */
   readonly seed: number
   readonly settings?: Partial<SimulationSettings>
   /** Keeps every entry of the trace, not only its hash. */
@@ -18,7 +18,7 @@ export interface SimulationOptions {
 }
 
 export interface RunLimits {
-  /** Asked after every event; the run ends when it holds. */
+  /** Checked after every event; the run ends when it returns true. */
   readonly until?: () => boolean
   /** Virtual time to end at, in ms since the simulation began. */
   readonly untilMs?: number
@@ -27,7 +27,7 @@ export interface RunLimits {
 }
 
 export interface RunEnd {
-  /** `idle`: nothing is left to happen. */
+  /** Why the run ended; `idle` means that no events are left. */
   readonly reason: 'until' | 'time' | 'events' | 'idle'
   readonly events: number
   readonly nowMs: number
@@ -35,17 +35,17 @@ export interface RunEnd {
 
 const EVENTS_MAX = 10_000_000
 
-/** A simulation went wrong; the message names the seed that does it again. */
+/** A simulation failed. The message includes the seed that reproduces the failure. */
 export class SimulationError extends Error {
   override readonly name = 'SimulationError'
 }
 
 /**
- * A world of hosts in virtual time, in one process, from one seed. Events lie in a heap by time; one
- * runs, all microtasks it caused run, then the next. Time moves only from event to event, and by one
- * microsecond at each look at a clock, so that a loop which waits for time to pass ends.
+ * A deterministic simulation of several hosts in virtual time, in one process. Events are ordered by time, and each
+ * one runs with all its microtasks before the next. Time advances only between events, and by one microsecond per
+ * clock read, so that busy-wait loops terminate.
  *
- * While events run, code that looks round the doors (`Date.now`, `setTimeout`, `fs`, …) fails the run.
+ * While events run, code that bypasses the doors (`Date.now`, `setTimeout`, `fs`, …) fails the run.
  */
 export class Simulation implements SimWorld {
   readonly seed: number
@@ -81,7 +81,7 @@ export class Simulation implements SimWorld {
     return this.#nowUs
   }
 
-  /** The host of that name, made when it is first asked for. */
+  /** Returns the host with this name, creating it on first use. */
   host(name: string): SimHost {
     const known = this.#hosts.get(name)
     if (known !== undefined) return known
@@ -94,17 +94,17 @@ export class Simulation implements SimWorld {
     return [...this.#hosts.values()]
   }
 
-  /** A stream of random numbers of its own for what `name` says. */
+  /** Returns an independent random number stream for `name`. */
   random(name: string): Prng {
     return Prng.of(this.seed, name)
   }
 
-  /** A look at a clock takes a microsecond. */
+  /** Advances virtual time within the current event, for example by a microsecond per clock read. */
   spendUs(us: number): void {
     this.#nowUs += us
   }
 
-  /** Runs `run` at `delayUs` from now; never in this call, and not at all when its owner has died. */
+  /** Schedules `run` for `delayUs` from now. It never runs synchronously, and is dropped if its owner dies. */
   schedule(
     delayUs: number,
     phase: Phase,
@@ -122,19 +122,19 @@ export class Simulation implements SimWorld {
     return event
   }
 
-  /** Has something happen to the world `delayMs` from now, whoever lives then. */
+  /** Schedules an action for `delayMs` from now. It belongs to no node, so it runs even if nodes die. */
   after(delayMs: number, happen: () => void): void {
     this.schedule(Math.round(delayMs * 1000), Phase.io, undefined, happen)
   }
 
-  /** What runs now failed in a way that it may have kept to itself: the run ends with this error. */
+  /** Ends the run with this error. For failures that the running code might swallow. */
   fail(error: unknown): void {
     this.#failure ??= { error }
   }
 
-  /** Runs events until a limit is reached. Rejects with what an event or a promise of one threw. */
+  /** Runs events until a limit is reached. Rejects if an event throws or causes an unhandled rejection. */
   async run(limits: RunLimits = {}): Promise<RunEnd> {
-    assert(!this.#isRunning, 'a simulation runs once at a time')
+    assert(!this.#isRunning, 'the simulation is already running')
     const releaseRejections = catchRejections((reason) => this.fail(reason))
     this.#isRunning = true
     let isTurn = false
@@ -154,8 +154,8 @@ export class Simulation implements SimWorld {
   }
 
   /**
-   * Starts `work` as an event and runs until what it returns has settled; rejects as it does, or with
-   * `SimulationError` when it has not settled `withinMs` (virtual; default ten minutes) later.
+   * Starts `work` as an event and runs until its promise settles, returning its result. Rejects with
+   * `SimulationError` if it has not settled after `withinMs` of virtual time (default ten minutes).
    */
   async complete<Value>(work: () => Promise<Value>, withinMs = 600_000): Promise<Value> {
     const outcome: { result?: PromiseSettledResult<Value> } = {}
@@ -169,7 +169,7 @@ export class Simulation implements SimWorld {
       untilMs: this.nowMs + withinMs,
     })
     const { result } = outcome
-    if (result === undefined) throw this.error(`the work did not end (${end.reason})`)
+    if (result === undefined) throw this.error(`the work did not complete (${end.reason})`)
     if (result.status === 'rejected') throw result.reason
     return result.value
   }
@@ -185,7 +185,7 @@ export class Simulation implements SimWorld {
     let events = 0
     let reason = 'idle' as RunEnd['reason']
     const turn = (): boolean => {
-      // Microtasks of the event before have run: its outcome is known only now.
+      // The previous event's microtasks have run, so only now is it known whether it failed.
       if (this.#failure !== undefined) return false
       if (this.#holds(limits.until)) reason = 'until'
       else if (events === eventsMax) reason = 'events'
@@ -219,7 +219,7 @@ export class Simulation implements SimWorld {
     }
   }
 
-  /** Runs the next event; says why there is none. */
+  /** Runs the next event, or returns the reason why there is none. */
   #step(untilUs: number): 'time' | 'idle' | undefined {
     for (;;) {
       const next = this.#queue.peek()

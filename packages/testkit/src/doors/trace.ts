@@ -2,15 +2,15 @@
 export interface TraceEntry {
   readonly atUs: number
   readonly host: string
-  /** `door.call`, for example `disk.write`. */
+  /** Name of the call as `door.call`, for example `disk.write`. */
   readonly call: string
-  /** Of the bytes that went through, or of what else tells the call from others. */
+  /** Checksum of the transferred bytes, or of the arguments that identify the call. */
   readonly checksum: number
 }
 
 /**
- * Everything that went through the doors, in order, as one number: two runs of one seed have the same,
- * or something besides the seed decides. The entries themselves are kept only when asked for.
+ * A running hash of all door calls, in order. Two runs with the same seed must have the same hash; otherwise
+ * something is nondeterministic. Individual entries are kept only on request.
  */
 export class Trace {
   readonly #entries: TraceEntry[] | undefined
@@ -36,7 +36,7 @@ export class Trace {
     return hex8(this.#hashHigh) + hex8(this.#hashLow)
   }
 
-  /** Empty unless the simulation was told to keep them. */
+  /** Empty unless the simulation was created with `keepsTrace`. */
   get entries(): readonly TraceEntry[] {
     return this.#entries ?? []
   }
@@ -67,7 +67,7 @@ export class Trace {
   }
 }
 
-/** 32 bits that change with any byte; not for checking data, only for telling two runs apart. */
+/** A 32-bit hash for comparing simulation runs. Not for integrity checks. */
 export function checksumOf(bytes: Uint8Array, before = 0): number {
   let hash = before ^ bytes.length ^ 0x9e3779b9
   const aligned = bytes.length & ~3

@@ -2,14 +2,14 @@ import { anomalies } from './findings.ts'
 import type { HistoryReport } from './history-checker.ts'
 import { lineOf, type Operation } from './operation.ts'
 
-/** Places of the operations that `describe` shows. */
+/** Returns the history indexes of the operations that `describe` prints. */
 export function placesIn({ anomalies: told }: HistoryReport): ReadonlySet<number> {
   return new Set(told.flatMap(({ operations }) => operations))
 }
 
 /**
- * What is wrong, for people: `eachMax` anomalies of each kind, and the operations that prove them. Empty where
- * nothing is.
+ * Formats a report as text: up to `eachMax` anomalies of each kind, with the operations that prove them. Empty if
+ * there are no anomalies.
  */
 export function describe(
   { anomalies: told, counts }: HistoryReport,

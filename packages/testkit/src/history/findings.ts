@@ -1,26 +1,28 @@
-/** What a history must not show, by name. */
+/** Descriptions of the anomalies that the checker detects, by name. */
 export const anomalies = {
-  'lost-write': 'acknowledged with acks=all, and not where it was said to be',
-  unseen: 'acknowledged with acks=all, and never read although the topic was read to its end',
-  'misplaced-write': 'acknowledged at one place, read at another one only',
+  'lost-write': 'a record acknowledged with acks=all is not at its acknowledged offset',
+  unseen:
+    'a record acknowledged with acks=all was never read, although the topic was read to its end',
+  'misplaced-write':
+    'a record was read only at a different partition or offset than the acknowledged one',
   duplicate: 'a record of an idempotent producer is in the log twice',
-  reordered: 'records of an idempotent producer lie in another order than they were sent',
-  'two-values': 'an offset has one value for one client, another one for another',
-  'two-epochs': 'a record was written by one leader for one reader, by another one for another',
-  'epoch-back': 'a leader of an earlier epoch wrote after one of a later one',
-  vanished: 'a record that one reader was given was not there for another one',
-  unwritten: 'a value was read that nobody has sent',
-  'failed-write': 'a record was refused for good, and read',
+  reordered: 'records of an idempotent producer are not in the order in which they were sent',
+  'two-values': 'clients saw different values at the same offset',
+  'two-epochs': 'readers saw different leader epochs for the same record',
+  'epoch-back': 'the leader epoch decreases within the log',
+  vanished: 'a record that one reader received was missing for another',
+  unwritten: 'a value was read that no producer sent',
+  'failed-write': 'a record was read although its write had definitely failed',
   'uncommitted-read': 'a record was read at or above the high watermark',
-  gap: 'offsets without records, where nothing is compacted and there are no transactions',
-  'read-back': 'a reader was given earlier records without having sought them',
-  'two-owners': 'a partition has two members of a group in one generation',
-  skipped: 'members of a group have read what is before a record and what is behind it, not it',
-  'lost-commit': 'an offset that a group had committed is gone',
+  gap: 'offsets have no records, although the topic has neither compaction nor transactions',
+  'read-back': 'a reader received earlier offsets without seeking',
+  'two-owners': 'a partition was assigned to two members of a group in one generation',
+  skipped: 'a group read the records before and after a record, but not the record itself',
+  'lost-commit': "a group's committed offset was lost",
   'stale-commit':
-    'an offset of a group was fetched that had been replaced; later the right one was',
-  'unwritten-commit': 'an offset of a group was fetched that nobody has committed',
-  'sent-twice': 'a value was sent twice: the test that does so proves nothing',
+    'an offset fetch returned an outdated commit, and a later fetch returned the current one',
+  'unwritten-commit': 'an offset fetch returned an offset that was never committed',
+  'sent-twice': 'the test sent a value twice, which makes its history invalid',
 } as const
 
 export type AnomalyName = keyof typeof anomalies
@@ -28,14 +30,14 @@ export type AnomalyName = keyof typeof anomalies
 export interface Anomaly {
   readonly name: AnomalyName
   readonly what: string
-  /** Places in the history of the operations that prove it, from 0. */
+  /** Zero-based history indexes of the operations that prove the anomaly. */
   readonly operations: readonly number[]
 }
 
-/** Of each kind so many are told in full. */
+/** Maximum number of anomalies of each kind that are reported in full. */
 const TOLD_MAX = 20
 
-/** Anomalies as they are found; of what goes wrong ten thousand times a few are enough. */
+/** Collects anomalies: counts all of them, but keeps only the first few of each kind. */
 export class Findings {
   readonly told: Anomaly[]
   readonly counts: Map<AnomalyName, number>
@@ -45,7 +47,7 @@ export class Findings {
     this.counts = new Map()
   }
 
-  /** Places below 0 are left out: that operation is not in the history. */
+  /** Records an anomaly. Negative indexes, which mean that the operation is not in the history, are dropped. */
   add(name: AnomalyName, what: string, ...operations: readonly number[]): void {
     const count = (this.counts.get(name) ?? 0) + 1
     this.counts.set(name, count)

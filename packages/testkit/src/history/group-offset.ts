@@ -1,35 +1,35 @@
 import type { Findings } from './findings.ts'
 
-/** An offset that was sent to be committed, and may be what the group has. */
+/** An offset commit that was sent and may be the group's current offset. */
 interface Commit {
   readonly offset: number
   readonly client: string
   readonly sentAt: number
-  /** −1 while it is not known: it may take effect at any time, once. */
+  /** History index of the response; −1 while the outcome is unknown and the commit may still take effect, once. */
   doneAt: number
-  /** When it was certain that another one had replaced it; −1 as long as it is not. */
+  /** History index from which a later commit has certainly replaced this one; −1 until then. */
   replacedAt: number
 }
 
-/** An answer that should not have been; what comes later says of which kind it was. */
+/** An unexpected offset fetch result. Later operations decide whether it is a stale or a lost commit. */
 interface Doubt {
   readonly what: string
   readonly after: Commit
   readonly at: number
 }
 
-/** Whoever asks while so many offsets are committed is not waited for any more. */
+/** If more commits than this are retained, pending offset fetches are abandoned. */
 const HELD_MAX = 1000
 
 /**
- * What a group has committed in one partition: a register that clients write and read at the same time. A
- * value that is read must have been sent, and must not have been replaced for certain before it was asked for.
+ * Models a group's committed offset for one partition as a register with concurrent reads and writes. A fetched
+ * value must have been sent, and must not have been definitely replaced before the fetch began.
  */
 export class GroupOffset {
   readonly #name: string
   readonly #findings: Findings
   #commits: Commit[]
-  /** By client: where it asked. */
+  /** History index of each client's pending offset fetch. */
   readonly #asking: Map<string, number>
   #doubt: Doubt | undefined
   #highest: number
@@ -37,7 +37,7 @@ export class GroupOffset {
   constructor(name: string, findings: Findings) {
     this.#name = name
     this.#findings = findings
-    // A group begins with nothing.
+    // A new group has no committed offset.
     this.#commits = [{ offset: -1, client: '', sentAt: -1, doneAt: -1, replacedAt: -1 }]
     this.#asking = new Map()
     this.#doubt = undefined
@@ -78,17 +78,17 @@ export class GroupOffset {
     const current = this.#commits.filter(({ replacedAt }) => replacedAt < 0 || replacedAt > askedAt)
     const fitting = current.find((commit) => commit.offset === offset)
     if (fitting !== undefined) {
-      // What had been committed before the doubtful answer is there again.
+      // If the commit that preceded the suspect fetch is visible again, it was only stale, not lost.
       this.#decide(fitting === this.#doubt?.after ? 'stale-commit' : 'lost-commit')
       return
     }
     const last = current.findLast(({ doneAt }) => doneAt >= 0 && doneAt < askedAt) ?? current[0]!
-    const what = `${this.#name}: ${offset} is fetched, and ${last.offset} committed`
+    const what = `${this.#name}: fetched offset ${offset}, but ${last.offset} was committed`
     if (offset > this.#highest) this.#findings.add('unwritten-commit', what, last.doneAt, at)
     else this.#doubt ??= { what, after: last, at }
   }
 
-  /** Nothing more comes: the last word counts. */
+  /** Ends the history. An unresolved suspect fetch counts as a lost commit. */
   finish(): void {
     this.#decide('lost-commit')
   }

@@ -6,27 +6,27 @@ import { TopicHistory } from './topic-history.ts'
 
 export interface HistoryRules {
   /**
-   * Topics whose offsets have gaps, and why: `control` where there are transactions, `compaction` where
-   * records make way for later ones. In others each offset has a record.
+   * Topics whose offsets may have gaps, and why: `control` for transaction markers, `compaction` for compacted
+   * topics. In other topics every offset must have a record.
    */
   readonly gaps?: Readonly<Record<string, GapRule>>
 }
 
 export interface HistoryReport {
-  /** Of each kind the first few. */
+  /** The first few anomalies of each kind. */
   readonly anomalies: readonly Anomaly[]
   readonly counts: ReadonlyMap<AnomalyName, number>
-  /** Below what it wants of these a run proves nothing. */
+  /** Statistics of the history. A test should require minimums, because a nearly empty run proves nothing. */
   readonly figures: HistoryFigures
 }
 
 export interface HistoryFigures {
   operations: number
-  /** By acks=all, and read by somebody. */
+  /** Number of records that were acknowledged with acks=all and read. */
   keptRecords: number
-  /** By acks=all, and nobody has looked for them. */
+  /** Number of records that were acknowledged with acks=all but not read. */
   unreadRecords: number
-  /** Times that somebody was given a record. */
+  /** Number of times that a client received a record. */
   reads: number
 }
 
@@ -36,10 +36,10 @@ interface Client {
 }
 
 /**
- * Holds what clients were told against each other. Operations come one at a time and are not kept: what is
- * remembered is a few numbers for each value, and one more for each offset. Everything that a cluster
- * promises without transactions is looked at; of writes with acks 0 or 1 only that they are where they are
- * read, for all readers, and that a refused one is nowhere.
+ * Checks the responses that clients received for consistency. Operations are processed one at a time and not
+ * retained; memory use is a few numbers per value and one per offset. Checks all guarantees that do not involve
+ * transactions. For acks 0 or 1, it checks only that all readers agree on a record's position and that a failed
+ * write is never read.
  */
 export class HistoryChecker {
   readonly #findings: Findings
@@ -47,7 +47,7 @@ export class HistoryChecker {
   readonly #topics: Map<string, TopicHistory>
   readonly #clients: Map<string, Client>
   readonly #offsets: Map<string, GroupOffset>
-  /** Who has which partition in a generation of a group, and since where in the history. */
+  /** Owner of each partition per group generation, with the history index of the assignment. */
   readonly #owners: Map<string, { readonly client: string; readonly at: number }>
   readonly #figures: HistoryFigures
 
@@ -95,7 +95,7 @@ export class HistoryChecker {
     }
   }
 
-  /** Once, when all is added. */
+  /** Runs the final checks. Call it once, after all operations are added. */
   finish(): HistoryReport {
     for (const topic of this.#topics.values()) {
       topic.finish()
@@ -134,7 +134,7 @@ export class HistoryChecker {
     partition.read(client, group, offset, epoch, at)
     topic.read(operation.partition, offset, value, epoch, at)
     if (highWatermark === undefined || offset < highWatermark) return
-    const what = `${partition.name}: ${value} at ${offset}, and the high watermark is ${highWatermark}`
+    const what = `${partition.name}: ${value} at ${offset}, but the high watermark is ${highWatermark}`
     this.#findings.add('uncommitted-read', what, at)
   }
 

@@ -1,20 +1,20 @@
 /**
- * What clients of a cluster did and what they were told, one operation each, in the order in which it
- * happened. The order within a client always counts; between clients only for offsets of groups.
+ * One client action or response in a history, which lists them in chronological order. Order always matters within
+ * a client; between clients it matters only for group offsets.
  *
- * | kind | says |
+ * | kind | meaning |
  * | --- | --- |
- * | `send` | a producer is given a record; its value occurs once in the topic |
- * | `acknowledged` | the cluster has taken it; offset −1 where it did not say where |
- * | `failed` | it was not written, and never will be |
- * | `unknown` | it may have been written, or may be yet; the same as no word at all |
- * | `assigned` | a client reads these partitions from now on, and no others |
- * | `position` | it goes on there: after an assignment, a seek or a reset; −1 where it does not know |
- * | `read` | it is given a record |
- * | `end` | it has read all that there is; nobody writes any more, and everybody can be reached |
- * | `commit` | a client sends an offset of its group |
- * | `committed`, `commitFailed` | the answer to that; none where the outcome is unknown |
- * | `offsetAsked`, `offsetFetched` | a client asks for the group's offset, and is told; −1: there is none |
+ * | `send` | a producer sends a record, whose value is unique in the topic |
+ * | `acknowledged` | the cluster acknowledged the record; offset −1 if it returned none |
+ * | `failed` | the record was not written and never will be |
+ * | `unknown` | the record may have been or may still be written; same as no outcome |
+ * | `assigned` | the client reads exactly these partitions from now on |
+ * | `position` | the client continues at this offset after an assignment, seek or reset; −1 if unknown |
+ * | `read` | the client received a record |
+ * | `end` | the client reached the log end; writes have stopped and all nodes are reachable |
+ * | `commit` | the client sends an offset commit for its group |
+ * | `committed`, `commitFailed` | the commit's outcome; omitted if it is unknown |
+ * | `offsetAsked`, `offsetFetched` | an offset fetch request and its response; −1 if there is no offset |
  */
 export type Operation =
   | SendOperation
@@ -26,9 +26,9 @@ export type Operation =
   | GroupOperation
 
 interface ClientOperation {
-  /** One life of one client: who is started again has another name. */
+  /** Name of one client incarnation; a restarted client has a new name. */
   readonly client: string
-  /** By a clock that all clients share; for putting their histories together. */
+  /** Time on a clock shared by all clients, used to merge their histories. */
   readonly atMs?: number
 }
 
@@ -39,11 +39,11 @@ interface PartitionOperation extends ClientOperation {
 
 export interface SendOperation extends PartitionOperation {
   readonly kind: 'send'
-  /** −1: the producer finds one. */
+  /** −1 if the producer's partitioner chooses. */
   readonly partition: number
   readonly value: string
   readonly acks: -1 | 0 | 1
-  /** Of an idempotent producer: once in the log, and in the order of sending. */
+  /** Whether the producer is idempotent, so the record must be in the log once and in send order. */
   readonly isIdempotent?: boolean
 }
 
@@ -61,7 +61,7 @@ export interface SettledOperation extends PartitionOperation {
 export interface AssignedOperation extends ClientOperation {
   readonly kind: 'assigned'
   readonly group?: string
-  /** Of the group; two members that have the same partition in one are found by it. */
+  /** Group generation, used to detect two members that own the same partition. */
   readonly generation?: number
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
 }
@@ -75,16 +75,16 @@ export interface ReadOperation extends PartitionOperation {
   readonly kind: 'read'
   readonly offset: number
   readonly value: string
-  /** Of the leader that wrote its batch. */
+  /** Leader epoch of the record's batch. */
   readonly epoch?: number
-  /** As the answer that brought the record said. */
+  /** High watermark in the Fetch response that returned the record. */
   readonly highWatermark?: number
 }
 
 export interface GroupOperation extends PartitionOperation {
   readonly kind: 'commit' | 'committed' | 'commitFailed' | 'offsetAsked' | 'offsetFetched'
   readonly group: string
-  /** Missing when it is asked for. */
+  /** Absent for `offsetAsked`. */
   readonly offset?: number
 }
 
@@ -93,7 +93,7 @@ const written = { ...place, value: 'string' }
 const reached = { ...place, offset: 'number' }
 const ofGroup = { ...reached, group: 'string' }
 
-/** What each kind has to have, and of which type. */
+/** Required fields of each operation kind, with their types. */
 const fields: Readonly<Record<Operation['kind'], Readonly<Record<string, string>>>> = {
   send: { ...written, acks: 'number' },
   acknowledged: { ...written, offset: 'number' },
@@ -110,17 +110,17 @@ const fields: Readonly<Record<Operation['kind'], Readonly<Record<string, string>
   offsetFetched: ofGroup,
 }
 
-/** An operation as a line of a file, which it ends. */
+/** Formats an operation as one line of JSON, including the newline. */
 export function lineOf(operation: Operation): string {
   return `${JSON.stringify(operation)}\n`
 }
 
-/** The operation of a line. Throws `SyntaxError` for what is none. */
+/** Parses one line of a history file. Throws `SyntaxError` if it is not a valid operation. */
 export function operationOf(line: string): Operation {
   const found = JSON.parse(line) as Readonly<Record<string, unknown>> | null
   const kind = found?.['kind']
   if (typeof kind !== 'string' || !Object.hasOwn(fields, kind)) {
-    throw new SyntaxError(`an operation has a kind, one of ${Object.keys(fields).join(', ')}`)
+    throw new SyntaxError(`an operation needs a kind, one of ${Object.keys(fields).join(', ')}`)
   }
   for (const [name, type] of Object.entries(fields[kind as Operation['kind']])) {
     if (typeof found![name] !== type) throw new SyntaxError(`${kind} needs ${name}, a ${type}`)

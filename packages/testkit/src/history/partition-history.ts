@@ -1,41 +1,41 @@
 import type { Findings } from './findings.ts'
 import type { Write } from './write.ts'
 
-/** Why a partition may have offsets that no reader is given: none, control records, compaction. */
+/** Why a partition may have offsets that readers never receive: never, control records, or compaction. */
 export type GapRule = 'never' | 'control' | 'compaction'
 
-/** Offsets that a client has read one after the other, since it began somewhere. */
+/** A contiguous range of offsets that one client has read. */
 interface Span {
-  /** −1 until the first record tells. */
+  /** First offset; −1 until the first record is read. */
   from: number
   to: number
-  /** Place in the history where it began. */
+  /** History index at which the range began. */
   readonly at: number
 }
 
 /** A client that reads the partition. */
 interface Reader {
   span: Span
-  /** Of the last record; −1 where it was not told. */
+  /** Leader epoch of the last record read; −1 if unknown. */
   epoch: number
-  /** Place in the history of the last thing that it read. */
+  /** History index of the reader's last read. */
   at: number
   readonly group: string | undefined
 }
 
-/** Of a longer gap only the first offsets are held against other readers. */
+/** Only this many offsets of a gap are compared with other readers. */
 const GAP_OFFSETS_MAX = 10_000
 
-/** One partition, as all that read it have seen it. */
+/** The combined observations of all readers of one partition. */
 export class PartitionHistory {
   readonly name: string
-  /** What is at an offset: a write, or nothing, as seen at that place in the history. */
+  /** For each offset, the write found there, or the history index at which a reader found no record. */
   readonly found: Map<number, Write | number>
   readonly #gaps: GapRule
   readonly #findings: Findings
   readonly #readers: Map<string, Reader>
   readonly #spansByGroup: Map<string, Span[]>
-  /** Where the log ended when all was over. */
+  /** The log end offset at the end of the run. */
   #end: { readonly offset: number; readonly from: number; readonly at: number } | undefined
 
   constructor(name: string, gaps: GapRule, findings: Findings) {
@@ -48,7 +48,7 @@ export class PartitionHistory {
     this.#end = undefined
   }
 
-  /** The client goes on at `offset`, −1: wherever the next record is. */
+  /** Records that the client continues at `offset`; −1 means at the next record it reads. */
   position(client: string, group: string | undefined, offset: number, at: number): Reader {
     const span = { from: offset, to: offset, at }
     const reader = { span, epoch: -1, at, group }
@@ -65,7 +65,7 @@ export class PartitionHistory {
     return this.#readers.has(client)
   }
 
-  /** It is assigned to somebody else. */
+  /** Records that the partition is no longer assigned to the client. */
   leave(client: string): void {
     this.#readers.delete(client)
   }
@@ -76,7 +76,7 @@ export class PartitionHistory {
     reader.span.to = offset + 1
     if (epoch >= 0) {
       if (epoch < reader.epoch) {
-        const what = `${this.name}: epoch ${epoch} at ${offset}, behind epoch ${reader.epoch}`
+        const what = `${this.name}: epoch ${epoch} at ${offset}, after epoch ${reader.epoch}`
         this.#findings.add('epoch-back', what, reader.at, at)
       }
       reader.epoch = epoch
@@ -93,22 +93,22 @@ export class PartitionHistory {
     this.#end = { offset, from: reader?.span.from ?? -1, at }
   }
 
-  /** Place in the history where a reader had read all that there is. */
+  /** History index at which a reader reached the log end. */
   get endedAt(): number | undefined {
     return this.#end?.at
   }
 
-  /** Where the end was told that the offset is beyond; undefined where it is not. */
+  /** If `offset` is at or past the final log end, returns the history index of that `end` operation. */
   endBefore(offset: number): number | undefined {
     return this.#end !== undefined && offset >= this.#end.offset ? this.#end.at : undefined
   }
 
-  /** Where somebody was done who has read the partition from its first offset to its end. */
+  /** History index at which a reader finished reading the partition from offset 0 to its end. */
   get readThroughAt(): number | undefined {
     return this.#end?.from === 0 ? this.#end.at : undefined
   }
 
-  /** Looks for records that no member of a group was given although others went on behind them. */
+  /** Finds records that no member of a group received, although the group continued after them. */
   checkGroups(): void {
     for (const [group, spans] of this.#spansByGroup) {
       const known = spans
@@ -118,7 +118,7 @@ export class PartitionHistory {
       for (const span of known) {
         const skipped = this.#firstWrite(last!.to, span.from)
         if (skipped !== undefined) {
-          const what = `${this.name}: nobody in ${group} was given ${textAt(skipped.readOffset, skipped)}`
+          const what = `${this.name}: no member of ${group} received ${textAt(skipped.readOffset, skipped)}`
           this.#findings.add('skipped', what, last!.at, skipped.readAt, span.at)
         }
         if (span.to > last!.to) last = span
@@ -126,14 +126,14 @@ export class PartitionHistory {
     }
   }
 
-  /** The reader gets to `offset` from where it was: with what lies between it was given nothing. */
+  /** Moves the reader to `offset`. It received no records for the offsets in between. */
   #advance(reader: Reader, offset: number, at: number): void {
     const { span } = reader
     if (span.from < 0) span.from = span.to = offset
     if (offset < span.to) {
-      const what = `${this.name}: offset ${offset} where ${span.to} was next`
+      const what = `${this.name}: read offset ${offset}, but expected ${span.to}`
       this.#findings.add('read-back', what, reader.at, at)
-      // It begins anew: what lies before was read, and what comes is compared with that.
+      // Continue from the earlier offset; records that are read again are compared with the first reads.
       span.to = offset
     }
     if (offset === span.to || this.#gaps === 'compaction') return
@@ -149,7 +149,7 @@ export class PartitionHistory {
       const there = this.found.get(offset)
       if (there === undefined) this.found.set(offset, at)
       else if (typeof there !== 'number') {
-        const what = `${this.name}: ${textAt(offset, there)}, and then nothing`
+        const what = `${this.name}: ${textAt(offset, there)} was read, but later missing`
         this.#findings.add('vanished', what, there.readAt, at)
       }
     }

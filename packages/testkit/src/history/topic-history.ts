@@ -3,20 +3,20 @@ import type { AcknowledgedOperation, SendOperation, SettledOperation } from './o
 import { type GapRule, PartitionHistory, textAt } from './partition-history.ts'
 import { Write } from './write.ts'
 
-/** A value that was read at more than one place. */
+/** A value that was read at more than one position. */
 interface Copy {
   readonly write: Write
   readonly where: string
   readonly at: number
 }
 
-/** All that was written to one topic, and where it was read. */
+/** All writes to one topic and the positions at which they were read. */
 export class TopicHistory {
   readonly partitions: Map<number, PartitionHistory>
-  /** By value, in the order of sending. */
+  /** Writes by value, in send order. */
   readonly #writes: Map<string, Write>
   readonly #copies: Copy[]
-  /** Acknowledged writes at offsets that no reader came to, by partition and offset. */
+  /** Acknowledged writes at offsets that no reader reached, by partition and offset. */
   readonly #unread: Map<string, Write>
   readonly #name: string
   readonly #gaps: GapRule
@@ -46,7 +46,7 @@ export class TopicHistory {
     if (write.sentAt >= 0) {
       this.#findings.add('sent-twice', `${this.#name}: ${value}`, write.sentAt, at)
     }
-    // Whoever read it may have told so first; its place is that of its sending.
+    // The read may have been recorded before the send. Reinsert the write to keep the map in send order.
     if (known !== undefined) this.#writes.delete(value)
     this.#writes.set(value, write)
     write.client = client
@@ -85,7 +85,7 @@ export class TopicHistory {
     else if (typeof there === 'number') {
       this.#findings.add(
         'vanished',
-        `${name}: nothing, and then ${textAt(offset, write)}`,
+        `${name}: ${textAt(offset, write)} was read, but missing earlier`,
         there,
         at,
       )
@@ -95,7 +95,7 @@ export class TopicHistory {
     }
   }
 
-  /** Acknowledged records that somebody has read, and those that nobody has. */
+  /** Counts the records acknowledged with acks=all that were read and that were not. */
   countKept(): readonly [read: number, unread: number] {
     let [read, unread] = [0, 0]
     for (const write of this.#writes.values()) {
@@ -137,7 +137,7 @@ export class TopicHistory {
     if (write.outcome === 'failed') this.#findings.add('failed-write', what, settledAt, readAt)
     const endAt = partition.endBefore(readOffset)
     if (endAt !== undefined) {
-      this.#findings.add('vanished', `${what}, and the log ends before it`, readAt, endAt)
+      this.#findings.add('vanished', `${what}, but the log ends before that offset`, readAt, endAt)
     }
   }
 
@@ -146,11 +146,11 @@ export class TopicHistory {
     const partition = this.partition(index)
     const there = partition.found.get(offset)
     if (there === write) return
-    // It was there for somebody; that another one found something else is told by itself.
+    // Some reader found the write at its offset. A conflicting read is reported separately.
     if (write.readPartition === index && write.readOffset === offset) return
     const what = `${partition.name}: ${textAt(offset, write)}`
     if (readAt >= 0) {
-      // Without idempotence there may be a copy that nobody has come to yet.
+      // Without idempotence, the read may be of a duplicate while no reader has reached the acknowledged copy.
       const isMissed = offset >= 0 ? write.isIdempotent || there !== undefined : false
       const isElsewhere = index !== write.readPartition
       if (!isMissed && !isElsewhere) return
@@ -175,7 +175,7 @@ export class TopicHistory {
     if (ended !== undefined) this.#findings.add('unseen', what, sentAt, settledAt, ended.endedAt!)
   }
 
-  /** Where a reader was that should have had what was acknowledged there. */
+  /** Returns the history index of a read that should have returned the acknowledged record. */
   #missedAt(
     partition: PartitionHistory,
     offset: number,
@@ -187,7 +187,7 @@ export class TopicHistory {
     return this.#gaps === 'compaction' ? undefined : partition.readThroughAt
   }
 
-  /** Among what one client sent to one partition; what was not acknowledged may come later. */
+  /** Checks the order of one client's acknowledged writes to one partition. Unacknowledged writes may land later. */
   #checkOrder(write: Write, lasts: Map<string, Write>): void {
     if (placeOf(write) < 0) return
     const key = `${write.partition} ${write.client}`

@@ -1,20 +1,20 @@
-/** What is known of a value: who sent it, what became of it, where it was read. */
+/** Everything known about one value: its sender, its outcome and where it was read. */
 export class Write {
   readonly value: string
   client: string
-  /** Where it was sent to or acknowledged; −1 while nobody has said. */
+  /** Partition from the send or acknowledgement; −1 while unknown. */
   partition: number
-  /** By acks=all: what is acknowledged stays. */
+  /** Sent with acks=all, so an acknowledged write must not be lost. */
   isDurable: boolean
   isIdempotent: boolean
   outcome: 'unknown' | 'acknowledged' | 'failed'
-  /** As acknowledged; −1 where that was not said. */
+  /** Acknowledged offset; −1 if unknown. */
   offset: number
-  /** Places in the history, −1 for none: of its sending, of its outcome, of the first time it was read. */
+  /** History indexes of the send, the outcome and the first read; −1 for none. */
   sentAt: number
   settledAt: number
   readAt: number
-  /** Where it was read first; −1 for nowhere. */
+  /** Position of the first read; −1 if the value was never read. */
   readPartition: number
   readOffset: number
   readEpoch: number

@@ -23,8 +23,8 @@ interface Descriptor {
 }
 
 /**
- * A disk without a device, for one node: all that is written lies in a volume in memory at once, so that a
- * sync has nothing to do. What fails on a real disk fails here with the same codes, a full volume too.
+ * An in-memory disk for one node. Writes go straight to the volume, so a sync does nothing. Errors, including a
+ * full volume, have the same codes as on a real disk.
  */
 export class MemoryDisk implements Disk {
   readonly #volume: MemoryVolume
@@ -105,7 +105,7 @@ export class MemoryDisk implements Disk {
   async readFile(path: string, sizeBytesMax: number): Promise<Uint8Array> {
     const file = this.#volume.fileAt('read', path)
     if (file.sizeBytes > sizeBytesMax) {
-      const detail = `it has ${file.sizeBytes} bytes, at most ${sizeBytesMax} are read`
+      const detail = `the file has ${file.sizeBytes} bytes, more than the limit of ${sizeBytesMax}`
       throw new DiskError('DISK_TOO_LARGE', 'read', path, detail)
     }
     const bytes = new Uint8Array(file.sizeBytes)
@@ -184,7 +184,7 @@ export class MemoryDisk implements Disk {
     throw new DiskError('DISK_EXISTS', 'open', path, 'it exists already')
   }
 
-  /** Right behind what runs now, as nothing has to be waited for. */
+  /** Completes in a microtask, because there is no device to wait for. */
   #transfer(open: OpenFile, done: TransferDone, move: () => number): void {
     queueMicrotask(() => {
       let bytes = 0
@@ -200,7 +200,7 @@ export class MemoryDisk implements Disk {
     })
   }
 
-  /** Also of a file that is being closed, or was while somebody held it. */
+  /** Also works for a file that is closing, or that was closed while held. */
   #read(file: FileDescriptor, into: Uint8Array, position: number): number {
     return this.#descriptorOf(file).file.read(position, into)
   }
@@ -214,7 +214,7 @@ export class MemoryDisk implements Disk {
       if (count < piece.length) break
     }
     if (done === 0 && pieces.some(({ length }) => length > 0)) {
-      const detail = `no more than ${this.#volume.use.bytesMax} bytes are kept in memory`
+      const detail = `the in-memory volume is limited to ${this.#volume.use.bytesMax} bytes`
       throw new DiskError('DISK_FULL', 'write', open.path, detail)
     }
     file.modifiedMs = this.#volume.nowMs()

@@ -1,22 +1,22 @@
-/** Small files take little; large ones grow without being copied. */
+/** Files are stored in chunks, so large ones grow without copying. The first chunk starts small. */
 const CHUNK_BYTES = 65_536
 const FIRST_BYTES = 1024
 
-/** What all files of a volume take together. */
+/** Memory use and limit, shared by all files of a volume. */
 export interface MemoryUse {
   bytes: number
   readonly bytesMax: number
 }
 
-/** A file in memory. Where nothing was written it holds zeros that take no room. */
+/** An in-memory sparse file: unwritten ranges read as zeros and take no memory. */
 export class MemoryFile {
   readonly inode: number
   modifiedMs: number
-  /** Descriptors that are open on it. */
+  /** Number of open descriptors. */
   openCount: number
   isUnlinked: boolean
   readonly #use: MemoryUse
-  /** By position; undefined where all is zero. The first may be short. */
+  /** Chunks by position; undefined for an all-zero chunk. The first may be short. */
   #chunks: (Uint8Array | undefined)[]
   #sizeBytes: number
 
@@ -48,7 +48,7 @@ export class MemoryFile {
     return count
   }
 
-  /** How much was taken: less than all where the volume is full. */
+  /** Returns the number of bytes written, which is short if the volume is full. */
   write(position: number, bytes: Uint8Array): number {
     let done = 0
     while (done < bytes.length) {
@@ -73,12 +73,12 @@ export class MemoryFile {
     this.#sizeBytes = sizeBytes
   }
 
-  /** Gives its memory back; nobody may read it any more. */
+  /** Frees the file's memory. The file must not be read afterwards. */
   drop(): void {
     this.truncate(0)
   }
 
-  /** With room up to `end`; undefined where the volume has none. */
+  /** Returns the chunk, grown to at least `end` bytes; undefined if the volume is full. */
   #chunkFor(index: number, end: number): Uint8Array | undefined {
     const known = this.#chunks[index]
     if (known !== undefined && known.length >= end) return known

@@ -14,7 +14,7 @@ export class MemoryDirectory {
   }
 }
 
-/** A path taken apart: the directory that holds the name, the name, and what it stands for. */
+/** A resolved path: the parent directory, the last name, and the file or directory with that name, if any. */
 interface Place {
   readonly directory: MemoryDirectory
   readonly name: string
@@ -22,12 +22,12 @@ interface Place {
 }
 
 /**
- * Files that live as long as this object, `bytesMax` of them at most. Its root is there; nothing else is. Nodes
- * reach it through a `MemoryDisk` each, one after another.
+ * An in-memory file system of at most `bytesMax` bytes, initially an empty root directory. Successive nodes can use
+ * it, each through its own `MemoryDisk`.
  */
 export class MemoryVolume {
   readonly use: MemoryUse
-  /** Directories that a node has taken. */
+  /** Directories locked by a node. */
   readonly locks: Set<string>
   readonly #wallMs: () => number
   readonly #root: MemoryDirectory
@@ -129,7 +129,7 @@ export class MemoryVolume {
     }
   }
 
-  /** One descriptor less; a file without a name goes with its last. */
+  /** Releases one descriptor. An unlinked file is freed when its last descriptor closes. */
   closed(file: MemoryFile): void {
     file.openCount--
     if (file.isUnlinked && file.openCount === 0) file.drop()
@@ -158,7 +158,7 @@ export function partsOf(path: string): string[] {
 }
 
 function notFound(operation: string, path: string): DiskError {
-  return new DiskError('DISK_NOT_FOUND', operation, path, 'there is no such file or directory')
+  return new DiskError('DISK_NOT_FOUND', operation, path, 'no such file or directory')
 }
 
 function isDirectory(operation: string, path: string): DiskError {

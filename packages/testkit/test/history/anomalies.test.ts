@@ -23,10 +23,10 @@ import {
 } from './steps.ts'
 
 interface Story {
-  /** What is wrong, and nothing else. */
+  /** Exactly the anomalies that must be found. */
   readonly name: AnomalyName | readonly AnomalyName[]
   readonly history: readonly Operation[]
-  /** Places of the operations that prove the first of them. */
+  /** History indexes of the operations that prove the first anomaly. */
   readonly proof: readonly number[]
   readonly rules?: HistoryRules
 }
@@ -36,17 +36,17 @@ const first = written('a', 0)
 const two = [...first, ...written('b', 1)]
 
 const stories: Readonly<Record<string, Story>> = {
-  'another record is where an acknowledged one was': {
+  'another record replaced an acknowledged one': {
     name: 'lost-write',
     history: [...first, send('b', 'other'), read('b', 0)],
     proof: [0, 1, 3],
   },
-  'a reader passes over an acknowledged record': {
+  'a reader skips an acknowledged record': {
     name: ['lost-write', 'gap'],
     history: [...two, ...written('c', 2), position(0), read('a', 0), read('c', 2)],
     proof: [2, 3, 8],
   },
-  'a reader passes over it where transactions leave gaps': {
+  'a reader skips an acknowledged record in a topic with transactions': {
     name: 'lost-write',
     history: [...two, ...written('c', 2), position(0), read('a', 0), read('c', 2)],
     proof: [2, 3, 8],
@@ -57,22 +57,22 @@ const stories: Readonly<Record<string, Story>> = {
     history: [...two, position(0), read('a', 0), end(1)],
     proof: [2, 3, 6],
   },
-  'a record that was acknowledged without its offset is nowhere': {
+  'a record that was acknowledged without its offset is missing': {
     name: 'lost-write',
     history: [...first, send('b'), acknowledged('b', -1), position(0), read('a', 0), end(1)],
     proof: [2, 3, 6],
   },
-  'two records are acknowledged at one offset, which nobody reads': {
+  'two records are acknowledged at the same unread offset': {
     name: 'two-values',
     history: [...first, ...written('b', 0, 'other')],
     proof: [1, 3],
   },
-  'the log begins behind an acknowledged record': {
+  'the log begins after an acknowledged record': {
     name: 'unseen',
     history: [...two, position(1), read('b', 1), end(2)],
     proof: [0, 1, 6],
   },
-  'a record is behind the place that its answer said': {
+  'a record is after its acknowledged offset': {
     name: 'misplaced-write',
     history: [send('a'), acknowledged('a', 0), read('a', 1)],
     proof: [0, 1, 2],
@@ -87,12 +87,12 @@ const stories: Readonly<Record<string, Story>> = {
     history: [...first, read('a', 0), read('a', 1)],
     proof: [0, 2, 3],
   },
-  'an idempotent producer has written twice what it does not know of': {
+  'an idempotent producer has duplicated a record of unknown outcome': {
     name: 'duplicate',
     history: [send('a'), settled('unknown', 'a'), read('a', 0), read('a', 1)],
     proof: [0, 2, 3],
   },
-  'records of a producer have changed places': {
+  'records of a producer are reordered': {
     name: 'reordered',
     history: [send('a'), send('b'), acknowledged('b', 0), acknowledged('a', 1)],
     proof: [0, 1, 2, 3],
@@ -102,12 +102,12 @@ const stories: Readonly<Record<string, Story>> = {
     history: [send('a', 'one', 1), send('b', 'two', 1), read('a', 0), read('b', 0, 'other')],
     proof: [2, 3],
   },
-  'two readers are given a record of two leaders': {
+  'two readers see different leader epochs for a record': {
     name: 'two-epochs',
     history: [...first, read('a', 0, 'one', 3), read('a', 0, 'other', 4)],
     proof: [2, 3],
   },
-  'a deposed leader has written behind the next one': {
+  'a deposed leader has written after its successor': {
     name: 'epoch-back',
     history: [...two, read('a', 0, 'one', 3), read('b', 1, 'one', 2)],
     proof: [4, 5],
@@ -121,7 +121,7 @@ const stories: Readonly<Record<string, Story>> = {
     ],
     proof: [4, 8],
   },
-  'a record is there for a later reader alone': {
+  'a record is visible only to a later reader': {
     name: 'vanished',
     history: [
       ...['a', 'b', 'c'].map((value) => send(value, value, 1)),
@@ -130,17 +130,17 @@ const stories: Readonly<Record<string, Story>> = {
     proof: [5, 6],
     rules: transactional,
   },
-  'a record that was read is behind the end': {
+  'a record that was read is past the log end': {
     name: 'vanished',
     history: [send('a', 'producer', 1), read('a', 0), end(0, 'other')],
     proof: [1, 2],
   },
-  'a value comes from nowhere': {
+  'a value that was never sent is read': {
     name: 'unwritten',
     history: [...first, read('a', 0), read('ghost', 1)],
     proof: [3],
   },
-  'a refused record is read': {
+  'a rejected record is read': {
     name: 'failed-write',
     history: [send('a'), settled('failed', 'a'), read('a', 0)],
     proof: [1, 2],
@@ -160,7 +160,7 @@ const stories: Readonly<Record<string, Story>> = {
     history: [...first, read('a', 0), end(3)],
     proof: [2, 3],
   },
-  'a reader is thrown back': {
+  'a reader goes back without seeking': {
     name: 'read-back',
     history: [...two, read('a', 0), read('b', 1), read('a', 0)],
     proof: [5, 6],
@@ -170,7 +170,7 @@ const stories: Readonly<Record<string, Story>> = {
     history: [assigned('one', 5), assigned('other', 5)],
     proof: [0, 1],
   },
-  'the next member of a group begins behind a record that nobody was given': {
+  'the next member of a group starts after a record that no member received': {
     name: 'skipped',
     history: [
       ...[...two, ...written('c', 2)],
@@ -190,12 +190,12 @@ const stories: Readonly<Record<string, Story>> = {
     history: [...commits(5), ...fetches(-1)],
     proof: [1, 3],
   },
-  'a coordinator that was replaced answers once more': {
+  'a coordinator that was replaced returns a stale offset': {
     name: 'stale-commit',
     history: [...commits(5), ...commits(7), ...fetches(5), ...fetches(7)],
     proof: [3, 5],
   },
-  'an offset comes from nowhere': {
+  'an offset that was never committed is fetched': {
     name: 'unwritten-commit',
     history: [...commits(5), ...fetches(6)],
     proof: [1, 3],
@@ -207,27 +207,30 @@ const stories: Readonly<Record<string, Story>> = {
   },
 }
 
-test.for(Object.entries(stories))('it is found that %s', ([, { history, name, proof, rules }]) => {
-  const report = checkHistory(history, rules)
-  expect([...report.counts.keys()].sort()).toEqual([name].flat().sort())
-  const proven = report.anomalies.find((anomaly) => anomaly.name === [name].flat()[0])
-  expect(proven?.operations, proven?.what).toEqual(proof)
-})
+test.for(Object.entries(stories))(
+  'the checker detects that %s',
+  ([, { history, name, proof, rules }]) => {
+    const report = checkHistory(history, rules)
+    expect([...report.counts.keys()].sort()).toEqual([name].flat().sort())
+    const proven = report.anomalies.find((anomaly) => anomaly.name === [name].flat()[0])
+    expect(proven?.operations, proven?.what).toEqual(proof)
+  },
+)
 
-test('each anomaly has a story', () => {
+test('each anomaly has a test case', () => {
   const told = new Set(Object.values(stories).flatMap(({ name }) => name))
   expect([...told].sort()).toEqual(Object.keys(anomalies).sort())
 })
 
 const allowed: Readonly<Record<string, readonly [history: readonly Operation[], HistoryRules?]>> = {
-  'only the second reader of a record is told its epoch': [
+  'only the second reader of a record reports its epoch': [
     [...first, read('a', 0), read('a', 0, 'other', 3)],
   ],
   'a record that only the leader had is lost with it': [
     [send('a', 'one', 1), acknowledged('a', 0, 'one'), ...written('b', 0), read('b', 0), end(1)],
   ],
-  'a record of unknown outcome is there': [[send('a'), settled('unknown', 'a'), read('a', 0)]],
-  'a record of unknown outcome is nowhere': [
+  'a record of unknown outcome is in the log': [[send('a'), settled('unknown', 'a'), read('a', 0)]],
+  'a record of unknown outcome is missing': [
     [send('a'), settled('unknown', 'a'), position(0), end(0)],
   ],
   'a producer without idempotence writes a record twice': [
@@ -239,11 +242,9 @@ const allowed: Readonly<Record<string, readonly [history: readonly Operation[], 
   'two producers write in any order': [
     [send('a', 'one'), ...written('b', 0, 'other'), acknowledged('a', 1, 'one')],
   ],
-  'a reader tells of a record before its producer does': [[read('a', 0), ...first]],
-  'a reader goes back where it is sent': [
-    [...two, read('a', 0), read('b', 1), position(0), read('a', 0)],
-  ],
-  'a reader begins somewhere': [[...two, read('b', 1)]],
+  'a read is recorded before its send': [[read('a', 0), ...first]],
+  'a reader seeks back': [[...two, read('a', 0), read('b', 1), position(0), read('a', 0)]],
+  'a reader starts in the middle of the log': [[...two, read('b', 1)]],
   'offsets between transactions have no records': [
     [...first, ...written('b', 3), read('a', 0), read('b', 3), end(5)],
     transactional,
@@ -258,7 +259,7 @@ const allowed: Readonly<Record<string, readonly [history: readonly Operation[], 
       ...[assigned('other', 2), position(1, 'other'), read('b', 1, 'other')],
     ],
   ],
-  'a commit without an answer takes effect late': [
+  'a commit without a response takes effect late': [
     [...commits(5), group('commit', 6), ...commits(7), ...fetches(7), ...fetches(6)],
   ],
   'an offset is fetched while another one is committed': [
@@ -267,16 +268,16 @@ const allowed: Readonly<Record<string, readonly [history: readonly Operation[], 
       ...[group('committed', 7), group('offsetFetched', 5, 'other')],
     ],
   ],
-  'a refused commit leaves the last one': [
+  'a rejected commit leaves the last one': [
     [...commits(5), group('commit', 7), group('commitFailed', 7), ...fetches(5)],
   ],
 }
 
-test.for(Object.entries(allowed))('nothing is wrong when %s', ([, [history, rules]]) => {
+test.for(Object.entries(allowed))('there is no anomaly when %s', ([, [history, rules]]) => {
   expect(checkHistory(history, rules).anomalies).toEqual([])
 })
 
-test('of an anomaly that is everywhere a few are told and all are counted', () => {
+test('a frequent anomaly is counted in full but reported only a few times', () => {
   const ghosts = Array.from({ length: 1000 }, (_, offset) => read(`ghost ${offset}`, offset))
   const { anomalies: told, counts, figures } = checkHistory(ghosts)
   expect(told).toHaveLength(20)

@@ -21,24 +21,24 @@ type Edit = (
 
 const isAudit = ({ client }: Operation): boolean => client === 'auditor'
 
-/** What takes the place of an operation so that the history lies; undefined where it would not. */
+/** Replacements for an operation that make the history invalid; undefined if the edit does not apply. */
 const edits: Readonly<Record<string, Edit>> = {
   'a record is not given to the last reader': (operation) =>
     operation.kind === 'read' && isAudit(operation) ? [] : undefined,
   'a reader is given something else': (operation) =>
     operation.kind === 'read' ? [{ ...operation, value: 'ghost' }] : undefined,
-  'a record is read one place later': (operation) =>
+  'a record is read one offset later': (operation) =>
     operation.kind === 'read' ? [{ ...operation, offset: operation.offset + 1 }] : undefined,
   'a record was never sent': (operation, all) =>
     operation.kind === 'send' && isRead(operation.value, all) ? [] : undefined,
-  'a record that was read is refused': (operation, all) =>
+  'a record that was read is rejected': (operation, all) =>
     (operation.kind === 'acknowledged' || operation.kind === 'unknown') &&
     isRead(operation.value, all)
       ? [{ ...operation, kind: 'failed' }]
       : undefined,
-  'a refused record is acknowledged': (operation) =>
+  'a rejected record is acknowledged': (operation) =>
     operation.kind === 'failed' ? [{ ...operation, kind: 'acknowledged', offset: 0 }] : undefined,
-  'an answer names the next place': (operation) =>
+  'an acknowledgement has the next offset': (operation) =>
     operation.kind === 'acknowledged'
       ? [{ ...operation, offset: operation.offset + 1 }]
       : undefined,
@@ -58,7 +58,7 @@ function isRead(value: string, all: readonly Operation[]): boolean {
   return all.some((operation) => operation.kind === 'read' && operation.value === value)
 }
 
-test('the history of a cluster that forgets nothing is clean', () => {
+test('the history of a correct cluster has no anomalies', () => {
   fc.assert(
     fc.property(history, (operations) => {
       expect(checkHistory(operations).anomalies).toEqual([])
@@ -66,7 +66,7 @@ test('the history of a cluster that forgets nothing is clean', () => {
   )
 })
 
-test.for(Object.entries(edits))('a history is not clean once %s', ([, edit]) => {
+test.for(Object.entries(edits))('a history has an anomaly once %s', ([, edit]) => {
   let edited = 0
   fc.assert(
     fc.property(history, fc.nat(), (operations, chosen) => {
@@ -84,7 +84,7 @@ test.for(Object.entries(edits))('a history is not clean once %s', ([, edit]) => 
   expect(edited).toBeGreaterThan(20)
 })
 
-test('an operation comes out of its line as it went in', () => {
+test('an operation round-trips through its line format', () => {
   fc.assert(
     fc.property(history, (operations) => {
       const lines = operations.map(lineOf).join('').split('\n').slice(0, -1)
@@ -96,9 +96,9 @@ test('an operation comes out of its line as it went in', () => {
 
 test.for([
   ['{"kind":"read","client":"a"', /JSON/],
-  ['null', /has a kind/],
-  ['{"kind":"toString"}', /has a kind, one of send,/],
+  ['null', /needs a kind/],
+  ['{"kind":"toString"}', /needs a kind, one of send,/],
   ['{"kind":"read","client":"a","topic":"t","partition":"0"}', /read needs partition, a number/],
-] as const)('a line that is no operation is refused: %s', ([line, reason]) => {
+] as const)('a line that is not an operation is rejected: %s', ([line, reason]) => {
   expect(() => operationOf(line)).toThrow(reason)
 })

@@ -6,19 +6,16 @@ export const PARTITIONS = 2
 export interface Step {
   readonly what: 'write' | 'lose' | 'refuse' | 'read' | 'rebalance' | 'commit' | 'ask'
   readonly partition: number
-  /** Which of two clients, and whether what is uncertain happens. */
+  /** `isOne` selects one of two clients; `isDone` decides whether an uncertain operation takes effect. */
   readonly isOne: boolean
   readonly isDone: boolean
 }
 
-/**
- * A cluster that does one thing after the other and forgets nothing, as its clients see it. In the end
- * somebody reads everything.
- */
+/** A sequential, lossless cluster as its clients see it. At the end, one client reads everything. */
 export class Model {
   readonly history: Operation[]
   readonly #logs: readonly string[][]
-  /** Of the group: where its member is, and what is committed. */
+  /** The group's current positions and committed offsets. */
   readonly #positions: number[]
   readonly #committed: number[]
   #member: number
@@ -72,7 +69,7 @@ export class Model {
     return this.#say({ kind: 'offsetFetched', ...ofGroup, offset: committed })
   }
 
-  /** The next member goes on at what is committed. */
+  /** The next member resumes at the committed offsets. */
   #rebalance(): void {
     const client = `member ${++this.#member}`
     const partitions = this.#logs.map((_, partition) => ({ topic: TOPIC, partition }))

@@ -1,6 +1,6 @@
 import type { Operation } from '@samsa/testkit/history'
 
-/** Short words for histories that tests write by hand: one partition, one group. */
+/** Helpers for hand-written histories with one partition and one group. */
 
 export const TOPIC = 'story'
 export const GROUP = 'readers'
@@ -10,7 +10,7 @@ export function send(value: string, client = 'producer', acks: -1 | 0 | 1 = -1):
   return { kind: 'send', client, ...place, value, acks, isIdempotent: acks === -1 }
 }
 
-/** Of a producer that may write a record twice. */
+/** A send by a non-idempotent producer, which may write a record twice. */
 export function sendPlainly(value: string, client = 'producer'): Operation {
   return { kind: 'send', client, ...place, value, acks: -1 }
 }
@@ -47,7 +47,7 @@ export function group(kind: GroupKind, offset: number, client = 'reader'): Opera
   return { kind, client, group: GROUP, ...place, offset }
 }
 
-/** Sent, and taken where it was to go. */
+/** A send and its acknowledgement at `offset`. */
 export function written(value: string, offset: number, client = 'producer'): readonly Operation[] {
   return [send(value, client), acknowledged(value, offset, client)]
 }

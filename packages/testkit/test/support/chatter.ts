@@ -4,8 +4,8 @@ import { syncFile, writeAt } from '../../src/conformance/disk-calls.ts'
 import type { Simulation } from '../../src/index.ts'
 
 /**
- * A small program that uses every door on three hosts: each node logs what the others send it to a
- * file of its own, with timers, random sizes and tasks in between.
+ * A small program that uses every door on three hosts. Each node logs what it receives to a file, with timers,
+ * random sizes and compute tasks in between.
  */
 export async function chatter(simulation: Simulation, rounds: number): Promise<void> {
   const names = ['one', 'two', 'three']
@@ -52,7 +52,7 @@ async function startLog(doors: Doors): Promise<Log> {
   }
 }
 
-/** Sends to the others in turn and waits until every byte has come back. */
+/** Sends data to random hosts and waits until every byte is echoed. */
 async function talk(
   doors: Doors,
   names: readonly string[],

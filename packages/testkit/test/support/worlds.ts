@@ -8,7 +8,7 @@ import type { DoorWorld } from '../../src/conformance/conformance.ts'
 import { Simulation } from '../../src/doors/simulation.ts'
 import { MemoryDisk, MemoryVolume } from '../../src/memory/index.ts'
 
-/** This machine: loopback, a temporary directory. */
+/** A world on the real machine, with loopback and a temporary directory. */
 export async function realWorld(options: NodeDoorsOptions = {}): Promise<DoorWorld> {
   const root = await mkdtemp(join(tmpdir(), 'samsa-doors-'))
   const doors = createNodeDoors(options)
@@ -46,7 +46,7 @@ export async function simulatedWorld(seed: number): Promise<DoorWorld> {
   }
 }
 
-/** This machine with its files in memory. */
+/** A world on the real machine with an in-memory disk. */
 export async function worldInMemory(): Promise<DoorWorld> {
   const doors = createNodeDoors()
   const volume = new MemoryVolume({ bytesMax: 2 ** 26, wallMs: () => doors.clock.wallMs() })
