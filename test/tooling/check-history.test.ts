@@ -50,7 +50,7 @@ test('an anomaly is reported with the operations that prove it, numbered in time
     linesOf([{ ...reader[0]!, value: 'b' } as Operation]),
   )
   expect(status).toBe(1)
-  expect(text).toContain('1 times unwritten: a value was read that nobody has sent\n')
+  expect(text).toContain('1 times unwritten: a value was read that no producer sent\n')
   expect(text).toContain('  story-0: b at 0\n    2: {"kind":"read","client":"reader","atMs":3,')
   expect(text).toMatch(/3 operations, 0 kept records read, 1 not read, 2 anomalies\n$/)
 })

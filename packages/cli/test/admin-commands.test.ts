@@ -162,7 +162,7 @@ test('a group is shown with its lag, and its offsets can be reset and deleted on
   expect(stdout).toMatch(new RegExp(`^read +0 +2 +5 +3 +${members[0]?.memberId}$`, 'm'))
   expect(stdout).toMatch(/^read +1 +- +0 +- /m)
   expect((await samsa('group reset readers --to-latest --execute')).stderr).toBe(
-    'samsa group reset: Offset reset for group readers: The group has members (NON_EMPTY_GROUP). ' +
+    'samsa group reset: Offset reset for group readers: The group still has members (NON_EMPTY_GROUP). ' +
       "Stop the group's members first; samsa group describe GROUP shows them.\n",
   )
 
