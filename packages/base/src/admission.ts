@@ -11,7 +11,7 @@ export const NO_RESPONSE: unique symbol = Symbol('no response')
  */
 export const CLOSE_CONNECTION: unique symbol = Symbol('close connection')
 
-export type Answer<Response> = Response | typeof NO_RESPONSE | typeof CLOSE_CONNECTION
+export type RequestOutcome<Response> = Response | typeof NO_RESPONSE | typeof CLOSE_CONNECTION
 
 /**
  * Result of admitting a request. The two parts settle independently: `effect` lets the connection start its next
@@ -37,6 +37,8 @@ export interface Admission<Response> {
  * Builds the admission of a request with no pending effect (it is parked, or changes nothing). The response may be
  * ready now or later.
  */
-export function answer<Response>(response: Response | Completion<Response>): Admission<Response> {
+export function respondWith<Response>(
+  response: Response | Completion<Response>,
+): Admission<Response> {
   return { effect: undefined, response }
 }

@@ -28,8 +28,8 @@ export class LogLinearHistogram implements Histogram {
   #max: number
   #pastMax: number
   /** The total count at the last rotation, and at the one before it. */
-  #turnedCount: number
-  #forgottenCount: number
+  #countAtRotation: number
+  #expiredCount: number
 
   constructor() {
     this.#counts = new Float64Array(BUCKETS)
@@ -42,8 +42,8 @@ export class LogLinearHistogram implements Histogram {
     this.#sum = 0
     this.#max = 0
     this.#pastMax = 0
-    this.#turnedCount = 0
-    this.#forgottenCount = 0
+    this.#countAtRotation = 0
+    this.#expiredCount = 0
   }
 
   get count(): number {
@@ -68,15 +68,15 @@ export class LogLinearHistogram implements Histogram {
   }
 
   /** The number of values in the current and previous windows, which quantiles are computed from. */
-  get lateCount(): number {
-    return this.#count - this.#forgottenCount
+  get recentCount(): number {
+    return this.#count - this.#expiredCount
   }
 
   /** Returns quantile `q`, counting `zeros` additional values of 0 that were not recorded. */
   quantile(q: number, zeros: number = 0): number {
     const counts = this.#counts
     const past = this.#past
-    const count = this.lateCount + zeros
+    const count = this.recentCount + zeros
     const rank = Math.max(1, Math.ceil(q * count))
     if (rank <= zeros || count === 0) return 0
     let seen = zeros
@@ -87,14 +87,14 @@ export class LogLinearHistogram implements Histogram {
     return this.max
   }
 
-  turn(): void {
+  rotate(): void {
     const fresh = this.#past ?? new Float64Array(BUCKETS)
     this.#past = this.#counts
     this.#pastMax = this.#max
     this.#counts = fresh.fill(0)
     this.#max = 0
-    this.#forgottenCount = this.#turnedCount
-    this.#turnedCount = this.#count
+    this.#expiredCount = this.#countAtRotation
+    this.#countAtRotation = this.#count
   }
 
   #bucketOf(value: number): number {

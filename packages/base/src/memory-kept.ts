@@ -1,5 +1,5 @@
 /** Runs `callback` once after `delayMs`. Injected because the memory pool has no clock. */
-export type Later = (delayMs: number, callback: () => void) => void
+export type ScheduleAfter = (delayMs: number, callback: () => void) => void
 
 /** Unused blocks of one size, and their lowest count since the last sweep. */
 interface Idle {
@@ -12,24 +12,24 @@ interface Idle {
  * faulting in fresh pages blocks the node much longer than filling them. Blocks not used between two sweeps are
  * freed, so that a burst does not hold memory forever.
  */
-export class KeptBlocks {
+export class BlockCache {
   readonly #bytesMax: number
   readonly #idleMsMax: number
-  readonly #later: Later | undefined
-  readonly #look: () => void
+  readonly #later: ScheduleAfter | undefined
+  readonly #onSweep: () => void
   readonly #idle: Map<number, Idle>
   #bytes: number
-  #isTimed: boolean
+  #isSweepScheduled: boolean
 
   /** Without `later`, cached blocks are never freed. */
-  constructor(bytesMax: number, idleMsMax: number, later: Later | undefined) {
+  constructor(bytesMax: number, idleMsMax: number, later: ScheduleAfter | undefined) {
     this.#bytesMax = bytesMax
     this.#idleMsMax = idleMsMax
     this.#later = later
-    this.#look = () => this.#giveUpIdle()
+    this.#onSweep = () => this.#freeIdleBlocks()
     this.#idle = new Map()
     this.#bytes = 0
-    this.#isTimed = false
+    this.#isSweepScheduled = false
   }
 
   get bytes(): number {
@@ -53,17 +53,17 @@ export class KeptBlocks {
     const idle = this.#idle.get(block.length)
     if (idle === undefined) this.#idle.set(block.length, { blocks: [block], fewest: 0 })
     else idle.blocks.push(block)
-    if (!this.#isTimed) this.#time()
+    if (!this.#isSweepScheduled) this.#scheduleSweep()
   }
 
-  #time(): void {
+  #scheduleSweep(): void {
     if (this.#later === undefined) return
-    this.#isTimed = true
-    this.#later(this.#idleMsMax, this.#look)
+    this.#isSweepScheduled = true
+    this.#later(this.#idleMsMax, this.#onSweep)
   }
 
-  #giveUpIdle(): void {
-    this.#isTimed = false
+  #freeIdleBlocks(): void {
+    this.#isSweepScheduled = false
     for (const [sizeBytes, idle] of this.#idle) {
       // Blocks are reused last in, first out, so the first `fewest` have been unused since the last sweep.
       idle.blocks.splice(0, idle.fewest)
@@ -71,6 +71,6 @@ export class KeptBlocks {
       idle.fewest = idle.blocks.length
       if (idle.fewest === 0) this.#idle.delete(sizeBytes)
     }
-    if (this.#bytes > 0) this.#time()
+    if (this.#bytes > 0) this.#scheduleSweep()
   }
 }

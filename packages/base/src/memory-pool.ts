@@ -1,6 +1,6 @@
 import { assert } from './errors.ts'
 import type { Lease, MemoryPool } from './memory.ts'
-import { KeptBlocks, type Later } from './memory-kept.ts'
+import { BlockCache, type ScheduleAfter } from './memory-kept.ts'
 import { rawBytes, type Slab, SlabClass } from './memory-slab.ts'
 
 export interface MemoryPoolOptions {
@@ -12,7 +12,7 @@ export interface MemoryPoolOptions {
    * A timer function. If set, cached blocks are freed after ten idle seconds, and blocks above 4 MiB are cached too
    * (up to 256 MiB).
    */
-  readonly later?: Later
+  readonly later?: ScheduleAfter
 }
 
 /** A `MemoryPool` that also reports how much memory it holds. */
@@ -45,8 +45,8 @@ export function createMemoryPool(options: MemoryPoolOptions = {}): PooledMemory 
 class Pool implements PooledMemory {
   readonly #isPoisoning: boolean
   readonly #small: readonly SlabClass[]
-  readonly #large: KeptBlocks
-  readonly #huge: KeptBlocks | undefined
+  readonly #large: BlockCache
+  readonly #huge: BlockCache | undefined
   #largeLeasedBytes: number
   #leasedBytes: number
 
@@ -58,9 +58,9 @@ class Pool implements PooledMemory {
     }
     this.#small = small
     const { retainedBytesMax = RETAINED_BYTES_MAX, later } = options
-    this.#large = new KeptBlocks(retainedBytesMax, IDLE_MS_MAX, later)
+    this.#large = new BlockCache(retainedBytesMax, IDLE_MS_MAX, later)
     this.#huge =
-      later === undefined ? undefined : new KeptBlocks(HUGE_BYTES_MAX, IDLE_MS_MAX, later)
+      later === undefined ? undefined : new BlockCache(HUGE_BYTES_MAX, IDLE_MS_MAX, later)
     this.#largeLeasedBytes = 0
     this.#leasedBytes = 0
   }
@@ -88,10 +88,10 @@ class Pool implements PooledMemory {
 
   /** Returns a lease's memory to the pool after its last owner has released it. */
   onReleased(lease: PooledLease): void {
-    const { bytes, block, slab, place } = lease
+    const { bytes, block, slab, slot } = lease
     if (this.#isPoisoning) bytes.fill(RELEASED_BYTE)
     this.#leasedBytes -= bytes.length
-    if (slab !== undefined) slab.owner.putBack(slab, place)
+    if (slab !== undefined) slab.owner.putBack(slab, slot)
     else if (block !== undefined) this.#keep(block)
   }
 
@@ -99,8 +99,8 @@ class Pool implements PooledMemory {
     const slabs = this.#small[smallClass(sizeBytes)]
     assert(slabs !== undefined, `no slab class for ${sizeBytes} bytes`)
     const slab = slabs.withRoom()
-    const place = slab.take()
-    return new PooledLease(this, slab.bytesAt(place, sizeBytes), undefined, slab, place)
+    const slot = slab.take()
+    return new PooledLease(this, slab.bytesAt(slot, sizeBytes), undefined, slab, slot)
   }
 
   #leaseLarge(sizeBytes: number): Lease {
@@ -128,7 +128,7 @@ class PooledLease implements Lease {
   /** The source of the lease's memory: a large block, a slot in a slab, or neither. */
   readonly block: Uint8Array | undefined
   readonly slab: Slab | undefined
-  readonly place: number
+  readonly slot: number
   readonly #pool: Pool
   #owners: number
 
@@ -137,12 +137,12 @@ class PooledLease implements Lease {
     bytes: Uint8Array,
     block: Uint8Array | undefined,
     slab: Slab | undefined,
-    place: number,
+    slot: number,
   ) {
     this.bytes = bytes
     this.block = block
     this.slab = slab
-    this.place = place
+    this.slot = slot
     this.#pool = pool
     this.#owners = 1
   }

@@ -13,19 +13,19 @@ export function rawBytes(sizeBytes: number): Uint8Array {
 /** One MiB of memory, divided into slots of equal size. */
 export class Slab {
   readonly owner: SlabClass
-  readonly placeCount: number
+  readonly slotCount: number
   readonly #buffer: ArrayBufferLike
-  readonly #placeBytes: number
+  readonly #slotBytes: number
   readonly #free: number[]
 
-  constructor(owner: SlabClass, placeBytes: number) {
+  constructor(owner: SlabClass, slotBytes: number) {
     this.owner = owner
-    this.placeCount = SLAB_BYTES / placeBytes
+    this.slotCount = SLAB_BYTES / slotBytes
     this.#buffer = rawBytes(SLAB_BYTES).buffer
-    this.#placeBytes = placeBytes
+    this.#slotBytes = slotBytes
     this.#free = []
     // The lowest slot is used first, so that a lightly used slab touches few pages.
-    for (let place = this.placeCount - 1; place >= 0; place--) this.#free.push(place)
+    for (let slot = this.slotCount - 1; slot >= 0; slot--) this.#free.push(slot)
   }
 
   get freeCount(): number {
@@ -33,17 +33,17 @@ export class Slab {
   }
 
   take(): number {
-    const place = this.#free.pop()
-    assert(place !== undefined, 'the slab has no free slot')
-    return place
+    const slot = this.#free.pop()
+    assert(slot !== undefined, 'the slab has no free slot')
+    return slot
   }
 
-  putBack(place: number): void {
-    this.#free.push(place)
+  putBack(slot: number): void {
+    this.#free.push(slot)
   }
 
-  bytesAt(place: number, sizeBytes: number): Uint8Array {
-    return new Uint8Array(this.#buffer, place * this.#placeBytes, sizeBytes)
+  bytesAt(slot: number, sizeBytes: number): Uint8Array {
+    return new Uint8Array(this.#buffer, slot * this.#slotBytes, sizeBytes)
   }
 }
 
@@ -52,13 +52,13 @@ export class Slab {
  * a slab is not repeatedly allocated and freed.
  */
 export class SlabClass {
-  readonly #placeBytes: number
+  readonly #slotBytes: number
   /** Slabs with at least one free slot. Allocation uses the last one. */
   readonly #withRoom: Slab[]
   #slabCount: number
 
-  constructor(placeBytes: number) {
-    this.#placeBytes = placeBytes
+  constructor(slotBytes: number) {
+    this.#slotBytes = slotBytes
     this.#withRoom = []
     this.#slabCount = 0
   }
@@ -71,7 +71,7 @@ export class SlabClass {
   withRoom(): Slab {
     let slab = this.#withRoom.at(-1)
     if (slab === undefined) {
-      slab = new Slab(this, this.#placeBytes)
+      slab = new Slab(this, this.#slotBytes)
       this.#slabCount++
       this.#withRoom.push(slab)
     }
@@ -79,10 +79,10 @@ export class SlabClass {
     return slab
   }
 
-  putBack(slab: Slab, place: number): void {
-    slab.putBack(place)
+  putBack(slab: Slab, slot: number): void {
+    slab.putBack(slot)
     if (slab.freeCount === 1) this.#withRoom.push(slab)
-    if (slab.freeCount < slab.placeCount || this.#withRoom.length === 1) return
+    if (slab.freeCount < slab.slotCount || this.#withRoom.length === 1) return
     this.#withRoom.splice(this.#withRoom.indexOf(slab), 1)
     this.#slabCount--
   }

@@ -24,7 +24,7 @@ export interface Histogram {
    * Starts a new window and drops the oldest. The reader calls this periodically so that quantiles reflect recent
    * values.
    */
-  turn(): void
+  rotate(): void
 }
 
 export type MetricLabels = Readonly<Record<string, string>>

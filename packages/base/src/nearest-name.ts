@@ -1,10 +1,10 @@
 /** Maximum edit distance for a suggestion. An edit inserts, deletes or replaces a letter, or swaps two. */
-const SLIPS_MAX = 2
+const EDITS_MAX = 2
 /** Minimum length for a name to be matched as a prefix. */
-const BEGINNING_MIN = 3
+const PREFIX_LENGTH_MIN = 3
 
 /** Returns the edit distance between two names, stopping early once it exceeds `EDITS_MAX`. */
-function slipsBetween(one: string, other: string): number {
+function editDistance(one: string, other: string): number {
   let older: number[] = []
   let before = Array.from({ length: other.length + 1 }, (_, index) => index)
   for (let row = 1; row <= one.length; row++) {
@@ -17,7 +17,7 @@ function slipsBetween(one: string, other: string): number {
       if (isSwapped && row > 1 && column > 1) least = Math.min(least, (older[column - 2] ?? 0) + 1)
       now.push(least)
     }
-    if (Math.min(...now) > SLIPS_MAX) return SLIPS_MAX + 1
+    if (Math.min(...now) > EDITS_MAX) return EDITS_MAX + 1
     older = before
     before = now
   }
@@ -30,13 +30,13 @@ function slipsBetween(one: string, other: string): number {
  */
 export function nearestName(name: string, names: Iterable<string>): string | undefined {
   let nearest: string | undefined
-  let slipsMin = SLIPS_MAX + 1
+  let editsMin = EDITS_MAX + 1
   const longer: string[] = []
   for (const candidate of names) {
-    if (name.length >= BEGINNING_MIN && candidate.startsWith(name)) longer.push(candidate)
-    if (Math.abs(candidate.length - name.length) >= slipsMin) continue
-    const slips = slipsBetween(name, candidate)
-    if (slips < slipsMin) [nearest, slipsMin] = [candidate, slips]
+    if (name.length >= PREFIX_LENGTH_MIN && candidate.startsWith(name)) longer.push(candidate)
+    if (Math.abs(candidate.length - name.length) >= editsMin) continue
+    const edits = editDistance(name, candidate)
+    if (edits < editsMin) [nearest, editsMin] = [candidate, edits]
   }
   return nearest ?? (longer.length === 1 ? longer[0] : undefined)
 }

@@ -40,7 +40,7 @@ async function start(command: string, parameters: readonly string[]): Promise<Ch
   return child
 }
 
-async function refusal(): Promise<DiskError | 'locked'> {
+async function tryLockDirectory(): Promise<DiskError | 'locked'> {
   try {
     const lock = await new NodeDisk().lockDirectory(directory)
     await lock.release()
@@ -52,22 +52,22 @@ async function refusal(): Promise<DiskError | 'locked'> {
 
 test("locking a directory that another process holds fails with DISK_LOCKED and that process's pid", async () => {
   const child = await start(process.execPath, [holderEntry, directory])
-  const refused = await refusal()
-  expect(refused).toMatchObject({ code: 'DISK_LOCKED' })
-  expect(String(refused)).toContain(`process ${child.pid} is using this directory`)
+  const error = await tryLockDirectory()
+  expect(error).toMatchObject({ code: 'DISK_LOCKED' })
+  expect(String(error)).toContain(`process ${child.pid} is using this directory`)
 })
 
 test('a directory can be locked after its holder was killed', async () => {
   const child = await start(process.execPath, [holderEntry, directory])
   await kill(child)
-  expect(await refusal()).toBe('locked')
+  expect(await tryLockDirectory()).toBe('locked')
 })
 
 test('two nodes of one process cannot hold the same directory', async () => {
   const lock = await new NodeDisk().lockDirectory(directory)
-  expect(String(await refusal())).toContain('another node in this process')
+  expect(String(await tryLockDirectory())).toContain('another node in this process')
   await lock.release()
-  expect(await refusal()).toBe('locked')
+  expect(await tryLockDirectory()).toBe('locked')
 })
 
 test("the lock file is always empty, like Java Kafka's", async () => {
@@ -82,7 +82,7 @@ test.each(['', '{', '[]', 'null', '{"pid":"1"}', 'x'.repeat(10_000)])(
   'a lock file containing %j is treated as unlocked',
   async (content) => {
     await writeFile(join(directory, '.lock'), content)
-    expect(await refusal()).toBe('locked')
+    expect(await tryLockDirectory()).toBe('locked')
   },
 )
 
@@ -93,9 +93,9 @@ test("locking a directory that a JVM has locked fails with the JVM's pid", async
     'import fcntl, sys, time; f = open(sys.argv[1], "w"); fcntl.lockf(f, fcntl.LOCK_EX); ' +
     'print("locked", flush=True); time.sleep(600)'
   const child = await start('python3', ['-c', script, join(directory, '.lock')])
-  expect(String(await refusal())).toContain(`process ${child.pid} is using this directory`)
+  expect(String(await tryLockDirectory())).toContain(`process ${child.pid} is using this directory`)
   await kill(child)
-  expect(await refusal()).toBe('locked')
+  expect(await tryLockDirectory()).toBe('locked')
 })
 
 test('a JVM cannot lock a held directory, even after a second node in this process has tried', async ({
@@ -107,7 +107,7 @@ test('a JVM cannot lock a held directory, even after a second node in this proce
   const tryLock = (): string =>
     spawnSync('python3', ['-c', script, join(directory, '.lock')]).stderr.toString()
   const lock = await new NodeDisk().lockDirectory(directory)
-  expect(await refusal()).toMatchObject({ code: 'DISK_LOCKED' })
+  expect(await tryLockDirectory()).toMatchObject({ code: 'DISK_LOCKED' })
   expect(tryLock()).toContain('BlockingIOError')
   await lock.release()
   expect(tryLock()).toBe('')
@@ -118,5 +118,5 @@ test('a lock can be released after its directory was deleted', async () => {
   await rm(directory, { recursive: true })
   await lock.release()
   directory = await mkdtemp(join(tmpdir(), 'samsa-lock-'))
-  expect(await refusal()).toBe('locked')
+  expect(await tryLockDirectory()).toBe('locked')
 })

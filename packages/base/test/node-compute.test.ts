@@ -47,12 +47,12 @@ test('a task whose thread dies is rejected, and the next task gets a new thread'
 
 test('work is offloaded while the event loop is busy and a thread is ready', async () => {
   const compute = computeOf({ workerUrl, hasFreeCores: true })
-  expect(compute.relievesLoop()).toBe(false)
+  expect(compute.shouldOffload()).toBe(false)
   const endMs = performance.now() + 20_000
-  while (!compute.relievesLoop() && performance.now() < endMs) await setImmediate()
-  expect(compute.relievesLoop()).toBe(true)
+  while (!compute.shouldOffload() && performance.now() < endMs) await setImmediate()
+  expect(compute.shouldOffload()).toBe(true)
   expect(compute.threadsCount).toBe(1)
-  await vi.waitUntil(() => !compute.relievesLoop(), { timeout: 20_000, interval: 20 })
+  await vi.waitUntil(() => !compute.shouldOffload(), { timeout: 20_000, interval: 20 })
 })
 
 test('a dying thread fails only its running task', async () => {

@@ -81,8 +81,8 @@ test('a listener on a host name is reachable at all its addresses', async () => 
     socket.start({ onData() {}, onEnd: () => socket.end(), onClose() {} })
     socket.write([Buffer.from('hello')], () => {})
   })
-  const { host: told, port } = listener.address
-  expect(told).toBe('127.0.0.1')
+  const { host: boundHost, port } = listener.address
+  expect(boundHost).toBe('127.0.0.1')
   for (const host of hosts) expect(await firstBytesFrom(net, { host, port })).toBe('hello')
   await expect(net.listen({ ...options, port }, () => {})).rejects.toMatchObject({
     code: 'NET_ADDRESS_IN_USE',

@@ -20,14 +20,14 @@ async function volumeBytes(path: string, stats: object): Promise<number[]> {
 }
 
 test('volume sizes are computed from the block size, not the preferred I/O size', async () => {
-  const told = await volumeBytes('/', { ...counts, frsize: 4096 })
-  expect(told).toEqual([10_485_760_000, 4_096_000_000])
+  const sizes = await volumeBytes('/', { ...counts, frsize: 4096 })
+  expect(sizes).toEqual([10_485_760_000, 4_096_000_000])
 })
 
 test('if Node does not report the block size, it is read with stat', async ({ skip }) => {
   skip(process.platform !== 'linux', 'only Linux has two sizes')
   const options = { encoding: 'utf8' } as const
   const blockBytes = Number(execFileSync('stat', ['-f', '-c', '%S', tmpdir()], options))
-  const told = await volumeBytes(tmpdir(), counts)
-  expect(told).toEqual([counts.blocks * blockBytes, counts.bavail * blockBytes])
+  const sizes = await volumeBytes(tmpdir(), counts)
+  expect(sizes).toEqual([counts.blocks * blockBytes, counts.bavail * blockBytes])
 })

@@ -115,13 +115,13 @@ test('a value is written on one line and round-trips', () => {
 
 test('any text either parses or fails with a line number', () => {
   const alphabet = fc.constantFrom('a', '=', ':', ' ', '\\', '\n', '\r', 'u', '0', '#', '!', 'é')
-  const told = (text: string): string => {
+  const outcomeOf = (text: string): string => {
     const result = parseProperties(text)
     return result.ok ? 'read' : result.failure
   }
   fc.assert(
     fc.property(fc.string({ unit: alphabet, maxLength: 60 }), (text) => {
-      expect(told(text)).toMatch(/^read$|^line \d+: \\u must be followed by/)
+      expect(outcomeOf(text)).toMatch(/^read$|^line \d+: \\u must be followed by/)
     }),
   )
 })

@@ -173,7 +173,7 @@ test.for([
     const outcome = Promise.withResolvers<boolean>()
     const listener = await net.listen({ host: 'localhost', port: 0, backlog: 1 }, (socket) => {
       const handshake = net.tls().accept(socket, ofServer, {
-        onHello: () => void setImmediate().then(() => handshake.answer()),
+        onHello: () => void setImmediate().then(() => handshake.proceed()),
         onSecured: (secured) => {
           secured.destroy()
           outcome.resolve(true)

@@ -30,7 +30,7 @@ async function securedWorld(tls: TlsSettings): Promise<DoorWorld> {
     listen: (options, onSecured) =>
       real.net.listen(options, (socket) => {
         const handshake = real.net.tls!().accept(socket, tls, {
-          onHello: () => real.clock.endOfTurn(() => handshake.answer()),
+          onHello: () => real.clock.endOfTurn(() => handshake.proceed()),
           onSecured,
           onFailed: () => {},
         })

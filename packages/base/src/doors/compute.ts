@@ -25,7 +25,7 @@ export interface Compute {
    * Whether to offload even small tasks that would be cheaper inline: true if the event loop is saturated and a
    * worker thread has capacity.
    */
-  relievesLoop(): boolean
+  shouldOffload(): boolean
 }
 
 export type ComputeFailure = 'COMPUTE_WORKER_DIED' | 'COMPUTE_QUEUE_FULL' | 'COMPUTE_CLOSED'

@@ -105,7 +105,7 @@ export interface TlsHandshake {
    * Continues the handshake, running the expensive part (key exchange and signature) synchronously. Call once,
    * after `onHello`.
    */
-  answer(): void
+  proceed(): void
   /** Closes the connection, unless the handshake has finished. */
   abort(): void
 }

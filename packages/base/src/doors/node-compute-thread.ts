@@ -29,19 +29,19 @@ interface Group {
 export interface ComputeThreadHost {
   /** Delivers one reply for each of `jobs`, in order. */
   onReplies(jobs: readonly ComputeJob[], replies: readonly ComputeReply[]): void
-  onExit(thread: ComputeThread, end: ThreadEnd): void
+  onExit(thread: ComputeThread, end: ComputeThreadExit): void
 }
 
 /** The state of a worker thread when it exited. */
-export interface ThreadEnd {
+export interface ComputeThreadExit {
   /** The error that ended the thread, if known. */
   readonly failure: Error | undefined
   /** True if the thread exited before starting any task. */
-  readonly isStillborn: boolean
+  readonly failedToStart: boolean
   /** The job that the thread started last and did not reply to, which is presumed to have killed it. */
   readonly running: ComputeJob | undefined
   /** Jobs that were sent and got no reply, excluding `running`. */
-  readonly unanswered: readonly ComputeJob[]
+  readonly unfinished: readonly ComputeJob[]
 }
 
 /** A worker thread and its jobs in flight. Keeps the process alive only while it has jobs. */
@@ -51,7 +51,7 @@ export class ComputeThread {
   readonly #begun: Int32Array
   readonly #groups: Group[]
   readonly #slabs: SharedArrayBuffer[]
-  #answered: number
+  #repliedCount: number
 
   /** Throws if the `Worker` constructor throws. */
   constructor(url: URL, host: ComputeThreadHost) {
@@ -59,7 +59,7 @@ export class ComputeThread {
     this.#begun = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)).fill(-1)
     this.#groups = []
     this.#slabs = []
-    this.#answered = 0
+    this.#repliedCount = 0
     const workerData: ComputeWorkerData = { role: COMPUTE_WORKER_ROLE, begun: this.#begun }
     const worker = new Worker(url, { workerData, name: 'compute' })
     let failure: Error | undefined
@@ -129,7 +129,7 @@ export class ComputeThread {
     if (group === undefined) return
     const { jobs, slab } = group
     assert(jobs.length === replies.length, 'a compute thread must reply to every task')
-    this.#answered += jobs.length
+    this.#repliedCount += jobs.length
     if (slab?.byteLength === GROUP_BYTES_MAX) this.#slabs.push(slab)
     if (this.isIdle) this.#worker.unref()
     this.#host.onReplies(jobs, replies)
@@ -138,12 +138,12 @@ export class ComputeThread {
   #onExit(failure: Error | undefined): void {
     const jobs = this.#groups.splice(0).flatMap((group) => group.jobs)
     const begun = Atomics.load(this.#begun, 0)
-    const at = begun - this.#answered - 1
+    const at = begun - this.#repliedCount - 1
     this.#host.onExit(this, {
       failure,
-      isStillborn: begun <= 0,
+      failedToStart: begun <= 0,
       running: jobs[at],
-      unanswered: jobs.filter((_, index) => index !== at),
+      unfinished: jobs.filter((_, index) => index !== at),
     })
   }
 }

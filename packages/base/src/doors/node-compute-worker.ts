@@ -27,7 +27,7 @@ export function serveComputeTasks(tasks: readonly ComputeTask<never, unknown>[])
     const replies = requests.map(({ task: name, input }): ComputeReply => {
       Atomics.add(begun, 0, 1)
       const task = byName.get(name)
-      return task === undefined ? { kind: 'unknown' } : replyOf(task, input)
+      return task === undefined ? { kind: 'unknown' } : runTask(task, input)
     })
     send(port, replies)
   })
@@ -41,7 +41,7 @@ export function errorOfReply({ name, message, stack, code }: Omit<ThrownByTask, 
   return code === undefined ? error : Object.assign(error, { code })
 }
 
-function replyOf(task: ComputeTask<never, unknown>, input: unknown): ComputeReply {
+function runTask(task: ComputeTask<never, unknown>, input: unknown): ComputeReply {
   try {
     const output = task.run(input as never)
     for (const bytes of bytesOf(output)) {
@@ -59,8 +59,8 @@ function send(port: MessagePort, replies: readonly ComputeReply[]): void {
     port.postMessage(replies, ownedBuffers(replies))
   } catch {
     // One of the outputs cannot be cloned. Try each one to find it.
-    const sound = replies.map(cloneableReply)
-    port.postMessage(sound, ownedBuffers(sound))
+    const cloneable = replies.map(cloneableReply)
+    port.postMessage(cloneable, ownedBuffers(cloneable))
   }
 }
 

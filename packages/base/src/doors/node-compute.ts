@@ -6,7 +6,7 @@ import {
   type ComputeThreadHost,
   GROUP_BYTES_MAX,
   GROUP_TASKS_MAX,
-  type ThreadEnd,
+  type ComputeThreadExit,
 } from './node-compute-thread.ts'
 import { errorOfReply } from './node-compute-worker.ts'
 import { NodeLoopLoad } from './node-loop-load.ts'
@@ -32,9 +32,9 @@ export interface NodeComputeOptions {
 }
 
 /** Maximum input bytes of the queued tasks that the event loop runs itself in one turn. */
-const HELP_BYTES_MAX = 65_536
+const INLINE_BYTES_MAX = 65_536
 /** After this many consecutive threads fail to start, no more are started and tasks run inline. */
-const STILLBORN_MAX = 3
+const START_FAILURES_MAX = 3
 
 /**
  * Runs tasks in worker threads. Input bytes are copied once into memory shared with the thread; outputs that span
@@ -57,8 +57,8 @@ export class NodeCompute implements Compute {
   readonly #ending: Set<Promise<unknown>>
   #queue: ComputeJob[]
   #isFeedDue: boolean
-  #isHelpDue: boolean
-  #stillborn: number
+  #isInlineRunScheduled: boolean
+  #startFailures: number
   #idleTimer: NodeJS.Timeout | undefined
   #isClosed: boolean
 
@@ -75,8 +75,8 @@ export class NodeCompute implements Compute {
     this.#ending = new Set()
     this.#queue = []
     this.#isFeedDue = false
-    this.#isHelpDue = false
-    this.#stillborn = 0
+    this.#isInlineRunScheduled = false
+    this.#startFailures = 0
     this.#idleTimer = undefined
     this.#isClosed = false
   }
@@ -90,7 +90,7 @@ export class NodeCompute implements Compute {
     return new Promise((resolve, reject) => {
       const slabBytes = slabBytesOf(input)
       const job = { task, input, slabBytes, resolve, reject } as unknown as ComputeJob
-      if (this.#isClosed) return reject(closed(job))
+      if (this.#isClosed) return reject(closedError(job))
       if (this.#isInline) return runInline(job)
       if (this.#queue.length >= this.#queuedTasksMax) {
         const detail = `${this.#queuedTasksMax} tasks are already queued. Give the node more workers.`
@@ -103,7 +103,7 @@ export class NodeCompute implements Compute {
     })
   }
 
-  relievesLoop(): boolean {
+  shouldOffload(): boolean {
     if (this.#options.hasFreeCores !== true || this.#isInline || this.#isClosed) return false
     if (!this.#load.isBusy()) return false
     if (this.#threads.size === 0) this.#startThread()
@@ -119,14 +119,14 @@ export class NodeCompute implements Compute {
     clearTimeout(this.#idleTimer)
     const waiting = this.#queue.splice(0)
     const ends = [...this.#threads].map(async (thread) => {
-      for (const job of await thread.terminate()) job.reject(closed(job))
+      for (const job of await thread.terminate()) job.reject(closedError(job))
     })
-    for (const job of waiting) job.reject(closed(job))
+    for (const job of waiting) job.reject(closedError(job))
     await Promise.all([...ends, ...this.#ending])
   }
 
   get #isInline(): boolean {
-    return this.#workersMax === 0 || this.#stillborn >= STILLBORN_MAX
+    return this.#workersMax === 0 || this.#startFailures >= START_FAILURES_MAX
   }
 
   #feed(): void {
@@ -137,7 +137,7 @@ export class NodeCompute implements Compute {
         return
       }
       const thread = this.#threadWithRoom()
-      if (thread === undefined) return this.#helpSoon()
+      if (thread === undefined) return this.#scheduleInlineRun()
       thread.send(this.#takeGroup())
     }
   }
@@ -158,24 +158,24 @@ export class NodeCompute implements Compute {
    * Runs small queued tasks on the event loop after its own work. Large tasks would block it, and the cost of a
    * task without input bytes is unknown, so both wait for a thread.
    */
-  #helpSoon(): void {
-    if (this.#isHelpDue || !this.#mayHelp(0)) return
-    this.#isHelpDue = true
+  #scheduleInlineRun(): void {
+    if (this.#isInlineRunScheduled || !this.#mayRunInline(0)) return
+    this.#isInlineRunScheduled = true
     setImmediate(() => {
-      this.#isHelpDue = false
-      for (let bytes = 0; this.#mayHelp(bytes);) {
+      this.#isInlineRunScheduled = false
+      for (let bytes = 0; this.#mayRunInline(bytes);) {
         const job = this.#queue.shift()!
         bytes += job.slabBytes
         settle(job)
       }
-      this.#helpSoon()
+      this.#scheduleInlineRun()
     })
   }
 
-  #mayHelp(bytesBefore: number): boolean {
+  #mayRunInline(bytesBefore: number): boolean {
     const first = this.#queue[0]
     if (first === undefined || first.slabBytes === 0) return false
-    return bytesBefore + first.slabBytes <= HELP_BYTES_MAX
+    return bytesBefore + first.slabBytes <= INLINE_BYTES_MAX
   }
 
   /** Takes at most half of the queue, so that another thread or the event loop can start on the rest. */
@@ -201,14 +201,14 @@ export class NodeCompute implements Compute {
       this.#threads.add(thread)
       return thread
     } catch (error) {
-      this.#stillborn++
+      this.#startFailures++
       this.#options.onThreadDeath?.(error as Error)
       return undefined
     }
   }
 
   #onReplies(jobs: readonly ComputeJob[], replies: readonly ComputeReply[]): void {
-    this.#stillborn = 0
+    this.#startFailures = 0
     this.#idleTimer?.refresh()
     // Send the thread its next tasks before running the callers' continuations.
     this.#feed()
@@ -222,24 +222,24 @@ export class NodeCompute implements Compute {
   }
 
   /** A thread exits unexpectedly if it runs out of memory, crashes in native code, or cannot load its module. */
-  #onExit(thread: ComputeThread, end: ThreadEnd): void {
+  #onExit(thread: ComputeThread, end: ComputeThreadExit): void {
     const wasWanted = this.#threads.delete(thread) && !this.#isClosed
     if (!wasWanted) return
     const why = end.failure === undefined ? 'it exited' : end.failure.message
     this.#options.onThreadDeath?.(end.failure ?? new Error('a compute thread exited unexpectedly'))
-    const { running, unanswered } = end
-    if (end.isStillborn) {
-      this.#stillborn++
-      for (const job of unanswered) runInline(job)
+    const { running, unfinished } = end
+    if (end.failedToStart) {
+      this.#startFailures++
+      for (const job of unfinished) runInline(job)
     } else {
       // If no task was running, the messages themselves killed the thread, and resending them would kill the next
       // one.
-      const lost = running === undefined ? unanswered : [running]
+      const lost = running === undefined ? unfinished : [running]
       for (const job of lost) {
         const message = `task ${job.task.name}: its worker thread died (${why})`
         job.reject(new ComputeError('COMPUTE_WORKER_DIED', message, { cause: end.failure }))
       }
-      if (running !== undefined) this.#queue = [...unanswered, ...this.#queue]
+      if (running !== undefined) this.#queue = [...unfinished, ...this.#queue]
     }
     this.#feed()
   }
@@ -259,7 +259,7 @@ export class NodeCompute implements Compute {
   }
 }
 
-function closed(job: ComputeJob): ComputeError {
+function closedError(job: ComputeJob): ComputeError {
   return new ComputeError('COMPUTE_CLOSED', `task ${job.task.name}: the node has stopped`)
 }
 

@@ -17,7 +17,7 @@ import type {
 } from './disk.ts'
 import { lockDirectory } from './node-directory-lock.ts'
 import { diskError, errnoOf } from './node-errors.ts'
-import { LateSystemCalls, type SystemCalls } from './node-file-sending.ts'
+import { LazySystemCalls, type SystemCalls } from './node-file-sending.ts'
 import type { FileSystem } from './node-file-system.ts'
 import { volumeStatusOf } from './node-volume.ts'
 import { WindowsFileSystem } from './node-windows-file-system.ts'
@@ -47,19 +47,19 @@ export class NodeDisk implements Disk {
   readonly #fs: FileSystem
   readonly #files: OpenFiles
   readonly #syncs: SyncScheduler<OpenFile>
-  readonly #calls: LateSystemCalls
+  readonly #calls: LazySystemCalls
 
   /** Without `loadSystemCalls`, `writeBack` does nothing and the kernel decides when to write dirty pages. */
   constructor(loadSystemCalls?: () => SystemCalls | undefined) {
     this.#isWindows = process.platform === 'win32'
     this.#fs = this.#isWindows ? new WindowsFileSystem() : fs
-    this.#calls = new LateSystemCalls(loadSystemCalls)
+    this.#calls = new LazySystemCalls(loadSystemCalls)
     this.#syncs = new SyncScheduler((file, done) => issueSync(this.#fs, file, done))
     this.#files = new OpenFiles()
   }
 
   async open(path: string, mode: OpenMode): Promise<FileDescriptor> {
-    const file = await called<number>('open', path, (done) =>
+    const file = await callFs<number>('open', path, (done) =>
       this.#fs.open(path, openFlags[mode], 0o644, done),
     )
     this.#files.add(file, path)
@@ -68,13 +68,13 @@ export class NodeDisk implements Disk {
 
   async close(file: FileDescriptor): Promise<void> {
     await this.#files.remove(file, ({ path }) =>
-      called<void>('close', path, (done) => this.#fs.close(file, done)),
+      callFs<void>('close', path, (done) => this.#fs.close(file, done)),
     )
   }
 
   async status(path: string): Promise<FileStatus | undefined> {
     try {
-      const stats = await called<fs.Stats>('look up', path, (done) => fs.stat(path, done))
+      const stats = await callFs<fs.Stats>('look up', path, (done) => fs.stat(path, done))
       return {
         sizeBytes: stats.size,
         modifiedMs: stats.mtimeMs,
@@ -91,7 +91,7 @@ export class NodeDisk implements Disk {
   async sizeOf(file: FileDescriptor): Promise<number> {
     const open = this.#files.begin(file)
     try {
-      const stats = await called<{ size: number }>('look up', open.path, (done) =>
+      const stats = await callFs<{ size: number }>('look up', open.path, (done) =>
         this.#fs.fstat(file, done),
       )
       return stats.size
@@ -103,52 +103,52 @@ export class NodeDisk implements Disk {
   async truncate(file: FileDescriptor, sizeBytes: number): Promise<void> {
     const open = this.#files.begin(file)
     try {
-      await called<void>('truncate', open.path, (done) => this.#fs.ftruncate(file, sizeBytes, done))
+      await callFs<void>('truncate', open.path, (done) => this.#fs.ftruncate(file, sizeBytes, done))
     } finally {
       this.#files.end(open)
     }
   }
 
   rename(from: string, to: string): Promise<void> {
-    return called<void>(`rename to ${to}`, from, (done) => this.#fs.rename(from, to, done))
+    return callFs<void>(`rename to ${to}`, from, (done) => this.#fs.rename(from, to, done))
   }
 
   unlink(path: string): Promise<void> {
-    return called<void>('remove', path, (done) => this.#fs.unlink(path, done))
+    return callFs<void>('remove', path, (done) => this.#fs.unlink(path, done))
   }
 
   makeDirectory(path: string): Promise<void> {
-    return called<void>('create directory', path, (done) => fs.mkdir(path, done))
+    return callFs<void>('create directory', path, (done) => fs.mkdir(path, done))
   }
 
   removeDirectory(path: string): Promise<void> {
-    return called<void>('remove directory', path, (done) => fs.rmdir(path, done))
+    return callFs<void>('remove directory', path, (done) => fs.rmdir(path, done))
   }
 
   async list(path: string): Promise<readonly string[]> {
-    const names = await called<string[]>('list', path, (done) => fs.readdir(path, done))
+    const names = await callFs<string[]>('list', path, (done) => fs.readdir(path, done))
     return names.sort()
   }
 
   async syncDirectory(path: string): Promise<void> {
     // Windows cannot sync a directory, and Apache Kafka skips the step there too. A missing one still fails.
     if (this.#isWindows) {
-      return void (await called<fs.Stats>('sync directory', path, (done) => fs.stat(path, done)))
+      return void (await callFs<fs.Stats>('sync directory', path, (done) => fs.stat(path, done)))
     }
-    const file = await called<number>('open', path, (done) => fs.open(path, 'r', done))
+    const file = await callFs<number>('open', path, (done) => fs.open(path, 'r', done))
     try {
-      await called<void>('sync directory', path, (done) =>
+      await callFs<void>('sync directory', path, (done) =>
         fs.fsync(file, (error) =>
           done(error !== null && SYNC_UNSUPPORTED_CODES.includes(errnoOf(error)) ? null : error),
         ),
       )
     } finally {
-      await called<void>('close', path, (done) => fs.close(file, done))
+      await callFs<void>('close', path, (done) => fs.close(file, done))
     }
   }
 
   async volume(path: string): Promise<VolumeStatus> {
-    const stats = await called<fs.StatsFs>('get the volume size of', path, (done) =>
+    const stats = await callFs<fs.StatsFs>('get the volume size of', path, (done) =>
       fs.statfs(path, done),
     )
     return volumeStatusOf(path, stats)
@@ -338,7 +338,7 @@ function issueSync(system: FileSystem, open: OpenFile, done: DiskDone): void {
  * Wraps a `node:fs` callback call in a promise that rejects with `DiskError`. `fs/promises` is not used because it
  * returns handles instead of descriptors.
  */
-function called<Value>(
+function callFs<Value>(
   operation: string,
   path: string,
   start: (done: (error: NodeJS.ErrnoException | null, value?: Value) => void) => void,

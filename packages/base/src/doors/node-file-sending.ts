@@ -16,7 +16,7 @@ export interface SystemCalls {
 }
 
 /** Loads the native system calls on first use. */
-export class LateSystemCalls {
+export class LazySystemCalls {
   readonly #load: () => SystemCalls | undefined
   #calls: SystemCalls | undefined
   #isLoaded: boolean
@@ -37,11 +37,11 @@ export class LateSystemCalls {
 
 /** Zero-copy file sending for the sockets of one listener, or for outgoing connections. */
 export class FileSending {
-  readonly #calls: LateSystemCalls
+  readonly #calls: LazySystemCalls
   readonly #sendBufferBytes: number
 
   /** A `sendBufferBytes` of −1 keeps the operating system's default. */
-  constructor(calls: LateSystemCalls, sendBufferBytes: number = -1) {
+  constructor(calls: LazySystemCalls, sendBufferBytes: number = -1) {
     this.#calls = calls
     this.#sendBufferBytes = sendBufferBytes
   }

@@ -15,7 +15,7 @@ export function isLinkLocal(address: string): boolean {
   return ranges.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
 }
 
-const refusal = (host: string): NetError =>
+const linkLocalError = (host: string): NetError =>
   new NetError('NET_PERMISSION', `${host} is a link-local address`)
 
 /**
@@ -26,7 +26,7 @@ const checkedLookup: LookupFunction = (host, options, done) => {
   lookup(host, options, (error, found, family) => {
     if (error !== null) return done(error, found, family)
     const addresses = typeof found === 'string' ? [found] : found.map(({ address }) => address)
-    done(addresses.some(isLinkLocal) ? refusal(host) : null, found, family)
+    done(addresses.some(isLinkLocal) ? linkLocalError(host) : null, found, family)
   })
 }
 
@@ -34,7 +34,7 @@ const checkedLookup: LookupFunction = (host, options, done) => {
 export async function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> {
   const { body, headers, responseBytesMax, timeMsMax, tls } = request
   const url = new URL(request.url)
-  if (isLinkLocal(url.hostname.replaceAll(/[[\]]/g, ''))) throw refusal(url.hostname)
+  if (isLinkLocal(url.hostname.replaceAll(/[[\]]/g, ''))) throw linkLocalError(url.hostname)
   const signal = AbortSignal.timeout(timeMsMax)
   const outgoing = process.getBuiltinModule('node:https').request(url, {
     method: body === undefined ? 'GET' : 'POST',
@@ -49,7 +49,7 @@ export async function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> 
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       outgoing.on('response', resolve).on('error', reject).end(body)
     })
-    return { status: response.statusCode ?? 0, text: await textOf(response, responseBytesMax) }
+    return { status: response.statusCode ?? 0, text: await readText(response, responseBytesMax) }
   } catch (error) {
     throw signal.aborted
       ? new NetError('NET_TIMED_OUT', `no response within ${timeMsMax} ms`)
@@ -59,7 +59,7 @@ export async function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> 
   }
 }
 
-async function textOf(response: AsyncIterable<Buffer>, bytesMax: number): Promise<string> {
+async function readText(response: AsyncIterable<Buffer>, bytesMax: number): Promise<string> {
   const chunks: Buffer[] = []
   let sizeBytes = 0
   for await (const chunk of response) {

@@ -6,7 +6,7 @@ import { netError } from './node-errors.ts'
 import { setImmediate } from './node-timers.ts'
 
 /** Resolves a host name to its IP addresses. */
-export type LookUp = (host: string) => Promise<readonly string[]>
+export type HostResolver = (host: string) => Promise<readonly string[]>
 
 /** Attempts to find an ephemeral port that is free on all addresses of the host name. */
 const PORT_TRIES_MAX = 20
@@ -20,10 +20,10 @@ const absentAddress: ReadonlySet<string> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPO
  */
 export async function listenEverywhere(
   options: ListenOptions,
-  lookUp: LookUp,
+  lookUp: HostResolver,
   open: () => net.Server,
 ): Promise<NodeListener> {
-  const hosts = await addressesOf(options, lookUp)
+  const hosts = await resolveBindAddresses(options, lookUp)
   for (let tries = 1; ; tries++) {
     const servers: net.Server[] = []
     try {
@@ -33,15 +33,15 @@ export async function listenEverywhere(
       await Promise.all(servers.map(closeServer))
       const isOtherPortFree = options.port === 0 && servers.length > 0 && tries < PORT_TRIES_MAX
       if (isOtherPortFree && codeOf(error) === 'EADDRINUSE') continue
-      throw netError(error as Error, whereOf(options))
+      throw netError(error as Error, describeListen(options))
     }
   }
 }
 
 /** Resolves the addresses to bind, IPv4 first, so that every client can reach the address that the listener reports. */
-async function addressesOf(
+async function resolveBindAddresses(
   options: ListenOptions,
-  lookUp: LookUp,
+  lookUp: HostResolver,
 ): Promise<readonly (string | undefined)[]> {
   const { host } = options
   if (host === '') return [undefined]
@@ -50,12 +50,12 @@ async function addressesOf(
     const addresses = [...new Set(await lookUp(host))]
     return addresses.toSorted((one, other) => net.isIP(one) - net.isIP(other))
   } catch (error) {
-    throw netError(error as Error, whereOf(options))
+    throw netError(error as Error, describeListen(options))
   }
 }
 
 /** Resolves a host name with the system resolver. */
-export const systemLookUp: LookUp = async (host) =>
+export const systemResolver: HostResolver = async (host) =>
   (await lookup(host, { all: true })).map(({ address }) => address)
 
 async function bindAll(
@@ -127,7 +127,7 @@ function addressOf(server: net.Server): Address {
     : { host: at.address, port: at.port }
 }
 
-function whereOf({ host, port }: ListenOptions): string {
+function describeListen({ host, port }: ListenOptions): string {
   return `listen on ${host}:${port}`
 }
 

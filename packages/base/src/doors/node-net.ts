@@ -2,8 +2,8 @@ import net from 'node:net'
 import { hostname } from 'node:os'
 
 import type { Address, ListenOptions, Listener, Net, Socket } from './net.ts'
-import { FileSending, LateSystemCalls, type SystemCalls } from './node-file-sending.ts'
-import { listenEverywhere, systemLookUp, type LookUp } from './node-listener.ts'
+import { FileSending, LazySystemCalls, type SystemCalls } from './node-file-sending.ts'
+import { listenEverywhere, systemResolver, type HostResolver } from './node-listener.ts'
 import { connectSocket, NodeSocket, ReadBuffer, wrapHandle } from './node-socket.ts'
 import { NodeTls } from './node-tls.ts'
 import type { TlsSettings } from './tls.ts'
@@ -23,7 +23,7 @@ export interface NodeNetOptions {
   /** Called when a connection is closed because `acceptedMax` is reached. */
   readonly onRefused?: () => void
   /** Resolves host names for listening and connecting. Defaults to the system resolver. */
-  readonly lookUp?: LookUp
+  readonly lookUp?: HostResolver
   /** Whether listeners and connections keep the process alive. Default true. */
   readonly holdsProcess?: boolean
 }
@@ -46,8 +46,8 @@ interface AcceptedHandle {
  */
 export class NodeNet implements Net {
   readonly #buffer: ReadBuffer | undefined
-  readonly #calls: LateSystemCalls
-  readonly #lookUp: LookUp
+  readonly #calls: LazySystemCalls
+  readonly #lookUp: HostResolver
   readonly #holdsProcess: boolean
   readonly #acceptedMax: number
   readonly #onRefused: () => void
@@ -57,13 +57,13 @@ export class NodeNet implements Net {
 
   constructor(options: NodeNetOptions = {}) {
     this.#acceptedMax = options.acceptedMax ?? Infinity
-    this.#lookUp = options.lookUp ?? systemLookUp
+    this.#lookUp = options.lookUp ?? systemResolver
     this.#holdsProcess = options.holdsProcess ?? true
     this.#onRefused = options.onRefused ?? (() => {})
     this.#onAcceptedClose = () => void this.#acceptedCount--
     this.#acceptedCount = 0
     this.#tls = undefined
-    this.#calls = new LateSystemCalls(options.loadSystemCalls)
+    this.#calls = new LazySystemCalls(options.loadSystemCalls)
     this.#buffer =
       options.readsIntoOwnBuffer === false
         ? undefined

@@ -5,7 +5,7 @@ import type { FileDescriptor } from './disk.ts'
 import type { FileSending } from './node-file-sending.ts'
 import { type Address, addressText, NetError, type Socket, type SocketHandlers } from './net.ts'
 import { netError } from './node-errors.ts'
-import type { LookUp } from './node-listener.ts'
+import type { HostResolver } from './node-listener.ts'
 import { queueMicrotask } from '../microtask.ts'
 
 type WriteDone = (error: NetError | null) => void
@@ -149,7 +149,7 @@ export class NodeSocket implements Socket {
     const sizeBytes = sizeOf(pieces)
     this.#unsentBytes += sizeBytes
     if (this.#isDestroyed || this.#isEnding) this.#finish(sizeBytes, done, this.#closedError())
-    else if (this.#early === undefined) this.#hand(pieces, sizeBytes, done)
+    else if (this.#early === undefined) this.#writeToHandle(pieces, sizeBytes, done)
     else this.#early.push({ pieces, sizeBytes, done })
   }
 
@@ -208,7 +208,7 @@ export class NodeSocket implements Socket {
     this.#early = undefined
     this.#local = addressOf(this.#socket.localAddress, this.#socket.localPort)
     if (!this.#isDestroyed) this.#handlers?.onConnect?.()
-    for (const { pieces, sizeBytes, done } of early) this.#hand(pieces, sizeBytes, done)
+    for (const { pieces, sizeBytes, done } of early) this.#writeToHandle(pieces, sizeBytes, done)
     if (this.#isEnding) this.#socket.end()
   }
 
@@ -223,7 +223,7 @@ export class NodeSocket implements Socket {
     if (this.#handle !== undefined) forgetOwner(this.#handle)
   }
 
-  #hand(pieces: readonly Uint8Array[], sizeBytes: number, done: WriteDone): void {
+  #writeToHandle(pieces: readonly Uint8Array[], sizeBytes: number, done: WriteDone): void {
     if (this.#isDestroyed || sizeBytes === 0) {
       this.#finish(sizeBytes, done, this.#isDestroyed ? this.#closedError() : null)
       return
@@ -308,12 +308,12 @@ export function connectSocket(
   to: Address,
   buffer: ReadBuffer | undefined,
   files: FileSending,
-  lookUp: LookUp,
+  lookUp: HostResolver,
 ): NodeSocket {
   const base = connectOptions(to, lookUp)
-  if (buffer === undefined) return new NodeSocket(connecting(base), false, files, to)
+  if (buffer === undefined) return new NodeSocket(startConnect(base), false, files, to)
   const bytes = buffer.forSocket()
-  const socket = connecting({
+  const socket = startConnect({
     ...base,
     onread: { buffer: bytes, callback: (count: number) => read(count) },
   })
@@ -326,7 +326,7 @@ export function connectSocket(
 }
 
 /** Socket options for all outgoing connections. */
-export function connectOptions(to: Address, lookUp: LookUp): net.TcpNetConnectOpts {
+export function connectOptions(to: Address, lookUp: HostResolver): net.TcpNetConnectOpts {
   return {
     ...to,
     noDelay: true,
@@ -339,7 +339,7 @@ export function connectOptions(to: Address, lookUp: LookUp): net.TcpNetConnectOp
 }
 
 /** Adapts a `HostResolver` to the callback form of Node's `lookup` option. */
-function lookupOf(lookUp: LookUp): net.LookupFunction {
+function lookupOf(lookUp: HostResolver): net.LookupFunction {
   return (host, { all }, callback) => {
     lookUp(host).then(
       (addresses) => {
@@ -354,7 +354,7 @@ function lookupOf(lookUp: LookUp): net.LookupFunction {
 }
 
 /** Addresses can come from other nodes or clients, so report an invalid one asynchronously, like an unreachable one. */
-function connecting(options: net.NetConnectOpts): net.Socket {
+function startConnect(options: net.NetConnectOpts): net.Socket {
   try {
     return net.connect(options)
   } catch (error) {

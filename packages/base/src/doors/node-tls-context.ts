@@ -17,7 +17,7 @@ const defaultCipherSuites: readonly string[] = [
 ]
 
 /** Creates the OpenSSL context for the settings. Throws if OpenSSL rejects them. */
-export function secureContextOf(settings: TlsSettings): SecureContext {
+export function buildSecureContext(settings: TlsSettings): SecureContext {
   const { identity, trusted } = settings
   const { constants } = process.getBuiltinModule('node:crypto')
   const suites = settings.cipherSuites.length > 0 ? settings.cipherSuites : defaultCipherSuites
@@ -44,7 +44,7 @@ export function secureContextOf(settings: TlsSettings): SecureContext {
 /** Builds the options for `tls.connect`. */
 export function tlsClientOptions(
   settings: TlsSettings,
-  secureContext: SecureContext = secureContextOf(settings),
+  secureContext: SecureContext = buildSecureContext(settings),
 ): ConnectionOptions {
   return {
     secureContext,

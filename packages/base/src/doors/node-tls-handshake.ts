@@ -40,7 +40,7 @@ export class NodeTlsHandshake implements TlsHandshake {
     socket.once('secure', () => this.#onSecure(settings, open))
   }
 
-  answer(): void {
+  proceed(): void {
     if (this.#socket.destroyed) return
     const handle = tlsHandleOf(this.#socket)
     handle.readStart()
@@ -64,11 +64,11 @@ export class NodeTlsHandshake implements TlsHandshake {
     if (socket.destroyed) return
     // If a certificate is required, OpenSSL has already rejected clients that sent none.
     const { certificate, error } = checkClient(socket, settings)
-    if (error) this.#refuse(error)
+    if (error) this.#rejectCertificate(error)
     else this.#finish()?.onSecured(open(), certificate)
   }
 
-  #refuse(error: Error): void {
+  #rejectCertificate(error: Error): void {
     const alert = certificateAlert(errnoOf(error), this.#socket.getCipher().name, this.#secret)
     try {
       writeSync(tlsHandleOf(this.#socket).fd, alert)

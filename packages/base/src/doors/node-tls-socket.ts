@@ -50,18 +50,18 @@ export class NodeTlsSocket implements Socket {
   #failure: NetError | null
 
   /** An accepted `socket` has finished its handshake; an outgoing one has not. */
-  constructor(socket: TLSSocket, buffers: TlsBuffers, remote: Address, isDialled: boolean) {
+  constructor(socket: TLSSocket, buffers: TlsBuffers, remote: Address, isOutgoing: boolean) {
     this.remote = remote
     this.local = addressOf(socket.localAddress, socket.localPort)
     this.unsentBytes = 0
     this.#socket = socket
-    this.#description = `connection ${isDialled ? 'to' : 'from'} ${addressText(this.remote)}`
+    this.#description = `connection ${isOutgoing ? 'to' : 'from'} ${addressText(this.remote)}`
     this.#slices = new SliceQueue(buffers.slice)
     this.#writes = []
     this.#held = []
     this.#onWritten = (error) => this.#written(error ?? null)
     this.#handlers = undefined
-    this.#state = isDialled ? 'connecting' : 'open'
+    this.#state = isOutgoing ? 'connecting' : 'open'
     this.#writingBytes = 0
     this.#writtenBytes = 0
     this.#isPaused = false
@@ -70,7 +70,8 @@ export class NodeTlsSocket implements Socket {
     this.#isCloseDue = false
     this.#failure = null
     const read = (): void => readInto(socket, buffers.record, (bytes) => this.#onRead(bytes))
-    if (isDialled) socket.once('secureConnect', read).once('secureConnect', () => this.#onConnect())
+    if (isOutgoing)
+      socket.once('secureConnect', read).once('secureConnect', () => this.#onConnect())
     else read()
     onTlsError(socket, (error) => this.#fail(tlsError(error, this.#description)))
     socket.on('end', () => this.#onEnd()).on('close', () => this.#onClose())

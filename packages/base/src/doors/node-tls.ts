@@ -5,9 +5,9 @@ import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls'
 import { assert } from '../errors.ts'
 import { NetError } from './net.ts'
 import type { Address, HandshakeHandlers, Socket, TlsHandshake, TlsServing } from './net.ts'
-import type { LookUp } from './node-listener.ts'
+import type { HostResolver } from './node-listener.ts'
 import { connectOptions, NodeSocket } from './node-socket.ts'
-import { secureContextOf, tlsClientOptions } from './node-tls-context.ts'
+import { buildSecureContext, tlsClientOptions } from './node-tls-context.ts'
 import { tlsReason } from './node-tls-errors.ts'
 import { ignoreStaleVerifyErrors, onTlsError } from './node-tls-handle.ts'
 import { NodeTlsHandshake } from './node-tls-handshake.ts'
@@ -36,7 +36,7 @@ export class NodeTls implements TlsServing {
     return new NodeTlsHandshake(secured, settings, open, handlers)
   }
 
-  connect(to: Address, settings: TlsSettings, lookUp: LookUp, holdsProcess: boolean): Socket {
+  connect(to: Address, settings: TlsSettings, lookUp: HostResolver, holdsProcess: boolean): Socket {
     let socket: TLSSocket
     try {
       // Server name indication is for names only (RFC 6066, section 3).
@@ -95,7 +95,7 @@ export class NodeTls implements TlsServing {
   }
 
   #contextOf(settings: TlsSettings): SecureContext {
-    const context = this.#contexts.get(settings) ?? secureContextOf(settings)
+    const context = this.#contexts.get(settings) ?? buildSecureContext(settings)
     this.#contexts.set(settings, context)
     return context
   }

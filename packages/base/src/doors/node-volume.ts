@@ -6,7 +6,7 @@ import type { VolumeStatus } from './disk.ts'
 /** The result of `statfs`. `frsize` exists only since libuv 1.52, which Node 22 does not have. */
 export type VolumeCounts = Pick<StatsFs, 'blocks' | 'bavail' | 'bsize'> & Partial<StatsFs>
 
-const ANSWER_MS_MAX = 5000
+const STAT_TIMEOUT_MS = 5000
 
 /**
  * Converts `statfs` block counts to bytes. Blocks are counted in units of `frsize`; `bsize` is the preferred I/O
@@ -14,7 +14,7 @@ const ANSWER_MS_MAX = 5000
  */
 export async function volumeStatusOf(path: string, counts: VolumeCounts): Promise<VolumeStatus> {
   const { blocks, bavail, bsize } = counts
-  const unitBytes = (counts.frsize ?? (await unitOf(path))) || bsize
+  const unitBytes = (counts.frsize ?? (await readBlockSize(path))) || bsize
   return { totalBytes: blocks * unitBytes, usableBytes: bavail * unitBytes }
 }
 
@@ -22,10 +22,10 @@ export async function volumeStatusOf(path: string, counts: VolumeCounts): Promis
  * Reads the fundamental block size with `stat -f`. Returns 0 if that fails, or outside Linux (on macOS it equals
  * `bsize`).
  */
-function unitOf(path: string): Promise<number> {
+function readBlockSize(path: string): Promise<number> {
   if (process.platform !== 'linux') return Promise.resolve(0)
   return new Promise((resolve) => {
-    const options = { timeout: ANSWER_MS_MAX }
+    const options = { timeout: STAT_TIMEOUT_MS }
     const { execFile } = process.getBuiltinModule('node:child_process')
     execFile('stat', ['-f', '-c', '%S', '--', path], options, (error, output) =>
       resolve(error === null ? Number.parseInt(output, 10) || 0 : 0),

@@ -8,7 +8,7 @@ import {
 } from './sync-scheduler.ts'
 
 /** The open files of one log directory, which are assumed to share a device. */
-interface Domain {
+interface SyncDomain {
   readonly path: string
   readonly syncs: DirectorySyncs<OpenFile>
   fileCount: number
@@ -18,9 +18,9 @@ interface Domain {
 export class OpenFile {
   readonly file: FileDescriptor
   readonly path: string
-  readonly domain: Domain
+  readonly domain: SyncDomain
   readonly syncs: FileSyncs<OpenFile>
-  underWayCount: number
+  inFlightCount: number
   /** Number of readers that keep the file open after `remove`. */
   holdCount: number
   isClosing: boolean
@@ -29,12 +29,12 @@ export class OpenFile {
   /** Closes the file; called when the last hold is released after `remove`. */
   onUnheld: (() => void) | undefined
 
-  constructor(file: FileDescriptor, path: string, domain: Domain) {
+  constructor(file: FileDescriptor, path: string, domain: SyncDomain) {
     this.file = file
     this.path = path
     this.domain = domain
     this.syncs = newFileSyncs<OpenFile>(this, domain.syncs)
-    this.underWayCount = 0
+    this.inFlightCount = 0
     this.holdCount = 0
     this.isClosing = false
     this.onIdle = undefined
@@ -48,7 +48,7 @@ export class OpenFile {
  */
 export class OpenFiles {
   readonly #files: Map<FileDescriptor, OpenFile>
-  readonly #domains: Map<string, Domain>
+  readonly #domains: Map<string, SyncDomain>
   readonly #roots: Set<string>
 
   constructor() {
@@ -81,13 +81,13 @@ export class OpenFiles {
   /** Marks the start of an operation on a file. Every call must be paired with `end`. */
   begin(file: FileDescriptor): OpenFile {
     const open = this.get(file)
-    open.underWayCount++
+    open.inFlightCount++
     return open
   }
 
   end(open: OpenFile): void {
-    open.underWayCount--
-    if (open.underWayCount === 0 && open.onIdle !== undefined) open.onIdle()
+    open.inFlightCount--
+    if (open.inFlightCount === 0 && open.onIdle !== undefined) open.onIdle()
   }
 
   /** Keeps the descriptor open until `unhold`. */
@@ -110,7 +110,7 @@ export class OpenFiles {
   async remove(file: FileDescriptor, close: (open: OpenFile) => Promise<void>): Promise<void> {
     const open = this.get(file)
     open.isClosing = true
-    if (open.underWayCount > 0) {
+    if (open.inFlightCount > 0) {
       await new Promise<void>((resolve) => {
         open.onIdle = resolve
       })
@@ -128,11 +128,11 @@ export class OpenFiles {
     return close(open)
   }
 
-  #domainOf(path: string): Domain {
+  #domainOf(path: string): SyncDomain {
     const directory = this.#rootOf(path) ?? path.slice(0, path.lastIndexOf('/') + 1)
     const known = this.#domains.get(directory)
     if (known !== undefined) return known
-    const domain: Domain = { path: directory, syncs: newDirectorySyncs(), fileCount: 0 }
+    const domain: SyncDomain = { path: directory, syncs: newDirectorySyncs(), fileCount: 0 }
     this.#domains.set(directory, domain)
     return domain
   }

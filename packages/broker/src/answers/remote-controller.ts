@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import type { Controller, ControllerChannel } from '@samsa/metadata'
 import { ErrorCode } from '@samsa/protocol'
 import type { SharedServices } from '../handlers/services.ts'
@@ -37,6 +37,6 @@ export function controllerOfBroker({
     submit: (operation, refuse) =>
       quorum.leaderAndEpoch().leaderId === nodeId
         ? controller.submit(operation, refuse)
-        : answer(refuse(ErrorCode.REQUEST_TIMED_OUT)),
+        : respondWith(refuse(ErrorCode.REQUEST_TIMED_OUT)),
   }
 }

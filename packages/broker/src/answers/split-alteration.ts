@@ -1,4 +1,4 @@
-import { type Admission, answer, Completion } from '@samsa/base'
+import { type Admission, respondWith, Completion } from '@samsa/base'
 import { layersOf, resourceType } from '@samsa/config'
 import {
   addingNoCordon,
@@ -71,7 +71,7 @@ function decide<
   const open = request.resources.filter((_, index) => isOpen(index))
   // If no resource was handled locally, the whole request was already forwarded and timed out.
   if (open.length === 0 || (wasForwardable && open.length === resources.length))
-    return answer(local)
+    return respondWith(local)
   const effect = new Completion<void>()
   const rest = { ...request, resources: open }
   const response = askForClient(channel, context, api, context.version, rest).map((remote) => {

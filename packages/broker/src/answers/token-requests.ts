@@ -1,4 +1,4 @@
-import { type Admission, answer, Completion, failure } from '@samsa/base'
+import { type Admission, respondWith, Completion, failure } from '@samsa/base'
 import type { ControllerOperation, TokenIssuer, TokenResult } from '@samsa/metadata'
 import { ANONYMOUS } from '@samsa/network'
 import { ErrorCode } from '@samsa/protocol'
@@ -25,7 +25,7 @@ export function submitToken<Response>(
   responseOf: (result: TokenResult) => Response,
 ): Admission<Response> {
   if (tokens === undefined)
-    return answer(responseOf(failure(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED)))
+    return respondWith(responseOf(failure(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED)))
   const admission = controller.submit(operation(tokens), failure)
   const { response: result } = admission
   const response = result instanceof Completion ? result.map(responseOf) : responseOf(result)

@@ -1,4 +1,4 @@
-import { answer, CLOSE_CONNECTION, NO_OFFSET } from '@samsa/base'
+import { respondWith, CLOSE_CONNECTION, NO_OFFSET } from '@samsa/base'
 import {
   ErrorCode,
   produceApi,
@@ -53,8 +53,8 @@ export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
   admit(request, context) {
     const refused = refusalOf(request)
     if (refused !== undefined) {
-      if (request.acks === ACKS_NONE) return answer(CLOSE_CONNECTION)
-      return answer(refusalOfAll(request, refused))
+      if (request.acks === ACKS_NONE) return respondWith(CLOSE_CONNECTION)
+      return respondWith(refusalOfAll(request, refused))
     }
     const topics = topicsOf(request, context)
     const responses = new Array<ProduceResponseTopic>(topics.length)

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   EMPTY_RECORDS,
   ErrorCode,
@@ -40,7 +40,7 @@ export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
   admit(request, context) {
     const { isolationLevel } = request
     if (isolationLevel !== READ_UNCOMMITTED && isolationLevel !== READ_COMMITTED) {
-      return answer(refusalOfAll(request, context.version, ErrorCode.UNKNOWN_SERVER_ERROR))
+      return respondWith(refusalOfAll(request, context.version, ErrorCode.UNKNOWN_SERVER_ERROR))
     }
     return {
       effect: undefined,

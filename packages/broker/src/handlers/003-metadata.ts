@@ -1,4 +1,4 @@
-import { answer, type Uuid, ZERO_UUID } from '@samsa/base'
+import { respondWith, type Uuid, ZERO_UUID } from '@samsa/base'
 import {
   ErrorCode,
   isInternalTopic,
@@ -42,15 +42,15 @@ export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
   admit(request, context) {
     const { services } = context
     const wanted = wantedTopics(request, context)
-    if (wanted === undefined) return answer(refusal(request, ErrorCode.INVALID_REQUEST))
+    if (wanted === undefined) return respondWith(refusal(request, ErrorCode.INVALID_REQUEST))
     const toCreate: string[] = []
     const response = buildResponse(wanted, request, context, toCreate)
-    if (toCreate.length === 0) return answer(response)
+    if (toCreate.length === 0) return respondWith(response)
     const created = autoCreateTopics(services, toCreate, context)
     const waitMs = services.config.number('samsa.auto.create.topics.wait.ms')
-    if (waitMs === 0) return answer(response)
+    if (waitMs === 0) return respondWith(response)
     return laterAdmission(whenTopicsHaveLeaders(services, created, waitMs), () =>
-      answer(buildResponse(wanted, request, context, [])),
+      respondWith(buildResponse(wanted, request, context, [])),
     )
   },
 }

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   ErrorCode,
   offsetCommitApi,
@@ -27,10 +27,10 @@ export const offsetCommitHandler: NodeHandler<OffsetCommitRequest, OffsetCommitR
 
   admit(request, context) {
     if (!context.may('read', groupResource(request.groupId))) {
-      return answer(refuseCommit(request, ErrorCode.GROUP_AUTHORIZATION_FAILED))
+      return respondWith(refuseCommit(request, ErrorCode.GROUP_AUTHORIZATION_FAILED))
     }
     const { topics, refused } = sortedOut(request.topics, context)
-    if (topics.length === 0) return answer(offsetCommitResponse({ topics: refused }))
+    if (topics.length === 0) return respondWith(offsetCommitResponse({ topics: refused }))
     const { groups } = context.services
     const committed = groups.commitOffsets({ ...request, topics }, groupClientOf(context))
     if (refused.length === 0) return committed

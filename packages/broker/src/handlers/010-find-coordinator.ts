@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   CONSUMER_OFFSETS,
   ErrorCode,
@@ -39,7 +39,7 @@ export const findCoordinatorHandler: NodeHandler<FindCoordinatorRequest, FindCoo
       if (context.version < KEYS_VERSION) {
         const { errorCode, nodeId, host, port } = find(key, keyType, context)
         const errorMessage = errorCode === ErrorCode.NONE ? 'NONE' : messageOf(errorCode)
-        return answer(findCoordinatorResponse({ errorCode, errorMessage, nodeId, host, port }))
+        return respondWith(findCoordinatorResponse({ errorCode, errorMessage, nodeId, host, port }))
       }
       const isKnown = keyType >= GROUP && keyType <= SHARE
       const errorMessage = isKnown ? '' : INVALID_REQUEST_MESSAGE
@@ -47,7 +47,7 @@ export const findCoordinatorHandler: NodeHandler<FindCoordinatorRequest, FindCoo
         const found = find(each, keyType, context)
         return findCoordinatorResponseCoordinator({ key: each, ...found, errorMessage })
       })
-      return answer(findCoordinatorResponse({ coordinators }))
+      return respondWith(findCoordinatorResponse({ coordinators }))
     },
   }
 

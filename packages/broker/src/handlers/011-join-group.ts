@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   ErrorCode,
   joinGroupApi,
@@ -25,7 +25,7 @@ export const joinGroupHandler: NodeHandler<JoinGroupRequest, JoinGroupResponse> 
   admit(request, context) {
     const { version, services } = context
     if (!context.may('read', groupResource(request.groupId))) {
-      return answer(fitting(joinRefusal(ErrorCode.GROUP_AUTHORIZATION_FAILED, ''), version))
+      return respondWith(fitting(joinRefusal(ErrorCode.GROUP_AUTHORIZATION_FAILED, ''), version))
     }
     const joined = services.groups.joinGroup(request, groupClientOf(context))
     return mapAdmission(joined, (response) => fitting(response, version))

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   ErrorCode,
   heartbeatApi,
@@ -18,6 +18,6 @@ export const heartbeatHandler: NodeHandler<HeartbeatRequest, HeartbeatResponse> 
     const errorCode = context.may('read', groupResource(request.groupId))
       ? context.services.groups.heartbeat(request)
       : ErrorCode.GROUP_AUTHORIZATION_FAILED
-    return answer(heartbeatResponse({ errorCode }))
+    return respondWith(heartbeatResponse({ errorCode }))
   },
 }

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   ErrorCode,
   leaveGroupApi,
@@ -25,7 +25,7 @@ export const leaveGroupHandler: NodeHandler<LeaveGroupRequest, LeaveGroupRespons
   admit(request, context) {
     const { version, services } = context
     if (!context.may('read', groupResource(request.groupId))) {
-      return answer(leaveGroupResponse({ errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }))
+      return respondWith(leaveGroupResponse({ errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }))
     }
     if (version >= MEMBERS_VERSION) return services.groups.leaveGroup(request)
     const members = [leaveGroupRequestMember({ memberId: request.memberId })]

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   ErrorCode,
   syncGroupApi,
@@ -23,10 +23,10 @@ export const syncGroupHandler: NodeHandler<SyncGroupRequest, SyncGroupResponse> 
   admit(request, context) {
     const { protocolType, protocolName } = request
     if (context.version >= PROTOCOL_VERSION && (protocolType === null || protocolName === null)) {
-      return answer(syncRefusal(ErrorCode.INCONSISTENT_GROUP_PROTOCOL))
+      return respondWith(syncRefusal(ErrorCode.INCONSISTENT_GROUP_PROTOCOL))
     }
     if (!context.may('read', groupResource(request.groupId))) {
-      return answer(syncRefusal(ErrorCode.GROUP_AUTHORIZATION_FAILED))
+      return respondWith(syncRefusal(ErrorCode.GROUP_AUTHORIZATION_FAILED))
     }
     return context.services.groups.syncGroup(request)
   },

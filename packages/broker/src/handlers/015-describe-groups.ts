@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   describeGroupsApi,
   describeGroupsResponse,
@@ -33,7 +33,7 @@ export const describeGroupsHandler: NodeHandler<DescribeGroupsRequest, DescribeG
       }
       return group
     })
-    return answer(describeGroupsResponse({ groups }))
+    return respondWith(describeGroupsResponse({ groups }))
   },
 }
 

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { listGroupsApi, type ListGroupsRequest, type ListGroupsResponse } from '@samsa/protocol'
 import type { NodeHandler } from './services.ts'
 import { CLUSTER, groupResource } from '../security/authorizer.ts'
@@ -13,10 +13,10 @@ export const listGroupsHandler: NodeHandler<ListGroupsRequest, ListGroupsRespons
 
   admit(request, context) {
     const response = context.services.groups.listGroups(request)
-    if (context.may('describe', CLUSTER, 'ifAllowed')) return answer(response)
+    if (context.may('describe', CLUSTER, 'ifAllowed')) return respondWith(response)
     const groups = response.groups.filter(({ groupId }) =>
       context.may('describe', groupResource(groupId), 'ifAllowed'),
     )
-    return answer({ ...response, groups })
+    return respondWith({ ...response, groups })
   },
 }

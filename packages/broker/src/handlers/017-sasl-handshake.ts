@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { ErrorCode, saslHandshakeApi, saslHandshakeResponse } from '@samsa/protocol'
 import type { SaslHandshakeRequest, SaslHandshakeResponse } from '@samsa/protocol'
 import type { Handler } from '@samsa/network'
@@ -13,6 +13,6 @@ export const saslHandshakeHandler: Handler<SaslHandshakeRequest, SaslHandshakeRe
   versions: [0, 1],
 
   admit() {
-    return answer(saslHandshakeResponse({ errorCode: ErrorCode.ILLEGAL_SASL_STATE }))
+    return respondWith(saslHandshakeResponse({ errorCode: ErrorCode.ILLEGAL_SASL_STATE }))
   },
 }

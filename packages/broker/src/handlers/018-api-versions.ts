@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   apiVersionsApi,
   apiVersionsResponse,
@@ -28,11 +28,11 @@ export const apiVersionsHandler: Handler<
         !isClientSoftwareLegal(clientSoftwareName) ||
         !isClientSoftwareLegal(clientSoftwareVersion)
       ) {
-        return answer(apiVersionsResponse({ errorCode: ErrorCode.INVALID_REQUEST }))
+        return respondWith(apiVersionsResponse({ errorCode: ErrorCode.INVALID_REQUEST }))
       }
       context.connection.softwareName = clientSoftwareName
       context.connection.softwareVersion = clientSoftwareVersion
     }
-    return answer(context.services.apiVersions.response(context.version))
+    return respondWith(context.services.apiVersions.response(context.version))
   },
 }

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   CLUSTER_METADATA,
   createTopicsApi,
@@ -30,7 +30,7 @@ export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopic
     const { topics, timeoutMs, validateOnly } = request
     if (timeoutMs <= 0) {
       const timeout = { errorCode: ErrorCode.REQUEST_TIMED_OUT, message: null }
-      return answer(createTopicsRefusal(topics, timeout))
+      return respondWith(createTopicsRefusal(topics, timeout))
     }
     const sorted = sortedOut(topics, context)
     const operation = createTopics({

@@ -1,4 +1,4 @@
-import { answer, type Uuid, ZERO_UUID } from '@samsa/base'
+import { respondWith, type Uuid, ZERO_UUID } from '@samsa/base'
 import {
   deleteTopicsApi,
   type DeleteTopicsRequest,
@@ -30,9 +30,9 @@ export const deleteTopicsHandler: SharedHandler<DeleteTopicsRequest, DeleteTopic
     if (!config.flag('delete.topic.enable')) {
       const isOld = context.version < 3
       const code = isOld ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED
-      return answer(refusal(asked, code))
+      return respondWith(refusal(asked, code))
     }
-    if (request.timeoutMs <= 0) return answer(refusal(asked, ErrorCode.REQUEST_TIMED_OUT))
+    if (request.timeoutMs <= 0) return respondWith(refusal(asked, ErrorCode.REQUEST_TIMED_OUT))
     const sorted = sortedOut(asked)
     const operation = deleteTopics({
       quota: context.charge,

@@ -1,4 +1,4 @@
-import { answer, Completion } from '@samsa/base'
+import { respondWith, Completion } from '@samsa/base'
 import {
   ErrorCode,
   initProducerIdApi,
@@ -29,7 +29,7 @@ export const initProducerIdHandler: NodeHandler<InitProducerIdRequest, InitProdu
   admit(request, context) {
     const refusal = refusalOf(request, context)
     if (refusal !== ErrorCode.NONE) {
-      return answer(
+      return respondWith(
         initProducerIdResponse({ errorCode: refusal, producerId: NONE, producerEpoch: NONE }),
       )
     }

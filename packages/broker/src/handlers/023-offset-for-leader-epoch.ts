@@ -1,4 +1,4 @@
-import { answer, type LeaderEpoch } from '@samsa/base'
+import { respondWith, type LeaderEpoch } from '@samsa/base'
 import {
   ErrorCode,
   offsetForLeaderEpochApi,
@@ -37,7 +37,7 @@ export const offsetForLeaderEpochHandler: NodeHandler<
         unknownTaggedFields: null,
       }
     })
-    return answer(offsetForLeaderEpochResponse({ topics }))
+    return respondWith(offsetForLeaderEpochResponse({ topics }))
   },
 }
 

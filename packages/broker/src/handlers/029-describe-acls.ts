@@ -1,4 +1,4 @@
-import { answer, CLOSE_CONNECTION } from '@samsa/base'
+import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
 import { matchesAclFilter, type Refusal } from '@samsa/metadata'
 import {
   describeAclsApi,
@@ -27,11 +27,11 @@ export const describeAclsHandler: SharedHandler<DescribeAclsRequest, DescribeAcl
   versions: [1, 3],
 
   admit(filter, context) {
-    if (isUnreadableFilter(filter)) return answer(CLOSE_CONNECTION)
+    if (isUnreadableFilter(filter)) return respondWith(CLOSE_CONNECTION)
     const { authorizer, metadata } = context.services
     const refusal = authorizer.isEnabled ? clusterRefusal(context, 'describe') : disabled
     if (refusal !== null) {
-      return answer(
+      return respondWith(
         describeAclsResponse({ errorCode: refusal.errorCode, errorMessage: refusal.message }),
       )
     }
@@ -49,6 +49,6 @@ export const describeAclsHandler: SharedHandler<DescribeAclsRequest, DescribeAcl
       )
       return describeAclsResponseResource({ resourceType, resourceName, patternType, acls })
     })
-    return answer(describeAclsResponse({ errorMessage: '', resources }))
+    return respondWith(describeAclsResponse({ errorMessage: '', resources }))
   },
 }

@@ -1,4 +1,4 @@
-import { answer, CLOSE_CONNECTION } from '@samsa/base'
+import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
 import { createAcls, createAclsRefusal } from '@samsa/metadata'
 import { createAclsApi, type CreateAclsRequest, type CreateAclsResponse } from '@samsa/protocol'
 import { aclChangeRefusal, isUnreadableCreation } from '../answers/acl-requests.ts'
@@ -14,9 +14,9 @@ export const createAclsHandler: SharedHandler<CreateAclsRequest, CreateAclsRespo
   isForController: ({ creations }) => !creations.some(isUnreadableCreation),
 
   admit(request, context) {
-    if (request.creations.some(isUnreadableCreation)) return answer(CLOSE_CONNECTION)
+    if (request.creations.some(isUnreadableCreation)) return respondWith(CLOSE_CONNECTION)
     const refusal = aclChangeRefusal(context)
-    if (refusal !== null) return answer(createAclsRefusal(request, refusal))
+    if (refusal !== null) return respondWith(createAclsRefusal(request, refusal))
     return context.services.controller.submit(createAcls(request), (errorCode) =>
       createAclsRefusal(request, { errorCode, message: null }),
     )

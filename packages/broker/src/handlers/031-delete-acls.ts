@@ -1,4 +1,4 @@
-import { answer, CLOSE_CONNECTION } from '@samsa/base'
+import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
 import { deleteAcls, deleteAclsRefusal } from '@samsa/metadata'
 import { deleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@samsa/protocol'
 import { aclChangeRefusal, isUnreadableFilter } from '../answers/acl-requests.ts'
@@ -14,9 +14,9 @@ export const deleteAclsHandler: SharedHandler<DeleteAclsRequest, DeleteAclsRespo
   isForController: ({ filters }) => !filters.some(isUnreadableFilter),
 
   admit(request, context) {
-    if (request.filters.some(isUnreadableFilter)) return answer(CLOSE_CONNECTION)
+    if (request.filters.some(isUnreadableFilter)) return respondWith(CLOSE_CONNECTION)
     const refusal = aclChangeRefusal(context)
-    if (refusal !== null) return answer(deleteAclsRefusal(request, refusal))
+    if (refusal !== null) return respondWith(deleteAclsRefusal(request, refusal))
     return context.services.controller.submit(deleteAcls(request), (errorCode) =>
       deleteAclsRefusal(request, { errorCode, message: null }),
     )

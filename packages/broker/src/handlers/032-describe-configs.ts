@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { describeConfigsApi, describeConfigsResponse } from '@samsa/protocol'
 import type { DescribeConfigsRequest, DescribeConfigsResponse } from '@samsa/protocol'
 import { accessRefusal } from '../answers/access.ts'
@@ -22,6 +22,6 @@ export const describeConfigsHandler: SharedHandler<
     const results = describeResources(request, node, (resource) =>
       accessRefusal(context, 'describeConfigs', resource),
     )
-    return answer(describeConfigsResponse({ results }))
+    return respondWith(describeConfigsResponse({ results }))
   },
 }

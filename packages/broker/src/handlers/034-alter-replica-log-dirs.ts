@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import type { LogDirectory } from '@samsa/log'
 import {
   alterReplicaLogDirsApi,
@@ -51,7 +51,7 @@ export const alterReplicaLogDirsHandler: NodeHandler<
       })
       response.results.push({ topicName, partitions: results, unknownTaggedFields: null })
     }
-    return answer(gathering.answer())
+    return respondWith(gathering.answer())
   },
 }
 

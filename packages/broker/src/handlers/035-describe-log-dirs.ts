@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import type { LogDirectory, PartitionLog } from '@samsa/log'
 import {
   describeLogDirsApi,
@@ -36,7 +36,7 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
     admit(request, context) {
       if (!context.may('describe', CLUSTER)) {
         const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-        return answer(describeLogDirsResponse({ errorCode }))
+        return respondWith(describeLogDirsResponse({ errorCode }))
       }
       const { logs, metadata, nodeId } = context.services
       const self = metadata.image().cluster.brokers.get(nodeId)
@@ -57,7 +57,7 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
       if (detailsRequestTag.decode(request.unknownTaggedFields) === true) {
         gathering.wait(addTruncations(response, context))
       }
-      return answer(gathering.answer())
+      return respondWith(gathering.answer())
     },
   }
 

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { ErrorCode, saslAuthenticateApi, saslAuthenticateResponse } from '@samsa/protocol'
 import type { SaslAuthenticateRequest, SaslAuthenticateResponse } from '@samsa/protocol'
 import type { Handler } from '@samsa/network'
@@ -17,7 +17,7 @@ export const saslAuthenticateHandler: Handler<
 
   admit() {
     const errorMessage = 'SaslAuthenticate request received after successful authentication'
-    return answer(
+    return respondWith(
       saslAuthenticateResponse({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage }),
     )
   },

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   createPartitionsApi,
   type CreatePartitionsRequest,
@@ -28,7 +28,7 @@ export const createPartitionsHandler: SharedHandler<
   admit(request, context) {
     const { services } = context
     const { timeoutMs, validateOnly } = request
-    if (timeoutMs <= 0) return answer(refusal(request, ErrorCode.REQUEST_TIMED_OUT))
+    if (timeoutMs <= 0) return respondWith(refusal(request, ErrorCode.REQUEST_TIMED_OUT))
     const refused = refusedTopics(request, context)
     const names = new Set(refused.map(({ name }) => name))
     const operation = createPartitions({

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { createToken } from '@samsa/metadata'
 import type { Principal } from '@samsa/network'
 import {
@@ -33,7 +33,7 @@ export const createDelegationTokenHandler: SharedHandler<Request, Response> = {
         ...fields,
       })
     const errorCode = validate(request, owner, context)
-    if (errorCode !== ErrorCode.NONE) return answer(respond({ errorCode, ...noTimes }))
+    if (errorCode !== ErrorCode.NONE) return respondWith(respond({ errorCode, ...noTimes }))
     const wanted = {
       owner: principalText(owner),
       requester: principalText(requester),

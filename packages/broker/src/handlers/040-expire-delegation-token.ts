@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { expireToken } from '@samsa/metadata'
 import {
   ErrorCode,
@@ -20,7 +20,7 @@ export const expireDelegationTokenHandler: SharedHandler<Request, Response> = {
   admit({ hmac, expiryTimePeriodMs: periodMs }, context) {
     if (!mayAskForTokens(context)) {
       const errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
-      return answer(response({ errorCode, expiryTimestampMs: NO_TIMESTAMP }))
+      return respondWith(response({ errorCode, expiryTimestampMs: NO_TIMESTAMP }))
     }
     const change = { hmac, periodMs, requester: principalText(context.principal) }
     return submitToken(

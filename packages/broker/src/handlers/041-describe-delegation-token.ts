@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   type DelegationTokenRecord,
   describeDelegationTokenApi,
@@ -25,10 +25,10 @@ export const describeDelegationTokenHandler: SharedHandler<Request, Response> = 
   admit({ owners }, context) {
     const { metadata, tokens: issuer } = context.services
     if (!mayAskForTokens(context)) {
-      return answer(response({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED }))
+      return respondWith(response({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED }))
     }
     if (issuer === undefined) {
-      return answer(response({ errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED }))
+      return respondWith(response({ errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED }))
     }
     const wanted = new Set(
       owners?.map(({ principalType: type, principalName: name }) => principalText({ type, name })),
@@ -37,7 +37,7 @@ export const describeDelegationTokenHandler: SharedHandler<Request, Response> = 
       .filter((token) => owners === null || holdersOf(token).some((holder) => wanted.has(holder)))
       .filter((token) => maySee(token, context))
       .map((token) => described(token, issuer.hmacOf(token.tokenId), context.version))
-    return answer(response({ tokens }))
+    return respondWith(response({ tokens }))
   },
 }
 

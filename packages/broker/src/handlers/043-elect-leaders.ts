@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   electLeadersApi,
   type ElectLeadersRequest,
@@ -26,9 +26,9 @@ export const electLeadersHandler: SharedHandler<ElectLeadersRequest, ElectLeader
       return response
     }
     const refusal = clusterRefusal(context, 'alter')
-    if (refusal !== null) return answer(refused(refusal.errorCode, refusal.message))
-    if (request.topicPartitions?.length === 0) return answer(electLeadersResponse())
-    if (request.timeoutMs <= 0) return answer(refused(ErrorCode.REQUEST_TIMED_OUT))
+    if (refusal !== null) return respondWith(refused(refusal.errorCode, refusal.message))
+    if (request.topicPartitions?.length === 0) return respondWith(electLeadersResponse())
+    if (request.timeoutMs <= 0) return respondWith(refused(ErrorCode.REQUEST_TIMED_OUT))
     return context.services.controller.submit(electLeaders(request), refused)
   },
 }

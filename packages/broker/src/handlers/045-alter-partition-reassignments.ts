@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   alterPartitionReassignmentsApi,
   type AlterPartitionReassignmentsRequest,
@@ -26,11 +26,11 @@ export const alterPartitionReassignmentsHandler: SharedHandler<
     const refused = (errorCode: number): AlterPartitionReassignmentsResponse =>
       reassignmentsRefusal(request, { errorCode, message: null })
     const refusal = clusterRefusal(context, 'alter')
-    if (refusal !== null) return answer(reassignmentsRefusal(request, refusal))
+    if (refusal !== null) return respondWith(reassignmentsRefusal(request, refusal))
     if (request.topics.length === 0) {
-      return answer(alterPartitionReassignmentsResponse({ errorMessage: '' }))
+      return respondWith(alterPartitionReassignmentsResponse({ errorMessage: '' }))
     }
-    if (request.timeoutMs <= 0) return answer(refused(ErrorCode.REQUEST_TIMED_OUT))
+    if (request.timeoutMs <= 0) return respondWith(refused(ErrorCode.REQUEST_TIMED_OUT))
     return context.services.controller.submit(alterPartitionReassignments(request), refused)
   },
 }

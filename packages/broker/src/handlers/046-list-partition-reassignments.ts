@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   ErrorCode,
   listPartitionReassignmentsApi,
@@ -34,7 +34,7 @@ export const listPartitionReassignmentsHandler: SharedHandler<
         ),
         unknownTaggedFields: null,
       }))
-      return answer(
+      return respondWith(
         listPartitionReassignmentsResponse({ errorCode, errorMessage: message, topics }),
       )
     }
@@ -43,7 +43,7 @@ export const listPartitionReassignmentsHandler: SharedHandler<
       const errorCode = hasForwardingTimedOut(services)
         ? ErrorCode.REQUEST_TIMED_OUT
         : ErrorCode.NOT_CONTROLLER
-      return answer(listPartitionReassignmentsResponse({ errorCode, errorMessage: null }))
+      return respondWith(listPartitionReassignmentsResponse({ errorCode, errorMessage: null }))
     }
     const { topics: image } = services.metadata.image()
     const topics = (request.topics ?? allOf(image))
@@ -53,7 +53,7 @@ export const listPartitionReassignmentsHandler: SharedHandler<
         unknownTaggedFields: null,
       }))
       .filter(({ partitions }) => partitions.length > 0)
-    return answer(listPartitionReassignmentsResponse({ errorMessage: null, topics }))
+    return respondWith(listPartitionReassignmentsResponse({ errorMessage: null, topics }))
   },
 }
 

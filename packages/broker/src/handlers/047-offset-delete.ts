@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   ErrorCode,
   offsetDeleteApi,
@@ -24,7 +24,7 @@ export const offsetDeleteHandler: NodeHandler<OffsetDeleteRequest, OffsetDeleteR
   admit(request, context) {
     const { groupId } = request
     if (!context.may('delete', groupResource(groupId))) {
-      return answer(offsetDeleteResponse({ errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }))
+      return respondWith(offsetDeleteResponse({ errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }))
     }
     const results = new Results()
     const topics = request.topics.map((topic) => existing(topic, context, results))

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { describeClientQuotas } from '@samsa/metadata'
 import {
   describeClientQuotasApi,
@@ -21,8 +21,10 @@ export const describeClientQuotasHandler: SharedHandler<
   admit(request, context) {
     if (!context.may('describeConfigs', CLUSTER)) {
       const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-      return answer(describeClientQuotasResponse({ errorCode, errorMessage: null, entries: null }))
+      return respondWith(
+        describeClientQuotasResponse({ errorCode, errorMessage: null, entries: null }),
+      )
     }
-    return answer(describeClientQuotas(context.services.metadata.image(), request))
+    return respondWith(describeClientQuotas(context.services.metadata.image(), request))
   },
 }

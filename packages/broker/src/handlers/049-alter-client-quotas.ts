@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { alterClientQuotas, alterClientQuotasRefusal } from '@samsa/metadata'
 import {
   alterClientQuotasApi,
@@ -20,7 +20,7 @@ export const alterClientQuotasHandler: SharedHandler<
 
   admit(request, context) {
     if (!context.may('alterConfigs', CLUSTER)) {
-      return answer(alterClientQuotasRefusal(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED))
+      return respondWith(alterClientQuotasRefusal(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED))
     }
     return context.services.controller.submit(alterClientQuotas(request), (errorCode) =>
       alterClientQuotasRefusal(request, errorCode),

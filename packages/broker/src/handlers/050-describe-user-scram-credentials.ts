@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { type MetadataImage, scramKey } from '@samsa/metadata'
 import {
   describeUserScramCredentialsApi,
@@ -27,19 +27,19 @@ export const describeUserScramCredentialsHandler: SharedHandler<Request, Respons
     const refusal = clusterRefusal(context, 'describe')
     if (refusal !== null) {
       const error = { errorCode: refusal.errorCode, errorMessage: null }
-      return answer(response({ ...error, results: named.map(() => result(error)) }))
+      return respondWith(response({ ...error, results: named.map(() => result(error)) }))
     }
     const image = context.services.metadata.image()
     if (named.length === 0) {
       const all = new Set(image.scramCredentials.values().map(({ name }) => name))
-      return answer(response({ results: [...all].map((user) => described(user, image)) }))
+      return respondWith(response({ results: [...all].map((user) => described(user, image)) }))
     }
     const results = [...Map.groupBy(named, ({ name }) => name)].map(([user, { length }]) =>
       length === 1
         ? described(user, image)
         : refused(user, ErrorCode.DUPLICATE_RESOURCE, NAMED_TWICE),
     )
-    return answer(response({ results }))
+    return respondWith(response({ results }))
   },
 }
 

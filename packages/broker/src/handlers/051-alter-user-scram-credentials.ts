@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { alterScramCredentials, scramAlterationRefusal } from '@samsa/metadata'
 import {
   alterUserScramCredentialsApi,
@@ -16,7 +16,7 @@ export const alterUserScramCredentialsHandler: SharedHandler<Request, Response> 
 
   admit(request, context) {
     const refusal = clusterRefusal(context, 'alter')
-    if (refusal !== null) return answer(scramAlterationRefusal(request, refusal))
+    if (refusal !== null) return respondWith(scramAlterationRefusal(request, refusal))
     return context.services.controller.submit(alterScramCredentials(request), (errorCode) =>
       scramAlterationRefusal(request, { errorCode, message: null }),
     )

@@ -1,4 +1,4 @@
-import { answer, type NodeId, ZERO_UUID } from '@samsa/base'
+import { respondWith, type NodeId, ZERO_UUID } from '@samsa/base'
 import {
   CLUSTER_METADATA,
   describeQuorumApi,
@@ -32,19 +32,19 @@ export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, Describ
     const refusal = clusterRefusal(context, 'describe')
     if (refusal !== null) {
       const { errorCode, message } = refusal
-      return answer(describeQuorumResponse({ errorCode, errorMessage: message }))
+      return respondWith(describeQuorumResponse({ errorCode, errorMessage: message }))
     }
     if (hasForwardingTimedOut(context.services)) {
-      return answer(
+      return respondWith(
         describeQuorumResponse({ errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: null }),
       )
     }
-    if (!isMetadataLog(request)) return answer(notHere(request))
+    if (!isMetadataLog(request)) return respondWith(notHere(request))
     const { quorum } = context.services
     // Only the leader knows the replicas' progress. The error makes the client retry with the leader.
-    if (quorum.leaderAndEpoch().leaderId !== quorum.nodeId) return answer(notLed())
+    if (quorum.leaderAndEpoch().leaderId !== quorum.nodeId) return respondWith(notLed())
     const partitions = [quorumOf(context)]
-    return answer(
+    return respondWith(
       describeQuorumResponse({
         errorMessage: '',
         topics: [{ topicName: CLUSTER_METADATA, partitions, unknownTaggedFields: null }],

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   alterPartitionApi,
   type AlterPartitionRequest,
@@ -24,8 +24,8 @@ export const alterPartitionHandler: ControllerHandler<
     const refused = (errorCode: number): AlterPartitionResponse =>
       alterPartitionResponse({ errorCode })
     const forbidden = clusterRefusal(context, 'clusterAction')
-    if (forbidden !== null) return answer(refused(forbidden.errorCode))
-    if (request.topics.length === 0) return answer(alterPartitionResponse())
+    if (forbidden !== null) return respondWith(refused(forbidden.errorCode))
+    if (request.topics.length === 0) return respondWith(alterPartitionResponse())
     return context.services.controller.submit(alterPartition(request), refused)
   },
 }

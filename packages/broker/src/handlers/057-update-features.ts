@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   updateFeaturesApi,
   type UpdateFeaturesRequest,
@@ -23,7 +23,7 @@ export const updateFeaturesHandler: SharedHandler<UpdateFeaturesRequest, UpdateF
     const refusal = clusterRefusal(context, 'alter')
     if (refusal !== null) {
       const { errorCode, message } = refusal
-      return answer(updateFeaturesResponse({ errorCode, errorMessage: message }))
+      return respondWith(updateFeaturesResponse({ errorCode, errorMessage: message }))
     }
     const tellsFeatures = context.version <= FEATURES_VERSION_MAX
     const hasUndescribedVoter = !quorum.canFinalizeVoters()

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   envelopeApi,
   type EnvelopeRequest,
@@ -26,18 +26,19 @@ export const envelopeHandler: Handler<EnvelopeRequest, EnvelopeResponse, Control
   admit({ clientHostAddress, requestData, requestPrincipal }, context) {
     const refused = (errorCode: number): EnvelopeResponse => envelopeResponse({ errorCode })
     // NOT_CONTROLLER makes the broker retry while ACLs are loading. An authorization error would be final.
-    if (!context.services.authorizer.isReady) return answer(refused(ErrorCode.NOT_CONTROLLER))
+    if (!context.services.authorizer.isReady) return respondWith(refused(ErrorCode.NOT_CONTROLLER))
     const forbidden = clusterRefusal(context, 'clusterAction')
-    if (forbidden !== null) return answer(refused(forbidden.errorCode))
+    if (forbidden !== null) return respondWith(refused(forbidden.errorCode))
     const principal = principalOf(requestPrincipal)
-    if (principal === undefined) return answer(refused(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE))
+    if (principal === undefined)
+      return respondWith(refused(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE))
     const { listenerName, local } = context.connection
     const client = { host: hostText(clientHostAddress), port: 0 }
-    if (client.host === '') return answer(refused(ErrorCode.INVALID_REQUEST))
+    if (client.host === '') return respondWith(refused(ErrorCode.INVALID_REQUEST))
     const from = new InnerConnection(listenerName, principal, local, client)
     const frame = Buffer.concat(requestData.pieces as Uint8Array[])
     const passed = context.services.innerRequests().pass(frame, from)
-    return answer(
+    return respondWith(
       passed.map((result) =>
         result.ok ? envelopeResponse({ responseData: result.value }) : refused(result.failure),
       ),

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   describeClusterApi,
   type DescribeClusterRequest,
@@ -27,11 +27,11 @@ export const describeClusterHandler: NodeHandler<DescribeClusterRequest, Describ
       const refusal = endpointRefusal(BROKER_ENDPOINT, request.endpointType, context.version)
       if (refusal !== null) {
         const { errorCode, message } = refusal
-        return answer(describeClusterResponse({ errorCode, errorMessage: message }))
+        return respondWith(describeClusterResponse({ errorCode, errorMessage: message }))
       }
       const view = new ListenerView(services.metadata.image(), context)
       const brokers = request.includeFencedBrokers ? view.brokers : view.aliveBrokers
-      return answer(
+      return respondWith(
         describeClusterResponse({
           clusterId: services.clusterId,
           controllerId: view.controllerId(services.nodeId),

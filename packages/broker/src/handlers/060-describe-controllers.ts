@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   describeClusterApi,
   type DescribeClusterRequest,
@@ -32,12 +32,12 @@ export const describeControllersHandler: ControllerHandler<
     const refusal = refusalOf(request, context)
     if (refusal !== null) {
       const { errorCode, message } = refusal
-      return answer(describeClusterResponse({ errorCode, errorMessage: message }))
+      return respondWith(describeClusterResponse({ errorCode, errorMessage: message }))
     }
     const controllers = controllersOf(context)
     const { leaderId } = services.quorum.leaderAndEpoch()
     const isKnown = controllers.some(({ brokerId }) => brokerId === leaderId)
-    return answer(
+    return respondWith(
       describeClusterResponse({
         endpointType: CONTROLLER_ENDPOINT,
         clusterId: services.clusterId,

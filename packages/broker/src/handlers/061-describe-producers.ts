@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import type { ActiveProducer, PartitionLog } from '@samsa/log'
 import {
   describeProducersApi,
@@ -51,7 +51,7 @@ export const describeProducersHandler: NodeHandler<
         unknownTaggedFields: null,
       }
     })
-    return answer(describeProducersResponse({ topics }))
+    return respondWith(describeProducersResponse({ topics }))
   },
 }
 

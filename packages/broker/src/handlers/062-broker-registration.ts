@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { mapAdmission } from '@samsa/coordinator'
 import {
   brokerRegistrationApi,
@@ -26,7 +26,7 @@ export const brokerRegistrationHandler: ControllerHandler<
     const { clusterId, config, controller, logger } = context.services
     const forbidden = clusterRefusal(context, 'clusterAction')
     if (forbidden !== null) {
-      return answer(brokerRegistrationResponse({ errorCode: forbidden.errorCode }))
+      return respondWith(brokerRegistrationResponse({ errorCode: forbidden.errorCode }))
     }
     const toleratesFeatures = config.flag('samsa.features.tolerate')
     const decided = controller.submit(

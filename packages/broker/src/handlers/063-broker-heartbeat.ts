@@ -1,4 +1,4 @@
-import { answer, nodeId } from '@samsa/base'
+import { respondWith, nodeId } from '@samsa/base'
 import {
   brokerHeartbeatApi,
   type BrokerHeartbeatRequest,
@@ -24,7 +24,7 @@ export const brokerHeartbeatHandler: ControllerHandler<
     const refused = (errorCode: number): BrokerHeartbeatResponse =>
       brokerHeartbeatResponse({ errorCode })
     const forbidden = clusterRefusal(context, 'clusterAction')
-    if (forbidden !== null) return answer(refused(forbidden.errorCode))
+    if (forbidden !== null) return respondWith(refused(forbidden.errorCode))
     const { controller, missingBrokers } = context.services
     const { brokerEpoch, brokerId } = request
     missingBrokers.heartbeat(context.connection, { brokerId: nodeId(brokerId), brokerEpoch })

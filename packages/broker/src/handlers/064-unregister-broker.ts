@@ -1,4 +1,4 @@
-import { answer, nodeId } from '@samsa/base'
+import { respondWith, nodeId } from '@samsa/base'
 import {
   unregisterBrokerApi,
   type UnregisterBrokerRequest,
@@ -22,7 +22,7 @@ export const unregisterBrokerHandler: SharedHandler<
     const refusal = clusterRefusal(context, 'alter')
     if (refusal !== null) {
       const { errorCode, message } = refusal
-      return answer(unregisterBrokerResponse({ errorCode, errorMessage: message }))
+      return respondWith(unregisterBrokerResponse({ errorCode, errorMessage: message }))
     }
     return context.services.controller.submit(unregisterBroker(nodeId(brokerId)), (errorCode) =>
       unregisterBrokerResponse({ errorCode, errorMessage: null }),

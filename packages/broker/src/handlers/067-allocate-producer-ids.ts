@@ -1,4 +1,4 @@
-import { answer, nodeId } from '@samsa/base'
+import { respondWith, nodeId } from '@samsa/base'
 import { mapAdmission } from '@samsa/coordinator'
 import {
   allocateProducerIdsApi,
@@ -22,7 +22,7 @@ export const allocateProducerIdsHandler: ControllerHandler<
   admit({ brokerId, brokerEpoch }, context) {
     const forbidden = clusterRefusal(context, 'clusterAction')
     if (forbidden !== null) {
-      return answer(allocateProducerIdsResponse({ errorCode: forbidden.errorCode }))
+      return respondWith(allocateProducerIdsResponse({ errorCode: forbidden.errorCode }))
     }
     const operation = allocateProducerIds(nodeId(brokerId), brokerEpoch)
     const decided = context.services.controller.submit(operation, noProducerIds)

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import { mapAdmission } from '@samsa/coordinator'
 import {
   controllerRegistrationApi,
@@ -20,7 +20,7 @@ export const controllerRegistrationHandler: ControllerHandler<
 
   admit(request, context) {
     const forbidden = clusterRefusal(context, 'clusterAction')
-    if (forbidden !== null) return answer(responseOf(forbidden))
+    if (forbidden !== null) return respondWith(responseOf(forbidden))
     const decided = context.services.controller.submit<Refusal | null>(
       controllerRegistration(request),
       (errorCode) => ({ errorCode, message: null }),

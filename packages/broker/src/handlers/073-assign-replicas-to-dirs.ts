@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   assignReplicasToDirsApi,
   type AssignReplicasToDirsRequest,
@@ -21,7 +21,7 @@ export const assignReplicasToDirsHandler: ControllerHandler<
     const refused = (errorCode: number): AssignReplicasToDirsResponse =>
       assignReplicasToDirsResponse({ errorCode })
     const forbidden = clusterRefusal(context, 'clusterAction')
-    if (forbidden !== null) return answer(refused(forbidden.errorCode))
+    if (forbidden !== null) return respondWith(refused(forbidden.errorCode))
     return context.services.controller.submit(assignReplicasToDirs(request), refused)
   },
 }

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import {
   ErrorCode,
   listConfigResourcesApi,
@@ -49,11 +49,11 @@ export const listConfigResourcesHandler: NodeHandler<
     const { metadata } = context.services
     if (!context.may('describeConfigs', CLUSTER)) {
       const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-      return answer(listConfigResourcesResponse({ errorCode }))
+      return respondWith(listConfigResourcesResponse({ errorCode }))
     }
     const known = context.version === 0 ? [clientMetrics] : types
     if (resourceTypes.some((type) => !known.includes(type))) {
-      return answer(listConfigResourcesResponse({ errorCode: ErrorCode.UNSUPPORTED_VERSION }))
+      return respondWith(listConfigResourcesResponse({ errorCode: ErrorCode.UNSUPPORTED_VERSION }))
     }
     const image = metadata.image()
     const configResources = known
@@ -63,6 +63,6 @@ export const listConfigResourcesHandler: NodeHandler<
           listConfigResourcesResponseConfigResource({ resourceName, resourceType: type }),
         ),
       )
-    return answer(listConfigResourcesResponse({ configResources }))
+    return respondWith(listConfigResourcesResponse({ configResources }))
   },
 }

@@ -1,4 +1,4 @@
-import { answer, type NodeId } from '@samsa/base'
+import { respondWith, type NodeId } from '@samsa/base'
 import {
   describeTopicPartitionsApi,
   type DescribeTopicPartitionsRequest,
@@ -36,7 +36,7 @@ export const describeTopicPartitionsHandler: NodeHandler<
     const names = [...new Set(topics.map(({ name }) => name))].sort()
     const isCursorAbsent = cursor !== null && names.length > 0 && !names.includes(cursor.topicName)
     if (isCursorAbsent || (cursor !== null && cursor.partitionIndex < 0)) {
-      return answer(refusal(request, ErrorCode.INVALID_REQUEST))
+      return respondWith(refusal(request, ErrorCode.INVALID_REQUEST))
     }
     const limit = context.services.config.number('max.request.partition.size.limit')
     const countMax = Math.max(1, Math.min(limit, request.responsePartitionLimit))
@@ -52,7 +52,7 @@ export const describeTopicPartitionsHandler: NodeHandler<
       // Explicitly requested topics that are unauthorized are listed even after the page is full.
       if (!page.add(name, name === from ? start : 0, isAll) && isAll) break
     }
-    return answer(page.response())
+    return respondWith(page.response())
   },
 }
 

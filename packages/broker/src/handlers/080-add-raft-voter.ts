@@ -1,4 +1,4 @@
-import { answer, nodeId } from '@samsa/base'
+import { respondWith, nodeId } from '@samsa/base'
 import { hasControllerRegistration, type MetadataImage } from '@samsa/metadata'
 import {
   type AddRaftVoterRequest,
@@ -43,7 +43,7 @@ export const addRaftVoterHandler: SharedHandler<AddRaftVoterRequest, AddRaftVote
       clusterRefusal(context, 'alter') === null
     if (!isRefused) return forwarded.admit(request, context)
     const errorMessage = `Node ${request.voterId} is a broker, not a controller. Only controllers can be voters.`
-    return answer(addRaftVoterResponse({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage }))
+    return respondWith(addRaftVoterResponse({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage }))
   },
 }
 

@@ -1,4 +1,4 @@
-import { answer, type Answer, Completion } from '@samsa/base'
+import { respondWith, type RequestOutcome, Completion } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { RaftRequest, RaftResponse } from '@samsa/raft/core'
 import type { Received, WireApi } from '@samsa/raft/wire'
@@ -43,18 +43,18 @@ export function quorumHandler<Request extends RaftRequest, Response extends Raft
     admit(message, context) {
       const { connection, services, version } = context
       if (!context.may(operation, CLUSTER)) {
-        return answer(api.refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, version))
+        return respondWith(api.refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, version))
       }
       const { listenerName, local } = connection
       const self = { id: services.nodeId, ...services.advertised(listenerName, local) }
       const terms = { clusterId: services.clusterId, listenerName, self }
       const received: Received<RaftRequest, Out> = wire.readRequest(message, terms)
-      if (received.request === undefined) return answer(received.refusal)
-      const answered = new Completion<Answer<Out>>()
+      if (received.request === undefined) return respondWith(received.refusal)
+      const answered = new Completion<RequestOutcome<Out>>()
       services.raft.handle(received.request, (response) => {
         answered.resolve(wire.writeResponse(response as Response, terms, version))
       })
-      return answer(answered)
+      return respondWith(answered)
     },
   }
 }

@@ -1,4 +1,4 @@
-import { answer } from '@samsa/base'
+import { respondWith } from '@samsa/base'
 import type { Handler } from '@samsa/network'
 import { ErrorCode } from '@samsa/protocol'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
@@ -17,7 +17,7 @@ export function voterChangeHandler<Request, Response>(
     admit(request, context) {
       if (hasForwardingTimedOut(context.services)) {
         const errorCode = clusterRefusal(context, 'alter')?.errorCode ?? ErrorCode.REQUEST_TIMED_OUT
-        return answer(ofQuorum.api.refusal(errorCode, context.version))
+        return respondWith(ofQuorum.api.refusal(errorCode, context.version))
       }
       return ofQuorum.admit(request, context)
     },

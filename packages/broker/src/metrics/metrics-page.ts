@@ -66,7 +66,7 @@ export class MetricsPage {
     if (nowMs - this.#turnedMs < TURN_MS) return
     this.#turnedMs = nowMs
     this.#node.metrics.visit((_name, _labels, instrument) => {
-      if ('turn' in instrument) instrument.turn()
+      if ('rotate' in instrument) instrument.rotate()
     })
     for (const api of this.#node.requests?.all() ?? []) api.turn()
   }

@@ -13,7 +13,7 @@ class HeldCompute implements Compute {
   failure: Error | undefined
   isRelief = false
 
-  relievesLoop(): boolean {
+  shouldOffload(): boolean {
     return this.isRelief
   }
 

@@ -114,7 +114,7 @@ test('the connection is read again as soon as the queue has room, not only when 
 test('batches still being validated count toward the queue limit', async () => {
   const verdicts: (() => void)[] = []
   const compute: Compute = {
-    relievesLoop: () => false,
+    shouldOffload: () => false,
     run: (task, input) =>
       new Promise((resolve) => {
         verdicts.push(() => resolve(task.run(input)))

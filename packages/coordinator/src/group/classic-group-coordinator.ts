@@ -1,4 +1,4 @@
-import { answer, type Admission, Completion, type Timer } from '@samsa/base'
+import { respondWith, type Admission, Completion, type Timer } from '@samsa/base'
 import {
   CONSUMER_OFFSETS,
   type DeleteGroupsResponseResult,
@@ -132,12 +132,12 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     const { groupId, memberId, sessionTimeoutMs } = request
     const { sessionTimeoutMsMin, sessionTimeoutMsMax } = this.#config
     const refusal = this.#groupRefusal(groupId)
-    if (refusal !== ErrorCode.NONE) return answer(joinRefusal(refusal, memberId))
+    if (refusal !== ErrorCode.NONE) return respondWith(joinRefusal(refusal, memberId))
     if (sessionTimeoutMs < sessionTimeoutMsMin || sessionTimeoutMs > sessionTimeoutMsMax) {
-      return answer(joinRefusal(ErrorCode.INVALID_SESSION_TIMEOUT, memberId))
+      return respondWith(joinRefusal(ErrorCode.INVALID_SESSION_TIMEOUT, memberId))
     }
     const unstorableWhy = unstorable(request, client.clientId)
-    if (unstorableWhy !== ErrorCode.NONE) return answer(joinRefusal(unstorableWhy, memberId))
+    if (unstorableWhy !== ErrorCode.NONE) return respondWith(joinRefusal(unstorableWhy, memberId))
     const waiter = new Completion<JoinGroupResponse>()
     const command = joinCommand(request, client, this.#options.random, waiter)
     return this.#runtime.write(this.partitionFor(groupId), {
@@ -150,7 +150,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   syncGroup(request: SyncGroupRequest): Admission<SyncGroupResponse> {
     const { groupId } = request
     const refusal = this.#groupRefusal(groupId)
-    if (refusal !== ErrorCode.NONE) return answer(syncRefusal(refusal))
+    if (refusal !== ErrorCode.NONE) return respondWith(syncRefusal(refusal))
     const waiter = new Completion<SyncGroupResponse>()
     const command = syncCommand(request, waiter)
     return this.#runtime.write(this.partitionFor(groupId), {
@@ -175,7 +175,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
 
   leaveGroup(request: LeaveGroupRequest): Admission<LeaveGroupResponse> {
     const refusal = this.#groupRefusal(request.groupId)
-    if (refusal !== ErrorCode.NONE) return answer(leaveGroupResponse({ errorCode: refusal }))
+    if (refusal !== ErrorCode.NONE) return respondWith(leaveGroupResponse({ errorCode: refusal }))
     return this.#runtime.write(this.partitionFor(request.groupId), {
       name: 'leaveGroup',
       decide: (shard) => shard.leave(request),
@@ -188,10 +188,10 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     { version }: GroupClient,
   ): Admission<OffsetCommitResponse> {
     if (this.#isClosed) {
-      return answer(refuseCommit(request, ErrorCode.COORDINATOR_NOT_AVAILABLE))
+      return respondWith(refuseCommit(request, ErrorCode.COORDINATOR_NOT_AVAILABLE))
     }
     if (isGroupIdTooLong(request.groupId)) {
-      return answer(refuseCommit(request, ErrorCode.INVALID_GROUP_ID))
+      return respondWith(refuseCommit(request, ErrorCode.INVALID_GROUP_ID))
     }
     const limits = { version, metadataCharactersMax: this.#config.offsetMetadataCharactersMax }
     return this.#runtime.write(this.partitionFor(request.groupId), {
@@ -239,8 +239,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   deleteOffsets(request: OffsetDeleteRequest): Admission<OffsetDeleteResponse> {
     const { groupId } = request
     const refused = (errorCode: number): OffsetDeleteResponse => offsetDeleteResponse({ errorCode })
-    if (this.#isClosed) return answer(refused(ErrorCode.COORDINATOR_NOT_AVAILABLE))
-    if (groupId === '') return answer(refused(ErrorCode.INVALID_GROUP_ID))
+    if (this.#isClosed) return respondWith(refused(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+    if (groupId === '') return respondWith(refused(ErrorCode.INVALID_GROUP_ID))
     return this.#runtime.write(this.partitionFor(groupId), {
       name: 'deleteOffsets',
       decide: (shard) => deleteOffsets(shard, request),
@@ -281,7 +281,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   }
 
   #deleteGroup(groupId: string): Admission<number> {
-    if (this.#isClosed) return answer(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+    if (this.#isClosed) return respondWith(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     return this.#runtime.write<number>(this.partitionFor(groupId), {
       name: 'deleteGroup',
       decide: (shard) => shard.deleteGroup(groupId),

@@ -19,8 +19,8 @@ class WatchedCompute implements Compute {
     this.#gate = undefined
   }
 
-  relievesLoop(): boolean {
-    return this.#below.relievesLoop()
+  shouldOffload(): boolean {
+    return this.#below.shouldOffload()
   }
 
   /** Tasks wait until the returned function is called. */

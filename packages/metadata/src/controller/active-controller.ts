@@ -1,6 +1,6 @@
 import {
   type Admission,
-  answer,
+  respondWith,
   assert,
   type Clock,
   Completion,
@@ -165,15 +165,16 @@ export class ActiveController implements Controller, LoadedController {
     refuse: (errorCode: number) => Response,
   ): Admission<Response> {
     const log = this.#log
-    if (log === undefined) return answer(refuse(ErrorCode.NOT_CONTROLLER))
+    if (log === undefined) return respondWith(refuse(ErrorCode.NOT_CONTROLLER))
     const decision = operation.decide(log.image, this.#context())
     let lastOffset: Offset | undefined
     try {
       if (decision.records.length > 0) lastOffset = this.#write(log, decision)
     } catch (error) {
       // The Raft client can lose leadership before the metadata loader delivers the leader change.
-      if (error instanceof RaftNotLeaderError) return answer(refuse(ErrorCode.NOT_CONTROLLER))
-      if (error instanceof RaftBatchTooLargeError) return answer(refuse(ErrorCode.POLICY_VIOLATION))
+      if (error instanceof RaftNotLeaderError) return respondWith(refuse(ErrorCode.NOT_CONTROLLER))
+      if (error instanceof RaftBatchTooLargeError)
+        return respondWith(refuse(ErrorCode.POLICY_VIOLATION))
       throw error
     }
     this.#heard(decision, lastOffset)
@@ -181,7 +182,7 @@ export class ActiveController implements Controller, LoadedController {
     // The response also waits for uncommitted state that the operation read, and for records written by its earlier
     // parts.
     const awaited = this.#uncommittedOffset
-    if (awaited === undefined) return answer(decision.response)
+    if (awaited === undefined) return respondWith(decision.response)
     return this.#answerAt(awaited, decision.response, refuse)
   }
 

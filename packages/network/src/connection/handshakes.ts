@@ -126,7 +126,7 @@ export class Handshakes {
     const isBehind = this.#options.clock.monotonicMs() - first.beganMs > IN_ORDER_MS_MAX
     const next = isBehind ? this.#queued.pop()! : this.#queued.shift()!
     this.#await(next)
-    next.handshake.answer()
+    next.handshake.proceed()
     return true
   }
 

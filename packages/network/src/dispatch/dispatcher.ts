@@ -1,6 +1,6 @@
 import {
   type Admission,
-  type Answer,
+  type RequestOutcome,
   assert,
   CLOSE_CONNECTION,
   Completion,
@@ -244,7 +244,7 @@ export class Dispatcher<Services extends DispatcherServices> {
     })
   }
 
-  #answer(active: ActiveRequest<Services>, answer: Answer<unknown>): void {
+  #answer(active: ActiveRequest<Services>, answer: RequestOutcome<unknown>): void {
     if (answer === NO_RESPONSE) return active.skip()
     if (answer === CLOSE_CONNECTION)
       return active.close('the handler closed the connection instead of responding')

@@ -1,4 +1,4 @@
-import type { Admission, Answer } from '@samsa/base'
+import type { Admission, RequestOutcome } from '@samsa/base'
 import type { Api } from '@samsa/protocol'
 import type { RequestContext } from './context.ts'
 
@@ -37,7 +37,7 @@ export interface Handler<Request, Response, in Services> {
    * to stays valid until effect and response have settled. An exception is a bug: it is logged and the connection
    * is closed, because not every response can express UNKNOWN_SERVER_ERROR.
    */
-  admit(request: Request, context: RequestContext<Services>): Admission<Answer<Response>>
+  admit(request: Request, context: RequestContext<Services>): Admission<RequestOutcome<Response>>
 }
 
 /** A handler with its request and response types erased. */

@@ -1,5 +1,5 @@
 import {
-  type Answer,
+  type RequestOutcome,
   CLOSE_CONNECTION,
   Completion,
   NO_RESPONSE,
@@ -121,7 +121,7 @@ export class InnerRequests<Services> {
   }
 }
 
-const isAnswer = (answer: Answer<unknown>): boolean =>
+const isAnswer = (answer: RequestOutcome<unknown>): boolean =>
   answer !== NO_RESPONSE && answer !== CLOSE_CONNECTION
 
 const refused = (errorCode: number): Completion<PassedOn> =>

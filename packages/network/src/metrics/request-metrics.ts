@@ -40,13 +40,13 @@ export class ApiMetrics {
 
   waitQuantile(wait: RequestWait, q: number): number {
     const times = this.waits[wait]
-    return times.quantile(q, this.total.lateCount - times.lateCount)
+    return times.quantile(q, this.total.recentCount - times.recentCount)
   }
 
   /** Rotates the histograms, so that quantiles reflect recent requests. */
   turn(): void {
-    for (const times of [this.total, this.local, this.send]) times.turn()
-    for (const times of Object.values(this.waits)) times.turn()
+    for (const times of [this.total, this.local, this.send]) times.rotate()
+    for (const times of Object.values(this.waits)) times.rotate()
   }
 
   count(version: number): void {

@@ -33,7 +33,7 @@ const door: TlsServing = {
       peer.isSecured = true
       handlers.onSecured(peer, undefined)
     }
-    return { answer, abort: () => peer.destroy() }
+    return { proceed: answer, abort: () => peer.destroy() }
   },
 }
 

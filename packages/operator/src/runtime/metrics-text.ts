@@ -16,7 +16,7 @@ export function metricsText(metrics: Metrics): string {
     if ('record' in instrument) {
       add(name, 'summary', sample('_count', instrument.count) + sample('_sum', instrument.sum))
       add(`${name}_max`, 'gauge', sample('_max', instrument.quantile(1)))
-      instrument.turn()
+      instrument.rotate()
     } else {
       add(name, 'add' in instrument ? 'counter' : 'gauge', sample('', instrument.value))
     }

@@ -393,7 +393,7 @@ describe('expensive batches', () => {
 
   test('are deferred above 8 KiB while threads relieve the event loop, except with lz4', () => {
     let isRelieved = true
-    const judge = new BatchValidator(tools, { relievesLoop: () => isRelieved })
+    const judge = new BatchValidator(tools, { shouldOffload: () => isRelieved })
     let noise = 1
     const sized = (bytes: number, codec: number = CODEC_ZSTD): Uint8Array => {
       const value = new Uint8Array(bytes).map(() => (noise = Math.imul(noise, 48_271)) >>> 16)

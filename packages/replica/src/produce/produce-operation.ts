@@ -1,6 +1,6 @@
 import {
   type Admission,
-  type Answer,
+  type RequestOutcome,
   CLOSE_CONNECTION,
   Completion,
   NO_RESPONSE,
@@ -42,7 +42,7 @@ export class ProduceOperation implements ProduceParts {
   #waiting: Set<PartitionProduce> | undefined
   #timer: Timer | undefined
   #effect: Completion<void> | undefined
-  #answer: Completion<Answer<ProduceResponse>> | undefined
+  #answer: Completion<RequestOutcome<ProduceResponse>> | undefined
 
   constructor(
     requester: Requester,
@@ -83,7 +83,7 @@ export class ProduceOperation implements ProduceParts {
   }
 
   /** Call once, after the last `append`. */
-  admission(): Admission<Answer<ProduceResponse>> {
+  admission(): Admission<RequestOutcome<ProduceResponse>> {
     const readAfter = this.#rooms
     if (this.#isOver()) return { effect: undefined, response: this.#finalAnswer(), readAfter }
     if (this.#appendsPending > 0) this.#effect = new Completion()
@@ -144,7 +144,7 @@ export class ProduceOperation implements ProduceParts {
     this.#settle()
   }
 
-  #finalAnswer(): Answer<ProduceResponse> {
+  #finalAnswer(): RequestOutcome<ProduceResponse> {
     const { response } = this
     const hasError = this.#explainErrors()
     if (this.#acks !== ACKS_NONE) return response

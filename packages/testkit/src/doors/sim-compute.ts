@@ -19,7 +19,7 @@ export class SimCompute implements Compute {
   }
 
   /** Always false: computation takes no virtual time, so a simulated event loop is never busy. */
-  relievesLoop(): boolean {
+  shouldOffload(): boolean {
     return false
   }
 

@@ -40,7 +40,7 @@ export const INLINE_OUTPUT_BYTES_MAX = 262_144
 const PLAIN: JudgeLimits = { outputBytesMax: 0, oneByOneMax: 4_096, isWalked: false }
 const PLAIN_AND_WALKED: JudgeLimits = { ...PLAIN, isWalked: true }
 
-const NO_RELIEF: Pick<Compute, 'relievesLoop'> = { relievesLoop: () => false }
+const NO_RELIEF: Pick<Compute, 'shouldOffload'> = { shouldOffload: () => false }
 
 /** A batch that is too expensive to validate on the event loop: run `validationTask` on `input`, then call `finish`. */
 export interface DeferredValidation {
@@ -73,11 +73,11 @@ export interface ValidationInput {
  */
 export class BatchValidator {
   readonly #tools: BatchTools
-  readonly #compute: Pick<Compute, 'relievesLoop'>
+  readonly #compute: Pick<Compute, 'shouldOffload'>
   readonly #view: BatchView
   readonly #walk: RecordWalk
 
-  constructor(tools: BatchTools, compute: Pick<Compute, 'relievesLoop'> = NO_RELIEF) {
+  constructor(tools: BatchTools, compute: Pick<Compute, 'shouldOffload'> = NO_RELIEF) {
     this.#tools = tools
     this.#compute = compute
     this.#view = new BatchView(new Uint8Array(0))
@@ -163,7 +163,7 @@ export class BatchValidator {
 
   /** lz4 stays on the event loop, because decompressing it costs hardly more than the handoff to a worker. */
   #isBetterElsewhere(codec: number): boolean {
-    return codec !== CODEC_LZ4 && this.#compute.relievesLoop()
+    return codec !== CODEC_LZ4 && this.#compute.shouldOffload()
   }
 
   #settle(
