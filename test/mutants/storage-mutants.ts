@@ -130,8 +130,8 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'tombstone-dropped-too-soon',
     file: `${log}/clean/key-judges.ts`,
-    find: 'else if (this.dropsTombstones && hasValue[index] === 0) stays[index] = 0',
-    replace: 'else if (hasValue[index] === 0) stays[index] = 0',
+    find: 'else if (this.dropsTombstones && hasValue[index] === 0) isRetained[index] = 0',
+    replace: 'else if (hasValue[index] === 0) isRetained[index] = 0',
   },
   {
     name: 'open-transactions-are-compacted',
@@ -142,8 +142,8 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'newest-value-compacted-away',
     file: `${log}/clean/key-judges.ts`,
-    find: 'stays[index] = offset >= map.get(index - from) ? 1 : 0',
-    replace: 'stays[index] = offset > map.get(index - from) ? 1 : 0',
+    find: 'isRetained[index] = offset >= map.get(index - from) ? 1 : 0',
+    replace: 'isRetained[index] = offset > map.get(index - from) ? 1 : 0',
   },
   {
     name: 'interrupted-swap-leaves-the-old-segments',

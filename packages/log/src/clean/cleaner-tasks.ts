@@ -130,7 +130,11 @@ function filterBatches(
     judge.dropsTombstones = (batch.deleteHorizonMs ?? Infinity) <= nowMs
     const staysEmpty = (decided & fate.staysEmpty) !== 0
     const isMarkerOfNothing = (decided & fate.isMarkerOfNothing) !== 0
-    const batchFate = { staysEmpty, isMarkerOfNothing, deleteHorizonMs }
+    const batchFate = {
+      keepsEmptyBatch: staysEmpty,
+      isObsoleteMarker: isMarkerOfNothing,
+      deleteHorizonMs,
+    }
     recordsRead += batch.magic === MAGIC_V2 ? batch.recordsCount : 1
     recordsKept += filter.filter(batch, batchFate, judge, output)
   }

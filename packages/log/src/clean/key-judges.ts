@@ -1,8 +1,8 @@
-import type { RecordJudge, RecordScan } from '@samsa/protocol'
+import type { RecordSelector, RecordScan } from '@samsa/protocol'
 import { HASHED_MAX, type OffsetMap } from './offset-map.ts'
 
 /** First cleaner pass: records the newest offset of each key from `startOffset` on, until the offset map is full. */
-export class KeyCollector implements RecordJudge {
+export class KeyCollector implements RecordSelector {
   /** Set once a record does not fit in the offset map. No later record is added either. */
   isFull: boolean
   /** Last offset that was added to the offset map. */
@@ -17,7 +17,7 @@ export class KeyCollector implements RecordJudge {
     this.#startOffset = startOffset
   }
 
-  judge(scan: RecordScan): void {
+  select(scan: RecordScan): void {
     for (let from = 0; from < scan.count && !this.isFull; from += HASHED_MAX) {
       hashKeys(this.#map, scan, from)
       this.#note(scan, from, Math.min(scan.count, from + HASHED_MAX))
@@ -46,7 +46,7 @@ export type RecordsVerdict = 'keep all' | 'keep none' | 'keep the newest'
  * Second cleaner pass: keeps a record unless the offset map has a newer offset for its key. Tombstones are kept
  * only until their delete horizon.
  */
-export class NewestOfKeys implements RecordJudge {
+export class NewestOfKeys implements RecordSelector {
   verdict: RecordsVerdict
   /** Whether the current batch's delete horizon has passed. */
   dropsTombstones: boolean
@@ -64,9 +64,9 @@ export class NewestOfKeys implements RecordJudge {
     this.#latestOffset = latestOffset
   }
 
-  judge(scan: RecordScan): void {
+  select(scan: RecordScan): void {
     if (this.verdict !== 'keep the newest') {
-      scan.stays.fill(this.verdict === 'keep all' ? 1 : 0, 0, scan.count)
+      scan.isRetained.fill(this.verdict === 'keep all' ? 1 : 0, 0, scan.count)
       return
     }
     for (let from = 0; from < scan.count; from += HASHED_MAX) {
@@ -75,16 +75,16 @@ export class NewestOfKeys implements RecordJudge {
     }
   }
 
-  #judge({ offsets, keyBytes, hasValue, stays }: RecordScan, from: number, to: number): void {
+  #judge({ offsets, keyBytes, hasValue, isRetained }: RecordScan, from: number, to: number): void {
     const map = this.#map
     for (let index = from; index < to; index++) {
       const offset = offsets[index]!
-      if (offset > this.#latestOffset) stays[index] = 1
+      if (offset > this.#latestOffset) isRetained[index] = 1
       else if (keyBytes[index]! < 0) {
         this.keylessCount++
-        stays[index] = 0
-      } else if (this.dropsTombstones && hasValue[index] === 0) stays[index] = 0
-      else stays[index] = offset >= map.get(index - from) ? 1 : 0
+        isRetained[index] = 0
+      } else if (this.dropsTombstones && hasValue[index] === 0) isRetained[index] = 0
+      else isRetained[index] = offset >= map.get(index - from) ? 1 : 0
     }
   }
 }

@@ -46,20 +46,20 @@ function digitAt(text: string, index: number): number {
   return code < 128 ? DIGITS[code]! : NOT_A_DIGIT
 }
 
-const REMEMBERED = 128
+const CACHE_SLOTS = 128
 
 /**
  * Cache of the bytes of recently written UUIDs. Responses repeat the same topic id strings, and comparing such a
  * string costs a fifth of parsing it.
  */
-export class UuidMemory {
+export class UuidCache {
   /** Every slot starts as the zero UUID, which matches the zero-filled byte buffer. */
-  readonly #texts: string[] = new Array<string>(REMEMBERED).fill(ZERO_UUID)
-  readonly #bytes: DataView = new DataView(new ArrayBuffer(REMEMBERED * 16))
+  readonly #texts: string[] = new Array<string>(CACHE_SLOTS).fill(ZERO_UUID)
+  readonly #bytes: DataView = new DataView(new ArrayBuffer(CACHE_SLOTS * 16))
 
   /** Like `writeUuid`, but cached. */
   write(view: DataView, at: number, text: string): void {
-    const slot = ((text.charCodeAt(0) << 3) ^ text.charCodeAt(1)) & (REMEMBERED - 1)
+    const slot = ((text.charCodeAt(0) << 3) ^ text.charCodeAt(1)) & (CACHE_SLOTS - 1)
     const from = slot * 16
     const bytes = this.#bytes
     if (this.#texts[slot] !== text) {

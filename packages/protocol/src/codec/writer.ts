@@ -3,7 +3,7 @@ import { EncodeError } from './errors.ts'
 import { STRING_BYTES_MAX } from './reader.ts'
 import type { Records } from './records.ts'
 import type { UnknownTaggedField } from './tagged-field.ts'
-import { UuidMemory } from './uuid.ts'
+import { UuidCache } from './uuid.ts'
 
 /** Record buffers smaller than this are copied into the chunk, which saves a write call. */
 export const RECORDS_COPY_BYTES_MAX = 8_192
@@ -43,7 +43,7 @@ export class Writer {
   #frameChunk: Buffer | null
   #frameAt: number
   /** Created on first use, because many writers never write a UUID. */
-  #uuids: UuidMemory | null
+  #uuids: UuidCache | null
   readonly #chunkBytes: number
   readonly #isExact: boolean
 
@@ -166,7 +166,7 @@ export class Writer {
 
   uuid(value: Uuid): void {
     this.#ensure(16)
-    this.#uuids ??= new UuidMemory()
+    this.#uuids ??= new UuidCache()
     this.#uuids.write(this.#view, this.#position, value)
     this.#position += 16
   }
@@ -397,19 +397,19 @@ export class Writer {
         this.#append(piece)
         continue
       }
-      this.#cut()
+      this.#endPiece()
       this.#pieces.push(piece)
       this.#piecesBytes += piece.byteLength
     }
     if (span === undefined) return
-    this.#cut()
+    this.#endPiece()
     this.#pieces.push(span)
     this.#piecesBytes += span.byteLength
     this.#hasSpan = true
   }
 
   /** Ends the current piece. The next piece starts after it in the same chunk. */
-  #cut(): void {
+  #endPiece(): void {
     const size = this.#position - this.#start
     if (size === 0) return
     this.#pieces.push(this.#chunk.subarray(this.#start, this.#position))

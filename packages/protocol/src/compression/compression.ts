@@ -7,7 +7,7 @@ import { compressLz4, type Lz4BlockCompressor } from './lz4-compressor.ts'
 import { Lz4Source } from './lz4-frame.ts'
 import { instantiateLz4 } from './lz4-wasm.ts'
 import { type DecodingRules, FORMAT_RULES } from './rules.ts'
-import { Scratch } from './scratch.ts'
+import { ScratchBufferPool } from './scratch.ts'
 import { SnappyCompressor, SnappySource } from './snappy.ts'
 import { type ChunkSource, collect } from './source.ts'
 import { compressZstd, ZstdSource } from './zstd.ts'
@@ -65,7 +65,7 @@ export function createCompression(options: CompressionOptions = {}): Compression
 
 class Codecs implements Compression {
   readonly #pool: DecoderPool
-  readonly #scratch: Scratch
+  readonly #scratch: ScratchBufferPool
   readonly #snappy: SnappyCompressor
   readonly #lz4WasmBytes: Uint8Array | undefined
   /** Created for the first lz4 batch, because compiling the module would slow down startup. */
@@ -74,7 +74,7 @@ class Codecs implements Compression {
 
   constructor(options: CompressionOptions) {
     this.#pool = new DecoderPool(options.reuseContexts ?? false)
-    this.#scratch = new Scratch()
+    this.#scratch = new ScratchBufferPool()
     this.#snappy = new SnappyCompressor()
     this.#lz4WasmBytes = options.lz4WasmBytes
     this.#lz4 = undefined

@@ -1,7 +1,7 @@
 import {
   PlainDecoder,
   ReusedDecoder,
-  worksHere,
+  canReuseContext,
   type ZlibDecoder,
   type ZlibFormat,
 } from './zlib-decoder.ts'
@@ -18,7 +18,7 @@ export class DecoderPool {
   }
 
   take(format: ZlibFormat): ZlibDecoder {
-    const reuses = (this.#reuses[format] ??= worksHere(format))
+    const reuses = (this.#reuses[format] ??= canReuseContext(format))
     if (!reuses) return new PlainDecoder(format)
     const idle = this.#idle[format]
     this.#idle[format] = undefined
@@ -28,13 +28,13 @@ export class DecoderPool {
   /** Returns a decoder to the pool. It must not have failed, because zlib contexts do not recover. */
   giveBack(format: ZlibFormat, decoder: ZlibDecoder): void {
     if (!(decoder instanceof ReusedDecoder)) return
-    decoder.forget()
+    decoder.releaseInput()
     this.#idle[format]?.close()
     this.#idle[format] = decoder
   }
 
   /** Whether contexts of this format are reused. For metrics and tests. */
   isReusing(format: ZlibFormat): boolean {
-    return (this.#reuses[format] ??= worksHere(format))
+    return (this.#reuses[format] ??= canReuseContext(format))
   }
 }

@@ -85,7 +85,7 @@ export class Lz4Source extends ChunkSource {
   }
 
   #block(header: Header, start: number, end: number, isStored: boolean): boolean {
-    if (isStored && !header.isLinked) return this.#give(this.#input, start, end)
+    if (isStored && !header.isLinked) return this.#emit(this.#input, start, end)
     const decoder = (this.#decoder ??= this.#decoders.take(header.blockBytesMax))
     const { output } = decoder
     const at = header.isLinked ? this.#keepHistory(output) : 0
@@ -93,7 +93,7 @@ export class Lz4Source extends ChunkSource {
     if (isStored) output.set(this.#input.subarray(start, end), at)
     else blockEnd = decoder.decompress(this.#input, start, end, at, header.blockBytesMax)
     this.#historyEnd = blockEnd
-    return this.#give(output, at, blockEnd)
+    return this.#emit(output, at, blockEnd)
   }
 
   /** Moves the history that back-references can reach to the front of `output` and returns its end. */
@@ -105,7 +105,7 @@ export class Lz4Source extends ChunkSource {
   }
 
   /** Emits `bytes[start, end)` as the next chunk; returns false if the range is empty. */
-  #give(bytes: Uint8Array, start: number, end: number): boolean {
+  #emit(bytes: Uint8Array, start: number, end: number): boolean {
     if (start === end) return false
     if (this.#rules.checksLz4Content) this.#contentHash.update(bytes, start, end)
     this.produce(start === 0 ? bytes : bytes.subarray(start), end - start)

@@ -7,7 +7,7 @@ export interface DecodingRules {
   /** Apache Kafka rejects lz4 frames with linked (dependent) blocks. */
   readonly acceptsLz4LinkedBlocks: boolean
   /** Java treats a truncated zstd frame that follows a complete one as the end of the data. */
-  readonly endsAtCutZstdFrame: boolean
+  readonly endsAtTruncatedZstdFrame: boolean
 }
 
 /** Strict rules, exactly as the formats specify. */
@@ -15,7 +15,7 @@ export const FORMAT_RULES: DecodingRules = Object.freeze({
   checksLz4Header: true,
   checksLz4Content: true,
   acceptsLz4LinkedBlocks: true,
-  endsAtCutZstdFrame: false,
+  endsAtTruncatedZstdFrame: false,
 })
 
 /** Rules for data that Apache Kafka accepts from producers and that its consumers can read. */
@@ -23,7 +23,7 @@ export const KAFKA_RULES: DecodingRules = Object.freeze({
   checksLz4Header: true,
   checksLz4Content: false,
   acceptsLz4LinkedBlocks: false,
-  endsAtCutZstdFrame: true,
+  endsAtTruncatedZstdFrame: true,
 })
 
 /** Rules for stored batches: everything Apache Kafka reads, plus linked lz4 blocks. */

@@ -4,7 +4,7 @@ const KEPT_BYTES_MAX = 262_144
 const BYTES_MIN = 131_072
 
 /** Buffer pool that keeps one idle buffer, so that most batches need no allocation. */
-export class Scratch {
+export class ScratchBufferPool {
   #idle: Uint8Array | undefined = undefined
 
   /** Returns a buffer of at least `bytes` bytes, with arbitrary content. */

@@ -1,6 +1,6 @@
 import { CODEC_SNAPPY } from './codec.ts'
 import { CorruptCompressedDataError } from './errors.ts'
-import type { Scratch } from './scratch.ts'
+import type { ScratchBufferPool } from './scratch.ts'
 import { ChunkSource } from './source.ts'
 import {
   decompressSnappyBlock,
@@ -48,12 +48,12 @@ const READ_BYTES = 2048
  */
 export class SnappySource extends ChunkSource {
   readonly #input: Uint8Array
-  readonly #scratch: Scratch
+  readonly #scratch: ScratchBufferPool
   #position: number
   #buffer: Uint8Array
   #state: 'start' | 'blocks' | 'end'
 
-  constructor(input: Uint8Array, outputBytesMax: number, scratch: Scratch) {
+  constructor(input: Uint8Array, outputBytesMax: number, scratch: ScratchBufferPool) {
     super(CODEC_SNAPPY, outputBytesMax)
     this.#input = input
     this.#scratch = scratch

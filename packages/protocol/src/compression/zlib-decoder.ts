@@ -28,7 +28,7 @@ export interface ZlibDecoder {
    * Set by the caller when a zstd frame has ended cleanly. The context then decodes the next frame without a reset,
    * which would reallocate it.
    */
-  isAtRest: boolean
+  isBetweenFrames: boolean
   /** Starts a new stream, from which the caller will read at most about `outputBytesMax` bytes. */
   begin(input: Uint8Array, start: number, end: number, outputBytesMax: number): void
   next(): boolean
@@ -48,7 +48,7 @@ export class ReusedDecoder implements ZlibDecoder {
   chunk: Uint8Array
   length: number
   inputPosition: number
-  isAtRest: boolean
+  isBetweenFrames: boolean
   /** Keeps the native context alive. */
   readonly owner: object
   readonly #handle: Handle
@@ -67,7 +67,7 @@ export class ReusedDecoder implements ZlibDecoder {
     this.chunk = new Uint8Array(CHUNK_BYTES)
     this.length = 0
     this.inputPosition = 0
-    this.isAtRest = true
+    this.isBetweenFrames = true
     this.owner = owner
     this.#handle = owner._handle
     this.#state = owner._writeState
@@ -82,8 +82,8 @@ export class ReusedDecoder implements ZlibDecoder {
   }
 
   begin(input: Uint8Array, start: number, end: number): void {
-    if (!this.isAtRest) this.#handle.reset()
-    this.isAtRest = false
+    if (!this.isBetweenFrames) this.#handle.reset()
+    this.isBetweenFrames = false
     this.#input = input
     this.inputPosition = start
     this.#end = end
@@ -117,7 +117,7 @@ export class ReusedDecoder implements ZlibDecoder {
   }
 
   /** Drops the reference to the input, so that a pooled decoder does not retain a request frame. */
-  forget(): void {
+  releaseInput(): void {
     this.#input = this.chunk
     this.#end = 0
     this.#isDrained = true
@@ -149,7 +149,7 @@ export class PlainDecoder implements ZlibDecoder {
   chunk: Uint8Array
   length: number
   inputPosition: number
-  isAtRest: boolean
+  isBetweenFrames: boolean
   readonly #format: ZlibFormat
   #input: Uint8Array | undefined
   #outputBytesMax: number
@@ -158,7 +158,7 @@ export class PlainDecoder implements ZlibDecoder {
     this.chunk = new Uint8Array(0)
     this.length = 0
     this.inputPosition = 0
-    this.isAtRest = true
+    this.isBetweenFrames = true
     this.#format = format
     this.#input = undefined
     this.#outputBytesMax = 0
@@ -216,13 +216,13 @@ export function decoderFailure(
 }
 
 /** Self-test of native context reuse: decodes several streams, one of them truncated, with one context. */
-export function worksHere(format: ZlibFormat): boolean {
+export function canReuseContext(format: ZlibFormat): boolean {
   try {
     const plain = Uint8Array.from({ length: CHUNK_BYTES + 1000 }, (_, at) => (at * at) >> 7)
     const packed = format === 'zstd' ? zstdCompressSync(plain) : deflateRawSync(plain)
     const decoder = new ReusedDecoder(format)
     if (!decodes(decoder, packed, packed.length, plain)) return false
-    decoder.isAtRest = format === 'zstd'
+    decoder.isBetweenFrames = format === 'zstd'
     return (
       decodes(decoder, packed, packed.length, plain) &&
       !decodes(decoder, packed, packed.length - 1, plain) &&

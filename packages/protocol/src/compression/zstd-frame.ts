@@ -25,13 +25,13 @@ export interface ZstdFrame {
 export function readZstdFrame(input: Uint8Array, start: number): ZstdFrame {
   const bytesLeft = input.length - start
   if (bytesLeft < 4) {
-    if (isPrefixOfMagic(input, start)) return cutShort(input, 0, undefined, false)
+    if (isPrefixOfMagic(input, start)) return truncatedFrame(input, 0, undefined, false)
     throw noFrame(start)
   }
   const magic = readLittle32(input, start) >>> 0
   if ((magic & ~0xf) >>> 0 === SKIPPABLE_MAGIC) return skippable(input, start)
   if (magic !== MAGIC) throw noFrame(start)
-  if (bytesLeft < 5) return cutShort(input, 0, undefined, false)
+  if (bytesLeft < 5) return truncatedFrame(input, 0, undefined, false)
 
   const descriptor = input[start + 4]!
   const isSingleSegment = (descriptor & 0x20) !== 0
@@ -41,7 +41,7 @@ export function readZstdFrame(input: Uint8Array, start: number): ZstdFrame {
   const contentSizeAt = dictionaryAt + [0, 1, 2, 4][descriptor & 3]!
   const contentSizeBytes = [isSingleSegment ? 1 : 0, 2, 4, 8][contentSizeFlag]!
   const blocksAt = contentSizeAt + contentSizeBytes
-  if (blocksAt > input.length) return cutShort(input, 0, undefined, false)
+  if (blocksAt > input.length) return truncatedFrame(input, 0, undefined, false)
 
   const contentBytes = readContentSize(input, contentSizeAt, contentSizeBytes)
   const windowBytes = isSingleSegment ? contentBytes! : windowOf(input[windowAt]!)
@@ -57,26 +57,26 @@ function withBlocks(
 ): ZstdFrame {
   let at = blocksAt
   for (let isLast = false; !isLast;) {
-    if (input.length - at < 3) return cutShort(input, windowBytes, contentBytes, false)
+    if (input.length - at < 3) return truncatedFrame(input, windowBytes, contentBytes, false)
     const header = input[at]! | (input[at + 1]! << 8) | (input[at + 2]! << 16)
     isLast = (header & 1) !== 0
     const type = (header >> 1) & 3
-    if (type === BLOCK_RESERVED) return cutShort(input, windowBytes, contentBytes, false)
+    if (type === BLOCK_RESERVED) return truncatedFrame(input, windowBytes, contentBytes, false)
     at += 3 + (type === BLOCK_RLE ? 1 : header >> 3)
   }
   if (hasChecksum) at += 4
-  if (at > input.length) return cutShort(input, windowBytes, contentBytes, false)
+  if (at > input.length) return truncatedFrame(input, windowBytes, contentBytes, false)
   return { end: at, isWhole: true, isSkippable: false, windowBytes, contentBytes }
 }
 
 function skippable(input: Uint8Array, start: number): ZstdFrame {
-  if (input.length - start < 8) return cutShort(input, 0, undefined, true)
+  if (input.length - start < 8) return truncatedFrame(input, 0, undefined, true)
   const end = start + 8 + (readLittle32(input, start + 4) >>> 0)
-  if (end > input.length) return cutShort(input, 0, undefined, true)
+  if (end > input.length) return truncatedFrame(input, 0, undefined, true)
   return { end, isWhole: true, isSkippable: true, windowBytes: 0, contentBytes: undefined }
 }
 
-function cutShort(
+function truncatedFrame(
   input: Uint8Array,
   windowBytes: number,
   contentBytes: number | undefined,

@@ -64,7 +64,7 @@ export class ZstdSource extends ChunkSource {
     do {
       if (this.#position === this.#input.length) return false
       frame = readZstdFrame(this.#input, this.#position)
-      if (frame.isSkippable && !frame.isWhole) this.#cutShort()
+      if (frame.isSkippable && !frame.isWhole) this.#handleTruncatedFrame()
       if (frame.isSkippable) this.#position = frame.end
     } while (frame.isSkippable)
 
@@ -90,8 +90,8 @@ export class ZstdSource extends ChunkSource {
 
   #endFrame(): void {
     const frame = this.#frame!
-    if (frame.isWhole) this.#decoder!.isAtRest = true
-    else this.#cutShort()
+    if (frame.isWhole) this.#decoder!.isBetweenFrames = true
+    else this.#handleTruncatedFrame()
     if (frame.windowBytes > WINDOW_BYTES_USUAL) this.#release(frame)
     this.#position = frame.end
     this.#frame = undefined
@@ -101,9 +101,9 @@ export class ZstdSource extends ChunkSource {
    * Handles a truncated frame. Throws, unless Java would treat it as the end of the data because the previous frame
    * ends in the same input buffer.
    */
-  #cutShort(): void {
+  #handleTruncatedFrame(): void {
     const bufferAt = Math.floor((this.#input.length - 1) / JAVA_BUFFER_BYTES) * JAVA_BUFFER_BYTES
-    if (!this.#rules.endsAtCutZstdFrame || this.#position <= bufferAt) {
+    if (!this.#rules.endsAtTruncatedZstdFrame || this.#position <= bufferAt) {
       throw new CorruptCompressedDataError(CODEC_ZSTD, 'the last frame is truncated')
     }
   }

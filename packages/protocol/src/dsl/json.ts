@@ -135,14 +135,14 @@ function valueFromJson(schema: MessageSchema, name: string, field: Field, json: 
   return structFromJson(schema, type.shape.fields, objectOf(json, wrong))
 }
 
-type Refuse = (expected: string) => never
+type ThrowTypeMismatch = (expected: string) => never
 
-function objectOf(json: Json, wrong: Refuse): JsonObject {
+function objectOf(json: Json, wrong: ThrowTypeMismatch): JsonObject {
   if (json === null || typeof json !== 'object' || Array.isArray(json)) return wrong('an object')
   return json
 }
 
-function scalarFromJson(scalar: ScalarType, json: Json, wrong: Refuse): unknown {
+function scalarFromJson(scalar: ScalarType, json: Json, wrong: ThrowTypeMismatch): unknown {
   switch (scalar) {
     case 'bool':
       return typeof json === 'boolean' ? json : wrong('a boolean')

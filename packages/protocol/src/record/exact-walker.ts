@@ -66,7 +66,7 @@ export class ExactWalker {
 
   #body(): RecordFlaw | undefined {
     const attributes = this.#byte()
-    if (attributes === -1 && this.#mode !== 'skipping') return CUT_SHORT
+    if (attributes === -1 && this.#mode !== 'skipping') return TRUNCATED
     const timestampDelta = this.#varlong()
     if (typeof timestampDelta !== 'bigint') return timestampDelta
     this.timestampDelta = timestampDelta
@@ -104,9 +104,9 @@ export class ExactWalker {
 
   #skip(count: number): RecordFlaw | undefined {
     if (count <= 0) return undefined
-    if (count > this.#bodyLeft) return CUT_SHORT
+    if (count > this.#bodyLeft) return TRUNCATED
     this.#bodyLeft -= count
-    return this.#reader.skip(count) ? undefined : CUT_SHORT
+    return this.#reader.skip(count) ? undefined : TRUNCATED
   }
 
   #byte(): number {
@@ -120,7 +120,7 @@ export class ExactWalker {
     let raw = 0
     for (let shift = 0; shift < 35; shift += 7) {
       const byte = this.#byte()
-      if (byte === -1) return CUT_SHORT
+      if (byte === -1) return TRUNCATED
       raw |= (byte & 0x7f) << shift
       if (byte < 0x80) return (raw >>> 1) ^ -(raw & 1)
     }
@@ -131,7 +131,7 @@ export class ExactWalker {
     let raw = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {
       const byte = this.#byte()
-      if (byte === -1) return CUT_SHORT
+      if (byte === -1) return TRUNCATED
       raw |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) {
         const wide = BigInt.asUintN(64, raw)
@@ -146,5 +146,5 @@ function malformed(why: string): RecordFlaw {
   return { kind: 'malformed', why }
 }
 
-const CUT_SHORT: RecordFlaw = Object.freeze(malformed('the record is truncated'))
+const TRUNCATED: RecordFlaw = Object.freeze(malformed('the record is truncated'))
 const TOO_LONG: RecordFlaw = Object.freeze(malformed('a varint in the record is too long'))

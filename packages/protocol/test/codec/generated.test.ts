@@ -38,25 +38,25 @@ function encoded<Message>(codec: MessageCodec<Message>, message: Message, versio
   return writer.finishBytes()
 }
 
-function textsBelow(folder: string): Record<string, string> {
-  const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
+function textsBelow(directory: string): Record<string, string> {
+  const entries = readdirSync(directory, { recursive: true, withFileTypes: true })
   const files = entries.filter((entry) => entry.isFile())
   const pairs = files.map(({ parentPath, name }) => {
     const path = join(parentPath, name)
-    return [path.slice(folder.length + 1), readFileSync(path, 'utf8')] as const
+    return [path.slice(directory.length + 1), readFileSync(path, 'utf8')] as const
   })
   return Object.fromEntries(pairs.toSorted(([one], [other]) => (one < other ? -1 : 1)))
 }
 
 describe('the generated files', () => {
   test('are up to date: regenerating them changes nothing', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'samsa-generated-'))
+    const directory = mkdtempSync(join(tmpdir(), 'samsa-generated-'))
     try {
-      execFileSync(process.execPath, [join(root, 'scripts/generate.ts'), folder])
+      execFileSync(process.execPath, [join(root, 'scripts/generate.ts'), directory])
       const committed = textsBelow(join(root, 'packages/protocol/src/generated'))
-      expect(textsBelow(folder)).toEqual(committed)
+      expect(textsBelow(directory)).toEqual(committed)
     } finally {
-      rmSync(folder, { recursive: true, force: true })
+      rmSync(directory, { recursive: true, force: true })
     }
   })
 
@@ -114,8 +114,8 @@ describe('encoding a message in a version that cannot express it', () => {
     const message = metadataRequest({ topics: null })
     expect(() => encoded(metadataApi.request, message, 0)).toThrow(EncodeError)
     expect(() => encoded(metadataApi.request, message, 1)).not.toThrow()
-    const answer = joinGroupResponse({ protocolName: null })
-    expect(() => encoded(joinGroupApi.response, answer, 6)).toThrow(EncodeError)
+    const response = joinGroupResponse({ protocolName: null })
+    expect(() => encoded(joinGroupApi.response, response, 6)).toThrow(EncodeError)
   })
 
   test('rejects tagged fields in a non-flexible version', () => {
@@ -198,10 +198,10 @@ describe('a message', () => {
 
 describe('views and copies', () => {
   const partition = fetchResponseTopicPartition({ records: recordsOf(Buffer.from('batch')) })
-  const answer = fetchResponse({ responses: [fetchResponseTopic({ partitions: [partition] })] })
+  const response = fetchResponse({ responses: [fetchResponseTopic({ partitions: [partition] })] })
 
   test('records alias the frame', () => {
-    const frame = Uint8Array.from(encoded(fetchApi.response, answer, 12))
+    const frame = Uint8Array.from(encoded(fetchApi.response, response, 12))
     const decoded = fetchApi.response.decode(new Reader(frame), 12)
     const [piece] = decoded.responses[0]!.partitions[0]!.records!.pieces
     expect(piece!.buffer).toBe(frame.buffer)

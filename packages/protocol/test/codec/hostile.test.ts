@@ -38,7 +38,7 @@ const mutation = fc.record({
   value: fc.nat({ max: 255 }),
 })
 
-function refusal(run: () => unknown): DecodeError {
+function catchDecodeError(run: () => unknown): DecodeError {
   try {
     run()
   } catch (error) {
@@ -87,7 +87,7 @@ describe('malformed input', () => {
 
   test('a version outside the schema throws PROTOCOL_UNSUPPORTED_VERSION', () => {
     for (const version of [-1, 5, 0.5 + 4, Number.NaN]) {
-      const error = refusal(() =>
+      const error = catchDecodeError(() =>
         heartbeatApi.request.decode(new Reader(new Uint8Array(64)), version),
       )
       expect(error.code).toBe('PROTOCOL_UNSUPPORTED_VERSION')
@@ -225,7 +225,7 @@ describe('memory', () => {
       frame.set(body)
       const run = (): DecodeError => {
         const reader = new Reader(frame, { elementsMax: elementsMaxOf(frameBytes) })
-        return refusal(() => blowup.codec.decode(reader, blowup.version))
+        return catchDecodeError(() => blowup.codec.decode(reader, blowup.version))
       }
       expect(run().code).toBe('PROTOCOL_TOO_MANY_ELEMENTS')
     })
@@ -244,7 +244,7 @@ describe('memory', () => {
       () => describeProducersApi.request.decode(new Reader(numbers), 0),
       () => deleteGroupsApi.request.decode(new Reader(names), 2),
     ]) {
-      expect(refusal(read).code).toBe('PROTOCOL_TOO_MANY_ELEMENTS')
+      expect(catchDecodeError(read).code).toBe('PROTOCOL_TOO_MANY_ELEMENTS')
     }
   })
 
@@ -269,8 +269,8 @@ describe('memory', () => {
     const compact = Buffer.from('ffffffff0700', 'hex')
     // Measure all reads together, because each measurement runs several full collections.
     const growth = leastGrowthBytes(() => [
-      ...reads.map((read) => refusal(() => read(new Reader(hostile)))),
-      ...compactReads.map((read) => refusal(() => read(new Reader(compact)))),
+      ...reads.map((read) => catchDecodeError(() => read(new Reader(hostile)))),
+      ...compactReads.map((read) => catchDecodeError(() => read(new Reader(compact)))),
     ])
     expect(growth).toBeLessThan(65_536)
   })

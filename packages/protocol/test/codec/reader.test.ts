@@ -5,7 +5,7 @@ function readerOf(hex: string): Reader {
   return new Reader(Buffer.from(hex, 'hex'))
 }
 
-const refused: readonly (readonly [string, string, (reader: Reader) => unknown])[] = [
+const invalidInputs: readonly (readonly [string, string, (reader: Reader) => unknown])[] = [
   ['an array of 2^31-1 with ten bytes left', `7fffffff${'00'.repeat(10)}`, (r) => r.array(1)],
   ['an array of -1 where null is not allowed', 'ffffffff', (r) => r.array(1)],
   ['a compact array of null where null is not allowed', '00', (r) => r.compactArray(1)],
@@ -26,7 +26,7 @@ const refused: readonly (readonly [string, string, (reader: Reader) => unknown])
 ]
 
 describe('a reader', () => {
-  for (const [name, hex, read] of refused) {
+  for (const [name, hex, read] of invalidInputs) {
     test(`rejects ${name}`, () => {
       expect(() => read(readerOf(hex))).toThrow(DecodeError)
     })

@@ -17,8 +17,8 @@ test.for(apis.map((api) => [api.name, api] as const))(
     for (let version = api.versionMin; version <= api.versionMax; version++) {
       const writer = new Writer()
       api.response.encode(writer, api.refusal(CODE, version), version)
-      const told = api.response.decode(new Reader(writer.finishBytes()), version)
-      const errors = errorsIn(told).filter((code) => code !== 0)
+      const decoded = api.response.decode(new Reader(writer.finishBytes()), version)
+      const errors = errorsIn(decoded).filter((code) => code !== 0)
       expect([version, errors]).toEqual([version, [CODE]])
     }
   },

@@ -16,7 +16,7 @@ async function explode(bomb: string, way: BombWay): Promise<BombResult> {
 }
 
 /** The expected result. Linked lz4 blocks are rejected before the size limit applies, as in Apache Kafka. */
-function answerTo(bomb: string, way: BombWay): string {
+function expectedResult(bomb: string, way: BombWay): string {
   if (way === 'decompressed') return 'COMPRESSION_OUTPUT_TOO_LARGE'
   return bomb === 'lz4 in linked blocks' ? '-1' : '10'
 }
@@ -31,8 +31,8 @@ describe('a 1 GiB decompression bomb', () => {
       '%s, is rejected with less than 16 MiB of memory growth',
       async (way, { skip, expect }) => {
         skip(!canMeasure, 'peak memory can be measured on Linux only')
-        const { answer, growthBytes } = await explode(name, way)
-        expect(answer).toBe(answerTo(name, way))
+        const { result, growthBytes } = await explode(name, way)
+        expect(result).toBe(expectedResult(name, way))
         expect(growthBytes).toBeLessThan(GROWTH_BYTES_MAX)
       },
     )

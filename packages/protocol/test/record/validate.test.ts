@@ -379,8 +379,8 @@ describe('expensive batches', () => {
       const bytes = Uint8Array.from(batch)
       const begun = validator.begin(bytes, rules, NOW_MS)
       if (begun.kind !== 'deferred') throw new Error('it was not deferred')
-      const verdict = task.run({ ...begun.input, batch: shared(begun.input.batch) })
-      const outcome = validator.finish(bytes, begun.input, structuredClone(verdict))
+      const result = task.run({ ...begun.input, batch: shared(begun.input.batch) })
+      const outcome = validator.finish(bytes, begun.input, structuredClone(result))
       expect(outcome).toEqual(validateForAppend(Uint8Array.from(batch), rules, NOW_MS, tools))
     }
   })
@@ -393,7 +393,7 @@ describe('expensive batches', () => {
 
   test('are deferred above 8 KiB while threads relieve the event loop, except with lz4', () => {
     let isRelieved = true
-    const judge = new BatchValidator(tools, { shouldOffload: () => isRelieved })
+    const relievedValidator = new BatchValidator(tools, { shouldOffload: () => isRelieved })
     let noise = 1
     const sized = (bytes: number, codec: number = CODEC_ZSTD): Uint8Array => {
       const value = new Uint8Array(bytes).map(() => (noise = Math.imul(noise, 48_271)) >>> 16)
@@ -404,12 +404,12 @@ describe('expensive batches', () => {
       sized(2 * INLINE_RELIEVED_BYTES_MAX),
     ]
     expect(larger.length).toBeGreaterThan(INLINE_RELIEVED_BYTES_MAX)
-    expect(judge.begin(small, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('accepted')
-    expect(judge.begin(larger, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('deferred')
+    expect(relievedValidator.begin(small, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('accepted')
+    expect(relievedValidator.begin(larger, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('deferred')
     const quick = sized(2 * INLINE_RELIEVED_BYTES_MAX, CODEC_LZ4)
-    expect(judge.begin(quick, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('accepted')
+    expect(relievedValidator.begin(quick, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('accepted')
     isRelieved = false
-    expect(judge.begin(larger, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('accepted')
+    expect(relievedValidator.begin(larger, DEFAULT_APPEND_RULES, NOW_MS).kind).toBe('accepted')
   })
 
   test('are deferred when they decompress to a large size', () => {
@@ -425,13 +425,13 @@ describe('expensive batches', () => {
   test('are deferred when thousands of records must be rejected one by one', () => {
     const late = NOW_MS + 2 * HOUR_MS
     const few = Array.from({ length: 1_000 }, () => record('a', late))
-    const refused = { kind: 'rejected', errorCode: INVALID_TIMESTAMP }
-    expect(validator.begin(batchOf(few), DEFAULT_APPEND_RULES, NOW_MS)).toMatchObject(refused)
+    const rejection = { kind: 'rejected', errorCode: INVALID_TIMESTAMP }
+    expect(validator.begin(batchOf(few), DEFAULT_APPEND_RULES, NOW_MS)).toMatchObject(rejection)
     const many = batchOf(Array.from({ length: 5_000 }, () => record('a', late)))
     const begun = validator.begin(many, DEFAULT_APPEND_RULES, NOW_MS)
     if (begun.kind !== 'deferred') throw new Error('it was not deferred')
-    const verdict = task.run({ ...begun.input, batch: shared(begun.input.batch) })
-    expect(validator.finish(many, begun.input, verdict)).toMatchObject(refused)
+    const result = task.run({ ...begun.input, batch: shared(begun.input.batch) })
+    expect(validator.finish(many, begun.input, result)).toMatchObject(rejection)
   })
 
   test('are rejected immediately when the header is invalid', () => {

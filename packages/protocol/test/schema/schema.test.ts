@@ -50,8 +50,8 @@ test('tags of a structure run from 0 without a gap, and only flexible versions h
 
 /** Optional directory outside the repository with Kafka's message definitions, as JSON without descriptions. */
 const reference = process.env['SAMSA_REFERENCE']
-const folder = reference === undefined ? '' : join(reference, 'protocol/schemas')
-const isThere = reference !== undefined && existsSync(folder)
+const directory = reference === undefined ? '' : join(reference, 'protocol/schemas')
+const isThere = reference !== undefined && existsSync(directory)
 
 interface OfficialField {
   readonly name: string
@@ -88,9 +88,9 @@ function rangeText(range: VersionRange | null): string {
 
 test("the schemas match Apache Kafka's", ({ skip }) => {
   skip(!isThere, 'SAMSA_REFERENCE does not name a directory that contains protocol/schemas')
-  const official = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+  const official = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.json'))
-    .map((path) => JSON.parse(readFileSync(join(folder, path), 'utf8')) as OfficialMessage)
+    .map((path) => JSON.parse(readFileSync(join(directory, path), 'utf8')) as OfficialMessage)
     .filter(({ validVersions }) => validVersions !== 'none')
   expect(messages.map(({ name }) => name).toSorted()).toEqual(
     official.map(({ name }) => name).toSorted(),

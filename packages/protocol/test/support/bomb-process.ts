@@ -14,7 +14,7 @@ import { newTools } from './tools.ts'
 
 /** The result of opening a bomb, and the peak memory growth of the process. */
 export interface BombResult {
-  readonly answer: string
+  readonly result: string
   readonly growthBytes: number
 }
 
@@ -81,8 +81,8 @@ function run(bomb: Bomb, way: BombWay): BombResult {
   globalThis.gc!()
   peakBytes()
   const before = process.memoryUsage.rss()
-  const answer = openLarge()
-  return { answer, growthBytes: peakBytes() - before }
+  const result = openLarge()
+  return { result, growthBytes: peakBytes() - before }
 }
 
 const [name, way] = process.argv.slice(2)

@@ -1,5 +1,5 @@
 /** The result of checking one vector. */
-export type Verdict = 'passed' | 'failed' | 'not built'
+export type VectorResult = 'passed' | 'failed' | 'not built'
 
 export interface Failure {
   /** File and line, or file and kind. */

@@ -17,7 +17,7 @@ import {
 import { ProducerModel } from './producer-model.ts'
 
 /** A leader's response to one Produce request, with the field names of `batches.jsonl`. */
-export interface Answer {
+export interface ProduceResult {
   readonly errorCode: number
   readonly recordErrors?: readonly number[]
   readonly baseOffset?: number
@@ -56,7 +56,7 @@ export class LeaderModel {
   }
 
   /** Handles a Produce request that has no transactional id. */
-  produce(records: Uint8Array): Answer {
+  produce(records: Uint8Array): ProduceResult {
     if (beginsTransactional(records)) return { errorCode: TRANSACTIONAL_ID_AUTHORIZATION_FAILED }
     const outcome = validateForAppend(records, this.#rules, this.#nowMs, this.#tools)
     if (outcome.kind === 'rejected') {

@@ -1,7 +1,7 @@
 import type { BatchView } from '../../src/record/index.ts'
 
 /** The result of checking a batch's producer epoch and sequence. */
-export interface SequenceAnswer {
+export interface SequenceCheckResult {
   readonly errorCode: number
   /** Where the batch was stored before; undefined when it is new. */
   readonly duplicate?: {
@@ -31,7 +31,7 @@ interface KnownBatch {
 export class ProducerModel {
   readonly #producers = new Map<number, { epoch: number; batches: KnownBatch[] }>()
 
-  check(batch: BatchView): SequenceAnswer {
+  check(batch: BatchView): SequenceCheckResult {
     const known = this.#producers.get(batch.producerId)
     if (known === undefined) return { errorCode: 0 }
     const { baseSequence, lastSequence } = batch

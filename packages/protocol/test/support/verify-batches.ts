@@ -20,7 +20,7 @@ import {
 } from '../../src/record/index.ts'
 import { type Described, describeAll, missing } from './describe-batch.ts'
 import { type CompactLine, verifyCompact } from './verify-compact.ts'
-import { type Answer, LeaderModel, rulesOf } from './produce-model.ts'
+import { type ProduceResult, LeaderModel, rulesOf } from './produce-model.ts'
 import { newTools } from './tools.ts'
 import { bytesOfHex, hexOf } from './vector-json.ts'
 
@@ -198,7 +198,7 @@ function verifyInvalid(line: InvalidLine, tools: BatchTools): string | null {
   if (line.produce === null) return null
   const rules = rulesOf(line.topicConfig ?? {})
   const leader = new LeaderModel(tools, rules, NOW_MS, LEADER_EPOCH, 0)
-  return verifyAnswer(line.produce, leader.produce(bytesOfHex(line.hex)))
+  return verifyProduceResult(line.produce, leader.produce(bytesOfHex(line.hex)))
 }
 
 /** Reads all batches and returns the stage and progress at which that fails; null if it succeeds. */
@@ -243,24 +243,25 @@ function verifyAppend(line: AppendLine, tools: BatchTools): string | null {
   const { now, leaderEpoch, recordsBefore } = line
   const leader = new LeaderModel(tools, rules, now, leaderEpoch, recordsBefore)
   for (const [at, step] of line.steps.entries()) {
-    const answer = leader.produce(bytesOfHex(step.hex))
-    const differs = verifyAnswer(step.produce, answer) ?? verifyStored(step.batches, answer, tools)
+    const result = leader.produce(bytesOfHex(step.hex))
+    const differs =
+      verifyProduceResult(step.produce, result) ?? verifyStored(step.batches, result, tools)
     if (differs !== null) return `step ${at}: ${differs}`
   }
   return null
 }
 
-function verifyAnswer(expected: Expected, answer: Answer): string | null {
+function verifyProduceResult(expected: Expected, result: ProduceResult): string | null {
   const { errorCode, recordErrors, baseOffset, lastOffset, logAppendTime, logEndOffset } = expected
   const wanted = { errorCode, recordErrors, baseOffset, lastOffset, logAppendTime, logEndOffset }
-  const differs = missing(wanted, { ...answer }, 'produce')
+  const differs = missing(wanted, { ...result }, 'produce')
   if (differs !== null) return differs
   if (expected.stored === undefined) {
-    return answer.stored === undefined ? null : 'something was stored'
+    return result.stored === undefined ? null : 'something was stored'
   }
-  if (answer.stored === undefined) return 'nothing was stored'
-  const isRecompressed = answer.isRebuilt === true && new BatchView(answer.stored).isCompressed
-  const stored = hexOf(answer.stored)
+  if (result.stored === undefined) return 'nothing was stored'
+  const isRecompressed = result.isRebuilt === true && new BatchView(result.stored).isCompressed
+  const stored = hexOf(result.stored)
   return isRecompressed || stored === expected.stored ? null : `stored ${stored}`
 }
 
@@ -270,12 +271,12 @@ function verifyAnswer(expected: Expected, answer: Answer): string | null {
  */
 function verifyStored(
   batches: readonly Described[] | undefined,
-  answer: Answer,
+  result: ProduceResult,
   tools: BatchTools,
 ): string | null {
-  if (batches === undefined || answer.stored === undefined) return null
-  const stored = describeAll(answer.stored, tools).batches
-  return answer.isRebuilt === true
+  if (batches === undefined || result.stored === undefined) return null
+  const stored = describeAll(result.stored, tools).batches
+  return result.isRebuilt === true
     ? missing(batches.map(withoutCompressed), stored, 'stored')
     : missing(batches, stored, 'stored')
 }

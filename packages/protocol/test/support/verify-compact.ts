@@ -3,7 +3,7 @@ import {
   type BatchTools,
   BatchWalker,
   ByteSink,
-  type RecordJudge,
+  type RecordSelector,
 } from '../../src/record/index.ts'
 import { type Described, describeAll, missing } from './describe-batch.ts'
 import { bytesOfHex, hexOf } from './vector-json.ts'
@@ -23,23 +23,23 @@ export interface CompactLine {
 
 /** Returns null if the output matches; byte for byte unless it depends on the compressor. */
 export function verifyCompact(line: CompactLine, tools: BatchTools): string | null {
-  const judge: RecordJudge = {
-    judge: ({ count, offsets, stays }) => {
+  const selector: RecordSelector = {
+    select: ({ count, offsets, isRetained }) => {
       for (let index = 0; index < count; index++) {
-        stays[index] = line.keepOffsets.includes(offsets[index]!) ? 1 : 0
+        isRetained[index] = line.keepOffsets.includes(offsets[index]!) ? 1 : 0
       }
     },
   }
-  const fate = {
-    staysEmpty: line.batchRetention === 'RETAIN_EMPTY',
-    isMarkerOfNothing: line.markerForEmptyTxn,
+  const retention = {
+    keepsEmptyBatch: line.batchRetention === 'RETAIN_EMPTY',
+    isObsoleteMarker: line.markerForEmptyTxn,
     deleteHorizonMs: line.now + line.deleteRetentionMs,
   }
   const filter = new BatchFilter(tools)
   const output = new ByteSink()
   const walker = new BatchWalker(bytesOfHex(line.input))
   while (walker.next()) {
-    if (line.batchRetention !== 'DELETE') filter.filter(walker.batch, fate, judge, output)
+    if (line.batchRetention !== 'DELETE') filter.filter(walker.batch, retention, selector, output)
   }
   const bytes = output.take()
   if (line.exact) return hexOf(bytes) === line.hex ? null : `got ${hexOf(bytes)}`

@@ -105,13 +105,13 @@ export function verifyNegotiation(line: JsonObject): string | null {
   const size = new Reader(frame).int32()
   if (size !== frame.byteLength - 4) return 'the size prefix does not match the frame'
   const expected = line['response'] ?? null
-  const answer = answerTo(frame.subarray(4))
-  if (answer === expected) return null
-  return `responded ${answer ?? 'by closing'} instead of ${textOf(expected)}`
+  const actual = responseTo(frame.subarray(4))
+  if (actual === expected) return null
+  return `responded ${actual ?? 'by closing'} instead of ${textOf(expected)}`
 }
 
 /** The framed response as hex; null if the connection is closed. */
-function answerTo(frame: Uint8Array): string | null {
+function responseTo(frame: Uint8Array): string | null {
   const decision = negotiate(frame, servedByBroker)
   switch (decision.kind) {
     case 'close':

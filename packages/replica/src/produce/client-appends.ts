@@ -3,7 +3,7 @@ import {
   BatchValidator,
   type BatchTools,
   createValidationTask,
-  type RecordsVerdict,
+  type RecordsValidationResult,
   type ValidationInput,
 } from '@samsa/protocol'
 import { PostponedBatches } from './postponed-batches.ts'
@@ -26,7 +26,7 @@ export class ClientAppends {
   /** Number of requests whose records are written and waiting for replication. */
   waitingCount: number
   readonly #compute: Compute
-  readonly #task: ComputeTask<ValidationInput, RecordsVerdict>
+  readonly #task: ComputeTask<ValidationInput, RecordsValidationResult>
   #lastTicket: number
 
   constructor(options: ClientAppendsOptions) {
@@ -49,7 +49,7 @@ export class ClientAppends {
   /** Validates a batch's records in a worker thread, off the event loop. */
   judgeElsewhere(
     input: ValidationInput,
-    onVerdict: (verdict: RecordsVerdict) => void,
+    onVerdict: (verdict: RecordsValidationResult) => void,
     onError: (error: Error) => void,
   ): void {
     this.#compute.run(this.#task, input).then(onVerdict, onError)

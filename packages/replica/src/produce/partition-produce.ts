@@ -6,7 +6,7 @@ import {
   ErrorCode,
   type DeferredValidation,
   type ProduceResponseTopicPartition,
-  type RecordsVerdict,
+  type RecordsValidationResult,
   type RejectedBatch,
   type ValidationOutcome,
 } from '@samsa/protocol'
@@ -106,7 +106,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
   #judgeElsewhere(appends: ClientAppends, { input }: DeferredValidation): void {
     appends.judgeElsewhere(
       input,
-      (verdict: RecordsVerdict) =>
+      (verdict: RecordsValidationResult) =>
         this.#judged(appends.validator.finish(this.bytes, input, verdict)),
       (error) => this.#notJudged(appends, error),
     )

@@ -17,16 +17,16 @@ import {
 } from '../layout.ts'
 import { patchCrc } from '../patch.ts'
 import { decompressPayload } from '../read.ts'
-import type { BatchFate } from './batch-fate.ts'
+import type { BatchRetention } from './batch-fate.ts'
 import { ByteSink } from './byte-sink.ts'
 import {
-  filterCarefully,
+  filterSlowPath,
   filterLegacy,
-  legacyRecordsOf,
-  recordsOf,
-  showAll,
+  decodeLegacyRecords,
+  decodeRecords,
+  selectRecords,
 } from './filter-carefully.ts'
-import { type RecordJudge, RecordScan, scanRecords } from './record-scan.ts'
+import { type RecordSelector, RecordScan, scanRecords } from './record-scan.ts'
 import { copyKept, rewriteKept } from './write-kept.ts'
 
 /**
@@ -49,41 +49,52 @@ export class BatchFilter {
    * Appends the retained part of a valid batch to `into` and returns the number of retained records. Throws
    * `InvalidRecordError` or a `CompressionError` if the records cannot be read.
    */
-  filter(batch: BatchView, fate: BatchFate, judge: RecordJudge, into: ByteSink): number {
+  filter(
+    batch: BatchView,
+    retention: BatchRetention,
+    selector: RecordSelector,
+    into: ByteSink,
+  ): number {
     const scan = this.#scan
-    if (batch.magic !== MAGIC_V2) return filterLegacy(batch, fate, judge, scan, this.#tools, into)
+    if (batch.magic !== MAGIC_V2)
+      return filterLegacy(batch, retention, selector, scan, this.#tools, into)
     const { recordsCount } = batch
-    if (recordsCount === 0) return this.#finishEmpty(batch, fate, into)
+    if (recordsCount === 0) return this.#finishEmpty(batch, retention, into)
     const payload = this.#payloadOf(batch)
     if (!this.#scanAll(batch, payload)) {
       const records = batch.isCompressed ? payload : batch.payload
-      const kept = filterCarefully(batch, records, fate, judge, scan, this.#tools, into)
-      return kept === 0 ? this.#finishEmpty(batch, fate, into) : kept
+      const kept = filterSlowPath(batch, records, retention, selector, scan, this.#tools, into)
+      return kept === 0 ? this.#finishEmpty(batch, retention, into) : kept
     }
-    judge.judge(scan)
-    scan.settle()
-    if (scan.count === 0) return this.#finishEmpty(batch, fate, into)
+    selector.select(scan)
+    scan.dropUnretained()
+    if (scan.count === 0) return this.#finishEmpty(batch, retention, into)
     const getsHorizon =
-      (scan.hasTombstones || fate.isMarkerOfNothing) && batch.deleteHorizonMs === undefined
+      (scan.hasTombstones || retention.isObsoleteMarker) && batch.deleteHorizonMs === undefined
     if (scan.count === recordsCount && !getsHorizon) {
       into.append(batch.bytes, batch.position, batch.endPosition)
     } else {
-      this.#rebuild(batch, payload, getsHorizon ? fate.deleteHorizonMs : undefined, into)
+      this.#rebuild(batch, payload, getsHorizon ? retention.deleteHorizonMs : undefined, into)
     }
     return scan.count
   }
 
   /** Passes all records of a valid batch to `selector` without writing anything. Throws like `filter`. */
-  visit(batch: BatchView, judge: RecordJudge): void {
+  visit(batch: BatchView, selector: RecordSelector): void {
     const scan = this.#scan
     if (batch.magic !== MAGIC_V2) {
-      showAll(judge, legacyRecordsOf(batch, this.#tools), scan)
+      selectRecords(selector, decodeLegacyRecords(batch, this.#tools), scan)
       return
     }
     if (batch.recordsCount === 0) return
     const payload = this.#payloadOf(batch)
-    if (this.#scanAll(batch, payload)) judge.judge(scan)
-    else showAll(judge, recordsOf(batch, batch.isCompressed ? payload : batch.payload), scan)
+    if (this.#scanAll(batch, payload)) selector.select(scan)
+    else
+      selectRecords(
+        selector,
+        decodeRecords(batch, batch.isCompressed ? payload : batch.payload),
+        scan,
+      )
   }
 
   /** Returns the decompressed records or, for an uncompressed batch, its whole underlying buffer. */
@@ -112,12 +123,12 @@ export class BatchFilter {
     const horizonMs = newHorizonMs ?? batch.deleteHorizonMs
     const first = batch.isLogAppendTime ? maxTimestamp : baseTimestamp + scan.timestampDeltas[0]!
     const newBase = horizonMs ?? first
-    const isMoved = moveTimestamps(batch, scan, newBase, maxTimestamp)
+    const isRebased = rebaseTimestamps(batch, scan, newBase, maxTimestamp)
 
     const start = into.sizeBytes
     into.append(batch.bytes, batch.position, batch.position + RECORD_BATCH_OVERHEAD)
     const records = codec === CODEC_NONE ? into : this.#uncompressed
-    if (isMoved) rewriteKept(payload, scan, records)
+    if (isRebased) rewriteKept(payload, scan, records)
     else copyKept(payload, scan, records)
     if (codec !== CODEC_NONE) {
       const { bytes, sizeBytes } = this.#uncompressed
@@ -128,8 +139,8 @@ export class BatchFilter {
     this.#finish(batch, start, codec, horizonMs, newBase, maxTimestamp, scan.count, into)
   }
 
-  #finishEmpty(batch: BatchView, fate: BatchFate, into: ByteSink): 0 {
-    if (!fate.staysEmpty) return 0
+  #finishEmpty(batch: BatchView, retention: BatchRetention, into: ByteSink): 0 {
+    if (!retention.keepsEmptyBatch) return 0
     const start = into.sizeBytes
     into.append(batch.bytes, batch.position, batch.position + RECORD_BATCH_OVERHEAD)
     const { maxTimestamp } = batch
@@ -172,7 +183,7 @@ function maxTimestampOf(batch: BatchView, { timestampDeltas, count }: RecordScan
 }
 
 /** Rebases the timestamp deltas on `newBase`; returns false if they need no change. */
-function moveTimestamps(
+function rebaseTimestamps(
   batch: BatchView,
   { timestampDeltas, count }: RecordScan,
   newBase: number,

@@ -4,11 +4,11 @@ import { CREATE_TIME, LOG_APPEND_TIME } from '../layout.ts'
 import { LegacyBatchView, readLegacyBatch } from '../legacy.ts'
 import { DECOMPRESSED_BYTES_MAX } from '../read.ts'
 import { RecordCursor } from '../record-cursor.ts'
-import type { BatchFate } from './batch-fate.ts'
+import type { BatchRetention } from './batch-fate.ts'
 import { ByteSink } from './byte-sink.ts'
-import type { RecordJudge, RecordScan } from './record-scan.ts'
+import type { RecordSelector, RecordScan } from './record-scan.ts'
 
-interface FoundRecord extends NewRecord {
+interface DecodedRecord extends NewRecord {
   readonly offset: number
 }
 
@@ -16,9 +16,9 @@ interface FoundRecord extends NewRecord {
  * Slow path for batches that `scanRecords` cannot handle: decodes each record into an object with exact numbers.
  * Throws `InvalidRecordError`.
  */
-export function recordsOf(batch: BatchView, payload: Uint8Array): readonly FoundRecord[] {
+export function decodeRecords(batch: BatchView, payload: Uint8Array): readonly DecodedRecord[] {
   const cursor = new RecordCursor().begin(batch, payload)
-  const records: FoundRecord[] = []
+  const records: DecodedRecord[] = []
   while (cursor.next()) {
     const { key, value, offset, offsetDelta, headers, exactTimestamp: timestamp } = cursor
     records.push({ key, value, offset, timestamp, offsetDelta, headers })
@@ -27,20 +27,20 @@ export function recordsOf(batch: BatchView, payload: Uint8Array): readonly Found
 }
 
 /** Decodes the messages of a format 0 or 1 batch. Throws like `readLegacyBatch`. */
-export function legacyRecordsOf(
+export function decodeLegacyRecords(
   { bytes, position }: BatchView,
   { compression }: BatchTools,
-): readonly FoundRecord[] {
+): readonly DecodedRecord[] {
   const message = new LegacyBatchView(bytes, position)
   return readLegacyBatch(message, compression, DECOMPRESSED_BYTES_MAX)
 }
 
 /** Passes already decoded records to the selector and returns those that it retains. */
-export function showAll(
-  judge: RecordJudge,
-  records: readonly FoundRecord[],
+export function selectRecords(
+  selector: RecordSelector,
+  records: readonly DecodedRecord[],
   scan: RecordScan,
-): readonly FoundRecord[] {
+): readonly DecodedRecord[] {
   const keys = new ByteSink()
   for (const { key } of records) if (key !== null) keys.append(key, 0, key.length)
   scan.begin(keys.bytes, records.length)
@@ -53,24 +53,24 @@ export function showAll(
     keyAt += key?.length ?? 0
   }
   scan.count = records.length
-  judge.judge(scan)
-  return records.filter((_, index) => scan.stays[index] === 1)
+  selector.select(scan)
+  return records.filter((_, index) => scan.isRetained[index] === 1)
 }
 
 /** Slow path of `BatchFilter.filter`. Appends nothing if no record is retained. */
-export function filterCarefully(
+export function filterSlowPath(
   batch: BatchView,
   payload: Uint8Array,
-  fate: BatchFate,
-  judge: RecordJudge,
+  retention: BatchRetention,
+  selector: RecordSelector,
   scan: RecordScan,
   tools: BatchTools,
   into: ByteSink,
 ): number {
-  const kept = showAll(judge, recordsOf(batch, payload), scan)
+  const kept = selectRecords(selector, decodeRecords(batch, payload), scan)
   if (kept.length === 0) return 0
   const getsHorizon =
-    fate.isMarkerOfNothing || kept.some(({ value }) => value === null) || batch.hasDeleteHorizon
+    retention.isObsoleteMarker || kept.some(({ value }) => value === null) || batch.hasDeleteHorizon
   const isWhole = kept.length === batch.recordsCount
   if (isWhole && getsHorizon === batch.hasDeleteHorizon) {
     into.append(batch.bytes, batch.position, batch.endPosition)
@@ -90,7 +90,7 @@ export function filterCarefully(
     deleteHorizonMs: batch.hasDeleteHorizon
       ? batch.baseTimestampWide
       : getsHorizon
-        ? fate.deleteHorizonMs
+        ? retention.deleteHorizonMs
         : undefined,
   })
   return kept.length
@@ -99,14 +99,14 @@ export function filterCarefully(
 /** Filters a format 0 or 1 batch and writes the retained messages as a magic 2 batch. */
 export function filterLegacy(
   batch: BatchView,
-  fate: BatchFate,
-  judge: RecordJudge,
+  retention: BatchRetention,
+  selector: RecordSelector,
   scan: RecordScan,
   tools: BatchTools,
   into: ByteSink,
 ): number {
   const message = new LegacyBatchView(batch.bytes, batch.position)
-  const kept = showAll(judge, legacyRecordsOf(batch, tools), scan)
+  const kept = selectRecords(selector, decodeLegacyRecords(batch, tools), scan)
   const first = kept[0]
   if (first === undefined) return 0
   const records = kept.map((record) => ({ ...record, offsetDelta: record.offset - first.offset }))
@@ -115,7 +115,7 @@ export function filterLegacy(
     baseOffset: first.offset,
     codec: message.codec,
     timestampType: message.timestampType === 'LogAppendTime' ? LOG_APPEND_TIME : CREATE_TIME,
-    deleteHorizonMs: hasTombstones ? fate.deleteHorizonMs : undefined,
+    deleteHorizonMs: hasTombstones ? retention.deleteHorizonMs : undefined,
   })
   return kept.length
 }

@@ -1,12 +1,12 @@
 import { exactVarlongBytes, readExactVarlong, readPacked, unzigzag } from '../varint.ts'
 
 /** Receives all records of a batch at once and selects those to retain. */
-export interface RecordJudge {
+export interface RecordSelector {
   /**
    * Sets `scan.isRetained` for each of the `count` records. Handling them together lets the memory look-up for one
    * key overlap with hashing the next ones.
    */
-  judge(scan: RecordScan): void
+  select(scan: RecordScan): void
 }
 
 /** Minimum record size: one byte each for length, attributes, timestamp, offset, key, value and headers. */
@@ -21,7 +21,7 @@ export class RecordScan {
   /** The buffer that `keyAt` indexes into. */
   bytes: Uint8Array
   /** Three positions per record: its start, the end of its timestamp, and its end. */
-  places: Int32Array
+  positions: Int32Array
   /** Timestamp delta of each record, as stored. */
   timestampDeltas: Float64Array
   offsets: Float64Array
@@ -31,45 +31,45 @@ export class RecordScan {
   /** 1 if the record has a value, 0 if it is null. */
   hasValue: Uint8Array
   /** 1 if the selector retains the record, else 0. */
-  stays: Uint8Array
+  isRetained: Uint8Array
 
   constructor() {
     this.count = 0
     this.hasTombstones = false
     this.bytes = new Uint8Array(0)
-    this.places = new Int32Array(0)
+    this.positions = new Int32Array(0)
     this.timestampDeltas = new Float64Array(0)
     this.offsets = new Float64Array(0)
     this.keyAt = new Int32Array(0)
     this.keyBytes = new Int32Array(0)
     this.hasValue = new Uint8Array(0)
-    this.stays = new Uint8Array(0)
+    this.isRetained = new Uint8Array(0)
   }
 
   begin(bytes: Uint8Array, recordsMax: number): void {
     this.count = 0
     this.hasTombstones = false
     this.bytes = bytes
-    if (recordsMax <= this.stays.length) return
+    if (recordsMax <= this.isRetained.length) return
     const size = 2 * recordsMax
-    this.places = new Int32Array(3 * size)
+    this.positions = new Int32Array(3 * size)
     this.timestampDeltas = new Float64Array(size)
     this.offsets = new Float64Array(size)
     this.keyAt = new Int32Array(size)
     this.keyBytes = new Int32Array(size)
     this.hasValue = new Uint8Array(size)
-    this.stays = new Uint8Array(size)
+    this.isRetained = new Uint8Array(size)
   }
 
   /** Removes the entries of records that are not retained. */
-  settle(): void {
-    const { count, places, timestampDeltas, stays } = this
+  dropUnretained(): void {
+    const { count, positions, timestampDeltas, isRetained } = this
     let kept = 0
     for (let index = 0; index < count; index++) {
-      if (stays[index] === 0) continue
-      places[3 * kept] = places[3 * index]!
-      places[3 * kept + 1] = places[3 * index + 1]!
-      places[3 * kept + 2] = places[3 * index + 2]!
+      if (isRetained[index] === 0) continue
+      positions[3 * kept] = positions[3 * index]!
+      positions[3 * kept + 1] = positions[3 * index + 1]!
+      positions[3 * kept + 2] = positions[3 * index + 2]!
       timestampDeltas[kept] = timestampDeltas[index]!
       if (this.hasValue[index] === 0) this.hasTombstones = true
       kept++
@@ -93,7 +93,7 @@ export function scanRecords(
 ): boolean {
   if (recordsCount > (end - start) / RECORD_BYTES_MIN) return false
   scan.begin(bytes, recordsCount)
-  const { places, timestampDeltas, offsets, keyAt, keyBytes, hasValue } = scan
+  const { positions, timestampDeltas, offsets, keyAt, keyBytes, hasValue } = scan
   let recordAt = start
   for (let index = 0; index < recordsCount; index++) {
     const length = readPacked(bytes, recordAt)
@@ -126,9 +126,9 @@ export function scanRecords(
 
     offsets[index] = baseOffset + unzigzag(offset >>> 3)
     hasValue[index] = valueBytes < 0 ? 0 : 1
-    places[3 * index] = recordAt
-    places[3 * index + 1] = restAt
-    places[3 * index + 2] = recordEnd
+    positions[3 * index] = recordAt
+    positions[3 * index + 1] = restAt
+    positions[3 * index + 2] = recordEnd
     recordAt = recordEnd
   }
   scan.count = recordsCount

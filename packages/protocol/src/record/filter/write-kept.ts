@@ -7,23 +7,23 @@ const GROWTH_BYTES_MAX = 14
 
 /** Appends the retained records unchanged, copying adjacent ones together. */
 export function copyKept(bytes: Uint8Array, scan: RecordScan, into: ByteSink): void {
-  const { places, count } = scan
+  const { positions, count } = scan
   let index = 0
   while (index < count) {
-    const start = places[3 * index]!
-    let end = places[3 * index + 2]!
+    const start = positions[3 * index]!
+    let end = positions[3 * index + 2]!
     index++
-    for (; index < count && places[3 * index] === end; index++) end = places[3 * index + 2]!
+    for (; index < count && positions[3 * index] === end; index++) end = positions[3 * index + 2]!
     into.append(bytes, start, end)
   }
 }
 
 /** Appends the retained records with the rebased timestamp deltas from `scan`. */
 export function rewriteKept(bytes: Uint8Array, scan: RecordScan, into: ByteSink): void {
-  const { places, timestampDeltas, count } = scan
+  const { positions, timestampDeltas, count } = scan
   for (let index = 0; index < count; index++) {
-    const restAt = places[3 * index + 1]!
-    const recordEnd = places[3 * index + 2]!
+    const restAt = positions[3 * index + 1]!
+    const recordEnd = positions[3 * index + 2]!
     const delta = timestampDeltas[index]!
     const restBytes = recordEnd - restAt
     into.reserve(restBytes + GROWTH_BYTES_MAX + 1)

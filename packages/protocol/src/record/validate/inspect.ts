@@ -27,7 +27,7 @@ export function inspectRecords(
     walk.add(exact.offsetDelta, exactNumber(exact.timestampDelta), exact.hasKey)
     if (walk.index === count) break
   }
-  return reader.hasMore() ? MORE_THAN_CLAIMED : undefined
+  return reader.hasMore() ? TRAILING_BYTES : undefined
 }
 
 /** Calls `visit` for each record, for checks that need per-record values. */
@@ -43,7 +43,7 @@ export function inspectEach(
   }
 }
 
-const MORE_THAN_CLAIMED: RecordFlaw = Object.freeze({
+const TRAILING_BYTES: RecordFlaw = Object.freeze({
   kind: 'malformed',
   why: 'bytes follow the declared number of records',
 })

@@ -3,7 +3,7 @@
  * sequence becomes U+FFFD. WHATWG decoders differ only for an encoded lone surrogate, which is one malformed
  * sequence in Java but two or three for them.
  */
-export function throughJavaText(bytes: Uint8Array): Uint8Array {
+export function reencodeUtf8LikeJava(bytes: Uint8Array): Uint8Array {
   if (bytes.every((byte) => byte < 0x80)) return bytes
   const prepared: number[] = []
   for (let at = 0; at < bytes.length; at++) {

@@ -5,7 +5,7 @@ import { BatchBuilder, type BatchTools } from '../builder.ts'
 import type { Int64 } from '../bytes.ts'
 import { NO_PRODUCER_EPOCH, NO_TIMESTAMP } from '../layout.ts'
 import { RecordCursor, type RecordHeader } from '../record-cursor.ts'
-import { throughJavaText } from './java-text.ts'
+import { reencodeUtf8LikeJava } from './java-text.ts'
 import { rejected, type RejectedBatch, UNKNOWN_SERVER_ERROR } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 
@@ -29,7 +29,7 @@ export function rebuild(
   tools: BatchTools,
   outputBytesMax: number,
 ): RebuiltRecords | RejectedBatch {
-  const flaw = flawOf(batch)
+  const flaw = findProducerFieldError(batch)
   if (flaw !== undefined) return rejected(UNKNOWN_SERVER_ERROR, `${rules.partitionName}: ${flaw}.`)
   const builder = new BatchBuilder(tools, {
     codec: rules.targetCodec,
@@ -63,11 +63,11 @@ export function rebuild(
 
 /** Apache Kafka decodes header keys as UTF-8 text, which replaces invalid bytes. */
 function withTextKey({ key, value }: RecordHeader): RecordHeader {
-  return { key: throughJavaText(key), value }
+  return { key: reencodeUtf8LikeJava(key), value }
 }
 
 /** Finds header problems that Apache Kafka's batch builder rejects but a plain append accepts. */
-function flawOf(batch: BatchView): string | undefined {
+function findProducerFieldError(batch: BatchView): string | undefined {
   if (batch.producerIdWide === NO_PRODUCER_ID) {
     return batch.isTransactional ? 'the batch is transactional but has no producer id' : undefined
   }

@@ -30,8 +30,8 @@ export function* checkHeaderInSteps(
   view: BatchView,
 ): Generator<void, RejectedBatch | undefined, void> {
   const summed = new SummedChecksum()
-  const refused = checkHeader(bytes, rules, summed, view)
-  if (!summed.isWanted) return refused
+  const rejection = checkHeader(bytes, rules, summed, view)
+  if (!summed.isWanted) return rejection
   const end = view.endPosition
   let sum = 0
   for (let at = ATTRIBUTES_OFFSET; at < end; at += STEP_BYTES) {

@@ -22,7 +22,7 @@ export interface LargestTimestamp {
  * Fast check on the walk's statistics. Returns the largest timestamp if no record can be invalid, or undefined if
  * each record must be checked (one may be invalid, or timestamps exceed 2^53).
  */
-export function judgeTogether(
+export function checkWalkStatistics(
   batch: BatchView,
   walk: RecordWalk,
   rules: AppendRules,
@@ -54,7 +54,7 @@ function exactLimit(ms: number): bigint {
 }
 
 /** Checks each record's key and timestamp, exactly over the whole int64 range. Overflow wraps as in Java. */
-export class RecordJudge {
+export class PerRecordValidator {
   readonly #rules: AppendRules
   readonly #base: bigint
   /** If the producer set LogAppendTime, the batch's max timestamp, which applies to every record. */
@@ -85,14 +85,14 @@ export class RecordJudge {
   readonly visit = (index: number, timestampDelta: bigint, hasKey: boolean): void => {
     const timestamp = this.#fixed ?? BigInt.asIntN(64, this.#base + timestampDelta)
     if (this.#rules.isCompacted && !hasKey) {
-      this.#refuse(index, 'A compacted topic needs a key in every record.')
+      this.#reject(index, 'A compacted topic needs a key in every record.')
     } else if (this.#rules.timestampType !== CREATE_TIME || timestamp === -1n) {
       if (this.#fixed !== undefined)
-        this.#refuseTimestamp(index, 'Only the broker may set the timestamp type to LogAppendTime.')
+        this.#rejectTimestamp(index, 'Only the broker may set the timestamp type to LogAppendTime.')
     } else if (this.#isOutOfRange(timestamp)) {
       const from = this.#now - this.#beforeMax
       const to = this.#now + this.#afterMax
-      this.#refuseTimestamp(
+      this.#rejectTimestamp(
         index,
         `Timestamp ${timestamp} is outside the allowed range of ${from} to ${to}.`,
       )
@@ -108,17 +108,17 @@ export class RecordJudge {
     return difference > this.#beforeMax || BigInt.asIntN(64, -difference) > this.#afterMax
   }
 
-  #refuseTimestamp(batchIndex: number, message: string): void {
+  #rejectTimestamp(batchIndex: number, message: string): void {
     this.#hasBadTimestamp = true
-    this.#refuse(batchIndex, message)
+    this.#reject(batchIndex, message)
   }
 
-  #refuse(batchIndex: number, message: string): void {
+  #reject(batchIndex: number, message: string): void {
     this.#errorsCount++
     if (this.#errors.length < RECORD_ERRORS_MAX) this.#errors.push({ batchIndex, message })
   }
 
-  verdict(): RejectedBatch | LargestTimestamp {
+  result(): RejectedBatch | LargestTimestamp {
     if (this.#errorsCount === 0) {
       return { timestamp: this.#largest, index: this.#largestIndex }
     }

@@ -11,10 +11,10 @@ import type { ValidationOutcome } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 import { checkHeaderInSteps, walkInSteps } from './steps.ts'
 import {
-  type JudgeLimits,
-  judgeRecords,
-  type RecordsVerdict,
-  refusalOfBomb,
+  type ValidationLimits,
+  validateRecords,
+  type RecordsValidationResult,
+  rejectOversizedOutput,
   targetCodecOf,
 } from './verdict.ts'
 
@@ -37,8 +37,8 @@ export const INLINE_OUTPUT_BYTES_MAX = 262_144
  * Limits for validating uncompressed batches on the event loop. Checking 4,096 records one by one takes about a
  * millisecond.
  */
-const PLAIN: JudgeLimits = { outputBytesMax: 0, oneByOneMax: 4_096, isWalked: false }
-const PLAIN_AND_WALKED: JudgeLimits = { ...PLAIN, isWalked: true }
+const PLAIN: ValidationLimits = { outputBytesMax: 0, oneByOneMax: 4_096, isWalked: false }
+const PLAIN_AND_WALKED: ValidationLimits = { ...PLAIN, isWalked: true }
 
 const NO_RELIEF: Pick<Compute, 'shouldOffload'> = { shouldOffload: () => false }
 
@@ -87,9 +87,14 @@ export class BatchValidator {
   /** Validates a batch synchronously, however long it takes. */
   validate(bytes: Uint8Array, rules: AppendRules, nowMs: number): ValidationOutcome {
     const view = this.#view
-    const refused = checkHeader(bytes, rules, this.#tools.checksum, view)
-    if (refused !== undefined) return refused
-    return this.#settle(bytes, rules, nowMs, judge(view, rules, nowMs, this.#tools, this.#walk))
+    const rejection = checkHeader(bytes, rules, this.#tools.checksum, view)
+    if (rejection !== undefined) return rejection
+    return this.#applyResult(
+      bytes,
+      rules,
+      nowMs,
+      validateWithoutLimits(view, rules, nowMs, this.#tools, this.#walk),
+    )
   }
 
   /** Like `validate`, but returns a `DeferredValidation` if checking the records is expensive. */
@@ -98,9 +103,9 @@ export class BatchValidator {
     rules: AppendRules,
     nowMs: number,
   ): ValidationOutcome | DeferredValidation {
-    const refused = checkHeader(bytes, rules, this.#tools.checksum, this.#view)
-    if (refused !== undefined) return refused
-    return this.#begun(bytes, rules, nowMs, this.#judgeInline(rules, nowMs))
+    const rejection = checkHeader(bytes, rules, this.#tools.checksum, this.#view)
+    if (rejection !== undefined) return rejection
+    return this.#finishOrDefer(bytes, rules, nowMs, this.#validateInline(rules, nowMs))
   }
 
   /** Like `begin`, for a large batch, in steps of about 0.1 ms. Other batches may be validated between steps. */
@@ -111,77 +116,81 @@ export class BatchValidator {
   ): Generator<void, ValidationOutcome | DeferredValidation, void> {
     const tools = this.#tools
     const view = new BatchView(bytes)
-    const refused = yield* checkHeaderInSteps(bytes, rules, tools.checksum, view)
-    if (refused !== undefined) return refused
+    const rejection = yield* checkHeaderInSteps(bytes, rules, tools.checksum, view)
+    if (rejection !== undefined) return rejection
     const isPlain = view.codec === CODEC_NONE && targetCodecOf(view, rules) === CODEC_NONE
     const walk = new RecordWalk()
     const isWalked = isPlain && (yield* walkInSteps(view, walk))
     this.#view.reset(bytes, 0)
-    const verdict = isWalked
-      ? judgeRecords(view, rules, nowMs, tools, walk, PLAIN_AND_WALKED)
-      : this.#judgeInline(rules, nowMs)
-    return this.#begun(bytes, rules, nowMs, verdict)
+    const result = isWalked
+      ? validateRecords(view, rules, nowMs, tools, walk, PLAIN_AND_WALKED)
+      : this.#validateInline(rules, nowMs)
+    return this.#finishOrDefer(bytes, rules, nowMs, result)
   }
 
   /** Completes a deferred validation with the result of `validationTask`. */
-  finish(bytes: Uint8Array, input: ValidationInput, verdict: RecordsVerdict): ValidationOutcome {
-    return this.#settle(bytes, input.rules, input.nowMs, verdict)
+  finish(
+    bytes: Uint8Array,
+    input: ValidationInput,
+    result: RecordsValidationResult,
+  ): ValidationOutcome {
+    return this.#applyResult(bytes, input.rules, input.nowMs, result)
   }
 
-  #begun(
+  #finishOrDefer(
     bytes: Uint8Array,
     rules: AppendRules,
     nowMs: number,
-    verdict: RecordsVerdict | undefined,
+    result: RecordsValidationResult | undefined,
   ): ValidationOutcome | DeferredValidation {
-    return verdict === undefined
+    return result === undefined
       ? { kind: 'deferred', input: { batch: this.#view.batchBytes, rules, nowMs } }
-      : this.#settle(bytes, rules, nowMs, verdict)
+      : this.#applyResult(bytes, rules, nowMs, result)
   }
 
-  #judgeInline(rules: AppendRules, nowMs: number): RecordsVerdict | undefined {
+  #validateInline(rules: AppendRules, nowMs: number): RecordsValidationResult | undefined {
     const view = this.#view
     const tools = this.#tools
     const target = targetCodecOf(view, rules)
     if (view.codec === CODEC_NONE && target === CODEC_NONE) {
-      return judgeRecords(view, rules, nowMs, tools, this.#walk, PLAIN)
+      return validateRecords(view, rules, nowMs, tools, this.#walk, PLAIN)
     }
     const inlineBytesMax =
       target === view.codec ? INLINE_COMPRESSED_BYTES_MAX : INLINE_REBUILT_BYTES_MAX
     if (view.sizeBytes > inlineBytesMax) return undefined
-    if (view.sizeBytes > INLINE_RELIEVED_BYTES_MAX && this.#isBetterElsewhere(view.codec))
+    if (view.sizeBytes > INLINE_RELIEVED_BYTES_MAX && this.#prefersWorker(view.codec))
       return undefined
     const { decompressedBytesMax } = rules
     const outputBytesMax = Math.min(INLINE_OUTPUT_BYTES_MAX, decompressedBytesMax)
     try {
-      return judgeRecords(view, rules, nowMs, tools, this.#walk, { ...PLAIN, outputBytesMax })
+      return validateRecords(view, rules, nowMs, tools, this.#walk, { ...PLAIN, outputBytesMax })
     } catch (error) {
       if (!(error instanceof DecompressedTooLargeError)) throw error
-      return outputBytesMax < decompressedBytesMax ? undefined : refusalOfBomb(rules, error)
+      return outputBytesMax < decompressedBytesMax ? undefined : rejectOversizedOutput(rules, error)
     }
   }
 
   /** lz4 stays on the event loop, because decompressing it costs hardly more than the handoff to a worker. */
-  #isBetterElsewhere(codec: number): boolean {
+  #prefersWorker(codec: number): boolean {
     return codec !== CODEC_LZ4 && this.#compute.shouldOffload()
   }
 
-  #settle(
+  #applyResult(
     bytes: Uint8Array,
     rules: AppendRules,
     nowMs: number,
-    verdict: RecordsVerdict,
+    result: RecordsValidationResult,
   ): ValidationOutcome {
-    if (verdict.kind === 'rejected') return verdict
+    if (result.kind === 'rejected') return result
     const view = this.#view.reset(bytes, 0)
-    const isRebuilt = verdict.kind === 'rebuilt'
+    const isRebuilt = result.kind === 'rebuilt'
     if (isRebuilt) {
-      view.reset(verdict.bytes, 0)
-      const refused = checkSize(rules, view.sizeBytes)
-      if (refused !== undefined) return refused
+      view.reset(result.bytes, 0)
+      const rejection = checkSize(rules, view.sizeBytes)
+      if (rejection !== undefined) return rejection
     } else {
       const { checksum } = this.#tools
-      patchMaxTimestamp(bytes, 0, verdict.maxTimestamp, rules.timestampType, checksum)
+      patchMaxTimestamp(bytes, 0, result.maxTimestamp, rules.timestampType, checksum)
     }
     return (
       checkSegment(rules, view.sizeBytes) ?? {
@@ -190,8 +199,8 @@ export class BatchValidator {
         isRebuilt,
         recordsCount: view.recordsCount,
         lastOffsetDelta: view.lastOffsetDelta,
-        maxTimestamp: Number(verdict.maxTimestamp),
-        offsetDeltaOfMaxTimestamp: verdict.indexOfMaxTimestamp,
+        maxTimestamp: Number(result.maxTimestamp),
+        offsetDeltaOfMaxTimestamp: result.indexOfMaxTimestamp,
         logAppendTimeMs: rules.timestampType === LOG_APPEND_TIME ? nowMs : -1,
       }
     )
@@ -211,30 +220,31 @@ export function validateForAppend(
 /** Creates the task that validates records in a `Compute` worker, using that thread's own `tools`. */
 export function createValidationTask(
   tools: BatchTools,
-): ComputeTask<ValidationInput, RecordsVerdict> {
+): ComputeTask<ValidationInput, RecordsValidationResult> {
   const view = new BatchView(new Uint8Array(0))
   const walk = new RecordWalk()
   return {
     name: 'protocol/validate-records',
-    run: ({ batch, rules, nowMs }) => judge(view.reset(batch, 0), rules, nowMs, tools, walk),
+    run: ({ batch, rules, nowMs }) =>
+      validateWithoutLimits(view.reset(batch, 0), rules, nowMs, tools, walk),
   }
 }
 
-function judge(
+function validateWithoutLimits(
   view: BatchView,
   rules: AppendRules,
   nowMs: number,
   tools: BatchTools,
   walk: RecordWalk,
-): RecordsVerdict {
+): RecordsValidationResult {
   try {
     const outputBytesMax = rules.decompressedBytesMax
     const limits = { outputBytesMax, oneByOneMax: Infinity, isWalked: false }
-    const verdict = judgeRecords(view, rules, nowMs, tools, walk, limits)
-    assert(verdict !== undefined, 'validation without a record limit must return a result')
-    return verdict
+    const result = validateRecords(view, rules, nowMs, tools, walk, limits)
+    assert(result !== undefined, 'validation without a record limit must return a result')
+    return result
   } catch (error) {
     if (!(error instanceof DecompressedTooLargeError)) throw error
-    return refusalOfBomb(rules, error)
+    return rejectOversizedOutput(rules, error)
   }
 }

@@ -17,10 +17,10 @@ import {
 } from './outcome.ts'
 import { rebuild, type RebuiltRecords } from './rebuild.ts'
 import { CODEC_OF_PRODUCER, type AppendRules } from './rules.ts'
-import { judgeTogether, type LargestTimestamp, RecordJudge } from './timestamps.ts'
+import { checkWalkStatistics, type LargestTimestamp, PerRecordValidator } from './timestamps.ts'
 
 /** Result of validating a batch's records. Plain data, so that a worker thread can return it. */
-export type RecordsVerdict = RejectedBatch | KeptRecords | RebuiltRecords
+export type RecordsValidationResult = RejectedBatch | KeptRecords | RebuiltRecords
 
 /** The records are valid and are appended unchanged. */
 export interface KeptRecords {
@@ -36,7 +36,7 @@ export function targetCodecOf(batch: BatchView, rules: AppendRules): number {
 }
 
 /** Limits on the work of one validation attempt. */
-export interface JudgeLimits {
+export interface ValidationLimits {
   /** Maximum decompressed size of the records. */
   readonly outputBytesMax: number
   /**
@@ -53,32 +53,32 @@ export interface JudgeLimits {
  * `oneByOneMax` is exceeded. Throws only `DecompressedTooLargeError`, if `outputBytesMax` is exceeded, so that the
  * caller can defer or reject the batch.
  */
-export function judgeRecords(
+export function validateRecords(
   batch: BatchView,
   rules: AppendRules,
   nowMs: number,
   tools: BatchTools,
   walk: RecordWalk,
-  limits: JudgeLimits,
-): RecordsVerdict | undefined {
+  limits: ValidationLimits,
+): RecordsValidationResult | undefined {
   const { outputBytesMax } = limits
   const isKept = batch.codec === targetCodecOf(batch, rules)
   const mode: WalkMode = batch.codec === CODEC_NONE ? 'plain' : isKept ? 'skipping' : 'whole'
-  const over: RecordsOf = (use) => overRecords(batch, tools, outputBytesMax, use)
+  const withReader: WithRecordReader = (use) => withRecordReader(batch, tools, outputBytesMax, use)
   try {
     const count = batch.recordsCount
     const flaw = limits.isWalked
       ? undefined
-      : over((reader) => inspectRecords(reader, mode, count, walk))
-    if (flaw !== undefined) return refusal(rules, walk.index, flaw)
+      : withReader((reader) => inspectRecords(reader, mode, count, walk))
+    if (flaw !== undefined) return rejectInvalidRecord(rules, walk.index, flaw)
 
     let largest: LargestTimestamp | RejectedBatch | undefined
-    largest = judgeTogether(batch, walk, rules, nowMs)
+    largest = checkWalkStatistics(batch, walk, rules, nowMs)
     if (largest === undefined) {
       if (count > limits.oneByOneMax) return undefined
-      const judge = new RecordJudge(batch, rules, nowMs)
-      over((reader) => inspectEach(reader, mode, count, judge.visit))
-      largest = judge.verdict()
+      const validator = new PerRecordValidator(batch, rules, nowMs)
+      withReader((reader) => inspectEach(reader, mode, count, validator.visit))
+      largest = validator.result()
       if ('kind' in largest) return largest
     }
     // Apache Kafka would try to rebuild such a batch and fail, because it skipped the keys.
@@ -101,10 +101,10 @@ export function judgeRecords(
 const OUT_OF_ORDER =
   'the offset deltas of a compressed batch are not 0, 1, 2 …: number the records in order.'
 
-type RecordsOf = <Result>(use: (reader: ByteReader) => Result) => Result
+type WithRecordReader = <Result>(use: (reader: ByteReader) => Result) => Result
 
 /** Calls `use` with a reader over the batch's records, which are decompressed chunk by chunk. */
-function overRecords<Result>(
+function withRecordReader<Result>(
   batch: BatchView,
   tools: BatchTools,
   outputBytesMax: number,
@@ -122,12 +122,15 @@ function overRecords<Result>(
   }
 }
 
-function refusal(rules: AppendRules, index: number, flaw: RecordFlaw): RejectedBatch {
+function rejectInvalidRecord(rules: AppendRules, index: number, flaw: RecordFlaw): RejectedBatch {
   const errorCode = flaw.kind === 'malformed' ? INVALID_RECORD : UNKNOWN_SERVER_ERROR
   return rejected(errorCode, `${rules.partitionName}: record ${index} is invalid: ${flaw.why}.`)
 }
 
 /** Builds the rejection for a batch that exceeds the decompressed size limit. */
-export function refusalOfBomb(rules: AppendRules, error: DecompressedTooLargeError): RejectedBatch {
+export function rejectOversizedOutput(
+  rules: AppendRules,
+  error: DecompressedTooLargeError,
+): RejectedBatch {
   return rejected(MESSAGE_TOO_LARGE, `${rules.partitionName}: ${error.message}`)
 }
