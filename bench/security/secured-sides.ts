@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Address } from '@samsa/base'
-import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { createCa, issueCertificate } from '@samsa/security/issuing'
 import { DELETE_AT_ONCE, peersKit, type Side, startApache, startSamsa } from '../compare/sides.ts'
 import { progress } from '../progress.ts'
 import { readTarget, type Target } from '../saturate/target.ts'
@@ -69,7 +69,7 @@ export async function withSecuredSides(
 
 function writeCertificates(folder: string): void {
   const common = { nowMs: Date.now(), keyType: 'rsa' } as const
-  const authority = createAuthority({ ...common, subject: { CN: 'bench CA' } })
+  const authority = createCa({ ...common, subject: { CN: 'bench CA' } })
   const { chain, key } = issueCertificate(authority, {
     ...common,
     subject: { CN: 'bench' },

@@ -9,7 +9,7 @@ import { createNodeDoors } from '@samsa/base/node'
 import type { ClusterNode } from '@samsa/broker'
 import { Admin, allOf, valueOf } from '@samsa/client'
 import { readClientSecurity } from '@samsa/security'
-import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { createCa, issueCertificate } from '@samsa/security/issuing'
 import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
@@ -21,8 +21,8 @@ const SCRAM = 'SCRAM-SHA-512'
 const TOPIC = 'orders'
 const folder = mkdtempSync(join(tmpdir(), 'samsa-rolling-'))
 const nowMs = Date.now()
-const oldAuthority = createAuthority({ subject: { CN: 'old' }, nowMs })
-const newAuthority = createAuthority({ subject: { CN: 'new' }, nowMs })
+const oldAuthority = createCa({ subject: { CN: 'old' }, nowMs })
+const newAuthority = createCa({ subject: { CN: 'new' }, nowMs })
 const ca = [...oldAuthority.chain, ...newAuthority.chain]
 let nodeUser = 'first'
 let cluster: ClusterProcesses

@@ -22,7 +22,7 @@ import {
   incrementalAlterConfigsRequestResource,
   incrementalAlterConfigsRequestResourceConfig,
 } from '@samsa/protocol'
-import { issueAuthority } from '@samsa/security/issuing'
+import { issueIntermediateCa } from '@samsa/security/issuing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { batch } from '../support/inputs/batches.ts'
 import type { PlainClient } from '../support/plain-client.ts'
@@ -315,7 +315,7 @@ test.each([
   )
 })
 
-const intermediate = issueAuthority(authority, {
+const intermediate = issueIntermediateCa(authority, {
   subject: { CN: 'intermediate' },
   nowMs: Date.now(),
 })

@@ -4,7 +4,7 @@ import { createNodeDoors } from '@samsa/base/node'
 import { type Acl, Admin, ClientError } from '@samsa/client'
 import { UserBench } from '@samsa/operator/test-support'
 import { type ClientSecurity, readSaslLogin, readTlsSettings } from '@samsa/security'
-import { createAuthority } from '@samsa/security/issuing'
+import { createCa } from '@samsa/security/issuing'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { type InProcessNode, startInProcessNode } from './support/in-process-node.ts'
 import { authority, issued } from './support/tls-nodes.ts'
@@ -254,7 +254,7 @@ test('a certificate is renewed once on request, and when due during a maintenanc
 test('a new CA issues no certificates until the brokers trust it', async () => {
   await bench.start({ SAMSA_CLIENTS_CA_GENERATION: '0' })
   await bench.apply('a', tls)
-  const next = createAuthority({ subject: { CN: 'next' }, nowMs: Date.now() })
+  const next = createCa({ subject: { CN: 'next' }, nowMs: Date.now() })
   await bench.setAuthority(next, 1)
   await bench.apply('b', tls)
   await bench.resync()

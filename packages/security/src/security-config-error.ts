@@ -7,8 +7,8 @@ export class SecurityConfigError extends BrokerError {
   readonly key: string
 
   /** `problem` says what is wrong and what to do. */
-  constructor(key: string, complaint: string, options?: ErrorOptions) {
-    super(`${key}: ${complaint}`, options)
+  constructor(key: string, problem: string, options?: ErrorOptions) {
+    super(`${key}: ${problem}`, options)
     this.key = key
   }
 }

@@ -15,12 +15,7 @@ import {
   SecurityConfigError,
   subjectName,
 } from '../src/index.ts'
-import {
-  createAuthority,
-  issueAuthority,
-  issueCertificate,
-  renewAuthority,
-} from '../src/issuing/index.ts'
+import { createCa, issueIntermediateCa, issueCertificate, renewCa } from '../src/issuing/index.ts'
 
 const prints = (command: string, argument: string, pattern: RegExp) =>
   pattern.test(spawnSync(command, [argument], { encoding: 'utf8' }).stdout ?? '')
@@ -28,8 +23,8 @@ const hasOpenSsl = prints('openssl', 'version', /^OpenSSL [3-9]/)
 const hasJdk = hasOpenSsl && prints('java', '--list-modules', /jdk\.compiler/)
 
 const nowMs = Date.now()
-const root = createAuthority({ subject: { CN: 'root' }, nowMs })
-const middle = issueAuthority(root, { subject: { CN: 'middle' }, nowMs })
+const root = createCa({ subject: { CN: 'root' }, nowMs })
+const middle = issueIntermediateCa(root, { subject: { CN: 'middle' }, nowMs })
 const identities = {
   ec: issueCertificate(middle, {
     subject: { CN: 'ec' },
@@ -190,7 +185,7 @@ describe('with openssl', () => {
   })
 
   test('issued chains pass strict verification, also under a renewed root', () => {
-    write('renewed.pem', renewAuthority(root, { nowMs, days: 20_000 }).chain.join(''))
+    write('renewed.pem', renewCa(root, { nowMs, days: 20_000 }).chain.join(''))
     const verify = (flags: string) =>
       String(openssl(`verify -x509_strict -untrusted ec.pem ${flags} ec.pem`))
     expect(verify('-CAfile root.pem -purpose sslserver -verify_hostname a.example.test')).toContain(
@@ -222,7 +217,7 @@ describe('with keytool', () => {
       String.raw`/O=  a b  /CN=#a=b\+c<d>;"e"\\,CN=admin`,
     ])
       named.push(String(openssl('req -x509 -key ec.pem -utf8 -subj', subject)))
-    named.push(...createAuthority({ subject: { CN: 'admin\0x', O: '\uFEFFa\r' }, nowMs }).chain)
+    named.push(...createCa({ subject: { CN: 'admin\0x', O: '\uFEFFa\r' }, nowMs }).chain)
     write('names.pem', named.join(''))
     const copy = (name: string, to: string) =>
       `-importkeystore -srckeystore ${name}.p12 -srcalias ${name} -srcstorepass store-secret -deststorepass store-secret -destkeystore ${to}`

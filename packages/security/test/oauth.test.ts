@@ -14,27 +14,27 @@ import {
   readSaslLogin,
   type SecurityProperties,
 } from '../src/index.ts'
-import { createAuthority, issueCertificate } from '../src/issuing/index.ts'
+import { createCa, issueCertificate } from '../src/issuing/index.ts'
 import { jwtPart, unsecuredJwt } from '../src/sasl/oauth/jwt.ts'
 import { oauthServer } from '../src/sasl/oauth/oauth-server.ts'
 import { readValidator } from '../src/sasl/oauth/read-validator.ts'
 
 let nowMs = Date.now()
 let url = ''
-let asked: (string | undefined)[] = []
+let requests: (string | undefined)[] = []
 let serve: RequestListener
 
-const authority = createAuthority({ subject: { CN: 'authority' }, nowMs })
-const { key, chain } = issueCertificate(authority, {
+const ca = createCa({ subject: { CN: 'authority' }, nowMs })
+const { key, chain } = issueCertificate(ca, {
   subject: { CN: 'provider' },
   hosts: ['localhost'],
   nowMs,
 })
 const provider = createServer({ key, cert: chain[0] }, (request, response) => {
-  asked.push(request.headers.authorization)
+  requests.push(request.headers.authorization)
   serve(request, response)
 })
-const files = new Map([['/ca.pem', authority.chain[0]!]])
+const files = new Map([['/ca.pem', ca.chain[0]!]])
 const environment = {
   clock: Object.assign(new NodeClock(), { wallMs: () => nowMs, monotonicMs: () => nowMs }),
   random: new NodeRandom(),
@@ -43,13 +43,13 @@ const environment = {
 const newPair = () => generateKeyPairSync('ec', { namedCurve: 'P-256' })
 const pairs = { old: newPair(), new: newPair() }
 
-function answer(status: number, body: object = {}): void {
+function respondWith(status: number, body: object = {}): void {
   serve = (_, response) =>
     void response.writeHead(status, { location: url }).end(JSON.stringify(body))
 }
 
 function publish(kid: keyof typeof pairs): void {
-  answer(200, { keys: [{ ...pairs[kid].publicKey.export({ format: 'jwk' }), kid }] })
+  respondWith(200, { keys: [{ ...pairs[kid].publicKey.export({ format: 'jwk' }), kid }] })
 }
 
 function sign(
@@ -77,7 +77,7 @@ beforeAll(async () => {
 })
 afterAll(() => void provider.close())
 beforeEach(() => {
-  asked = []
+  requests = []
   publish('old')
 })
 
@@ -154,22 +154,22 @@ describe('a listener', () => {
     const unknown = await sign({}, 'new')
     for (let count = 0; count < 20; count++)
       expect(await logIn(unknown)).toContain('not signed by any')
-    expect(asked).toHaveLength(5)
+    expect(requests).toHaveLength(5)
   })
 
   test('fetches the keys before the first login, and retries after a failure', async () => {
     const working = serve
     serve = (request, response) =>
-      asked.length > 2 ? working(request, response) : void response.writeHead(503).end()
+      requests.length > 2 ? working(request, response) : void response.writeHead(503).end()
     listener()
-    await expect.poll(() => asked.length).toBe(3)
+    await expect.poll(() => requests.length).toBe(3)
   })
 
   test('does not fetch again before the configured backoff', async () => {
     const logIn = listener('kafka', { 'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': '5000' })
     expect(await logIn(await sign())).toBe('alice')
     expect(await logIn(await sign({}, 'new'))).toContain('not signed by any')
-    expect(asked).toHaveLength(1)
+    expect(requests).toHaveLength(1)
   })
 
   test('accepts a new key at once, even if the provider fails once', async () => {
@@ -195,7 +195,7 @@ describe('a listener', () => {
     const [own, other] = [pairs.old, pairs.new].map((each) =>
       each.publicKey.export({ format: 'jwk' }),
     )
-    answer(200, { keys: [other, null, ...keys.map((members) => ({ ...own, ...members }))] })
+    respondWith(200, { keys: [other, null, ...keys.map((members) => ({ ...own, ...members }))] })
     const token = await new SignJWT(Object.fromEntries(jwtPart(await sign(), 'claims')))
       .setProtectedHeader({ alg: 'ES256', ...header })
       .sign(pairs.old.privateKey)
@@ -231,10 +231,10 @@ describe('a listener', () => {
     nowMs += 10_000
     expect(await logIn(await sign({}, 'new'))).toBe('alice')
     expect(await logIn(await sign())).toContain('not signed by any')
-    answer(503)
+    respondWith(503)
     nowMs += 3_600_000
     expect(await logIn(await sign({}, 'new'))).toBe('alice')
-    expect(asked).toHaveLength(4)
+    expect(requests).toHaveLength(4)
   })
 })
 
@@ -251,15 +251,15 @@ describe('a client', () => {
   test('requests a token with its credentials, and again after a fraction of its lifetime', async () => {
     const next = client({ 'sasl.login.refresh.window.factor': '0.5' })
     const token = await sign()
-    answer(200, { access_token: token })
+    respondWith(200, { access_token: token })
     expect(await next()).toBe(`n,,\u0001auth=Bearer ${token}\u0001\u0001`)
     nowMs += 49_000
     await next()
-    expect(asked).toEqual([`Basic ${btoa('id:secret')}`])
-    answer(503)
+    expect(requests).toEqual([`Basic ${btoa('id:secret')}`])
+    respondWith(503)
     nowMs += 2000
     expect(await next()).toContain(token)
-    expect(asked).toHaveLength(2)
+    expect(requests).toHaveLength(2)
     nowMs += 50_000
     await expect(next()).rejects.toMatchObject({ isRetriable: true })
   })
@@ -276,7 +276,7 @@ describe('a client', () => {
       'sasl.oauthbearer.client.credentials.client.secret': 'other',
       'sasl.oauthbearer.scope': 'orders',
     })()
-    expect([asked, form]).toEqual([
+    expect([requests, form]).toEqual([
       [`Basic ${btoa('shop:other')}`],
       'grant_type=client_credentials&scope=orders',
     ])
@@ -292,10 +292,10 @@ describe('a client', () => {
   })
 
   test('follows no redirects, and limits the size and time of a response', async () => {
-    answer(302)
+    respondWith(302)
     await expect(client()()).rejects.toThrow('HTTP status 302')
-    expect(asked).toHaveLength(1)
-    answer(200, { access_token: 'x'.repeat(1_048_576) })
+    expect(requests).toHaveLength(1)
+    respondWith(200, { access_token: 'x'.repeat(1_048_576) })
     await expect(client()()).rejects.toThrow('larger than 1048576 bytes')
     serve = (_, response) => void response.write('{')
     const hasty = client({

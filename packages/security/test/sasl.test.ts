@@ -31,8 +31,8 @@ describe('JAAS', () => {
     ['M required\n p="hunter2;', 'expected a quoted value at line 2, column 4'],
     ['M required p=my hunter2;', "expected '='"],
     ['M required p=my;hunter2;', 'only one login module'],
-  ] as const)('rejects %j without quoting it', ([text, complaint]) => {
-    expect(() => parseJaasValue(text, 'key')).toThrow(complaint)
+  ] as const)('rejects %j without quoting it', ([text, problem]) => {
+    expect(() => parseJaasValue(text, 'key')).toThrow(problem)
     expect(() => parseJaasValue(text, 'key')).toThrow(/^key: (?!.*hunter2)/)
   })
 

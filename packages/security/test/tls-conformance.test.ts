@@ -9,10 +9,10 @@ import {
 } from '@samsa/testkit/conformance'
 import { acceptOne, pattern, pingPong } from '@samsa/testkit/conformance'
 import { expect } from 'vitest'
-import { createAuthority, issueCertificate } from '../src/issuing/index.ts'
+import { createCa, issueCertificate } from '../src/issuing/index.ts'
 
 const nowMs = Date.now()
-const authority = createAuthority({ subject: { CN: 'authority' }, nowMs })
+const authority = createCa({ subject: { CN: 'authority' }, nowMs })
 const settings: TlsSettings = {
   identity: issueCertificate(authority, { subject: { CN: 'node' }, hosts: ['localhost'], nowMs }),
   trusted: authority.chain,

@@ -11,17 +11,17 @@ import {
 } from '../src/index.ts'
 import {
   type CertificateOptions,
-  createAuthority,
-  issueAuthority,
+  createCa,
+  issueIntermediateCa,
   issueCertificate,
-  renewAuthority,
+  renewCa,
   type Subject,
 } from '../src/issuing/index.ts'
 
 const DAY_MS = 86_400_000
 const nowMs = Date.UTC(2030, 0, 10)
-const root = createAuthority({ subject: { CN: 'root' }, nowMs })
-const middle = issueAuthority(root, { subject: { CN: 'middle' }, nowMs })
+const root = createCa({ subject: { CN: 'root' }, nowMs })
+const middle = issueIntermediateCa(root, { subject: { CN: 'middle' }, nowMs })
 const issue = (options?: Partial<CertificateOptions>) =>
   issueCertificate(middle, { subject: { CN: 'node' }, nowMs, ...options })
 const node = issue()
@@ -106,14 +106,14 @@ describe('ssl.* properties', () => {
 
 describe('trust', () => {
   test('any certificate of a chain may be trusted, as may a renewed CA', () => {
-    for (const pem of [...node.chain, ...renewAuthority(middle, { nowMs }, root).chain]) {
+    for (const pem of [...node.chain, ...renewCa(middle, { nowMs }, root).chain]) {
       expect(whyUntrusted(node, [pem], 'server', nowMs)).toBeUndefined()
     }
   })
 
   test.for([
-    ['not signed by any CA', node, createAuthority({ subject: { CN: 'root' }, nowMs })],
-    ['in the truststore expired', node, renewAuthority(root, past)],
+    ['not signed by any CA', node, createCa({ subject: { CN: 'root' }, nowMs })],
+    ['in the truststore expired', node, renewCa(root, past)],
     ['usage clientAuth', issue({ usages: ['server'] }), root],
   ] as const)('a rejection gives its reason: %s', ([reason, identity, { chain }]) => {
     expect(whyUntrusted(identity, chain, 'client', nowMs)).toContain(reason)
@@ -129,7 +129,7 @@ describe('trust', () => {
       expect(() => issue(options)).toThrow(RangeError)
     }
     expect(() => issueCertificate(node, { subject: { CN: 'a' }, nowMs })).toThrow('not a CA')
-    expect(() => renewAuthority(middle, { nowMs })).toThrow('requires its issuer')
+    expect(() => renewCa(middle, { nowMs })).toThrow('requires its issuer')
   })
 })
 

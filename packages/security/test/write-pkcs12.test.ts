@@ -3,20 +3,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import {
-  createAuthority,
-  issueCertificate,
-  keystoreOf,
-  truststoreOf,
-} from '../src/issuing/index.ts'
+import { createCa, issueCertificate, buildKeystore, buildTruststore } from '../src/issuing/index.ts'
 import { readPkcs12 } from '../src/tls/stores/pkcs12.ts'
 
 const nowMs = Date.now()
-const root = createAuthority({ subject: { CN: 'root' }, nowMs })
+const root = createCa({ subject: { CN: 'root' }, nowMs })
 const alice = issueCertificate(root, { subject: { CN: 'alice' }, nowMs })
 const stores = {
-  key: keystoreOf(alice, 'alice', 'secret'),
-  trust: truststoreOf(new Map([['ca.crt', root.chain[0]!]]), 'secret'),
+  key: buildKeystore(alice, 'alice', 'secret'),
+  trust: buildTruststore(new Map([['ca.crt', root.chain[0]!]]), 'secret'),
 }
 const folder = mkdtempSync(join(tmpdir(), 'samsa-pkcs12-'))
 

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { createCa, issueCertificate } from '@samsa/security/issuing'
 
 /** The user that the client's certificate maps to. */
 export const CERTIFIED_USER = 'certified'
@@ -19,7 +19,7 @@ export interface CertificateFiles {
 /** Creates a CA, a node certificate and a client certificate, as PEM files in `directory`. */
 export async function writeCertificates(folder: string): Promise<CertificateFiles> {
   const nowMs = Date.now()
-  const issuer = createAuthority({ subject: { CN: 'authority' }, nowMs })
+  const issuer = createCa({ subject: { CN: 'authority' }, nowMs })
   const authority = join(folder, 'authority.pem')
   await writeFile(authority, issuer.chain.join('\n'))
   const issue = async (name: string): Promise<string> => {

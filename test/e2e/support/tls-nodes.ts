@@ -10,14 +10,14 @@ import { createNodeDoors } from '@samsa/base/node'
 import { clusterNodeProperties, loadStaticConfig, type RunningNode, startNode } from '@samsa/broker'
 import { createBatchTools, formatStorage, loadNodeAccelerators } from '@samsa/broker/server'
 import { ClientConnection, type ClientConnectionOptions } from '@samsa/client/connection'
-import { type CertificateOptions, createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { type CertificateOptions, createCa, issueCertificate } from '@samsa/security/issuing'
 import { PlainClient } from '../../support/plain-client.ts'
 import { freePorts } from '../../support/free-ports.ts'
 
 const HOST = '127.0.0.1'
 const nowMs = Date.now()
-export const authority: TlsIdentity = createAuthority({ subject: { CN: 'authority' }, nowMs })
-export const foreignAuthority: TlsIdentity = createAuthority({ subject: { CN: 'foreign' }, nowMs })
+export const authority: TlsIdentity = createCa({ subject: { CN: 'authority' }, nowMs })
+export const foreignAuthority: TlsIdentity = createCa({ subject: { CN: 'foreign' }, nowMs })
 
 export function issued(
   options: Partial<CertificateOptions> = {},

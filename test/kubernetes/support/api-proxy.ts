@@ -5,7 +5,7 @@ import type { IncomingMessage } from 'node:http'
 import { Agent, createServer, request } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { pipeline } from 'node:stream'
-import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { createCa, issueCertificate } from '@samsa/security/issuing'
 import type { KubeCluster } from './kube-cluster.ts'
 
 type Entry = Readonly<Record<string, string>>
@@ -28,7 +28,7 @@ export async function startApiProxy(
 ): Promise<() => void> {
   const { server: target, agent } = await upstreamOf(cluster)
   const nowMs = Date.now()
-  const authority = createAuthority({ subject: { CN: 'authority' }, nowMs })
+  const authority = createCa({ subject: { CN: 'authority' }, nowMs })
   const own = issueCertificate(authority, { subject: { CN: 'proxy' }, hosts: [HOST], nowMs })
   const token = randomUUID()
   const server = createServer({ key: own.key, cert: own.chain[0] }, (call, response) => {

@@ -7,12 +7,7 @@ import { loneNodeConfig, resourceType } from '@samsa/config'
 import { emptyImage, ListInterner, MetadataDeltaBuilder } from '@samsa/metadata'
 import { configRecord, configRecordSchema } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
-import {
-  createAuthority,
-  issueAuthority,
-  issueCertificate,
-  renewAuthority,
-} from '@samsa/security/issuing'
+import { createCa, issueIntermediateCa, issueCertificate, renewCa } from '@samsa/security/issuing'
 import { ManualClock } from '@samsa/testkit/by-hand'
 import { expect, onTestFinished, test } from 'vitest'
 import { LayeredNodeConfig } from '../../src/node/layered-node-config.ts'
@@ -20,7 +15,7 @@ import { NodeCertificates } from '../../src/security/tls/node-certificates.ts'
 
 const DAY_MS = 86_400_000
 const nowMs = Date.now()
-const authority = createAuthority({ subject: { CN: 'authority' }, nowMs })
+const authority = createCa({ subject: { CN: 'authority' }, nowMs })
 const issued = (CN = 'node', issuer = authority): TlsIdentity =>
   issueCertificate(issuer, { subject: { CN }, hosts: [CN], nowMs, days: 200 })
 const pemOf = ({ chain, key }: TlsIdentity): string => [key, ...chain].join('\n')
@@ -119,7 +114,7 @@ test('certificate names may change if that is allowed', async () => {
 
 test('the inter-broker CA can be replaced in three steps, but not in one', async () => {
   const { lines, look, serves, swap } = await mounted()
-  const next = createAuthority({ subject: { CN: 'next' }, nowMs })
+  const next = createCa({ subject: { CN: 'next' }, nowMs })
   const renewed = issued('node', next)
   const step = (identity: TlsIdentity, ...trusted: TlsIdentity[]): Promise<void> => {
     swap('keystore', pemOf(identity))
@@ -169,14 +164,10 @@ test('the public CAs do not replace a missing dynamic truststore', async () => {
 })
 
 const past = { nowMs: nowMs - 9 * DAY_MS, days: 1 }
-const middle = issueAuthority(authority, { subject: { CN: 'middle' }, nowMs })
+const middle = issueIntermediateCa(authority, { subject: { CN: 'middle' }, nowMs })
 
 test('a node starts with an expired cross-certificate in its chain, and warns', async () => {
-  const cross = renewAuthority(
-    authority,
-    past,
-    createAuthority({ subject: { CN: 'older' }, nowMs }),
-  )
+  const cross = renewCa(authority, past, createCa({ subject: { CN: 'older' }, nowMs }))
   const { key, chain } = issued('node', middle)
   const { certificates, lines } = await mounted([
     'ssl.keystore.location=',
@@ -189,7 +180,7 @@ test('a node starts with an expired cross-certificate in its chain, and warns', 
 
 test('a running node does not change to a chain whose direct issuer has expired', async () => {
   const { lines, look, serves, swap } = await mounted()
-  const next = issued('node', renewAuthority(middle, past, authority))
+  const next = issued('node', renewCa(middle, past, authority))
   swap('keystore', pemOf(next))
   await look()
   expect(serves(next)).toBe(false)

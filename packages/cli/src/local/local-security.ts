@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
 import type { TlsIdentity } from '@samsa/base'
-import { createAuthority, issueCertificate, type Validity } from '@samsa/security/issuing'
+import { createCa, issueCertificate, type Validity } from '@samsa/security/issuing'
 import {
   type Credentials,
   jaasValue,
@@ -36,7 +36,7 @@ interface NodePorts {
 }
 
 export function localAuthority(validity: Validity): TlsIdentity {
-  return createAuthority({ subject: { CN: 'Samsa local CA' }, ...validity })
+  return createCa({ subject: { CN: 'Samsa local CA' }, ...validity })
 }
 
 /**

@@ -3,7 +3,7 @@
  * from it. If either Secret is missing or outdated, after a crash or a manual edit, the next pass repairs it.
  */
 import type { X509Certificate } from 'node:crypto'
-import { createAuthority, createKey, truststoreOf } from '@samsa/security/issuing'
+import { createCa, createKey, buildTruststore } from '@samsa/security/issuing'
 import { secretKind, typeOf } from '../kube/kinds.ts'
 import type { Labels, Secret } from '../kube/objects.ts'
 import { secretData, secretText } from '../kube/secret-data.ts'
@@ -44,7 +44,7 @@ export function generateAuthority(
   const subject = { O: ORGANIZATION, CN: `${role}-ca v${keyGeneration}` }
   const identity = isKept
     ? { key, chain: [String(previous)] }
-    : createAuthority({ subject, nowMs, days: renewal.validityDays }, key)
+    : createCa({ subject, nowMs, days: renewal.validityDays }, key)
   const certGeneration = generationOf(certSecret, annotation.caCertGeneration)
   return {
     role,
@@ -159,6 +159,6 @@ function certificateData(
   const password = secretText(live, 'ca.password') ?? createPassword(random)
   return {
     ...data,
-    ...secretData({ 'ca.p12': truststoreOf(files, password), 'ca.password': password }),
+    ...secretData({ 'ca.p12': buildTruststore(files, password), 'ca.password': password }),
   }
 }

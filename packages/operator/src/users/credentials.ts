@@ -1,6 +1,6 @@
 /** Builds the data of a user's Secret, keeping existing credentials while they are valid. No I/O. */
 import type { Random, TlsIdentity } from '@samsa/base'
-import { issueCertificate, keystoreOf } from '@samsa/security/issuing'
+import { issueCertificate, buildKeystore } from '@samsa/security/issuing'
 import { isInWindow } from '../certificates/maintenance-window.ts'
 import { createPassword } from '../certificates/password.ts'
 import { certificatesOf, identityOf, isIssuedBy, ownCertificateOf } from '../certificates/pem.ts'
@@ -67,7 +67,7 @@ export function certificateData(input: CertificateInput): Labels {
   // Keep the keystore password across renewals, because applications often store a copy of it.
   const next = password || createPassword(random)
   const identity = { key, chain: [chain[0]!, ...authority.identity.chain] }
-  const made = keystoreOf(identity, user.metadata.name, next)
+  const made = buildKeystore(identity, user.metadata.name, next)
   return { ...data, ...secretData({ 'user.p12': made, 'user.password': next }) }
 }
 

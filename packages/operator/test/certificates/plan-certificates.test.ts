@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { TlsIdentity, TlsSettings } from '@samsa/base'
 import { whyUntrusted } from '@samsa/security'
-import { createAuthority, issueAuthority, issueCertificate } from '@samsa/security/issuing'
+import { createCa, issueIntermediateCa, issueCertificate } from '@samsa/security/issuing'
 import { StillClock } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import type { CertificatePlan } from '../../src/certificates/certificate-plan.ts'
@@ -276,9 +276,9 @@ test('a user-provided intermediate CA is trusted without its root, never written
   const cluster = new Cluster({ clusterCa: { generateCertificateAuthority: false } })
   const { nowMs } = cluster.clock
   expect(() => cluster.decide()).toThrow(/c-cluster-ca-cert has no certificate/)
-  const root = createAuthority({ subject: { CN: 'root' }, nowMs })
+  const root = createCa({ subject: { CN: 'root' }, nowMs })
   for (const days of [365, 20]) {
-    const { key, chain } = issueAuthority(root, { subject: { CN: 'ours' }, nowMs, days })
+    const { key, chain } = issueIntermediateCa(root, { subject: { CN: 'ours' }, nowMs, days })
     await cluster.put('c-cluster-ca-cert', { 'ca.crt': chain.join('') })
     expect(() => cluster.decide()).toThrow(/c-cluster-ca has no key that matches/)
     await cluster.put('c-cluster-ca', { 'ca.key': key })
@@ -299,7 +299,7 @@ test('a user-provided listener certificate is copied to the brokers, which resta
     /Secret mine, referenced in .* of listener tls, does not exist/,
   )
   const { nowMs } = cluster.clock
-  const root = createAuthority({ subject: { CN: 'root' }, nowMs })
+  const root = createCa({ subject: { CN: 'root' }, nowMs })
   for (const restarts of [0, 2]) {
     const { key, chain } = issueCertificate(root, { subject: { CN: 'kafka' }, nowMs })
     await cluster.put('mine', { 'tls.crt': chain.join(''), 'tls.key': key })

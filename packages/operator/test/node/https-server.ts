@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { TLSSocket } from 'node:tls'
 import type { TlsIdentity } from '@samsa/base'
-import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { createCa, issueCertificate } from '@samsa/security/issuing'
 import { onTestFinished } from 'vitest'
 
 export interface Heard {
@@ -37,7 +37,7 @@ export async function httpsServer(
   reply: (heard: Heard) => Reply | undefined,
 ): Promise<HttpsServer> {
   const nowMs = Date.now()
-  const authority = createAuthority({ subject: { CN: 'kubernetes' }, nowMs })
+  const authority = createCa({ subject: { CN: 'kubernetes' }, nowMs })
   const own = issueCertificate(authority, { subject: { CN: 'api' }, hosts: ['127.0.0.1'], nowMs })
   const trusted = authority.chain.join('')
   const tls = { key: own.key, cert: own.chain[0], ca: trusted, requestCert: true }

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type LogFields, silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
-import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { createCa, issueCertificate } from '@samsa/security/issuing'
 import { ManualClock, until } from '@samsa/testkit/by-hand'
 import { expect, onTestFinished, test } from 'vitest'
 import { podKind, typeOf } from '../../src/kube/kinds.ts'
@@ -112,7 +112,7 @@ const securityOf = (environment: Environment) =>
 
 test('PEM files enable mutual TLS, and an error names the variable of the invalid file', async () => {
   const [folder, nowMs] = [temporaryFolder(), Date.now()]
-  const authority = createAuthority({ subject: { CN: 'ca' }, nowMs })
+  const authority = createCa({ subject: { CN: 'ca' }, nowMs })
   const { key, chain } = issueCertificate(authority, { subject: { CN: 'me' }, nowMs })
   const texts = { TRUSTED: authority.chain[0]!, CERTIFICATE: chain[0]!, KEY: key }
   for (const [name, text] of Object.entries(texts)) writeFileSync(join(folder, name), text)

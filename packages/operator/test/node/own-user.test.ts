@@ -1,6 +1,6 @@
 import { NodeRandom } from '@samsa/base/node'
 import { clientProperties, readSaslLogin, type SaslEnvironment } from '@samsa/security'
-import { createAuthority } from '@samsa/security/issuing'
+import { createCa } from '@samsa/security/issuing'
 import { expect, test } from 'vitest'
 import { userOf } from '../../src/node/user-process.ts'
 import { jaasOf } from '../../src/users/jaas.ts'
@@ -20,7 +20,7 @@ test.each(['PLAIN', 'SCRAM-SHA-512'] as const)(
 )
 
 test("without SASL, the operator's own user is the name in its certificate", () => {
-  const identity = createAuthority({ subject: { CN: 'me' }, nowMs: Date.now() })
+  const identity = createCa({ subject: { CN: 'me' }, nowMs: Date.now() })
   const rest = { trusted: [], versions: [], cipherSuites: [], checksHostName: true }
   expect(userOf({ tls: () => ({ ...rest, identity, clientAuth: 'none' }) })).toBe('me')
   expect(userOf({})).toBeUndefined()

@@ -1,5 +1,5 @@
 import { createNodeDoors } from '@samsa/base/node'
-import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { createCa, issueCertificate } from '@samsa/security/issuing'
 import { ManualClock } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import { roleBindingKind, roleKind, secretKind, typeOf } from '../../src/kube/kinds.ts'
@@ -82,7 +82,7 @@ test.each([
 
 test('TLS settings for Kafka can come from Secrets, and errors name the variable', async () => {
   const [api, nowMs] = [new MemoryApi(new ManualClock()), Date.now()]
-  const authority = createAuthority({ subject: { CN: 'ca' }, nowMs })
+  const authority = createCa({ subject: { CN: 'ca' }, nowMs })
   const { key, chain } = issueCertificate(authority, { subject: { CN: 'me' }, nowMs })
   const secrets = {
     ca: { 'ca.crt': authority.chain[0]!, 'ca.password': 'x' },

@@ -58,14 +58,14 @@ const ids = {
  * Creates a root CA, with a new key unless one is given as PEM. Its `chain` holds the single certificate that peers
  * trust.
  */
-export function createAuthority(options: IssuingOptions, key?: string): TlsIdentity {
+export function createCa(options: IssuingOptions, key?: string): TlsIdentity {
   const root = newParty(options, key)
-  return certify(root, root, options, authorityExtensions())
+  return certify(root, root, options, caExtensions())
 }
 
 /** Issues an intermediate CA. */
-export function issueAuthority(issuer: TlsIdentity, options: IssuingOptions): TlsIdentity {
-  return certify(newParty(options), readAuthority(issuer), options, authorityExtensions())
+export function issueIntermediateCa(issuer: TlsIdentity, options: IssuingOptions): TlsIdentity {
+  return certify(newParty(options), readCa(issuer), options, caExtensions())
 }
 
 /** Issues a server or client certificate with a new key. Its chain includes the issuer's whole chain. */
@@ -74,7 +74,7 @@ export function issueCertificate(issuer: TlsIdentity, options: CertificateOption
   if (usages.length === 0) throw new RangeError('a certificate needs at least one usage')
   // digitalSignature, plus keyEncipherment for RSA. The first byte is the number of unused bits.
   const keyUsage = keyType === 'rsa' ? Buffer.of(5, 0xa0) : Buffer.of(7, 0x80)
-  return certify(newParty(options), readAuthority(issuer), options, [
+  return certify(newParty(options), readCa(issuer), options, [
     critical(ids.basicConstraints, sequence()),
     critical(ids.keyUsage, der(tags.bitString, keyUsage)),
     extension(ids.extendedKeyUsage, sequence(...usages.map((usage) => oid(usageOids[usage])))),
@@ -88,19 +88,15 @@ export function issueCertificate(issuer: TlsIdentity, options: CertificateOption
  * Renews a CA with the same name, key and constraints, so that the old and the new certificate both verify
  * everything either issued. An intermediate CA needs its `issuer`.
  */
-export function renewAuthority(
-  authority: TlsIdentity,
-  validity: Validity,
-  issuer?: TlsIdentity,
-): TlsIdentity {
-  const party = readAuthority(authority)
-  const old = new X509Certificate(authority.chain[0] ?? '')
+export function renewCa(ca: TlsIdentity, validity: Validity, issuer?: TlsIdentity): TlsIdentity {
+  const party = readCa(ca)
+  const old = new X509Certificate(ca.chain[0] ?? '')
   if (issuer === undefined && !old.verify(old.publicKey)) {
     throw new RangeError('renewing an intermediate CA requires its issuer')
   }
   const rewritten: readonly string[] = [ids.subjectKeyId, ids.authorityKeyId]
   const kept = extensionsOf(old.raw).filter((each) => !rewritten.includes(each.child(0).oid()))
-  const signer = issuer === undefined ? { ...party, chain: [] } : readAuthority(issuer)
+  const signer = issuer === undefined ? { ...party, chain: [] } : readCa(issuer)
   return certify(
     party,
     signer,
@@ -127,7 +123,7 @@ function newParty({ subject, keyType }: IssuingOptions, pem = createKey(keyType)
   return { name: encodeSubject(subject), key, keyId, chain: [] }
 }
 
-function readAuthority({ key: pem, chain }: TlsIdentity): Party {
+function readCa({ key: pem, chain }: TlsIdentity): Party {
   const key = createPrivateKey(pem)
   const certificate = new X509Certificate(chain[0] ?? '')
   if (!certificate.ca) throw new RangeError('the issuer is not a CA')
@@ -184,7 +180,7 @@ function signatureAlgorithm({ asymmetricKeyType: type }: KeyObject): Buffer {
   throw new RangeError(`a CA must sign with an EC or RSA key, not ${type}`)
 }
 
-function authorityExtensions(): Buffer[] {
+function caExtensions(): Buffer[] {
   return [
     critical(ids.basicConstraints, sequence(der(tags.boolean, Buffer.of(0xff)))),
     // keyCertSign and cRLSign.

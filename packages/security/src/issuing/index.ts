@@ -1,12 +1,12 @@
 export {
   type CertificateOptions,
-  createAuthority,
+  createCa,
   createKey,
-  issueAuthority,
+  issueIntermediateCa,
   issueCertificate,
   type IssuingOptions,
-  renewAuthority,
+  renewCa,
   type Validity,
 } from './certificates.ts'
 export type { Subject } from './names.ts'
-export { keystoreOf, truststoreOf } from './write-pkcs12.ts'
+export { buildKeystore, buildTruststore } from './write-pkcs12.ts'

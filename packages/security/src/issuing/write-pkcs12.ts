@@ -11,7 +11,11 @@ const ANY_USAGE = '2.5.29.37.0'
 /** A low count suffices, because generated passwords need no key stretching. */
 const ITERATIONS = 100
 
-export function keystoreOf({ key, chain }: TlsIdentity, alias: string, password: string): Buffer {
+export function buildKeystore(
+  { key, chain }: TlsIdentity,
+  alias: string,
+  password: string,
+): Buffer {
   const own = [
     aliasAttribute(alias),
     attribute(ids.localKeyId, der(tags.octetString, Buffer.of(1))),
@@ -27,7 +31,7 @@ export function keystoreOf({ key, chain }: TlsIdentity, alias: string, password:
 }
 
 /** Builds a PKCS12 truststore. `trusted` maps each alias to a PEM certificate. */
-export function truststoreOf(trusted: ReadonlyMap<string, string>, password: string): Buffer {
+export function buildTruststore(trusted: ReadonlyMap<string, string>, password: string): Buffer {
   const isTrusted = attribute(ids.trustedByJava, oid(ANY_USAGE))
   const bags = [...trusted].map(([alias, pem]) =>
     certificateBag(pem, [aliasAttribute(alias), isTrusted]),

@@ -43,7 +43,7 @@ export function providedValue(
   const prefix = `config.providers.${placeholder.provider}.`
   const found = classes.get(given.get(`${prefix}class`)?.trim() ?? '')
   if (found === undefined) {
-    refuse(
+    reject(
       `${prefix}class`,
       `set it to ${PACKAGE}.FileConfigProvider, .DirectoryConfigProvider or .EnvVarConfigProvider; other Java classes are not supported`,
     )
@@ -51,7 +51,7 @@ export function providedValue(
   const key = `${prefix}param.${found.parameter}`
   // Reject unknown parameters, because a misspelled allow-list key would allow everything.
   const stray = given.keys().find((each) => each.startsWith(`${prefix}param.`) && each !== key)
-  if (stray !== undefined) refuse(stray, `this provider's only parameter is ${found.parameter}`)
+  if (stray !== undefined) reject(stray, `this provider's only parameter is ${found.parameter}`)
   return found.read(placeholder, { key, value: given.get(key)?.trim() }, sources)
 }
 
@@ -65,8 +65,8 @@ function readProperty(
   const parsed = parseProperties(readSecretFile(sources, path, key))
   // Omit the parser's error message, which may quote a secret.
   if (!parsed.ok)
-    refuse(key, `${path} is not a valid properties file: escape each backslash by doubling it`)
-  return parsed.value.get(name) ?? refuse(key, `${path} has no property ${name}`)
+    reject(key, `${path} is not a valid properties file: escape each backslash by doubling it`)
+  return parsed.value.get(name) ?? reject(key, `${path} has no property ${name}`)
 }
 
 function readWholeFile(
@@ -77,7 +77,7 @@ function readWholeFile(
   const { key, name } = placeholder
   const path = allowedPath(placeholder, allowed)
   if (/[/\\]/.test(name))
-    refuse(key, `${name} must be the name of a file directly in ${path}, not a path`)
+    reject(key, `${name} must be the name of a file directly in ${path}, not a path`)
   return readSecretFile(sources, `${path}/${name}`, key)
 }
 
@@ -86,17 +86,17 @@ function readVariable(
   allowed: AllowList,
   { environment }: SecretSources,
 ): string {
-  if (path !== '') refuse(key, `write \${${provider}:VARIABLE}, without a path or a default`)
-  if (!patternOf(allowed).test(name)) refuse(key, `${name} does not match ${allowed.key}`)
+  if (path !== '') reject(key, `write \${${provider}:VARIABLE}, without a path or a default`)
+  if (!patternOf(allowed).test(name)) reject(key, `${name} does not match ${allowed.key}`)
   const value = Object.hasOwn(environment, name) ? environment[name] : undefined
-  return value ?? refuse(key, `the environment variable ${name} is not set`)
+  return value ?? reject(key, `the environment variable ${name} is not set`)
 }
 
 function patternOf({ key, value = '.*' }: AllowList): RegExp {
   try {
     return new RegExp(`^(?:${translateJavaRegExp(value)})$`, 'u')
   } catch (error) {
-    return refuse(key, `invalid pattern (${(error as Error).message})`)
+    return reject(key, `invalid pattern (${(error as Error).message})`)
   }
 }
 
@@ -105,15 +105,15 @@ function patternOf({ key, value = '.*' }: AllowList): RegExp {
  * Secret are symbolic links.
  */
 function allowedPath({ key, path, provider }: Placeholder, allowed: AllowList): string {
-  if (path === '') refuse(key, `the path is missing: write \${${provider}:PATH:NAME}`)
+  if (path === '') reject(key, `the path is missing: write \${${provider}:PATH:NAME}`)
   if (!allowed.value) return path
   const roots = allowed.value.split(',').map((root) => root.trim())
   if (roots.some((root) => !ABSOLUTE_PATH.test(root)))
-    refuse(allowed.key, 'list absolute paths only')
+    reject(allowed.key, 'list absolute paths only')
   const normal = normalized(path)
   const isWithin = (root: string): boolean => `${normal}/`.startsWith(`${normalized(root)}/`)
   if (!ABSOLUTE_PATH.test(path) || !roots.some(isWithin))
-    refuse(key, `${path} is outside ${allowed.key}`)
+    reject(key, `${path} is outside ${allowed.key}`)
   return normal
 }
 
@@ -127,6 +127,6 @@ function normalized(path: string): string {
   return drive + names.join('')
 }
 
-function refuse(key: string, complaint: string): never {
-  throw new SecurityConfigError(escapeUnprintable(key), escapeUnprintable(complaint))
+function reject(key: string, problem: string): never {
+  throw new SecurityConfigError(escapeUnprintable(key), escapeUnprintable(problem))
 }

@@ -66,17 +66,17 @@ export function mechanismNamed(given: string | undefined, key: string): Mechanis
 export function checkLoginModule({ key, module }: JaasEntry): void {
   const known = new Set(Object.values(loginModules))
   if (known.has(module)) return
-  const complaint = module.endsWith('.Krb5LoginModule')
+  const problem = module.endsWith('.Krb5LoginModule')
     ? `Kerberos is not supported; ${CHOICE}.`
     : `the login module ${module} is not built in, and Samsa cannot load Java classes; use one of ${[...known].join(', ')}.`
-  throw new SecurityConfigError(key, complaint)
+  throw new SecurityConfigError(key, problem)
 }
 
 export function checkClasses(properties: SecurityProperties): void {
   for (const [key, known] of Object.entries(classes)) {
     const name = properties.get(key)?.trim()
     if (!name || known.some((own) => PACKAGE + own === name)) continue
-    const complaint = `${name} is not built in, and Samsa cannot load Java classes; remove the key.`
-    throw new SecurityConfigError(properties.nameOf(key), complaint)
+    const problem = `${name} is not built in, and Samsa cannot load Java classes; remove the key.`
+    throw new SecurityConfigError(properties.nameOf(key), problem)
   }
 }

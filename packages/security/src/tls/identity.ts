@@ -87,7 +87,7 @@ function chainOf(
   { certificates, sharesCertificates }: KeyEntry,
   nowMs: number,
 ): X509Certificate[] {
-  const refusal = (message: string): StoreError => new StoreError('certificates', message)
+  const chainError = (message: string): StoreError => new StoreError('certificates', message)
   // Prefer a valid certificate, because the store may have both a renewed one and the old one.
   const best = (fits: (certificate: X509Certificate) => boolean): X509Certificate | undefined => {
     const found = certificates.filter(fits)
@@ -95,15 +95,15 @@ function chainOf(
   }
   const chain: X509Certificate[] = []
   let next = best((each) => each.checkPrivateKey(key))
-  if (next === undefined) throw refusal('contains no certificate that matches the private key')
+  if (next === undefined) throw chainError('contains no certificate that matches the private key')
   while (next !== undefined) {
     const last: X509Certificate = next
     if (chain.push(last) > CHAIN_LENGTH_MAX)
-      throw refusal(`contains a chain of more than ${CHAIN_LENGTH_MAX} certificates`)
+      throw chainError(`contains a chain of more than ${CHAIN_LENGTH_MAX} certificates`)
     // Check only the key's own certificate. Peers may not need the issuers: see `outOfDateIssuers`.
     const outOfDate = chain.length > 1 ? undefined : whyOutOfDate(last, nowMs)
     if (outOfDate !== undefined)
-      throw refusal(
+      throw chainError(
         `contains the certificate ${quotedName(last)}, which ${outOfDate}: replace it, or check the clock`,
       )
     if (isSignedBy(last, last)) break
@@ -113,7 +113,7 @@ function chainOf(
       (each) => !chain.some((link) => link.publicKey.equals(each.publicKey)),
     )
     if (stray !== undefined) {
-      throw refusal(
+      throw chainError(
         `contains a broken chain: ${quotedName(stray)} did not sign ${quotedName(last)}, so add the certificate that did`,
       )
     }

@@ -5,9 +5,9 @@ import type { SecurityProperties } from '../security-properties.ts'
 export function invalid(
   properties: SecurityProperties,
   key: string,
-  complaint: string,
+  problem: string,
 ): SecurityConfigError {
-  return new SecurityConfigError(properties.nameOf(key), escapeUnprintable(complaint))
+  return new SecurityConfigError(properties.nameOf(key), escapeUnprintable(problem))
 }
 
 /** Returns the value trimmed, as Kafka does; undefined if it is empty. */

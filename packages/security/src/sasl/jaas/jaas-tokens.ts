@@ -48,26 +48,26 @@ export class JaasTokens {
   }
 
   expect(sign: string): void {
-    if (!this.takes(sign)) throw this.#lacks(`'${sign}'`)
+    if (!this.takes(sign)) throw this.#expected(`'${sign}'`)
   }
 
   /** Reads a bare word or a quoted string. */
   word(what: string, form: RegExp = /[^\s"'=;{}/]+/y): string {
     const quoted = this.#match(/"(?:[^"\\\r\n]|\\.)*"|'(?:[^'\\\r\n]|\\.)*'/sy)
     const word = quoted === undefined ? this.#match(form) : unescaped(quoted.slice(1, -1))
-    if (word === undefined) throw this.#lacks(what)
+    if (word === undefined) throw this.#expected(what)
     this.#skipBlanks()
     return word
   }
 
-  #lacks(what: string): SecurityConfigError {
+  #expected(what: string): SecurityConfigError {
     const lines = this.#text.slice(0, this.#at).split('\n')
-    const place = this.isAtEnd
+    const position = this.isAtEnd
       ? 'the end of the text'
       : `line ${lines.length}, column ${lines.at(-1)!.length + 1}`
     return new SecurityConfigError(
       this.#key,
-      `invalid JAAS syntax: expected ${what} at ${place}; an entry has the form: LoginModule required name="value";`,
+      `invalid JAAS syntax: expected ${what} at ${position}; an entry has the form: LoginModule required name="value";`,
     )
   }
 

@@ -1,9 +1,9 @@
 import { failure } from '@samsa/base'
 import { failed, type SaslServer, type SaslStep } from '../sasl-server.ts'
 import { escapeName, textOf } from '../sasl-text.ts'
-import type { TokenResult } from './token-claims.ts'
+import type { OAuthTokenResult } from './token-claims.ts'
 
-export type TokenValidator = (token: string) => TokenResult | Promise<TokenResult>
+export type TokenValidator = (token: string) => OAuthTokenResult | Promise<OAuthTokenResult>
 
 /** Separates the parts of a client message. Sent alone, it acknowledges an error. */
 export const SEPARATOR = '\u0001'
@@ -15,10 +15,10 @@ const INVALID_TOKEN = '{"status":"invalid_token"}'
  * exchange fails when the client acknowledges it.
  */
 export function oauthServer(validate: TokenValidator): SaslServer {
-  let refusal: string | undefined
-  const stepOf = (result: TokenResult, actsAs: string | undefined): SaslStep => {
+  let failureReason: string | undefined
+  const stepOf = (result: OAuthTokenResult, actsAs: string | undefined): SaslStep => {
     if (!result.ok) {
-      refusal = result.failure
+      failureReason = result.failure
       return { kind: 'challenge', message: Buffer.from(INVALID_TOKEN) }
     }
     if (actsAs !== undefined && actsAs !== escapeName(result.value.name)) {
@@ -28,9 +28,9 @@ export function oauthServer(validate: TokenValidator): SaslServer {
   }
   return {
     failureText: INVALID_TOKEN,
-    pendingFailure: () => refusal,
+    pendingFailure: () => failureReason,
     evaluate(message) {
-      if (refusal !== undefined) return failed(refusal)
+      if (failureReason !== undefined) return failed(failureReason)
       const [first = '', ...pairs] = textOf(message).split(SEPARATOR, PARTS_MAX)
       const header = /^n,(?:a=([^,]+))?,$/.exec(first)
       const auth = pairs.find((pair) => pair.startsWith('auth=')) ?? ''

@@ -1,10 +1,10 @@
 import type { Clock, Logger } from '@samsa/base'
 import { jwtPart } from './jwt.ts'
 import { isSignatureAlgorithm, isSignedByAny, readSigningKeys, type SigningKey } from './key-set.ts'
-import type { AskProvider } from './provider.ts'
+import type { CallProvider } from './provider.ts'
 
 export interface ProviderKeysOptions {
-  readonly ask: AskProvider
+  readonly callProvider: CallProvider
   readonly clock: Clock
   readonly logger: Pick<Logger, 'log'>
   /** Aborts all fetching of keys. */
@@ -99,10 +99,10 @@ export class ProviderKeys {
   }
 
   async #fetch(): Promise<void> {
-    const { ask, backoffMs, backoffMsMax, clock, logger } = this.#options
+    const { callProvider, backoffMs, backoffMsMax, clock, logger } = this.#options
     if (clock.monotonicMs() > this.#nextMs + backoffMsMax) this.#backoffMs = 0
     try {
-      const keys = (await ask({ headers: { accept: 'application/json' } })).get('keys')
+      const keys = (await callProvider({ headers: { accept: 'application/json' } })).get('keys')
       if (!Array.isArray(keys)) throw new Error('the response is not a JSON Web Key Set')
       this.#update(keys)
       this.#hasFailed = false

@@ -16,7 +16,7 @@ const RESPONSE_BYTES_MAX = 1_048_576
 const TIMEOUT_MS = 5000
 
 /** Sends one request to an OAuth provider. Rejects with `SaslLoginError`. */
-export type AskProvider = (request: Pick<HttpsRequest, 'body' | 'headers'>) => Promise<JsonObject>
+export type CallProvider = (request: Pick<HttpsRequest, 'body' | 'headers'>) => Promise<JsonObject>
 
 function httpsUrlOf(properties: SecurityProperties, key: string): string {
   const url = properties.get(key)?.trim() ?? ''
@@ -57,7 +57,7 @@ export function providerAt(
   key: string,
   { jaas, properties }: MechanismConfig,
   environment: SaslEnvironment,
-): AskProvider {
+): CallProvider {
   const url = httpsUrlOf(properties, key)
   const { fetchHttps, readFile } = oauthAccess(environment, key)
   const timeMsMax =

@@ -73,8 +73,16 @@ function signedTokens(config: MechanismConfig): CreateValidator {
         `OAUTHBEARER accepts tokens from any issuer that uses these keys: set ${key}`,
       )
     }
-    const ask = providerAt(JWKS_URL_KEY, config, environment)
-    const keys = new ProviderKeys({ ask, clock, logger, signal, ageMsMax, backoffMs, backoffMsMax })
+    const callProvider = providerAt(JWKS_URL_KEY, config, environment)
+    const keys = new ProviderKeys({
+      callProvider,
+      clock,
+      logger,
+      signal,
+      ageMsMax,
+      backoffMs,
+      backoffMsMax,
+    })
     return async (token) =>
       (await keys.haveSigned(token))
         ? validateClaims(jwtPart(token, 'claims'), rules, clock.wallMs())

@@ -3,7 +3,7 @@ import type { SaslIdentity } from '../sasl-server.ts'
 import { type JsonObject, timeClaim } from './jwt.ts'
 
 /** The token's identity, or the reason for rejecting it, which is only logged. */
-export type TokenResult = Result<SaslIdentity, string>
+export type OAuthTokenResult = Result<SaslIdentity, string>
 
 export interface ClaimRules {
   readonly subjectClaim: string
@@ -18,7 +18,11 @@ export interface ClaimRules {
   readonly requiredScopes: readonly string[]
 }
 
-export function validateClaims(claims: JsonObject, rules: ClaimRules, nowMs: number): TokenResult {
+export function validateClaims(
+  claims: JsonObject,
+  rules: ClaimRules,
+  nowMs: number,
+): OAuthTokenResult {
   const { audiences, issuer, skewMs, subjectClaim } = rules
   const listed = (claim: string): unknown[] => [claims.get(claim) ?? []].flat()
   const name = claims.get(subjectClaim)

@@ -75,7 +75,7 @@ function clientCredentials(config: MechanismConfig, environment: SaslEnvironment
   const id = required('sasl.oauthbearer.client.credentials.client.id', 'clientId')
   const secret = required('sasl.oauthbearer.client.credentials.client.secret', 'clientSecret')
   const scope = (properties.get('sasl.oauthbearer.scope') ?? jaas.options.get('scope'))?.trim()
-  const ask = providerAt(TOKEN_URL_KEY, config, environment)
+  const callProvider = providerAt(TOKEN_URL_KEY, config, environment)
   const headers = {
     accept: 'application/json',
     authorization: `Basic ${Buffer.from(`${id}:${secret}`).toString('base64')}`,
@@ -83,7 +83,7 @@ function clientCredentials(config: MechanismConfig, environment: SaslEnvironment
   }
   const body = `grant_type=client_credentials${scope ? `&scope=${encodeURIComponent(scope)}` : ''}`
   return async () => {
-    const token = (await ask({ headers, body })).get('access_token')
+    const token = (await callProvider({ headers, body })).get('access_token')
     if (typeof token === 'string') return token
     throw new SaslLoginError("the OAuth provider's response has no access_token")
   }

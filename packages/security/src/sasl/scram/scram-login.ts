@@ -12,7 +12,7 @@ import {
 } from './scram-credential.ts'
 import { hmac, newNonce, parseServerFirst, type ServerFirst, xor } from './scram-messages.ts'
 
-export interface ScramUser {
+export interface ScramLoginUser {
   readonly username: string
   readonly password: string
   /** True if the user name and password are a delegation token's id and HMAC. */
@@ -28,11 +28,11 @@ export class ScramLogin implements SaslLogin {
   readonly mechanism: string
   readonly username: string
   readonly #scram: ScramMechanism
-  readonly #user: ScramUser
+  readonly #user: ScramLoginUser
   readonly #random: Random
   readonly #salted: Map<string, Uint8Array>
 
-  constructor(scram: ScramMechanism, user: ScramUser, random: Random) {
+  constructor(scram: ScramMechanism, user: ScramLoginUser, random: Random) {
     this.mechanism = scram.name
     this.username = user.username
     this.#scram = scram

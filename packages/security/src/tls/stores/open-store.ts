@@ -79,31 +79,31 @@ function checkCombination(properties: SecurityProperties, kind: StoreKind): bool
     `ssl.${kind}.password`,
   ]
   const has = (key: string): boolean => textOf(properties, key) !== undefined
-  const refuse = (key: string, complaint: string): never => {
-    throw invalid(properties, key, complaint)
+  const reject = (key: string, problem: string): never => {
+    throw invalid(properties, key, problem)
   }
   const isPem = choiceOf(properties, type, ['JKS', 'PKCS12', 'PEM']) === 'PEM'
   const inline = inlineKeys[kind].find(has)
   if (inline !== undefined) {
     const given = properties.nameOf(inline)
     const missing = inlineKeys[kind].find((key) => !has(key))
-    if (missing !== undefined) refuse(missing, `required when ${given} is set`)
-    if (!isPem) refuse(type, `must be PEM when ${given} is set`)
-    if (has(location)) refuse(location, `set either this or ${given}, not both`)
-    const cut = inlineKeys[kind].find((key) => !textOf(properties, key)?.includes('--END'))
-    if (cut !== undefined) {
-      refuse(
-        cut,
+    if (missing !== undefined) reject(missing, `required when ${given} is set`)
+    if (!isPem) reject(type, `must be PEM when ${given} is set`)
+    if (has(location)) reject(location, `set either this or ${given}, not both`)
+    const incomplete = inlineKeys[kind].find((key) => !textOf(properties, key)?.includes('--END'))
+    if (incomplete !== undefined) {
+      reject(
+        incomplete,
         'the value is not complete PEM text from -----BEGIN to -----END (in a properties file, end every line except the last with a backslash)',
       )
     }
   } else if (has(password) && !has(location))
-    refuse(location, `required when ${properties.nameOf(password)} is set`)
+    reject(location, `required when ${properties.nameOf(password)} is set`)
   if (/--BEGIN|[\w+/]{256}/.test(textOf(properties, location) ?? '')) {
-    refuse(location, `the value must be a path; put PEM text in ${inlineKeys[kind].join(' and ')}`)
+    reject(location, `the value must be a path; put PEM text in ${inlineKeys[kind].join(' and ')}`)
   }
   if (isPem && has(password)) {
-    refuse(
+    reject(
       password,
       `remove this key, because a PEM ${kind} has no ` +
         `password${kind === 'keystore' ? ' (for an encrypted key, use ssl.key.password)' : ''}`,
