@@ -1,6 +1,6 @@
 import { failure } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
-import { Admin, ClientError, RefusedError, valueOf } from '@samsa/client'
+import { Admin, ClientError, RejectedError, valueOf } from '@samsa/client'
 import { TopicBench } from '@samsa/operator/test-support'
 import { ErrorCode } from '@samsa/protocol'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
@@ -278,7 +278,7 @@ test('with delete.topic.enable=false the resource remains and reports the error 
 test('a topic that a broker does not know yet is retried without an error in the status', async () => {
   await bench.start()
   await bench.create('a')
-  const unknown = failure(new RefusedError('Metadata', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+  const unknown = failure(new RejectedError('Metadata', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
   bench.intercept = async (method, call) =>
     method === 'describeTopics' ? new Map([['a', unknown]]) : call()
   await bench.patch('a', { spec: { partitions: 3 } })

@@ -1,5 +1,5 @@
 /** Tests how clients behave, and what they report, while brokers are down, slow or returning errors. */
-import { Consumer, DeliveryError, Producer, type Trouble } from '@samsa/client'
+import { Consumer, DeliveryError, Producer, type Stall } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import {
@@ -22,7 +22,7 @@ test.each([
   async (_what, mode, reason) => {
     await inClientWorld(1, async (world) => {
       await world.admin.createTopic(one)
-      const troubles: Trouble[] = []
+      const troubles: Stall[] = []
       const producer = new Producer({
         ...world.options(),
         deliveryMsMax: 20_000,
@@ -78,7 +78,7 @@ test('a record that expires because its topic was deleted reports that cause', a
 test('a consumer whose broker is down reports the stall, and resumes when the broker is back', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic(one)
-    const troubles: Trouble[] = []
+    const troubles: Stall[] = []
     const consumer = new Consumer({
       ...world.options(),
       offsetReset: 'earliest',
@@ -105,7 +105,7 @@ test('a consumer whose broker is down reports the stall, and resumes when the br
 test('a closed consumer stops retrying, even for a partition that no longer exists', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic({ ...one, partitions: 2 })
-    const troubles: Trouble[] = []
+    const troubles: Stall[] = []
     const consumer = new Consumer({
       ...world.options(),
       offsetReset: 'earliest',

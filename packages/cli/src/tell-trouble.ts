@@ -1,4 +1,4 @@
-import type { Trouble } from '@samsa/client'
+import type { Stall } from '@samsa/client'
 
 /** Shorter stalls, such as a busy broker or a leader election, are normal and not reported. */
 const PATIENCE_MS = 3000
@@ -8,7 +8,7 @@ const ADVERTISED =
   ' The cluster advertises this address (advertised.listeners), but it is unreachable from this machine.'
 
 /** Creates a callback that reports a stalled client operation once, and then periodically while it lasts. */
-export function troubleTeller(tell: (line: string) => void): (trouble: Trouble) => void {
+export function troubleTeller(tell: (line: string) => void): (trouble: Stall) => void {
   let told = ''
   let toldForMs = 0
   return (trouble) => {
@@ -29,6 +29,6 @@ export function troubleTeller(tell: (line: string) => void): (trouble: Trouble) 
 }
 
 /** Describes a stall in one sentence that includes the broker's address. */
-export function reasonOf({ error, brokers }: Trouble): string {
+export function reasonOf({ error, brokers }: Stall): string {
   return error?.message ?? `no response from ${brokers.join(', ')}.`
 }

@@ -24,11 +24,11 @@ function batchAt(baseOffset: number, what: string): BatchView {
 
 test("a producer's transactional batches are skipped from the aborted transaction's start to its marker", () => {
   const log = ['+7', 'c7', '+7', '+8', '7', '+7', 'a7', '+7', 'c8', 'c7', '+8', 'a8']
-  const told = [
+  const transactions = [
     { producerId: 8, firstOffset: 10, unknownTaggedFields: null },
     { producerId: 7, firstOffset: 2, unknownTaggedFields: null },
   ]
-  const aborted = new AbortedBatches(told)
+  const aborted = new AbortedBatches(transactions)
   const leftOut = log.flatMap((what, offset) => (aborted.has(batchAt(offset, what)) ? offset : []))
   expect(leftOut.filter((offset) => log[offset]!.startsWith('+'))).toEqual([2, 5, 10])
 })

@@ -1,6 +1,6 @@
 import { BatchView, createChecksum, createCompression, ErrorCode } from '@samsa/protocol'
 import { describe, expect, test } from 'vitest'
-import { outcomeOf } from '../src/producer/produce-outcome.ts'
+import { classifyProduceError } from '../src/producer/produce-outcome.ts'
 import { producerSettings } from '../src/producer/options.ts'
 import { PartitionQueue, upperBoundOf } from '../src/producer/partition-queue.ts'
 import type { ProducerBatch } from '../src/producer/producer-batch.ts'
@@ -100,11 +100,11 @@ describe('outcome of a Produce', () => {
     [ErrorCode.MESSAGE_TOO_LARGE, false, 'failed'],
     [ErrorCode.MESSAGE_TOO_LARGE, true, 'failedUncertain'],
   ])('error %i, uncertain %s: %s', (errorCode, isUncertain, outcome) => {
-    expect(outcomeOf(errorCode, { isUncertain, recordsCount: 1 })).toBe(outcome)
+    expect(classifyProduceError(errorCode, { isUncertain, recordsCount: 1 })).toBe(outcome)
   })
 
   test('a batch that is too large is split, unless it is a single record', () => {
     const errorCode = ErrorCode.MESSAGE_TOO_LARGE
-    expect(outcomeOf(errorCode, { isUncertain: false, recordsCount: 2 })).toBe('split')
+    expect(classifyProduceError(errorCode, { isUncertain: false, recordsCount: 2 })).toBe('split')
   })
 })

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { type Assignment, type Placement, planMoves } from '../src/index.ts'
+import { type PartitionAssignment, type Placement, planReassignments } from '../src/index.ts'
 
 /** Assigns replicas as a controller does: round robin, starting at a different broker for each topic. */
 function striped(ids: readonly number[], topics: number, partitions: number, factor: number) {
-  return Array.from({ length: topics * partitions }, (_, at): Assignment => ({
+  return Array.from({ length: topics * partitions }, (_, at): PartitionAssignment => ({
     topic: `topic-${Math.floor(at / partitions)}`,
     partition: at % partitions,
     replicas: Array.from({ length: factor }, (__, nth) => ids[(at + nth) % ids.length]!),
@@ -13,17 +13,17 @@ function striped(ids: readonly number[], topics: number, partitions: number, fac
 const plain = (...ids: number[]) => ids.map((nodeId) => ({ nodeId }))
 const inThreeRacks = (...ids: number[]) => ids.map((nodeId) => ({ nodeId, rack: `r${nodeId % 3}` }))
 
-function after(placement: Placement): Assignment[] {
-  const { moves } = planMoves(placement)
+function after(placement: Placement): PartitionAssignment[] {
+  const { moves } = planReassignments(placement)
   return placement.assignments.map(
     (it) =>
       moves.find(({ topic, partition }) => topic === it.topic && partition === it.partition) ?? it,
   )
 }
 
-const held = (all: readonly Assignment[], ids: readonly number[]) =>
+const held = (all: readonly PartitionAssignment[], ids: readonly number[]) =>
   ids.map((id) => all.filter(({ replicas }) => replicas.includes(id)).length)
-const led = (all: readonly Assignment[], ids: readonly number[]) =>
+const led = (all: readonly PartitionAssignment[], ids: readonly number[]) =>
   ids.map((id) => all.filter(({ replicas }) => replicas[0] === id).length)
 const spread = (counts: readonly number[]) => Math.max(...counts) - Math.min(...counts)
 
@@ -40,7 +40,7 @@ describe('a plan for leaving brokers', () => {
   })
 
   test('copies only their replicas', () => {
-    const { moves } = planMoves({ assignments, brokers: plain(...ids), leaving: [5] })
+    const { moves } = planReassignments({ assignments, brokers: plain(...ids), leaving: [5] })
     expect(moves).toHaveLength(30)
     for (const { from, replicas } of moves) {
       expect(from.filter((id) => !replicas.includes(id))).toEqual([5])
@@ -62,7 +62,7 @@ describe('a plan for leaving brokers', () => {
     const wide = { topic: 'wide', partition: 0, replicas: [0, 1, 2] }
     const narrow = { topic: 'narrow', partition: 0, replicas: [2, 0] }
     expect(
-      planMoves({ assignments: [wide, narrow], brokers: plain(0, 1, 2), leaving: [2] }),
+      planReassignments({ assignments: [wide, narrow], brokers: plain(0, 1, 2), leaving: [2] }),
     ).toEqual({ moves: [{ ...narrow, replicas: [1, 0], from: [2, 0] }], stranded: [wide] })
   })
 
@@ -83,7 +83,7 @@ describe('a plan for joining brokers', () => {
       expect(spread(held(ofTopic, [0, 1, 2, 3]))).toBeLessThanOrEqual(2)
     }
     expect(spread(led(end, [0, 1, 2, 3]))).toBeLessThanOrEqual(2)
-    expect(planMoves({ ...placement, assignments: end }).moves).toEqual([])
+    expect(planReassignments({ ...placement, assignments: end }).moves).toEqual([])
   })
 
   test("takes replicas from their own rack if any other move would reduce a partition's racks", () => {

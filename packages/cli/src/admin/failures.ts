@@ -1,5 +1,5 @@
 import { escapeUnprintable } from '@samsa/base'
-import type { ClientError, Outcome, RefusedError } from '@samsa/client'
+import type { ClientError, Outcome, RejectedError } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 
 const NO_RIGHT = 'This user needs an ACL for the operation; --command-config selects the user.'
@@ -50,7 +50,7 @@ function isClientError(error: unknown): error is ClientError {
 }
 
 /** Checks a field instead of using `instanceof`, because the client package is loaded lazily. */
-function isRefused(error: ClientError): error is RefusedError {
+function isRefused(error: ClientError): error is RejectedError {
   return 'reason' in error
 }
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { partitionName, type TopicPartition } from '@samsa/base'
-import type { Admin, OffsetMove, ResetTarget } from '@samsa/client'
+import type { Admin, PartitionReset, ResetTarget } from '@samsa/client'
 import { UsageError } from '../frame/usage-error.ts'
 import { reasonOf } from '../system-error.ts'
 import type { Failures } from './failures.ts'
@@ -28,7 +28,7 @@ export async function resetsTo(
   topics: readonly string[],
   to: ResetTarget,
   failures: Failures,
-): Promise<readonly OffsetMove[]> {
+): Promise<readonly PartitionReset[]> {
   if (topics.length === 0) {
     const listed = (await admin.listGroupOffsets([groupId])).get(groupId)!
     const committed =
@@ -64,7 +64,7 @@ export async function resetsFrom(
   path: string,
   groupId: string,
   topics: readonly string[],
-): Promise<readonly OffsetMove[]> {
+): Promise<readonly PartitionReset[]> {
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
     throw new UsageError(`cannot read ${path}: ${reasonOf(error, 'no such file')}.`)
   })

@@ -1,5 +1,5 @@
 import { missingPartitionText, type TopicPartition } from '@samsa/base'
-import type { Consumer, ConsumerOptions, TopicDescription, Trouble } from '@samsa/client'
+import type { Consumer, ConsumerOptions, TopicDescription, Stall } from '@samsa/client'
 import { topicWords } from '../admin/choose-topics.ts'
 import { brokerOptions, type GivenBroker } from '../broker-options.ts'
 import { CommandError } from '../command-error.ts'
@@ -205,7 +205,7 @@ async function consume(
   ])
   const tellTrouble = troubleTeller((line) => terminal.tell(`samsa consume: ${line}`))
   const isEndless = !given.exit && bounds.until === undefined
-  let givenUp: Trouble | undefined
+  let givenUp: Stall | undefined
   const client: ConsumerOptions = {
     ...(await clientOptionsFor(given)),
     allowsTopicCreation: false,

@@ -1,5 +1,5 @@
 import { escapeUnprintable } from '@samsa/base'
-import type { Admin, OffsetMove, ResetTarget } from '@samsa/client'
+import type { Admin, PartitionReset, ResetTarget } from '@samsa/client'
 import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
 import { resetsFrom, resetsTo } from '../admin/reset-plan.ts'
@@ -148,7 +148,7 @@ function targetOf(given: GivenTargets): Target {
 async function plan(
   admin: Admin,
   groupId: string,
-  resets: readonly OffsetMove[],
+  resets: readonly PartitionReset[],
   failures: Failures,
 ): Promise<readonly Move[]> {
   const planned = await admin.resetGroupOffsets(groupId, resets, { validateOnly: true })

@@ -1,5 +1,5 @@
 import { partitionNameOf } from '@samsa/base'
-import type { Admin, PlannedMove } from '@samsa/client'
+import type { Admin, PlannedReassignment } from '@samsa/client'
 import { lookUntil } from '../admin/look-until.ts'
 import { counted } from '../frame/text.ts'
 import { readPlacement } from './read-placement.ts'
@@ -11,7 +11,7 @@ import { newReplicas } from './throttle-changes.ts'
  */
 export function awaitArrival(
   admin: Admin,
-  moves: readonly PlannedMove[],
+  moves: readonly PlannedReassignment[],
   msMax: number,
 ): Promise<void> {
   return lookUntil(msMax, async () => {

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { partitionNameOf } from '@samsa/base'
-import type { Admin, ConfigChange, Outcome, PlannedMove } from '@samsa/client'
+import type { Admin, ConfigChange, Outcome, PlannedReassignment } from '@samsa/client'
 import { type Failures, isRefusedWith } from '../admin/failures.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { counted, sizeText } from '../frame/text.ts'
@@ -12,7 +12,7 @@ const MOVES_AT_ONCE_MAX = 100
 const LOOK_MS = 100
 const PROGRESS_MS = 5000
 
-export interface SizedMove extends PlannedMove {
+export interface SizedMove extends PlannedReassignment {
   /** Size of one replica at planning time. */
   readonly sizeBytes: number
 }

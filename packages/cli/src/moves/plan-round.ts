@@ -1,5 +1,5 @@
 import { partitionNameOf } from '@samsa/base'
-import type { Admin, PlannedMove } from '@samsa/client'
+import type { Admin, PlannedReassignment } from '@samsa/client'
 import type { Failures } from '../admin/failures.ts'
 import { lookUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
 import { CommandError } from '../command-error.ts'
@@ -30,7 +30,7 @@ export async function planRound(
   moved: ReadonlySet<string>,
   failures: Failures,
 ): Promise<Round> {
-  const { planMoves } = await import('@samsa/client')
+  const { planReassignments } = await import('@samsa/client')
   let placement!: ReadPlacement
   await lookUntil(METADATA_LAG_MS_MAX, async () => {
     placement = await readPlacement(admin)
@@ -41,7 +41,7 @@ export async function planRound(
   const { leaving, joining } = change
   const brokerIds = runningOf(placement)
   const brokers = placement.brokers.filter((it) => !it.isFenced || leaving.includes(it.nodeId))
-  const plan = planMoves({ assignments: placement.assignments, brokers, ...change })
+  const plan = planReassignments({ assignments: placement.assignments, brokers, ...change })
   const [stranded, ...more] = plan.stranded.filter((it) => !moved.has(partitionNameOf(it)))
   if (stranded !== undefined) {
     throw new CommandError(
@@ -50,7 +50,7 @@ export async function planRound(
         '. Start another broker first.',
     )
   }
-  const isPart = (move: PlannedMove): boolean =>
+  const isPart = (move: PlannedReassignment): boolean =>
     move.from.some((id) => leaving.includes(id)) ||
     newReplicas(move).some((id) => joining.includes(id))
   const all = [...placement.underWay.filter(isPart), ...plan.moves]
@@ -64,7 +64,7 @@ export async function planRound(
   )
   if (moves.length === 0) return { moves: [], brokerIds }
   const sizeOf = await replicaSizes(admin, brokerIds, moves)
-  const sized = (move: PlannedMove): SizedMove => ({
+  const sized = (move: PlannedReassignment): SizedMove => ({
     ...move,
     sizeBytes: Math.max(...move.from.map((id) => sizeOf(move, id))),
   })

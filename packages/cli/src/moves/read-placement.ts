@@ -1,12 +1,17 @@
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
-import type { Admin, Assignment, BrokerDescription, PlannedMove } from '@samsa/client'
+import type {
+  Admin,
+  PartitionAssignment,
+  BrokerDescription,
+  PlannedReassignment,
+} from '@samsa/client'
 
 /** The cluster's replica assignments as they will be once the reassignments in progress have finished. */
 export interface ReadPlacement {
   /** All registered brokers, including fenced ones. */
   readonly brokers: readonly BrokerDescription[]
-  readonly assignments: readonly Assignment[]
-  readonly underWay: readonly PlannedMove[]
+  readonly assignments: readonly PartitionAssignment[]
+  readonly underWay: readonly PlannedReassignment[]
   /** Names of the partitions that have no leader. */
   readonly leaderless: ReadonlySet<string>
 }

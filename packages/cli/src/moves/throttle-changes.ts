@@ -1,10 +1,10 @@
-import type { ConfigChange, PlannedMove } from '@samsa/client'
+import type { ConfigChange, PlannedReassignment } from '@samsa/client'
 
 const RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
 const LEADERS = 'leader.replication.throttled.replicas'
 const FOLLOWERS = 'follower.replication.throttled.replicas'
 
-export const newReplicas = ({ replicas, from }: PlannedMove): readonly number[] =>
+export const newReplicas = ({ replicas, from }: PlannedReassignment): readonly number[] =>
   replicas.filter((id) => !from.includes(id))
 
 /**
@@ -12,13 +12,13 @@ export const newReplicas = ({ replicas, from }: PlannedMove): readonly number[] 
  * followers.
  */
 export function throttleChanges(
-  moves: readonly PlannedMove[],
+  moves: readonly PlannedReassignment[],
   brokerIds: readonly number[],
   bytesPerSecond: number,
 ): readonly ConfigChange[] {
   const rates = Object.fromEntries(RATES.map((key) => [key, String(bytesPerSecond)]))
   const ofTopics = [...Map.groupBy(moves, ({ topic }) => topic)].map(([name, ofTopic]) => {
-    const listed = (idsOf: (move: PlannedMove) => readonly number[]): string =>
+    const listed = (idsOf: (move: PlannedReassignment) => readonly number[]): string =>
       ofTopic.flatMap((move) => idsOf(move).map((id) => `${move.partition}:${id}`)).join(',')
     const set = { [LEADERS]: listed(({ from }) => from), [FOLLOWERS]: listed(newReplicas) }
     return { type: 'topic', name, set } as const

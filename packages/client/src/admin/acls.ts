@@ -19,10 +19,10 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
-import { answered, answersInOrder } from './answers.ts'
-import { askEach, type Question } from './ask-each.ts'
+import { toOutcome, matchByPosition } from './answers.ts'
+import { sendToBrokers, type BatchOperation } from './ask-each.ts'
 import { type Outcome, valueOf } from './outcome.ts'
-import { anywhere, atController } from './places.ts'
+import { atAnyBroker, atController } from './places.ts'
 
 /** Allows or denies one operation to one principal. */
 export interface Acl {
@@ -45,10 +45,10 @@ export interface AclFilter extends Partial<Omit<Acl, 'patternType'>> {
 }
 
 export async function describeAcls(cluster: Cluster, filter: AclFilter): Promise<readonly Acl[]> {
-  const question: Question<AclFilter, readonly Acl[]> = {
+  const batchOperation: BatchOperation<AclFilter, readonly Acl[]> = {
     what: 'DescribeAcls',
-    locate: anywhere(cluster),
-    ask: async (connection) => {
+    locate: atAnyBroker(cluster),
+    send: async (connection) => {
       const response = await connection.send(
         describeAclsApi,
         connection.versionOf(describeAclsApi),
@@ -57,10 +57,10 @@ export async function describeAcls(cluster: Cluster, filter: AclFilter): Promise
       const found = response.resources.flatMap((resource) =>
         resource.acls.map((entry) => aclOf({ ...resource, ...entry })),
       )
-      return [answered('DescribeAcls', response, () => found)]
+      return [toOutcome('DescribeAcls', response, () => found)]
     },
   }
-  const [outcome] = await askEach(cluster, question, [filter])
+  const [outcome] = await sendToBrokers(cluster, batchOperation, [filter])
   return valueOf(outcome!)
 }
 
@@ -68,11 +68,11 @@ export function createAcls(
   cluster: Cluster,
   acls: readonly Acl[],
 ): Promise<readonly Outcome<void>[]> {
-  const question: Question<Acl, void> = {
+  const batchOperation: BatchOperation<Acl, void> = {
     what: 'CreateAcls',
     locate: atController(cluster),
-    ask: async (connection, asked) => {
-      const creations = asked.map((acl) =>
+    send: async (connection, requested) => {
+      const creations = requested.map((acl) =>
         createAclsRequestCreation({
           ...acl,
           resourceType: aclResourceTypes[acl.resourceType],
@@ -87,21 +87,21 @@ export function createAcls(
         version,
         createAclsRequest({ creations }),
       )
-      return answersInOrder('CreateAcls', asked.length, results, () => undefined)
+      return matchByPosition('CreateAcls', requested.length, results, () => undefined)
     },
   }
-  return askEach(cluster, question, acls)
+  return sendToBrokers(cluster, batchOperation, acls)
 }
 
 export function deleteAcls(
   cluster: Cluster,
   filters: readonly AclFilter[],
 ): Promise<readonly Outcome<readonly Acl[]>[]> {
-  const question: Question<AclFilter, readonly Acl[]> = {
+  const batchOperation: BatchOperation<AclFilter, readonly Acl[]> = {
     what: 'DeleteAcls',
     locate: atController(cluster),
-    ask: async (connection, asked) => {
-      const request = deleteAclsRequest({ filters: asked.map(wireFilter) })
+    send: async (connection, requested) => {
+      const request = deleteAclsRequest({ filters: requested.map(wireFilter) })
       const version = connection.versionOf(deleteAclsApi)
       const { filterResults } = await connection.send(deleteAclsApi, version, request)
       // A filter counts as failed if any of its matching ACLs could not be deleted.
@@ -109,12 +109,12 @@ export function deleteAcls(
         ...result,
         ...result.matchingAcls.find(({ errorCode }) => errorCode !== ErrorCode.NONE),
       }))
-      return answersInOrder('DeleteAcls', asked.length, results, ({ matchingAcls }) =>
+      return matchByPosition('DeleteAcls', requested.length, results, ({ matchingAcls }) =>
         matchingAcls.map(aclOf),
       )
     },
   }
-  return askEach(cluster, question, filters)
+  return sendToBrokers(cluster, batchOperation, filters)
 }
 
 function wireFilter(filter: AclFilter): DeleteAclsRequestFilter {

@@ -70,7 +70,7 @@ import {
   type ReassignmentOptions,
 } from './reassignments.ts'
 import { requiredMechanisms } from './required-login.ts'
-import { type MovedOffset, type OffsetMove, resetGroupOffsets } from './reset-offsets.ts'
+import { type OffsetChange, type PartitionReset, resetGroupOffsets } from './reset-offsets.ts'
 import {
   alterScramCredentials,
   describeScramCredentials,
@@ -261,9 +261,9 @@ export class Admin {
   /** Rejects with NON_EMPTY_GROUP while the group has members. */
   resetGroupOffsets(
     groupId: string,
-    resets: readonly OffsetMove[],
+    resets: readonly PartitionReset[],
     options?: ChangeOptions,
-  ): Promise<readonly Outcome<MovedOffset>[]> {
+  ): Promise<readonly Outcome<OffsetChange>[]> {
     return resetGroupOffsets(this.#cluster, groupId, resets, options)
   }
 

@@ -1,82 +1,85 @@
 import { failure, partitionName, partitionNameOf, success, type TopicPartition } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { Outcome, Outcomes } from './outcome.ts'
-import { RefusedError } from './refused-error.ts'
+import { RejectedError } from './refused-error.ts'
 
 /** The error fields that every part of a response has. */
-interface Told {
+interface ResponsePart {
   readonly errorCode: number
   readonly errorMessage?: string | null
 }
 
-const unanswered: Told = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }
+const missingPart: ResponsePart = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }
 
 /** Converts one part of a response to an outcome, with the broker's error message if it has one. */
-export function answered<Value>(
+export function toOutcome<Value>(
   what: string,
-  { errorCode, errorMessage }: Told,
+  { errorCode, errorMessage }: ResponsePart,
   value: () => Value,
 ): Outcome<Value> {
   if (errorCode === ErrorCode.NONE) return success(value())
-  return failure(new RefusedError(what, errorCode, errorMessage))
+  return failure(new RejectedError(what, errorCode, errorMessage))
 }
 
 /** Returns the outcome for each of `names`, in order. A name missing from the response gets UNKNOWN_SERVER_ERROR. */
-export function answersByName<Part extends Told, Value>(
+export function matchByName<Part extends ResponsePart, Value>(
   api: string,
   names: readonly string[],
-  told: readonly Part[],
+  responseParts: readonly Part[],
   nameOf: (part: Part) => string | null,
   valueOf: (part: Part) => Value,
 ): readonly Outcome<Value>[] {
-  const parts = new Map(told.map((part) => [nameOf(part), part]))
+  const parts = new Map(responseParts.map((part) => [nameOf(part), part]))
   return names.map((name) => {
     const part = parts.get(name)
-    return answered(`${api} for ${name}`, part ?? unanswered, () => valueOf(part!))
+    return toOutcome(`${api} for ${name}`, part ?? missingPart, () => valueOf(part!))
   })
 }
 
 /** Returns the outcomes for `count` items, which the response lists in request order. */
-export function answersInOrder<Part extends Told, Value>(
+export function matchByPosition<Part extends ResponsePart, Value>(
   api: string,
   count: number,
   parts: readonly Part[],
   valueOf: (part: Part) => Value,
 ): readonly Outcome<Value>[] {
   return Array.from({ length: count }, (_, index) =>
-    answered(api, parts[index] ?? unanswered, () => valueOf(parts[index]!)),
+    toOutcome(api, parts[index] ?? missingPart, () => valueOf(parts[index]!)),
   )
 }
 
-interface ToldTopic<Part> {
+interface ResponseTopic<Part> {
   readonly name: string
   readonly partitions: readonly Part[]
 }
 
 /** Returns the outcome for each requested partition, in order. */
-export function answersByPartition<Part extends Told & { readonly partitionIndex: number }, Value>(
+export function matchByPartition<
+  Part extends ResponsePart & { readonly partitionIndex: number },
+  Value,
+>(
   api: string,
-  asked: readonly TopicPartition[],
-  told: readonly ToldTopic<Part>[],
+  requested: readonly TopicPartition[],
+  responseParts: readonly ResponseTopic<Part>[],
   valueOf: (part: Part) => Value,
 ): readonly Outcome<Value>[] {
-  const parts = told.flatMap(({ name, partitions }) =>
+  const parts = responseParts.flatMap(({ name, partitions }) =>
     partitions.map((part) => ({
       name: partitionName(name, part.partitionIndex),
       part,
       ...errorOf(part),
     })),
   )
-  return answersByName(
+  return matchByName(
     api,
-    asked.map(partitionNameOf),
+    requested.map(partitionNameOf),
     parts,
     ({ name }) => name,
     ({ part }) => valueOf(part),
   )
 }
 
-function errorOf({ errorCode, errorMessage = null }: Told): Told {
+function errorOf({ errorCode, errorMessage = null }: ResponsePart): ResponsePart {
   return { errorCode, errorMessage }
 }
 

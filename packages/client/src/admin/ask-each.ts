@@ -5,10 +5,10 @@ import { isRetriable, withRetries } from '../cluster/retry.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
 import type { Outcome } from './outcome.ts'
-import { RefusedError } from './refused-error.ts'
+import { RejectedError } from './refused-error.ts'
 
 /** Items to send to one broker, or items that currently have no broker, with the reason as an error code. */
-export type Place<Item> =
+export type Route<Item> =
   | { readonly items: readonly Item[]; readonly connect: () => Promise<ClientConnection> }
   | { readonly items: readonly Item[]; readonly errorCode: number }
 
@@ -16,16 +16,16 @@ export type Place<Item> =
 export type Locate<Item> = (
   items: readonly Item[],
   isRetry: boolean,
-) => Promise<readonly Place<Item>[]>
+) => Promise<readonly Route<Item>[]>
 
-export interface Question<Item, Value> {
+export interface BatchOperation<Item, Value> {
   /** The operation's name in errors, such as `ListOffsets`. */
   readonly what: string
   /** An item's name, for the error when no broker is available for it. */
   readonly nameOf?: (item: Item) => string
   readonly locate: Locate<Item>
   /** Sends one request for several items and returns their outcomes in order. Rejects with `ClientError`. */
-  ask(connection: ClientConnection, items: readonly Item[]): Promise<readonly Outcome<Value>[]>
+  send(connection: ClientConnection, items: readonly Item[]): Promise<readonly Outcome<Value>[]>
   /** Retriable error codes that this operation does not retry. */
   readonly finalCodes?: readonly number[]
 }
@@ -34,21 +34,21 @@ export interface Question<Item, Value> {
  * Sends each item to its broker, with one request per broker. Only items with retriable errors are retried, and an
  * item that fails or times out does not affect the others. Resolves with the outcomes in the order of `items`.
  */
-export async function askEach<Item, Value>(
+export async function sendToBrokers<Item, Value>(
   cluster: Cluster,
-  question: Question<Item, Value>,
+  batchOperation: BatchOperation<Item, Value>,
   items: readonly Item[],
 ): Promise<readonly Outcome<Value>[]> {
   const outcomes = new Map<Item, Outcome<Value>>()
   let left = [...new Set(items)]
   let isRetry = false
   const attempt = async (): Promise<void> => {
-    const places = await question.locate(left, isRetry)
+    const routes = await batchOperation.locate(left, isRetry)
     isRetry = true
-    const answers = await Promise.all(places.map((place) => answersOf(question, place)))
+    const results = await Promise.all(routes.map((route) => sendRoute(batchOperation, route)))
     left = []
     let retriable: ClientError | undefined
-    for (const { item, outcome, isFinal } of answers.flat()) {
+    for (const { item, outcome, isFinal } of results.flat()) {
       outcomes.set(item, outcome)
       if (outcome.ok || isFinal || !isRetriable(outcome.failure)) continue
       left.push(item)
@@ -57,51 +57,51 @@ export async function askEach<Item, Value>(
     if (retriable !== undefined) throw retriable
   }
   try {
-    if (left.length > 0) await withRetries(question.what, cluster.settings, attempt)
+    if (left.length > 0) await withRetries(batchOperation.what, cluster.settings, attempt)
   } catch (error) {
     if (!(error instanceof ClientError)) throw error
-    for (const item of left) outcomes.set(item, failure(lateError(error, outcomes.get(item))))
+    for (const item of left) outcomes.set(item, failure(timeoutError(error, outcomes.get(item))))
   }
   return items.map((item) => outcomes.get(item)!)
 }
 
-interface Answer<Item, Value> {
+interface ItemResult<Item, Value> {
   readonly item: Item
   readonly outcome: Outcome<Value>
   /** Whether to skip retries even though the error is retriable. */
   readonly isFinal: boolean
 }
 
-async function answersOf<Item, Value>(
-  question: Question<Item, Value>,
-  place: Place<Item>,
-): Promise<readonly Answer<Item, Value>[]> {
-  const { what, nameOf, finalCodes = [] } = question
-  if ('errorCode' in place) {
-    const [first] = place.items
-    const others = place.items.length === 1 ? '' : ` and ${place.items.length - 1} more`
+async function sendRoute<Item, Value>(
+  batchOperation: BatchOperation<Item, Value>,
+  route: Route<Item>,
+): Promise<readonly ItemResult<Item, Value>[]> {
+  const { what, nameOf, finalCodes = [] } = batchOperation
+  if ('errorCode' in route) {
+    const [first] = route.items
+    const others = route.items.length === 1 ? '' : ` and ${route.items.length - 1} more`
     const where =
       nameOf === undefined || first === undefined ? '' : ` for ${nameOf(first)}${others}`
-    const outcome = failure(new RefusedError(`${what}${where}`, place.errorCode))
+    const outcome = failure(new RejectedError(`${what}${where}`, route.errorCode))
     // The cluster metadata does not have this partition, so a retry would not find it either.
-    const isFinal = place.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-    return place.items.map((item) => ({ item, outcome, isFinal }))
+    const isFinal = route.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    return route.items.map((item) => ({ item, outcome, isFinal }))
   }
   try {
-    const outcomes = await question.ask(await place.connect(), place.items)
-    return place.items.map((item, index) => {
+    const outcomes = await batchOperation.send(await route.connect(), route.items)
+    return route.items.map((item, index) => {
       const outcome = outcomes[index]!
       const isFinal = !outcome.ok && finalCodes.includes(outcome.failure.errorCode)
       return { item, outcome, isFinal }
     })
   } catch (error) {
     if (!(error instanceof ClientError)) throw error
-    return place.items.map((item) => ({ item, outcome: failure(error), isFinal: false }))
+    return route.items.map((item) => ({ item, outcome: failure(error), isFinal: false }))
   }
 }
 
 /** The timeout error for one item. Keeps the item's own last error if a different item's error ended the retries. */
-function lateError(error: ClientError, outcome: Outcome<unknown> | undefined): ClientError {
+function timeoutError(error: ClientError, outcome: Outcome<unknown> | undefined): ClientError {
   if (outcome === undefined || outcome.ok || error.cause === outcome.failure) return error
   const { errorCode, message } = outcome.failure
   return new ClientError(error.code, message, errorCode, { cause: error })

@@ -9,8 +9,8 @@ import {
   updateFeaturesRequest,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { ensureAccepted, withRetries } from '../cluster/retry.ts'
-import { answered, answersByPartition, byTopic } from './answers.ts'
+import { ensureNoError, withRetries } from '../cluster/retry.ts'
+import { toOutcome, matchByPartition, byTopic } from './answers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 
@@ -45,8 +45,8 @@ export function updateFeatures(
     const version = connection.versionOf({ ...updateFeaturesApi, versionMin: validateOnly ? 1 : 0 })
     const request = updateFeaturesRequest({ featureUpdates, validateOnly })
     const response = await connection.send(updateFeaturesApi, version, request)
-    for (const told of [response, ...response.results]) {
-      valueOf(answered('UpdateFeatures', told, () => undefined))
+    for (const returned of [response, ...response.results]) {
+      valueOf(toOutcome('UpdateFeatures', returned, () => undefined))
     }
   })
 }
@@ -58,7 +58,7 @@ export function unregisterBroker(cluster: Cluster, brokerId: number): Promise<vo
     const request = unregisterBrokerRequest({ brokerId })
     const response = await connection.send(unregisterBrokerApi, version, request)
     if (response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED) return
-    valueOf(answered(`UnregisterBroker for broker ${brokerId}`, response, () => undefined))
+    valueOf(toOutcome(`UnregisterBroker for broker ${brokerId}`, response, () => undefined))
   })
 }
 
@@ -77,8 +77,8 @@ export function electLeaders(
     const version = connection.versionOf(electLeadersApi)
     const request = electLeadersRequest({ electionType: electionTypes[type], topicPartitions })
     const response = await connection.send(electLeadersApi, version, request)
-    ensureAccepted('ElectLeaders', response.errorCode)
-    const told = response.replicaElectionResults.map(({ topic, partitionResult }) => ({
+    ensureNoError('ElectLeaders', response.errorCode)
+    const returned = response.replicaElectionResults.map(({ topic, partitionResult }) => ({
       name: topic,
       partitions: partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({
         partitionIndex: partitionId,
@@ -86,6 +86,6 @@ export function electLeaders(
         errorMessage,
       })),
     }))
-    return answersByPartition('ElectLeaders', partitions, told, () => undefined)
+    return matchByPartition('ElectLeaders', partitions, returned, () => undefined)
   })
 }

@@ -11,7 +11,7 @@ import {
   type DescribeQuorumResponseTopicPartition,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { ensureAccepted, withRetries } from '../cluster/retry.ts'
+import { ensureNoError, withRetries } from '../cluster/retry.ts'
 
 export interface ClusterDescription {
   readonly clusterId: string
@@ -43,7 +43,7 @@ export function describeCluster(
     const version = connection.versionOf(describeClusterApi, includesFenced ? 2 : 1)
     const request = describeClusterRequest({ includeFencedBrokers: version >= 2 })
     const response = await connection.send(describeClusterApi, version, request)
-    ensureAccepted('DescribeCluster', response.errorCode)
+    ensureNoError('DescribeCluster', response.errorCode)
     const { clusterId, controllerId } = response
     const brokers = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
       nodeId: brokerId,
@@ -89,9 +89,9 @@ export function describeQuorum(cluster: Cluster): Promise<QuorumDescription> {
     const topics = [describeQuorumRequestTopic({ topicName: METADATA_TOPIC, partitions })]
     const request = describeQuorumRequest({ topics })
     const response = await connection.send(describeQuorumApi, version, request)
-    const told = response.topics[0]?.partitions[0]
-    ensureAccepted('DescribeQuorum', response.errorCode || (told?.errorCode ?? -1))
-    const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = told!
+    const state = response.topics[0]?.partitions[0]
+    ensureNoError('DescribeQuorum', response.errorCode || (state?.errorCode ?? -1))
+    const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = state!
     return {
       leaderId,
       leaderEpoch,
@@ -103,10 +103,10 @@ export function describeQuorum(cluster: Cluster): Promise<QuorumDescription> {
 }
 
 function replicaOf(
-  told: DescribeQuorumResponseTopicPartition['currentVoters'][number],
+  state: DescribeQuorumResponseTopicPartition['currentVoters'][number],
 ): QuorumReplica {
-  const { replicaId, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp } = told
-  const directoryId = told.replicaDirectoryId
+  const { replicaId, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp } = state
+  const directoryId = state.replicaDirectoryId
   return { replicaId, directoryId, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp }
 }
 
@@ -126,7 +126,7 @@ export function describeFeatures(cluster: Cluster): Promise<readonly FeatureDesc
     const software = { clientSoftwareName: 'samsa-client', clientSoftwareVersion: '0.1.0' }
     const request = apiVersionsRequest(software)
     const response = await connection.send(apiVersionsApi, version, request)
-    ensureAccepted('ApiVersions', response.errorCode)
+    ensureNoError('ApiVersions', response.errorCode)
     const levels = new Map(response.finalizedFeatures.map((it) => [it.name, it.maxVersionLevel]))
     return response.supportedFeatures
       .map(({ name, minVersion, maxVersion }) => ({

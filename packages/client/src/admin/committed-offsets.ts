@@ -17,8 +17,8 @@ import {
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import type { OffsetToCommit } from '../group/group-offsets.ts'
-import { answered, answersByPartition, byPartition, byTopic, outcomesByName } from './answers.ts'
-import { askEach } from './ask-each.ts'
+import { toOutcome, matchByPartition, byPartition, byTopic, outcomesByName } from './answers.ts'
+import { sendToBrokers } from './ask-each.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { atCoordinators } from './places.ts'
 
@@ -34,17 +34,17 @@ export async function listGroupOffsets(
   cluster: Cluster,
   groupIds: readonly string[],
 ): Promise<Outcomes<readonly CommittedOffset[]>> {
-  const outcomes = await askEach<string, readonly CommittedOffset[]>(
+  const outcomes = await sendToBrokers<string, readonly CommittedOffset[]>(
     cluster,
     {
       what: 'OffsetFetch',
       locate: atCoordinators(cluster, (groupId) => groupId),
-      ask: async (connection, asked) => {
-        const groups = await fetchOffsets(connection, asked)
-        return asked.map((groupId) => {
+      send: async (connection, requested) => {
+        const groups = await fetchOffsets(connection, requested)
+        return requested.map((groupId) => {
           const group = groups.find((it) => it.groupId === groupId)
           const errorCode = group === undefined ? ErrorCode.UNKNOWN_SERVER_ERROR : errorOf(group)
-          return answered(`OffsetFetch for group ${groupId}`, { errorCode }, () =>
+          return toOutcome(`OffsetFetch for group ${groupId}`, { errorCode }, () =>
             committedIn(group!),
           )
         })
@@ -55,12 +55,12 @@ export async function listGroupOffsets(
   return outcomesByName(groupIds, outcomes)
 }
 
-type ToldGroup = Pick<OffsetFetchResponseGroup, 'groupId' | 'errorCode' | 'topics'>
+type FetchedGroup = Pick<OffsetFetchResponseGroup, 'groupId' | 'errorCode' | 'topics'>
 
 async function fetchOffsets(
   connection: ClientConnection,
   groupIds: readonly string[],
-): Promise<readonly ToldGroup[]> {
+): Promise<readonly FetchedGroup[]> {
   // Version 10 and later identify topics by ID instead of by name.
   const version = connection.versionOf(offsetFetchApi, 9)
   if (version >= 8) {
@@ -71,17 +71,17 @@ async function fetchOffsets(
     groupIds.map(async (groupId) => {
       const request = offsetFetchRequest({ groupId, topics: null })
       const { errorCode, topics } = await connection.send(offsetFetchApi, version, request)
-      return { groupId, errorCode, topics: topics as ToldGroup['topics'] }
+      return { groupId, errorCode, topics: topics as FetchedGroup['topics'] }
     }),
   )
 }
 
-function errorOf({ errorCode, topics }: ToldGroup): number {
+function errorOf({ errorCode, topics }: FetchedGroup): number {
   const partitions = topics.flatMap((topic) => topic.partitions)
   return errorCode || (partitions.find((it) => it.errorCode !== ErrorCode.NONE)?.errorCode ?? 0)
 }
 
-function committedIn({ topics }: ToldGroup): readonly CommittedOffset[] {
+function committedIn({ topics }: FetchedGroup): readonly CommittedOffset[] {
   return topics
     .flatMap(({ name, partitions }) =>
       partitions
@@ -113,13 +113,13 @@ export function alterGroupOffsets(
   groupId: string,
   offsets: readonly OffsetToCommit[],
 ): Promise<readonly Outcome<void>[]> {
-  return askEach<OffsetToCommit, void>(
+  return sendToBrokers<OffsetToCommit, void>(
     cluster,
     {
       what: `OffsetCommit for group ${groupId}`,
       locate: atCoordinators(cluster, () => groupId),
-      ask: async (connection, asked) => {
-        const topics = byTopic(asked, (name, ofTopic) =>
+      send: async (connection, requested) => {
+        const topics = byTopic(requested, (name, ofTopic) =>
           offsetCommitRequestTopic({
             name,
             partitions: ofTopic.map(({ partition, offset, metadata = '' }) =>
@@ -134,14 +134,19 @@ export function alterGroupOffsets(
         const version = connection.versionOf(offsetCommitApi, 9)
         const request = offsetCommitRequest({ groupId, topics })
         const response = await connection.send(offsetCommitApi, version, request)
-        const told = response.topics.map(({ name, partitions }) => ({
+        const results = response.topics.map(({ name, partitions }) => ({
           name,
           partitions: partitions.map(({ partitionIndex, errorCode }) => ({
             partitionIndex,
             errorCode: memberErrors.includes(errorCode) ? ErrorCode.NON_EMPTY_GROUP : errorCode,
           })),
         }))
-        return answersByPartition(`OffsetCommit (group ${groupId})`, asked, told, () => undefined)
+        return matchByPartition(
+          `OffsetCommit (group ${groupId})`,
+          requested,
+          results,
+          () => undefined,
+        )
       },
     },
     offsets,
@@ -155,14 +160,14 @@ export function deleteGroupOffsets(
   partitions: readonly TopicPartition[],
 ): Promise<readonly Outcome<void>[]> {
   const what = `OffsetDelete (group ${groupId})`
-  return askEach<TopicPartition, void>(
+  return sendToBrokers<TopicPartition, void>(
     cluster,
     {
       what,
       locate: atCoordinators(cluster, () => groupId),
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-      ask: async (connection, asked) => {
-        const topics = byTopic(asked, (name, ofTopic) =>
+      send: async (connection, requested) => {
+        const topics = byTopic(requested, (name, ofTopic) =>
           offsetDeleteRequestTopic({
             name,
             partitions: ofTopic.map(({ partition }) =>
@@ -174,9 +179,9 @@ export function deleteGroupOffsets(
         const version = connection.versionOf(offsetDeleteApi)
         const response = await connection.send(offsetDeleteApi, version, request)
         if (response.errorCode !== ErrorCode.NONE) {
-          return asked.map(() => answered(what, response, () => undefined))
+          return requested.map(() => toOutcome(what, response, () => undefined))
         }
-        return answersByPartition(what, asked, response.topics, () => undefined)
+        return matchByPartition(what, requested, response.topics, () => undefined)
       },
     },
     partitions,

@@ -10,10 +10,10 @@ import {
   incrementalAlterConfigsRequestResourceConfig,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { answersByName } from './answers.ts'
-import { askEach, type Locate } from './ask-each.ts'
+import { matchByName } from './answers.ts'
+import { sendToBrokers, type Locate } from './ask-each.ts'
 import type { Outcome } from './outcome.ts'
-import { anywhere, atBrokers, atController } from './places.ts'
+import { atAnyBroker, atBrokers, atController } from './places.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 
 const resourceTypes = {
@@ -70,14 +70,14 @@ export function describeConfigs(
   cluster: Cluster,
   queries: readonly ConfigQuery[],
 ): Promise<readonly Outcome<readonly ConfigEntry[]>[]> {
-  return askEach<ConfigQuery, readonly ConfigEntry[]>(
+  return sendToBrokers<ConfigQuery, readonly ConfigEntry[]>(
     cluster,
     {
       what: 'DescribeConfigs',
-      locate: atOwners(cluster, anywhere(cluster)),
+      locate: atOwners(cluster, atAnyBroker(cluster)),
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-      ask: async (connection, asked) => {
-        const resources = asked.map(({ type, name, keys }) =>
+      send: async (connection, requested) => {
+        const resources = requested.map(({ type, name, keys }) =>
           describeConfigsRequestResource({
             resourceType: resourceTypes[type],
             resourceName: name,
@@ -87,8 +87,13 @@ export function describeConfigs(
         const request = describeConfigsRequest({ resources, includeSynonyms: true })
         const version = connection.versionOf(describeConfigsApi)
         const { results } = await connection.send(describeConfigsApi, version, request)
-        return answersByName('DescribeConfigs', asked.map(labelOf), results, toldLabel, (result) =>
-          result.configs.map(entryOf).sort((one, other) => (one.name < other.name ? -1 : 1)),
+        return matchByName(
+          'DescribeConfigs',
+          requested.map(labelOf),
+          results,
+          labelOfResult,
+          (result) =>
+            result.configs.map(entryOf).sort((one, other) => (one.name < other.name ? -1 : 1)),
         )
       },
     },
@@ -117,14 +122,14 @@ export function alterConfigs(
   changes: readonly ConfigChange[],
   { validateOnly = false }: ChangeOptions = {},
 ): Promise<readonly Outcome<void>[]> {
-  return askEach<ConfigChange, void>(
+  return sendToBrokers<ConfigChange, void>(
     cluster,
     {
       what: 'IncrementalAlterConfigs',
       locate: atOwners(cluster, atController(cluster)),
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-      ask: async (connection, asked) => {
-        const resources = asked.map((change) =>
+      send: async (connection, requested) => {
+        const resources = requested.map((change) =>
           incrementalAlterConfigsRequestResource({
             resourceType: resourceTypes[change.type],
             resourceName: change.name,
@@ -135,7 +140,7 @@ export function alterConfigs(
         const version = connection.versionOf(incrementalAlterConfigsApi)
         const { responses } = await connection.send(incrementalAlterConfigsApi, version, request)
         const api = 'IncrementalAlterConfigs'
-        return answersByName(api, asked.map(labelOf), responses, toldLabel, () => undefined)
+        return matchByName(api, requested.map(labelOf), responses, labelOfResult, () => undefined)
       },
     },
     changes,
@@ -167,11 +172,11 @@ function atOwners<Item extends ConfigResource>(
   return async (items, isRetry) => {
     const owned = items.filter(isOwned)
     const free = items.filter((item) => !isOwned(item))
-    const places = await Promise.all([
+    const routes = await Promise.all([
       owned.length === 0 ? [] : owners(owned, isRetry),
       free.length === 0 ? [] : others(free, isRetry),
     ])
-    return places.flat()
+    return routes.flat()
   }
 }
 
@@ -179,10 +184,13 @@ function labelOf({ type, name }: ConfigResource): string {
   return name === '' ? `all ${type}s` : `${type} ${name}`
 }
 
-function toldLabel(told: { readonly resourceType: number; readonly resourceName: string }): string {
+function labelOfResult(result: {
+  readonly resourceType: number
+  readonly resourceName: string
+}): string {
   const types = Object.keys(resourceTypes) as (keyof typeof resourceTypes)[]
-  const type = types.find((it) => resourceTypes[it] === told.resourceType) ?? 'topic'
-  return labelOf({ type, name: told.resourceName })
+  const type = types.find((it) => resourceTypes[it] === result.resourceType) ?? 'topic'
+  return labelOf({ type, name: result.resourceName })
 }
 
 function entryOf(config: DescribeConfigsResponseResultConfig): ConfigEntry {

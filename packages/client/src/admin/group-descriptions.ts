@@ -13,8 +13,8 @@ import {
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import { decodeAssignment } from '../group/consumer-protocol.ts'
-import { answersByName, outcomesByName } from './answers.ts'
-import { askEach } from './ask-each.ts'
+import { matchByName, outcomesByName } from './answers.ts'
+import { sendToBrokers } from './ask-each.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { atCoordinators } from './places.ts'
 
@@ -47,18 +47,18 @@ export async function describeGroups(
   cluster: Cluster,
   groupIds: readonly string[],
 ): Promise<Outcomes<GroupDescription>> {
-  const outcomes = await askEach<string, GroupDescription>(
+  const outcomes = await sendToBrokers<string, GroupDescription>(
     cluster,
     {
       what: 'DescribeGroups',
       locate: atCoordinators(cluster, (groupId) => groupId),
-      ask: async (connection, asked) => {
+      send: async (connection, requested) => {
         const version = connection.versionOf(describeGroupsApi)
-        const request = describeGroupsRequest({ groups: [...asked] })
+        const request = describeGroupsRequest({ groups: [...requested] })
         const { groups } = await connection.send(describeGroupsApi, version, request)
-        const told = groups.map(withErrorOfMissing)
-        const found = answersByName('DescribeGroups', asked, told, groupIdOf, descriptionOf)
-        return withNewer(connection, asked, found)
+        const results = groups.map(withErrorOfMissing)
+        const found = matchByName('DescribeGroups', requested, results, groupIdOf, descriptionOf)
+        return addConsumerGroups(connection, requested, found)
       },
     },
     groupIds,
@@ -106,14 +106,14 @@ function assignmentOf(member: DescribeGroupsResponseGroupMember): readonly Topic
 }
 
 /** Retries the groups that DescribeGroups did not find with ConsumerGroupDescribe (KIP-848). */
-async function withNewer(
+async function addConsumerGroups(
   connection: ClientConnection,
-  asked: readonly string[],
+  requested: readonly string[],
   found: readonly Outcome<GroupDescription>[],
 ): Promise<readonly Outcome<GroupDescription>[]> {
   const isMissing = (outcome: Outcome<GroupDescription> | undefined): boolean =>
     outcome?.ok === false && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND
-  const missing = asked.filter((_, index) => isMissing(found[index]))
+  const missing = requested.filter((_, index) => isMissing(found[index]))
   if (missing.length === 0 || !connection.serves(consumerGroupDescribeApi)) return found
   const version = connection.versionOf(consumerGroupDescribeApi)
   const request = consumerGroupDescribeRequest({ groupIds: missing })
@@ -121,12 +121,12 @@ async function withNewer(
   const newer = new Map(
     groups
       .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-      .map((group) => [group.groupId, success(newerDescriptionOf(group))]),
+      .map((group) => [group.groupId, success(consumerGroupDescriptionOf(group))]),
   )
-  return found.map((outcome, index) => newer.get(asked[index] ?? '') ?? outcome)
+  return found.map((outcome, index) => newer.get(requested[index] ?? '') ?? outcome)
 }
 
-function newerDescriptionOf(group: ConsumerGroupDescribeResponseGroup): GroupDescription {
+function consumerGroupDescriptionOf(group: ConsumerGroupDescribeResponseGroup): GroupDescription {
   const { groupId, groupState, assignorName, members } = group
   return {
     groupId,

@@ -7,8 +7,8 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { answered, answersByName, outcomesByName } from './answers.ts'
-import { askEach, type Question } from './ask-each.ts'
+import { toOutcome, matchByName, outcomesByName } from './answers.ts'
+import { sendToBrokers, type BatchOperation } from './ask-each.ts'
 import { fetchMetadata } from './metadata.ts'
 import { type Outcomes, valueOf } from './outcome.ts'
 import { atBrokers, atCoordinators } from './places.ts'
@@ -38,7 +38,7 @@ export async function listGroups(
   for (let round = 1; ; round++) {
     await withRetries('Metadata', cluster.settings, () => fetchMetadata(cluster, []))
     const brokers = [...cluster.metadata.brokers.keys()]
-    const outcomes = await askEach(cluster, listingOf(cluster, filter), brokers)
+    const outcomes = await sendToBrokers(cluster, listGroupsOperation(cluster, filter), brokers)
     const hasGone = outcomes.some(
       (it) => !it.ok && it.failure.errorCode === ErrorCode.BROKER_NOT_AVAILABLE,
     )
@@ -49,14 +49,14 @@ export async function listGroups(
   }
 }
 
-function listingOf(
+function listGroupsOperation(
   cluster: Cluster,
   { states = [], types = [] }: GroupFilter,
-): Question<number, readonly GroupListing[]> {
+): BatchOperation<number, readonly GroupListing[]> {
   return {
     what: 'ListGroups',
     locate: atBrokers(cluster, (nodeId) => nodeId),
-    ask: async (connection) => {
+    send: async (connection) => {
       const version = connection.versionOf(listGroupsApi)
       const request = listGroupsRequest({
         statesFilter: [...states],
@@ -70,7 +70,7 @@ function listingOf(
           state: groupState,
           protocolType,
         }))
-      return [answered('ListGroups', response, listings)]
+      return [toOutcome('ListGroups', response, listings)]
     },
   }
 }
@@ -80,18 +80,18 @@ export async function deleteGroups(
   cluster: Cluster,
   groupIds: readonly string[],
 ): Promise<Outcomes<void>> {
-  const outcomes = await askEach<string, void>(
+  const outcomes = await sendToBrokers<string, void>(
     cluster,
     {
       what: 'DeleteGroups',
       locate: atCoordinators(cluster, (groupId) => groupId),
-      ask: async (connection, asked) => {
+      send: async (connection, requested) => {
         const version = connection.versionOf(deleteGroupsApi)
-        const request = deleteGroupsRequest({ groupsNames: [...asked] })
+        const request = deleteGroupsRequest({ groupsNames: [...requested] })
         const { results } = await connection.send(deleteGroupsApi, version, request)
-        return answersByName(
+        return matchByName(
           'DeleteGroups',
-          asked,
+          requested,
           results,
           ({ groupId }) => groupId,
           () => undefined,

@@ -26,16 +26,16 @@ export type { LogDirectory, LogDirsQuery, ReplicaMove, ReplicaSize } from './log
 export type { FoundOffset, OffsetAt, OffsetQuery, Replica } from './offsets.ts'
 export { allOf, type Outcome, type Outcomes, valueOf } from './outcome.ts'
 export {
-  type Assignment,
-  type MovePlan,
+  type PartitionAssignment,
+  type ReassignmentPlan,
   type Placement,
-  planMoves,
-  type PlannedMove,
+  planReassignments,
+  type PlannedReassignment,
 } from './plan-moves.ts'
 export type { EntityQuotas, QuotaChange, QuotaEntity, QuotaFilter } from './quotas.ts'
 export type { NewReassignment, Reassignment, ReassignmentOptions } from './reassignments.ts'
-export { RefusedError } from './refused-error.ts'
-export type { MovedOffset, OffsetMove, ResetTarget } from './reset-offsets.ts'
+export { RejectedError } from './refused-error.ts'
+export type { OffsetChange, PartitionReset, ResetTarget } from './reset-offsets.ts'
 export type { ScramChange, ScramCredentialInfo } from './scram-users.ts'
 export type {
   ChangeOptions,

@@ -12,8 +12,8 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { answered, answersByPartition, byTopic } from './answers.ts'
-import { askEach } from './ask-each.ts'
+import { toOutcome, matchByPartition, byTopic } from './answers.ts'
+import { sendToBrokers } from './ask-each.ts'
 import { fetchMetadata } from './metadata.ts'
 import type { Outcome } from './outcome.ts'
 import { atBrokers } from './places.ts'
@@ -68,16 +68,16 @@ export async function describeLogDirs(
           }),
         )
   const unknownTaggedFields = includesTruncations ? detailsRequestTag.encode(true) : null
-  const outcomes = await askEach<number, readonly LogDirectory[]>(
+  const outcomes = await sendToBrokers<number, readonly LogDirectory[]>(
     cluster,
     {
       what: 'DescribeLogDirs',
       locate: atBrokers(cluster, (nodeId) => nodeId),
-      ask: async (connection) => {
+      send: async (connection) => {
         const version = connection.versionOf(describeLogDirsApi)
         const request = describeLogDirsRequest({ topics, unknownTaggedFields })
         const response = await connection.send(describeLogDirsApi, version, request)
-        return [answered('DescribeLogDirs', response, () => response.results.map(directoryOf))]
+        return [toOutcome('DescribeLogDirs', response, () => response.results.map(directoryOf))]
       },
     },
     brokers,
@@ -112,13 +112,13 @@ export function alterReplicaLogDirs(
   moves: readonly ReplicaMove[],
 ): Promise<readonly Outcome<void>[]> {
   const what = 'AlterReplicaLogDirs'
-  return askEach<ReplicaMove, void>(
+  return sendToBrokers<ReplicaMove, void>(
     cluster,
     {
       what,
       locate: atBrokers(cluster, ({ brokerId }) => brokerId),
-      ask: async (connection, asked) => {
-        const dirs = [...Map.groupBy(asked, ({ path }) => path)].map(([path, ofPath]) => ({
+      send: async (connection, requested) => {
+        const dirs = [...Map.groupBy(requested, ({ path }) => path)].map(([path, ofPath]) => ({
           path,
           topics: byTopic(ofPath, (name, ofTopic) => ({
             name,
@@ -130,8 +130,11 @@ export function alterReplicaLogDirs(
         const version = connection.versionOf(alterReplicaLogDirsApi)
         const request = alterReplicaLogDirsRequest({ dirs })
         const { results } = await connection.send(alterReplicaLogDirsApi, version, request)
-        const told = results.map(({ topicName, partitions }) => ({ name: topicName, partitions }))
-        return answersByPartition(what, asked, told, () => undefined)
+        const resultTopics = results.map(({ topicName, partitions }) => ({
+          name: topicName,
+          partitions,
+        }))
+        return matchByPartition(what, requested, resultTopics, () => undefined)
       },
     },
     moves,

@@ -19,8 +19,8 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { type IsolationLevel, isolationCode } from '../consumer/options.ts'
-import { answersByPartition, byTopic } from './answers.ts'
-import { askEach, type Question } from './ask-each.ts'
+import { matchByPartition, byTopic } from './answers.ts'
+import { sendToBrokers, type BatchOperation } from './ask-each.ts'
 import type { Outcome } from './outcome.ts'
 import { atBrokers, atLeaders } from './places.ts'
 
@@ -51,17 +51,17 @@ export async function listOffsets(
   queries: readonly OffsetQuery[],
   isolationLevel: IsolationLevel = 'read_uncommitted',
 ): Promise<readonly Outcome<FoundOffset>[]> {
-  const question: Question<OffsetQuery, FoundOffset> = {
+  const batchOperation: BatchOperation<OffsetQuery, FoundOffset> = {
     what: 'ListOffsets',
     nameOf: partitionNameOf,
     locate: atLeaders(cluster),
-    ask: async (connection, asked) => {
-      const topics = requestTopics(asked)
+    send: async (connection, requested) => {
+      const topics = requestTopics(requested)
       const isolation = { isolationLevel: isolationCode(isolationLevel) }
       const request = listOffsetsRequest({ replicaId: -1, ...isolation, topics })
       const version = connection.versionOf(listOffsetsApi, 7)
       const response = await connection.send(listOffsetsApi, version, request)
-      return answersByPartition('ListOffsets', asked, response.topics, (found) => ({
+      return matchByPartition('ListOffsets', requested, response.topics, (found) => ({
         offset: found.offset,
         timestamp: Number(found.timestamp),
         leaderEpoch: found.leaderEpoch,
@@ -70,8 +70,8 @@ export async function listOffsets(
   }
   const outcomes = new Map<OffsetQuery, Outcome<FoundOffset>>()
   await Promise.all(
-    withoutRepeats(queries).map(async (round) => {
-      const found = await askEach(cluster, question, round)
+    splitIntoRounds(queries).map(async (round) => {
+      const found = await sendToBrokers(cluster, batchOperation, round)
       round.forEach((query, index) => outcomes.set(query, found[index]!))
     }),
   )
@@ -94,19 +94,19 @@ export function describeReplicaLogs(
   cluster: Cluster,
   replicas: readonly Replica[],
 ): Promise<readonly Outcome<ReplicaLogEnd>[]> {
-  const question: Question<Replica, ReplicaLogEnd> = {
+  const batchOperation: BatchOperation<Replica, ReplicaLogEnd> = {
     what: 'ListOffsets',
     locate: atBrokers(cluster, ({ brokerId }) => brokerId),
     finalCodes: [ErrorCode.BROKER_NOT_AVAILABLE, ErrorCode.KAFKA_STORAGE_ERROR],
-    ask: async (connection, asked) => {
+    send: async (connection, requested) => {
       const request = listOffsetsRequest({
         replicaId: DEBUGGING_REPLICA_ID,
-        topics: requestTopics(asked.map((replica) => ({ ...replica, at: 'latest' }))),
+        topics: requestTopics(requested.map((replica) => ({ ...replica, at: 'latest' }))),
         unknownTaggedFields: detailsRequestTag.encode(true),
       })
       const version = connection.versionOf(listOffsetsApi, 7)
       const response = await connection.send(listOffsetsApi, version, request)
-      return answersByPartition('ListOffsets', asked, response.topics, (found) => ({
+      return matchByPartition('ListOffsets', requested, response.topics, (found) => ({
         lastEpoch: NO_LEADER_EPOCH,
         logEndOffset: offset(found.offset),
         isIntact: true,
@@ -114,7 +114,7 @@ export function describeReplicaLogs(
       }))
     },
   }
-  return askEach(cluster, question, replicas)
+  return sendToBrokers(cluster, batchOperation, replicas)
 }
 
 function requestTopics(queries: readonly OffsetQuery[]): ListOffsetsRequestTopic[] {
@@ -124,19 +124,19 @@ function requestTopics(queries: readonly OffsetQuery[]): ListOffsetsRequestTopic
       partitions: ofTopic.map(({ partition, at }) =>
         listOffsetsRequestTopicPartition({
           partitionIndex: partition,
-          timestamp: typeof at === 'string' ? timestamps[at] : wideOf(at),
+          timestamp: typeof at === 'string' ? timestamps[at] : toBigInt(at),
         }),
       ),
     }),
   )
 }
 
-function wideOf(time: Int64): bigint {
+function toBigInt(time: Int64): bigint {
   return BigInt(typeof time === 'number' ? Math.trunc(time) : time)
 }
 
 /** Splits queries into rounds, because a broker rejects a partition that appears twice in one request. */
-function withoutRepeats(queries: readonly OffsetQuery[]): readonly (readonly OffsetQuery[])[] {
+function splitIntoRounds(queries: readonly OffsetQuery[]): readonly (readonly OffsetQuery[])[] {
   const rounds: OffsetQuery[][] = []
   for (const ofPartition of Map.groupBy(queries, ({ topic, partition }) =>
     partitionName(topic, partition),

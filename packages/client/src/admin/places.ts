@@ -2,11 +2,11 @@ import type { Address, TopicPartition } from '@samsa/base'
 import { ErrorCode, findCoordinatorApi, findCoordinatorRequest } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
-import type { Locate, Place } from './ask-each.ts'
+import type { Locate, Route } from './ask-each.ts'
 import { fetchMetadata } from './metadata.ts'
 
 /** Routes all items to any broker. */
-export function anywhere<Item>(cluster: Cluster): Locate<Item> {
+export function atAnyBroker<Item>(cluster: Cluster): Locate<Item> {
   return (items) => Promise.resolve([{ items, connect: () => cluster.anyBroker() }])
 }
 
@@ -30,7 +30,7 @@ export function atBrokers<Item>(cluster: Cluster, brokerOf: (item: Item) => numb
   return async (items, isRetry) => {
     const isKnown = items.every((item) => cluster.metadata.brokers.has(brokerOf(item)))
     if (isRetry || !isKnown) await fetchMetadata(cluster, [])
-    return placesOf(items, brokerOf, (nodeId) =>
+    return groupIntoRoutes(items, brokerOf, (nodeId) =>
       cluster.metadata.brokers.has(nodeId)
         ? { connect: () => cluster.broker(nodeId) }
         : { errorCode: ErrorCode.BROKER_NOT_AVAILABLE },
@@ -46,7 +46,7 @@ export function atLeaders<Item extends TopicPartition>(cluster: Cluster): Locate
     if (isRetry || items.some((item) => leaderOf(item) < 0)) {
       await fetchMetadata(cluster, [...new Set(items.map(({ topic }) => topic))])
     }
-    const without = ({ topic, partition }: Item): number => {
+    const errorCodeOf = ({ topic, partition }: Item): number => {
       const known = cluster.metadata.topic(topic)
       if (known?.partitions[partition] !== undefined) return ErrorCode.LEADER_NOT_AVAILABLE
       const errorCode = known === undefined ? cluster.metadata.errorOf(topic) : ErrorCode.NONE
@@ -55,8 +55,10 @@ export function atLeaders<Item extends TopicPartition>(cluster: Cluster): Locate
     const led = items.filter((item) => leaderOf(item) >= 0)
     const others = items.filter((item) => leaderOf(item) < 0)
     return [
-      ...placesOf(led, leaderOf, (leaderId) => ({ connect: () => cluster.broker(leaderId) })),
-      ...placesOf(others, without, (errorCode) => ({ errorCode })),
+      ...groupIntoRoutes(led, leaderOf, (leaderId) => ({
+        connect: () => cluster.broker(leaderId),
+      })),
+      ...groupIntoRoutes(others, errorCodeOf, (errorCode) => ({ errorCode })),
     ]
   }
 }
@@ -70,9 +72,9 @@ export function atCoordinators<Item>(
 ): Locate<Item> {
   return async (items) => {
     const groupIds = [...new Set(items.map(groupOf))]
-    const coordinators = await coordinatorsOf(cluster, groupIds)
-    const found = (item: Item): Coordinator => coordinators.get(groupOf(item)) ?? nowhere
-    return placesOf(
+    const coordinators = await findCoordinators(cluster, groupIds)
+    const found = (item: Item): Coordinator => coordinators.get(groupOf(item)) ?? noCoordinator
+    return groupIntoRoutes(
       items,
       (item) => `${found(item).errorCode} ${found(item).address.host}:${found(item).address.port}`,
       (_, item) => {
@@ -89,12 +91,12 @@ interface Coordinator {
   readonly address: Address
 }
 
-const nowhere: Coordinator = {
+const noCoordinator: Coordinator = {
   errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
   address: { host: '', port: 0 },
 }
 
-async function coordinatorsOf(
+async function findCoordinators(
   cluster: Cluster,
   groupIds: readonly string[],
 ): Promise<ReadonlyMap<string, Coordinator>> {
@@ -116,24 +118,24 @@ async function coordinatorsOf(
   const found = new Map<string, Coordinator>()
   for (const key of groupIds) {
     const request = findCoordinatorRequest({ key, keyType: KEY_TYPE_GROUP })
-    const answer = await connection.send(findCoordinatorApi, version, request)
-    const { errorCode, host, port } = answer
+    const response = await connection.send(findCoordinatorApi, version, request)
+    const { errorCode, host, port } = response
     found.set(key, { errorCode, address: { host, port } })
   }
   return found
 }
 
 /** Groups items by key and creates one route per group. */
-function placesOf<Item, Key>(
+function groupIntoRoutes<Item, Key>(
   items: readonly Item[],
   keyOf: (item: Item) => Key,
-  placeOf: (
+  routeOf: (
     key: Key,
     first: Item,
   ) => { readonly connect: () => Promise<ClientConnection> } | { readonly errorCode: number },
-): readonly Place<Item>[] {
-  return [...Map.groupBy(items, keyOf)].map(([key, ofPlace]) => ({
-    items: ofPlace,
-    ...placeOf(key, ofPlace[0]!),
+): readonly Route<Item>[] {
+  return [...Map.groupBy(items, keyOf)].map(([key, ofRoute]) => ({
+    items: ofRoute,
+    ...routeOf(key, ofRoute[0]!),
   }))
 }

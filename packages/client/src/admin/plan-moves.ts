@@ -3,14 +3,14 @@ import type { TopicPartition } from '@samsa/base'
 import { byPartition } from './answers.ts'
 import { BrokerLoads, type PlacedBroker } from './broker-loads.ts'
 
-export interface Assignment extends TopicPartition {
+export interface PartitionAssignment extends TopicPartition {
   /** Broker IDs, with the preferred leader first. */
   readonly replicas: readonly number[]
 }
 
 export interface Placement {
   /** The assignments of all topics, which make up the brokers' load. For a reassignment in progress, its target. */
-  readonly assignments: readonly Assignment[]
+  readonly assignments: readonly PartitionAssignment[]
   /**
    * Includes the leaving brokers, whose racks are needed. An unlisted broker keeps its replicas and gets no new
    * ones.
@@ -22,16 +22,16 @@ export interface Placement {
   readonly joining?: readonly number[]
 }
 
-export interface PlannedMove extends Assignment {
+export interface PlannedReassignment extends PartitionAssignment {
   /** The replicas before the reassignment. */
   readonly from: readonly number[]
 }
 
-export interface MovePlan {
+export interface ReassignmentPlan {
   /** The reassignments, sorted by topic and partition, in the form that `alterPartitionReassignments` takes. */
-  readonly moves: readonly PlannedMove[]
+  readonly moves: readonly PlannedReassignment[]
   /** Partitions that are not reassigned because they have more replicas than there would be brokers. */
-  readonly stranded: readonly Assignment[]
+  readonly stranded: readonly PartitionAssignment[]
 }
 
 /**
@@ -39,7 +39,7 @@ export interface MovePlan {
  * number of racks. Within those limits, replicas go to the least loaded brokers. Only replicas on leaving brokers
  * or for joining brokers are copied.
  */
-export function planMoves(placement: Placement): MovePlan {
+export function planReassignments(placement: Placement): ReassignmentPlan {
   const { brokers, leaving = [], joining = [] } = placement
   const staying = brokers.map(({ nodeId }) => nodeId).filter((id) => !leaving.includes(id))
   const drafts = placement.assignments
@@ -51,13 +51,13 @@ export function planMoves(placement: Placement): MovePlan {
     const gone = draft.replicas.filter((id) => leaving.includes(id))
     if (gone.length === 0) continue
     if (gone.length > outside(draft, staying).length) stranded.add(draft)
-    else for (const id of gone) replace(draft, id, bestPlace(draft, id, staying, loads), loads)
+    else for (const id of gone) replace(draft, id, pickBroker(draft, id, staying, loads), loads)
   }
   const movable = drafts.filter((draft) => !stranded.has(draft))
   const takers = staying.filter((id) => joining.includes(id))
   fill(movable, takers, staying, loads)
   const moves = drafts.filter(({ replicas, from }) => replicas.some((id) => !from.includes(id)))
-  for (const move of moves) settleLeader(move, staying, loads)
+  for (const move of moves) balanceLeader(move, staying, loads)
   return {
     moves,
     stranded: [...stranded].map(({ topic, partition, replicas }) => ({
@@ -68,15 +68,15 @@ export function planMoves(placement: Placement): MovePlan {
   }
 }
 
-interface Draft extends PlannedMove {
+interface Draft extends PlannedReassignment {
   replicas: readonly number[]
 }
 
-function outside({ replicas }: Assignment, ids: readonly number[]): number[] {
+function outside({ replicas }: PartitionAssignment, ids: readonly number[]): number[] {
   return ids.filter((id) => !replicas.includes(id))
 }
 
-function bestPlace(
+function pickBroker(
   draft: Draft,
   gone: number,
   staying: readonly number[],
@@ -92,8 +92,8 @@ function bestPlace(
   )[0]!
 }
 
-function replace(draft: Draft, gone: number, come: number, loads: BrokerLoads): void {
-  assign(draft, draft.replicas.with(draft.replicas.indexOf(gone), come), loads)
+function replace(draft: Draft, gone: number, added: number, loads: BrokerLoads): void {
+  assign(draft, draft.replicas.with(draft.replicas.indexOf(gone), added), loads)
 }
 
 function assign(draft: Draft, replicas: readonly number[], loads: BrokerLoads): void {
@@ -116,7 +116,7 @@ function fill(
     while (hasMoved) {
       hasMoved = false
       for (const draft of drafts) {
-        const step = stepOf(draft, givers, takers, loads, isTopicShare)
+        const step = pickStep(draft, givers, takers, loads, isTopicShare)
         if (step === undefined) continue
         replace(draft, step.giver, step.taker, loads)
         hasMoved = true
@@ -129,7 +129,7 @@ function fill(
  * Picks the replica of `draft` whose move improves the balance most. Every step narrows a gap, so `fill`
  * terminates.
  */
-function stepOf(
+function pickStep(
   draft: Draft,
   givers: readonly number[],
   takers: readonly number[],
@@ -155,7 +155,7 @@ function stepOf(
 }
 
 /** Balances preferred leaders by putting first the replica whose broker leads the fewest. Reordering copies no data. */
-function settleLeader(move: Draft, staying: readonly number[], loads: BrokerLoads): void {
+function balanceLeader(move: Draft, staying: readonly number[], loads: BrokerLoads): void {
   const [first, ...others] = move.replicas as [number, ...number[]]
   const [least] = others
     .filter((id) => staying.includes(id))

@@ -7,8 +7,8 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { answered, answersByName } from './answers.ts'
-import { askEach } from './ask-each.ts'
+import { toOutcome, matchByName } from './answers.ts'
+import { sendToBrokers } from './ask-each.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 import { atController } from './places.ts'
 import type { ChangeOptions } from './topic-changes.ts'
@@ -69,7 +69,7 @@ export function describeClientQuotas(
   return withRetries(api.name, cluster.settings, async () => {
     const connection = await cluster.anyBroker()
     const response = await connection.send(api, connection.versionOf(api), request)
-    return valueOf(answered(api.name, response, () => response.entries ?? [])).map((entry) => ({
+    return valueOf(toOutcome(api.name, response, () => response.entries ?? [])).map((entry) => ({
       entity: Object.fromEntries(entry.entity.map((part) => [part.entityType, part.entityName])),
       quotas: Object.fromEntries(entry.values.map(({ key, value }) => [key, value])),
     }))
@@ -83,15 +83,15 @@ export function alterClientQuotas(
   { validateOnly = false }: ChangeOptions = {},
 ): Promise<readonly Outcome<void>[]> {
   const api = alterClientQuotasApi
-  return askEach<QuotaChange, void>(
+  return sendToBrokers<QuotaChange, void>(
     cluster,
     {
       what: api.name,
       locate: atController(cluster),
-      ask: async (connection, asked) => {
-        const request = alterClientQuotasRequest({ entries: asked.map(entryOf), validateOnly })
+      send: async (connection, requested) => {
+        const request = alterClientQuotasRequest({ entries: requested.map(entryOf), validateOnly })
         const { entries } = await connection.send(api, connection.versionOf(api), request)
-        return answersByName(
+        return matchByName(
           api.name,
           request.entries.map(labelOf),
           entries,

@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { answered, answersByPartition, byPartition, byTopic } from './answers.ts'
+import { toOutcome, matchByPartition, byPartition, byTopic } from './answers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 
 /** A partition's target replicas (KIP-455). */
@@ -56,8 +56,8 @@ export function alterPartitionReassignments(
     const version = connection.versionOf({ ...alterPartitionReassignmentsApi, versionMin })
     const response = await connection.send(alterPartitionReassignmentsApi, version, request)
     return valueOf(
-      answered(what, response, () =>
-        answersByPartition(what, moves, response.responses, () => undefined),
+      toOutcome(what, response, () =>
+        matchByPartition(what, moves, response.responses, () => undefined),
       ),
     )
   })
@@ -80,7 +80,7 @@ export function listPartitionReassignments(
     const connection = await cluster.anyBroker()
     const version = connection.versionOf(listPartitionReassignmentsApi)
     const response = await connection.send(listPartitionReassignmentsApi, version, request)
-    return valueOf(answered(what, response, () => response.topics))
+    return valueOf(toOutcome(what, response, () => response.topics))
       .flatMap(({ name, partitions: moving }) =>
         moving.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => ({
           topic: name,

@@ -2,7 +2,7 @@ import { errorMeaning, errorName } from '@samsa/protocol'
 import { ClientError } from '../errors.ts'
 
 /** The error that a broker returned for one item of a request. */
-export class RefusedError extends ClientError {
+export class RejectedError extends ClientError {
   /** The broker's error message, or the meaning of the error code if it sent none. Has no final full stop. */
   readonly reason: string
   /** Kafka's name for the error, such as `TOPIC_ALREADY_EXISTS`. */

@@ -10,7 +10,7 @@ import { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
 
 /** A SASL listener closes the connection immediately, or after `connection.failed.authentication.delay.ms`. */
-const ANSWER_MS_MAX = 2000
+const RESPONSE_MS_MAX = 2000
 
 /**
  * Detects whether the listener requires SASL. Such a listener responds to ApiVersions but closes the connection on
@@ -21,10 +21,10 @@ export async function requiredMechanisms(cluster: Cluster): Promise<readonly str
   try {
     const connection = await cluster.anyBroker()
     const request = metadataRequest({ topics: [] })
-    const answer = await connection
-      .send(metadataApi, connection.versionOf(metadataApi), request, ANSWER_MS_MAX)
+    const result = await connection
+      .send(metadataApi, connection.versionOf(metadataApi), request, RESPONSE_MS_MAX)
       .catch((error: unknown) => error)
-    if (!(answer instanceof ClientError) || answer.code !== 'CLIENT_DISCONNECTED') return []
+    if (!(result instanceof ClientError) || result.code !== 'CLIENT_DISCONNECTED') return []
     probe = await ClientConnection.open(connection.address, cluster.settings)
     const { errorCode, mechanisms } = await probe.send(
       saslHandshakeApi,

@@ -6,7 +6,7 @@ import { alterGroupOffsets, listGroupOffsets } from './committed-offsets.ts'
 import { describeGroups } from './group-descriptions.ts'
 import { type FoundOffset, listOffsets, type OffsetAt } from './offsets.ts'
 import { type Outcome, valueOf } from './outcome.ts'
-import { RefusedError } from './refused-error.ts'
+import { RejectedError } from './refused-error.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 
 /**
@@ -23,11 +23,11 @@ export type ResetTarget =
   /** Relative to the committed offset; a negative value moves back. */
   | { readonly shiftBy: number }
 
-export interface OffsetMove extends TopicPartition {
+export interface PartitionReset extends TopicPartition {
   readonly to: ResetTarget
 }
 
-export interface MovedOffset {
+export interface OffsetChange {
   /** The previous offset; -1 if none was committed. */
   readonly before: number
   readonly after: number
@@ -40,11 +40,11 @@ export interface MovedOffset {
 export async function resetGroupOffsets(
   cluster: Cluster,
   groupId: string,
-  resets: readonly OffsetMove[],
+  resets: readonly PartitionReset[],
   { validateOnly = false }: ChangeOptions = {},
-): Promise<readonly Outcome<MovedOffset>[]> {
+): Promise<readonly Outcome<OffsetChange>[]> {
   await ensureEmpty(cluster, groupId)
-  const moves = await planMoves(cluster, groupId, resets)
+  const moves = await planResets(cluster, groupId, resets)
   if (validateOnly) return moves
   const planned = resets.flatMap(({ topic, partition }, index) => {
     const move = moves[index]!
@@ -64,17 +64,17 @@ async function ensureEmpty(cluster: Cluster, groupId: string): Promise<void> {
   if (!outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return
   const { members } = valueOf(outcome)
   if (members.length > 0)
-    throw new RefusedError(`Offset reset for group ${groupId}`, ErrorCode.NON_EMPTY_GROUP)
+    throw new RejectedError(`Offset reset for group ${groupId}`, ErrorCode.NON_EMPTY_GROUP)
 }
 
 type Found = Outcome<FoundOffset>
 
 /** Computes each partition's new offset without committing it. */
-async function planMoves(
+async function planResets(
   cluster: Cluster,
   groupId: string,
-  resets: readonly OffsetMove[],
-): Promise<readonly Outcome<MovedOffset>[]> {
+  resets: readonly PartitionReset[],
+): Promise<readonly Outcome<OffsetChange>[]> {
   const listed = await listGroupOffsets(cluster, [groupId])
   const committed = valueOf(listed.get(groupId)!)
   const queries = resets.flatMap(({ topic, partition, to }) => {

@@ -9,8 +9,8 @@ import {
 import { type ScramMechanism, scramMechanisms, scramUser } from '@samsa/security'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { answered, answersByName, outcomesByName } from './answers.ts'
-import { askEach } from './ask-each.ts'
+import { toOutcome, matchByName, outcomesByName } from './answers.ts'
+import { sendToBrokers } from './ask-each.ts'
 import { type Outcomes, valueOf } from './outcome.ts'
 import { atController } from './places.ts'
 
@@ -36,7 +36,7 @@ export function describeScramCredentials(
     const connection = await cluster.anyBroker()
     const request = describeUserScramCredentialsRequest({ users: [] })
     const response = await connection.send(api, connection.versionOf(api), request)
-    const results = valueOf(answered(api.name, response, () => response.results))
+    const results = valueOf(toOutcome(api.name, response, () => response.results))
     return results.flatMap(({ user, credentialInfos }) =>
       credentialInfos.flatMap(({ iterations, mechanism }) => {
         const known = scramMechanisms.find(({ code }) => code === mechanism)
@@ -51,14 +51,14 @@ export async function alterScramCredentials(
   changes: readonly ScramChange[],
 ): Promise<Outcomes<void>> {
   const api = alterUserScramCredentialsApi
-  const outcomes = await askEach<ScramChange, void>(
+  const outcomes = await sendToBrokers<ScramChange, void>(
     cluster,
     {
       what: api.name,
       locate: atController(cluster),
-      ask: async (connection, asked) => {
+      send: async (connection, requested) => {
         const request = alterUserScramCredentialsRequest()
-        for (const { iterations, mechanism: mechanismName, password, user: name } of asked) {
+        for (const { iterations, mechanism: mechanismName, password, user: name } of requested) {
           const mechanism = scramMechanisms.find((it) => it.name === mechanismName)!
           const key = { name, mechanism: mechanism.code }
           if (password === null)
@@ -72,7 +72,7 @@ export async function alterScramCredentials(
           }
         }
         const { results } = await connection.send(api, connection.versionOf(api), request)
-        return answersByName(api.name, asked.map(userOf), results, userOf, () => undefined)
+        return matchByName(api.name, requested.map(userOf), results, userOf, () => undefined)
       },
     },
     changes,

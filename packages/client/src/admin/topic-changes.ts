@@ -20,8 +20,8 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { answersByName, answersByPartition, byTopic, outcomesByName } from './answers.ts'
-import { askEach } from './ask-each.ts'
+import { matchByName, matchByPartition, byTopic, outcomesByName } from './answers.ts'
+import { sendToBrokers } from './ask-each.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { atController, atLeaders } from './places.ts'
 
@@ -58,22 +58,22 @@ export async function createTopics(
   { validateOnly = false }: ChangeOptions = {},
 ): Promise<Outcomes<CreatedTopic>> {
   const timeoutMs = cluster.settings.operationMsMax
-  const outcomes = await askEach<NewTopic, CreatedTopic>(
+  const outcomes = await sendToBrokers<NewTopic, CreatedTopic>(
     cluster,
     {
       what: 'CreateTopics',
       locate: atController(cluster),
-      ask: async (connection, asked) => {
+      send: async (connection, requested) => {
         const version = connection.versionOf(createTopicsApi)
-        const request = { topics: asked.map(newTopicOf), timeoutMs, validateOnly }
+        const request = { topics: requested.map(newTopicOf), timeoutMs, validateOnly }
         const response = await connection.send(
           createTopicsApi,
           version,
           createTopicsRequest(request),
         )
-        return answersByName(
+        return matchByName(
           'CreateTopics',
-          namesOf(asked),
+          namesOf(requested),
           response.topics,
           nameOf,
           createdTopicOf,
@@ -127,17 +127,17 @@ export async function createPartitions(
   { validateOnly = false }: ChangeOptions = {},
 ): Promise<Outcomes<void>> {
   const timeoutMs = cluster.settings.operationMsMax
-  const outcomes = await askEach<MorePartitions, void>(
+  const outcomes = await sendToBrokers<MorePartitions, void>(
     cluster,
     {
       what: 'CreatePartitions',
       locate: atController(cluster),
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-      ask: async (connection, asked) => {
+      send: async (connection, requested) => {
         const request = createPartitionsRequest({
           timeoutMs,
           validateOnly,
-          topics: asked.map(({ name, partitions, assignment }) =>
+          topics: requested.map(({ name, partitions, assignment }) =>
             createPartitionsRequestTopic({
               name,
               count: partitions,
@@ -150,7 +150,7 @@ export async function createPartitions(
         })
         const version = connection.versionOf(createPartitionsApi)
         const { results } = await connection.send(createPartitionsApi, version, request)
-        return answersByName('CreatePartitions', namesOf(asked), results, nameOf, () => undefined)
+        return matchByName('CreatePartitions', namesOf(requested), results, nameOf, () => undefined)
       },
     },
     topics,
@@ -163,25 +163,25 @@ export async function deleteTopics(
   names: readonly string[],
 ): Promise<Outcomes<void>> {
   const timeoutMs = cluster.settings.operationMsMax
-  const outcomes = await askEach<string, void>(
+  const outcomes = await sendToBrokers<string, void>(
     cluster,
     {
       what: 'DeleteTopics',
       locate: atController(cluster),
       // Do not wait for an unknown topic to appear just to delete it.
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-      ask: async (connection, asked) => {
+      send: async (connection, requested) => {
         const version = connection.versionOf(deleteTopicsApi)
         const request =
           version >= 6
-            ? { topics: asked.map((name) => deleteTopicsRequestTopic({ name })), timeoutMs }
-            : { topicNames: [...asked], timeoutMs }
+            ? { topics: requested.map((name) => deleteTopicsRequestTopic({ name })), timeoutMs }
+            : { topicNames: [...requested], timeoutMs }
         const { responses } = await connection.send(
           deleteTopicsApi,
           version,
           deleteTopicsRequest(request),
         )
-        return answersByName('DeleteTopics', asked, responses, nameOf, () => undefined)
+        return matchByName('DeleteTopics', requested, responses, nameOf, () => undefined)
       },
     },
     names,
@@ -202,13 +202,13 @@ export function deleteRecords(
   partitions: readonly RecordsToDelete[],
 ): Promise<readonly Outcome<number>[]> {
   const timeoutMs = cluster.settings.operationMsMax
-  return askEach<RecordsToDelete, number>(
+  return sendToBrokers<RecordsToDelete, number>(
     cluster,
     {
       what: 'DeleteRecords',
       locate: atLeaders(cluster),
-      ask: async (connection, asked) => {
-        const topics = byTopic(asked, (name, ofTopic) =>
+      send: async (connection, requested) => {
+        const topics = byTopic(requested, (name, ofTopic) =>
           deleteRecordsRequestTopic({
             name,
             partitions: ofTopic.map(({ partition, beforeOffset }) =>
@@ -222,9 +222,9 @@ export function deleteRecords(
         const version = connection.versionOf(deleteRecordsApi)
         const request = deleteRecordsRequest({ topics, timeoutMs })
         const response = await connection.send(deleteRecordsApi, version, request)
-        return answersByPartition(
+        return matchByPartition(
           'DeleteRecords',
-          asked,
+          requested,
           response.topics,
           ({ lowWatermark }) => lowWatermark,
         )

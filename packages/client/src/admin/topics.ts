@@ -3,7 +3,7 @@ import type { KnownPartition, KnownTopic } from '../cluster/cluster-metadata.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
 import { fetchMetadata } from './metadata.ts'
-import { answered } from './answers.ts'
+import { toOutcome } from './answers.ts'
 import type { Outcomes } from './outcome.ts'
 
 export interface PartitionDescription extends KnownPartition {
@@ -35,20 +35,20 @@ export function describeTopics(
     return new Map(
       topics.map((topic) => {
         const name = topic.name ?? ''
-        return [name, answered(`Metadata for ${name}`, topic, () => descriptionOf(topic))]
+        return [name, toOutcome(`Metadata for ${name}`, topic, () => descriptionOf(topic))]
       }),
     )
   })
 }
 
 function descriptionOf(topic: MetadataResponseTopic): TopicDescription {
-  const partitions = topic.partitions.map((told) => ({
-    partition: told.partitionIndex,
-    leaderId: told.leaderId,
-    leaderEpoch: told.leaderEpoch,
-    replicas: told.replicaNodes,
-    inSyncReplicas: told.isrNodes,
-    offlineReplicas: told.offlineReplicas,
+  const partitions = topic.partitions.map((state) => ({
+    partition: state.partitionIndex,
+    leaderId: state.leaderId,
+    leaderEpoch: state.leaderEpoch,
+    replicas: state.replicaNodes,
+    inSyncReplicas: state.isrNodes,
+    offlineReplicas: state.offlineReplicas,
   }))
   return {
     name: topic.name ?? '',

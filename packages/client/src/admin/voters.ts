@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { answered } from './answers.ts'
+import { toOutcome } from './answers.ts'
 import { valueOf } from './outcome.ts'
 
 /** Identifies a voter or observer, as `describeQuorum` reports it. */
@@ -36,7 +36,7 @@ export function addRaftVoter(cluster: Cluster, voter: NewVoter): Promise<void> {
     const connection = await cluster.anyBroker()
     const version = connection.versionOf(addRaftVoterApi)
     const response = await connection.send(addRaftVoterApi, version, request)
-    valueOf(answered(what, response, () => undefined))
+    valueOf(toOutcome(what, response, () => undefined))
   })
 }
 
@@ -51,6 +51,6 @@ export function removeRaftVoter(cluster: Cluster, voter: VoterKey): Promise<void
     const connection = await cluster.anyBroker()
     const version = connection.versionOf(removeRaftVoterApi)
     const response = await connection.send(removeRaftVoterApi, version, request)
-    valueOf(answered(what, response, () => undefined))
+    valueOf(toOutcome(what, response, () => undefined))
   })
 }

@@ -8,7 +8,7 @@ import type { ClusterSettings } from './options.ts'
  * What a connection is used for. A broker responds in order, so requests that wait at the broker get their own
  * connections: Fetch, and JoinGroup and SyncGroup (`group`).
  */
-export type Purpose = 'requests' | 'produce' | 'fetch' | 'group'
+export type ConnectionPurpose = 'requests' | 'produce' | 'fetch' | 'group'
 
 /** The backoff state of a broker whose last connection attempt failed. */
 interface Failing {
@@ -17,7 +17,7 @@ interface Failing {
   retryAtMs: number
 }
 
-interface Kept {
+interface PooledConnection {
   readonly connection: Promise<ClientConnection>
   /** Undefined until the backoff has passed. */
   dialled: ClientConnection | undefined
@@ -26,13 +26,13 @@ interface Kept {
 /** Keeps at most one connection per broker and purpose, opened on first use. */
 export class BrokerConnections {
   readonly #settings: ClusterSettings
-  readonly #kept: Map<string, Kept>
+  readonly #pool: Map<string, PooledConnection>
   readonly #failing: Map<string, Failing>
   #isClosed: boolean
 
   constructor(settings: ClusterSettings) {
     this.#settings = settings
-    this.#kept = new Map()
+    this.#pool = new Map()
     this.#failing = new Map()
     this.#isClosed = false
   }
@@ -41,24 +41,24 @@ export class BrokerConnections {
    * Returns the connection, opening it if needed. Rejects with `ClientError`; the next call reconnects after the
    * backoff.
    */
-  to(address: Address, purpose: Purpose): Promise<ClientConnection> {
+  to(address: Address, purpose: ConnectionPurpose): Promise<ClientConnection> {
     if (this.#isClosed) return Promise.reject(closed())
     const name = `${purpose} ${addressText(address)}`
-    const known = this.#kept.get(name)
+    const known = this.#pool.get(name)
     if (known !== undefined) return known.connection
-    const kept: Kept = {
-      connection: Promise.resolve().then(() => this.#connect(address, purpose, kept)),
+    const pooled: PooledConnection = {
+      connection: Promise.resolve().then(() => this.#connect(address, purpose, pooled)),
       dialled: undefined,
     }
-    this.#kept.set(name, kept)
-    kept.connection.then(
+    this.#pool.set(name, pooled)
+    pooled.connection.then(
       (connection) => {
-        if (connection.isOpen) connection.onClosed = () => this.#forget(name, kept)
-        else this.#forget(name, kept)
+        if (connection.isOpen) connection.onClosed = () => this.#forget(name, pooled)
+        else this.#forget(name, pooled)
       },
-      () => this.#forget(name, kept),
+      () => this.#forget(name, pooled),
     )
-    return kept.connection
+    return pooled.connection
   }
 
   /** Whether the last connection attempt failed. */
@@ -68,15 +68,19 @@ export class BrokerConnections {
 
   close(): void {
     this.#isClosed = true
-    for (const { dialled } of this.#kept.values()) dialled?.close()
-    this.#kept.clear()
+    for (const { dialled } of this.#pool.values()) dialled?.close()
+    this.#pool.clear()
   }
 
-  #forget(name: string, kept: Kept): void {
-    if (this.#kept.get(name) === kept) this.#kept.delete(name)
+  #forget(name: string, pooled: PooledConnection): void {
+    if (this.#pool.get(name) === pooled) this.#pool.delete(name)
   }
 
-  async #connect(address: Address, purpose: Purpose, kept: Kept): Promise<ClientConnection> {
+  async #connect(
+    address: Address,
+    purpose: ConnectionPurpose,
+    pooled: PooledConnection,
+  ): Promise<ClientConnection> {
     const { net, clock, clientId, requestMsMax, groupRequestMsMax, responseBytesMax } =
       this.#settings
     await this.#backOff(address)
@@ -90,13 +94,13 @@ export class BrokerConnections {
       responseBytesMax,
       onThrottle: (throttleMs) => this.#settings.throttle.pause(throttleMs),
     })
-    kept.dialled = connection
+    pooled.dialled = connection
     try {
-      await this.#inTime(connection)
+      await this.#waitUntilReady(connection)
       this.#failing.delete(addressText(address))
       return connection
     } catch (error) {
-      if (!this.#isClosed) this.#onUnreached(address)
+      if (!this.#isClosed) this.#onConnectFailed(address)
       throw error
     }
   }
@@ -108,7 +112,7 @@ export class BrokerConnections {
     if (leftMs > 0) await timers.pause(leftMs)
   }
 
-  #onUnreached(address: Address): void {
+  #onConnectFailed(address: Address): void {
     const { clock, random, reconnectBackoffMs, reconnectBackoffMsMax } = this.#settings
     const known = this.#failing.get(addressText(address))
     const nowMs = clock.monotonicMs()
@@ -123,7 +127,7 @@ export class BrokerConnections {
    * Applies the connect timeout. If packets are dropped rather than refused, the OS would keep trying for two
    * minutes.
    */
-  async #inTime(connection: ClientConnection): Promise<void> {
+  async #waitUntilReady(connection: ClientConnection): Promise<void> {
     const { clock, connectMsMax } = this.#settings
     let timer: Timer | undefined
     const late = new Promise<never>((_, reject) => {

@@ -80,18 +80,18 @@ export class ClusterMetadata {
     const before = this.#topics.get(name)
     const known = before?.topicId === topic.topicId ? before.partitions : []
     const partitions: KnownPartition[] = []
-    for (const told of topic.partitions) {
-      const newest = known[told.partitionIndex]
-      if (newest !== undefined && newest.leaderEpoch > told.leaderEpoch) {
-        partitions[told.partitionIndex] = newest
+    for (const received of topic.partitions) {
+      const newest = known[received.partitionIndex]
+      if (newest !== undefined && newest.leaderEpoch > received.leaderEpoch) {
+        partitions[received.partitionIndex] = newest
         continue
       }
-      partitions[told.partitionIndex] = {
-        partition: told.partitionIndex,
-        leaderId: told.leaderId,
-        leaderEpoch: told.leaderEpoch,
-        replicas: told.replicaNodes,
-        inSyncReplicas: told.isrNodes,
+      partitions[received.partitionIndex] = {
+        partition: received.partitionIndex,
+        leaderId: received.leaderId,
+        leaderEpoch: received.leaderEpoch,
+        replicas: received.replicaNodes,
+        inSyncReplicas: received.isrNodes,
       }
     }
     this.#topics.set(name, { name, topicId: topic.topicId, partitions })

@@ -2,14 +2,14 @@ import { type Address, addressText } from '@samsa/base'
 import { ErrorCode, metadataApi, metadataRequest, metadataRequestTopic } from '@samsa/protocol'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
-import { BrokerConnections, type Purpose } from './broker-connections.ts'
+import { BrokerConnections, type ConnectionPurpose } from './broker-connections.ts'
 import { ClusterMetadata, type KnownTopic } from './cluster-metadata.ts'
 import { firstToSucceed } from './first-to-succeed.ts'
 import { clusterSettings, type ClusterOptions, type ClusterSettings } from './options.ts'
-import { isRetriable, refusal, retryWaitMs, withRetries } from './retry.ts'
+import { isRetriable, errorFromCode, retryWaitMs, withRetries } from './retry.ts'
 
 /** If a broker has not responded after this long, the next one is tried in parallel. */
-const PATIENCE_MS = 1000
+const NEXT_BROKER_AFTER_MS = 1000
 
 /** A client's view of a cluster: its metadata and the connections to its brokers. */
 export class Cluster {
@@ -17,7 +17,7 @@ export class Cluster {
   readonly metadata: ClusterMetadata
   readonly #connections: BrokerConnections
   /** Topics whose metadata is refreshed: all that the client has used. */
-  readonly #wanted: Set<string>
+  readonly #tracked: Set<string>
   #refreshing: Promise<void> | undefined
   /** When the cached metadata expires, on the monotonic clock. */
   #freshUntilMs: number
@@ -28,7 +28,7 @@ export class Cluster {
     this.settings = clusterSettings(options)
     this.metadata = new ClusterMetadata()
     this.#connections = new BrokerConnections(this.settings)
-    this.#wanted = new Set()
+    this.#tracked = new Set()
     this.#refreshing = undefined
     this.#freshUntilMs = 0
     this.#incomplete = 0
@@ -52,61 +52,66 @@ export class Cluster {
     const what = `Metadata for ${name}`
     try {
       return await withRetries(what, this.settings, async () => {
-        await this.want([name])
+        await this.track([name])
         const topic = this.metadata.topic(name)
         if (topic !== undefined) return topic
-        throw refusal(what, this.metadata.errorOf(name) || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+        throw errorFromCode(
+          what,
+          this.metadata.errorOf(name) || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        )
       })
     } catch (error) {
-      this.#wanted.delete(name)
+      this.#tracked.delete(name)
       throw error
     }
   }
 
   /** Fetches metadata for the topics that are not cached. Resolves whether or not they exist. */
-  async lookFor(names: readonly string[]): Promise<void> {
+  async loadTopics(names: readonly string[]): Promise<void> {
     const unknown = names.filter((name) => this.metadata.topic(name) === undefined)
     if (unknown.length === 0) return
-    await withRetries(`Metadata for ${unknown.join(', ')}`, this.settings, () => this.want(unknown))
+    await withRetries(`Metadata for ${unknown.join(', ')}`, this.settings, () =>
+      this.track(unknown),
+    )
   }
 
   /** Adds topics to the tracked set and fetches their metadata, without retries. */
-  async want(names: readonly string[]): Promise<void> {
-    const isAsked = names.every((name) => this.#wanted.has(name))
-    for (const name of names) this.#wanted.add(name)
+  async track(names: readonly string[]): Promise<void> {
+    const isTracked = names.every((name) => this.#tracked.has(name))
+    for (const name of names) this.#tracked.add(name)
     // A refresh that is already in flight does not cover the new topics.
-    if (!isAsked && this.#refreshing !== undefined) await this.#refreshing.catch(() => {})
+    if (!isTracked && this.#refreshing !== undefined) await this.#refreshing.catch(() => {})
     await this.refresh()
   }
 
   forget(name: string): void {
-    this.#wanted.delete(name)
+    this.#tracked.delete(name)
     this.metadata.forget(name)
   }
 
   /** Connects to any reachable broker, trying known brokers before the bootstrap list. */
-  async anyBroker(purpose: Purpose = 'requests'): Promise<ClientConnection> {
+  async anyBroker(purpose: ConnectionPurpose = 'requests'): Promise<ClientConnection> {
     const addresses = this.#addresses()
     try {
       return await firstToSucceed(
         addresses.map((address) => () => this.#connections.to(address, purpose)),
-        PATIENCE_MS,
+        NEXT_BROKER_AFTER_MS,
         this.settings.timers,
       )
     } catch (error) {
-      throw unreached((error as AggregateError).errors as readonly ClientError[])
+      throw combineConnectErrors((error as AggregateError).errors as readonly ClientError[])
     }
   }
 
   /** Connects to a broker by ID. Rejects with LEADER_NOT_AVAILABLE if the broker is not in the metadata. */
-  broker(nodeId: number, purpose: Purpose = 'requests'): Promise<ClientConnection> {
+  broker(nodeId: number, purpose: ConnectionPurpose = 'requests'): Promise<ClientConnection> {
     const address = this.metadata.brokers.get(nodeId)
     if (address !== undefined) return this.#connections.to(address, purpose)
-    return Promise.reject(refusal(`broker ${nodeId}`, ErrorCode.LEADER_NOT_AVAILABLE))
+    return Promise.reject(errorFromCode(`broker ${nodeId}`, ErrorCode.LEADER_NOT_AVAILABLE))
   }
 
   /** Connects to an address from a response, such as a group's coordinator. */
-  brokerAt(address: Address, purpose: Purpose): Promise<ClientConnection> {
+  brokerAt(address: Address, purpose: ConnectionPurpose): Promise<ClientConnection> {
     return this.#connections.to(address, purpose)
   }
 
@@ -127,7 +132,7 @@ export class Cluster {
     this.#incomplete++
     try {
       const connection = await this.anyBroker()
-      const topics = [...this.#wanted].map((name) => metadataRequestTopic({ name }))
+      const topics = [...this.#tracked].map((name) => metadataRequestTopic({ name }))
       const version = connection.versionOf(metadataApi, 12)
       const { allowsTopicCreation: allowAutoTopicCreation } = this.settings
       const request = metadataRequest({ topics, allowAutoTopicCreation })
@@ -145,7 +150,7 @@ export class Cluster {
   }
 
   #hasAll(): boolean {
-    return [...this.#wanted].every((name) => this.metadata.topic(name) !== undefined)
+    return [...this.#tracked].every((name) => this.metadata.topic(name) !== undefined)
   }
 }
 
@@ -153,9 +158,9 @@ export class Cluster {
  * Combines the connection errors of all brokers. The result is retriable if any of them is, unless authentication
  * failed.
  */
-function unreached(errors: readonly ClientError[]): ClientError {
-  const refused = errors.find(({ code }) => code === 'CLIENT_AUTHENTICATION_FAILED')
-  if (refused !== undefined) return refused
+function combineConnectErrors(errors: readonly ClientError[]): ClientError {
+  const authenticationError = errors.find(({ code }) => code === 'CLIENT_AUTHENTICATION_FAILED')
+  if (authenticationError !== undefined) return authenticationError
   const first = errors.find(isRetriable) ?? errors[0]!
   if (errors.length === 1) return first
   const reasons = errors.map(({ message }) => message).join(' ')

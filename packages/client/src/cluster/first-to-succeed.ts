@@ -6,7 +6,7 @@ import type { ClientTimers } from './client-timers.ts'
  */
 export function firstToSucceed<Value>(
   attempts: readonly (() => Promise<Value>)[],
-  patienceMs: number,
+  staggerMs: number,
   timers: ClientTimers,
 ): Promise<Value> {
   return new Promise((resolve, reject) => {
@@ -17,7 +17,7 @@ export function firstToSucceed<Value>(
     const beginNext = (): void => {
       if (isOver || begun === attempts.length) return
       const index = begun++
-      const timer = begun < attempts.length ? timers.after(patienceMs, beginNext) : undefined
+      const timer = begun < attempts.length ? timers.after(staggerMs, beginNext) : undefined
       attempts[index]!().then(
         (value) => {
           timer?.cancel()

@@ -3,7 +3,7 @@ import type { ClientSecurity } from '@samsa/security'
 import { ThrottleTime } from '../connection/throttle-time.ts'
 import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
-import { type Trouble, Watch } from './watch.ts'
+import { type Stall, StallMonitor } from './watch.ts'
 
 /** Options common to all clients. The defaults are those of Kafka's own clients. */
 export interface ClusterOptions {
@@ -38,14 +38,14 @@ export interface ClusterOptions {
    * Called once a second while an operation has made no progress for a second or more, for example because a broker
    * is down or a topic is missing. The operation keeps retrying.
    */
-  readonly onStall?: (trouble: Trouble) => void
+  readonly onStall?: (stall: Stall) => void
 }
 
 /** `ClusterOptions` with all defaults applied. */
 export type ClusterSettings = Readonly<Required<Omit<ClusterOptions, 'onStall'>>> & {
   /** The throttle time across all connections. */
   readonly throttle: ThrottleTime
-  readonly watch: Watch
+  readonly stallMonitor: StallMonitor
   readonly timers: ClientTimers
 }
 
@@ -73,7 +73,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     metadataMsMax: options.metadataMsMax ?? 300_000,
     allowsTopicCreation: options.allowsTopicCreation ?? true,
     throttle,
-    watch: new Watch(options.clock, throttle, options.onStall),
+    stallMonitor: new StallMonitor(options.clock, throttle, options.onStall),
     timers: new ClientTimers(options.clock),
   }
 }

@@ -5,15 +5,15 @@ import { backOffMs } from './back-off.ts'
 import type { ClusterSettings } from './options.ts'
 
 /** Converts a broker's error code to a `ClientError`. The code determines whether it is retriable. */
-export function refusal(what: string, errorCode: number): ClientError {
+export function errorFromCode(what: string, errorCode: number): ClientError {
   const { meaning } = errorMeaning(errorCode)
   const message = `${what}: the broker returned ${errorName(errorCode)}. ${meaning}`
   return new ClientError('CLIENT_REFUSED', message, errorCode)
 }
 
 /** Throws a `ClientError` for any error code but NONE. */
-export function ensureAccepted(what: string, errorCode: number): void {
-  if (errorCode !== 0) throw refusal(what, errorCode)
+export function ensureNoError(what: string, errorCode: number): void {
+  if (errorCode !== 0) throw errorFromCode(what, errorCode)
 }
 
 /** Whether the same request may succeed later, on the same broker or another. */
@@ -42,19 +42,23 @@ export async function withRetries<Value>(
   what: string,
   settings: ClusterSettings,
   attempt: () => Promise<Value>,
-  patienceMs: number = 0,
+  expectedWaitMs: number = 0,
 ): Promise<Value> {
   const { clock, operationMsMax } = settings
   const deadline = clock.monotonicMs() + operationMsMax
-  const effort = settings.watch.begin(what, () => settings.bootstrap.map(addressText), patienceMs)
+  const progress = settings.stallMonitor.begin(
+    what,
+    () => settings.bootstrap.map(addressText),
+    expectedWaitMs,
+  )
   try {
     for (let failures = 1; ; failures++) {
-      effort.begun()
+      progress.begun()
       try {
         return await attempt()
       } catch (error) {
         if (!isRetriable(error)) throw error
-        effort.failed(error)
+        progress.failed(error)
         const waitMs = retryWaitMs(failures, settings)
         if (clock.monotonicMs() + waitMs >= deadline) {
           const message = `${what}: timed out after ${operationMsMax} ms; ${error.message}`
@@ -64,7 +68,7 @@ export async function withRetries<Value>(
       }
     }
   } finally {
-    effort.end()
+    progress.end()
   }
 }
 

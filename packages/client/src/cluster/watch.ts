@@ -3,7 +3,7 @@ import type { ThrottleTime } from '../connection/throttle-time.ts'
 import type { ClientError } from '../errors.ts'
 
 /** An operation that has made no progress for a while and is still being retried. */
-export interface Trouble {
+export interface Stall {
   /** The operation's name, such as `Produce to orders-0`. */
   readonly operation: string
   /** The last attempt's error, which includes the broker's address; undefined if no attempt has failed. */
@@ -15,7 +15,7 @@ export interface Trouble {
 }
 
 /** Tracks one operation's progress, from `StallMonitor.begin` to `end`. */
-export interface Effort {
+export interface ProgressTracker {
   /** Records that an attempt has started. For an operation that is expected to wait, this clears the previous error. */
   begun(): void
   /** Records that an attempt has failed. */
@@ -25,31 +25,32 @@ export interface Effort {
   end(): void
 }
 
-const PATIENCE_MS = 1000
+const STALL_MS = 1000
 
 const ignore = (): void => {}
-const unwatched: Effort = { begun: ignore, failed: ignore, succeeded: ignore, end: ignore }
+const unmonitored: ProgressTracker = {
+  begun: ignore,
+  failed: ignore,
+  succeeded: ignore,
+  end: ignore,
+}
 
 /**
  * Reports stalled operations to `onStall`. Uses one timer, only while operations are pending, and does nothing
  * without a callback.
  */
-export class Watch {
+export class StallMonitor {
   readonly #clock: Clock
   readonly #throttle: ThrottleTime
-  readonly #onStall: ((trouble: Trouble) => void) | undefined
-  readonly #efforts: Set<WatchedEffort>
+  readonly #onStall: ((stall: Stall) => void) | undefined
+  readonly #operations: Set<MonitoredOperation>
   #timer: Timer | undefined
 
-  constructor(
-    clock: Clock,
-    throttle: ThrottleTime,
-    onStall: ((trouble: Trouble) => void) | undefined,
-  ) {
+  constructor(clock: Clock, throttle: ThrottleTime, onStall: ((stall: Stall) => void) | undefined) {
     this.#clock = clock
     this.#throttle = throttle
     this.#onStall = onStall
-    this.#efforts = new Set()
+    this.#operations = new Set()
     this.#timer = undefined
   }
 
@@ -57,15 +58,25 @@ export class Watch {
    * Starts tracking an operation. `brokers` is called only to report a stall. `expectedWaitMs` is how long a
    * response may normally take.
    */
-  begin(operation: string, brokers: () => readonly string[], patienceMs: number = 0): Effort {
-    if (this.#onStall === undefined) return unwatched
-    const effort = new WatchedEffort(operation, brokers, patienceMs, this.#clock, (ended) => {
-      this.#efforts.delete(ended)
-      if (this.#efforts.size === 0) this.#stop()
-    })
-    this.#efforts.add(effort)
-    this.#timer ??= this.#clock.setTimer(PATIENCE_MS, () => this.#look())
-    return effort
+  begin(
+    operation: string,
+    brokers: () => readonly string[],
+    expectedWaitMs: number = 0,
+  ): ProgressTracker {
+    if (this.#onStall === undefined) return unmonitored
+    const progress = new MonitoredOperation(
+      operation,
+      brokers,
+      expectedWaitMs,
+      this.#clock,
+      (ended) => {
+        this.#operations.delete(ended)
+        if (this.#operations.size === 0) this.#stop()
+      },
+    )
+    this.#operations.add(progress)
+    this.#timer ??= this.#clock.setTimer(STALL_MS, () => this.#check())
+    return progress
   }
 
   #stop(): void {
@@ -74,40 +85,40 @@ export class Watch {
   }
 
   /** Reports only the worst stall: errors first, then the longest wait. The others usually have the same cause. */
-  #look(): void {
-    this.#timer = this.#clock.setTimer(PATIENCE_MS, () => this.#look())
-    let worst: Trouble | undefined
-    for (const effort of this.#efforts) {
-      const trouble = effort.trouble(this.#throttle.sinceMs())
-      if (trouble !== undefined && isWorse(trouble, worst)) worst = trouble
+  #check(): void {
+    this.#timer = this.#clock.setTimer(STALL_MS, () => this.#check())
+    let worst: Stall | undefined
+    for (const progress of this.#operations) {
+      const stall = progress.stall(this.#throttle.sinceMs())
+      if (stall !== undefined && isWorse(stall, worst)) worst = stall
     }
     if (worst !== undefined) this.#onStall?.(worst)
   }
 }
 
-function isWorse(one: Trouble, other: Trouble | undefined): boolean {
+function isWorse(one: Stall, other: Stall | undefined): boolean {
   if (other === undefined) return true
   if ((one.error === undefined) !== (other.error === undefined)) return one.error !== undefined
   return one.forMs > other.forMs
 }
 
-class WatchedEffort implements Effort {
-  readonly #patienceMs: number
+class MonitoredOperation implements ProgressTracker {
+  readonly #expectedWaitMs: number
   readonly #operation: string
   readonly #brokers: () => readonly string[]
   readonly #clock: Clock
-  readonly #onEnd: (effort: WatchedEffort) => void
+  readonly #onEnd: (progress: MonitoredOperation) => void
   #sinceMs: number
   #error: ClientError | undefined
 
   constructor(
     operation: string,
     brokers: () => readonly string[],
-    patienceMs: number,
+    expectedWaitMs: number,
     clock: Clock,
-    onEnd: (effort: WatchedEffort) => void,
+    onEnd: (progress: MonitoredOperation) => void,
   ) {
-    this.#patienceMs = patienceMs
+    this.#expectedWaitMs = expectedWaitMs
     this.#operation = operation
     this.#brokers = brokers
     this.#clock = clock
@@ -117,7 +128,7 @@ class WatchedEffort implements Effort {
   }
 
   begun(): void {
-    if (this.#patienceMs > 0) this.#error = undefined
+    if (this.#expectedWaitMs > 0) this.#error = undefined
   }
 
   failed(error: ClientError): void {
@@ -134,11 +145,11 @@ class WatchedEffort implements Effort {
   }
 
   /** Returns the operation's stall, or undefined if it has none. Waiting for a throttle time is not a stall. */
-  trouble(sinceThrottleMs: number): Trouble | undefined {
+  stall(sinceThrottleMs: number): Stall | undefined {
     const waitedMs = this.#clock.monotonicMs() - this.#sinceMs
     const forMs = this.#error === undefined ? Math.min(waitedMs, sinceThrottleMs) : waitedMs
-    const usualMs = this.#error === undefined ? this.#patienceMs : 0
-    if (forMs < PATIENCE_MS + usualMs) return undefined
+    const usualMs = this.#error === undefined ? this.#expectedWaitMs : 0
+    if (forMs < STALL_MS + usualMs) return undefined
     return { operation: this.#operation, error: this.#error, brokers: this.#brokers(), forMs }
   }
 }

@@ -40,7 +40,7 @@ interface Pending {
 
 interface InFlight extends Pending {
   readonly correlationId: number
-  answer(reader: Reader): void
+  onResponse(reader: Reader): void
 }
 
 /** A request that has no response. */
@@ -175,15 +175,15 @@ export class ClientConnection {
     api: Api<Request, Response>,
     version: number,
     request: Request,
-    answerMsMax: number = Infinity,
+    responseMsMax: number = Infinity,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       if (this.#closed !== undefined) return reject(this.#closed)
       const frame = this.#encode(api, version, request)
       this.#submit(api.key, frame, {
         correlationId: this.#lastCorrelationId,
-        timer: this.#deadline(api.name, answerMsMax),
-        answer: (reader) => {
+        timer: this.#deadline(api.name, responseMsMax),
+        onResponse: (reader) => {
           if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
           const response = api.response.decode(reader, version)
           this.#throttle(response)
@@ -245,7 +245,7 @@ export class ClientConnection {
       const lifetimeMs = await logIn(login, {
         name: this.#name,
         isReauthentication,
-        ask: (api, request) => this.send(api, this.versionOf(api), request),
+        send: (api, request) => this.send(api, this.versionOf(api), request),
       })
       if (this.#closed !== undefined) throw this.#closed
       if (lifetimeMs > 0) this.#renewAtMs = clock.monotonicMs() + lifetimeMs * SESSION_SHARE
@@ -268,20 +268,20 @@ export class ClientConnection {
     }
     if (response.errorCode !== ErrorCode.NONE) {
       const what = `${this.#name} rejected ApiVersions with error ${response.errorCode}.`
-      const refused = new ClientError('CLIENT_REFUSED', what, response.errorCode)
-      this.#end(refused)
-      throw refused
+      const rejection = new ClientError('CLIENT_REFUSED', what, response.errorCode)
+      this.#end(rejection)
+      throw rejection
     }
     for (const { apiKey, minVersion, maxVersion } of response.apiKeys) {
       this.#ranges.set(apiKey, [minVersion, maxVersion])
     }
   }
 
-  #deadline(apiName: string, answerMsMax: number): Timer | undefined {
+  #deadline(apiName: string, responseMsMax: number): Timer | undefined {
     const { clock, requestMsMax } = this.#options
-    const limitMs = Math.min(answerMsMax, requestMsMax)
+    const limitMs = Math.min(responseMsMax, requestMsMax)
     if (limitMs === Infinity) return undefined
-    const time = answerMsMax === Infinity ? this.#writes.time : clock
+    const time = responseMsMax === Infinity ? this.#writes.time : clock
     return time.setTimer(limitMs, () => {
       const what = `${apiName} to ${this.#name}: no response within ${limitMs} ms.`
       this.#end(new ClientError('CLIENT_TIMED_OUT', what))
@@ -358,7 +358,7 @@ export class ClientConnection {
         `${this.#name} responded with correlation ID ${correlationId}, expected ${first?.correlationId ?? 'no response'}.`,
       )
     }
-    first.answer(reader)
+    first.onResponse(reader)
     first.timer?.cancel()
     this.#inFlight.shift()
   }
@@ -381,8 +381,8 @@ export class ClientConnection {
     const options = cause === null ? {} : { cause }
     // A TLS error after the first response is not a failed handshake but a corrupt TLS record, which is worth a
     // retry.
-    const isRefused = cause?.code === 'NET_TLS' && this.#ranges.size === 0
-    const code = isRefused ? 'CLIENT_AUTHENTICATION_FAILED' : 'CLIENT_DISCONNECTED'
+    const isHandshakeFailure = cause?.code === 'NET_TLS' && this.#ranges.size === 0
+    const code = isHandshakeFailure ? 'CLIENT_AUTHENTICATION_FAILED' : 'CLIENT_DISCONNECTED'
     return new ClientError(code, `${this.#name}: ${reason}.`, 0, options)
   }
 

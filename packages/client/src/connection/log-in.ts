@@ -16,7 +16,7 @@ export interface LoginChannel {
   /** The broker's `host:port`, for error messages. */
   readonly name: string
   readonly isReauthentication: boolean
-  ask<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response>
+  send<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response>
 }
 
 /** Runs one SASL exchange. Resolves with the session lifetime in ms, or 0 if unlimited. Rejects with `ClientError`. */
@@ -34,7 +34,7 @@ export async function logIn(login: SaslLogin, channel: LoginChannel): Promise<nu
       throw failure(message, ErrorCode.NONE, isRetriable)
     })
 
-  const { errorCode, mechanisms } = await channel.ask(
+  const { errorCode, mechanisms } = await channel.send(
     saslHandshakeApi,
     saslHandshakeRequest({ mechanism }),
   )
@@ -49,7 +49,7 @@ export async function logIn(login: SaslLogin, channel: LoginChannel): Promise<nu
   let lifetimeMs = 0
   let authBytes = await respond(new Uint8Array())
   while (authBytes !== undefined) {
-    const response = await channel.ask(saslAuthenticateApi, saslAuthenticateRequest({ authBytes }))
+    const response = await channel.send(saslAuthenticateApi, saslAuthenticateRequest({ authBytes }))
     if (response.errorCode !== ErrorCode.NONE) {
       throw failure(response.errorMessage || errorName(response.errorCode), response.errorCode)
     }

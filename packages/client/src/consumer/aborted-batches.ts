@@ -1,6 +1,6 @@
 import type { BatchView, FetchResponseTopicPartition } from '@samsa/protocol'
 
-type Told = FetchResponseTopicPartition['abortedTransactions']
+type AbortedTransactions = FetchResponseTopicPartition['abortedTransactions']
 
 /**
  * Identifies the batches of aborted transactions in one Fetch response. From an aborted transaction's first offset
@@ -8,10 +8,10 @@ type Told = FetchResponseTopicPartition['abortedTransactions']
  */
 export class AbortedBatches {
   /** Aborted transactions that have not started yet, in descending order of first offset. */
-  readonly #waiting: NonNullable<Told>
+  readonly #waiting: NonNullable<AbortedTransactions>
   readonly #producerIds: Set<number>
 
-  constructor(transactions: Told) {
+  constructor(transactions: AbortedTransactions) {
     this.#waiting = (transactions ?? []).toSorted(
       (one, other) => other.firstOffset - one.firstOffset,
     )

@@ -46,7 +46,7 @@ export class Consumer {
   #listener: RebalanceListener
   #states: readonly PartitionState[]
   /** The known partition counts of the topics from `assignTopics`. */
-  #whole: PartitionCounts | undefined
+  #assignedTopics: PartitionCounts | undefined
   /** A join that is in progress, or finished but not applied yet: a rebalance may outlast one `poll`. */
   #joining: Promise<readonly TopicPartition[]> | undefined
   #wake: (() => void) | undefined
@@ -58,11 +58,11 @@ export class Consumer {
     this.#cluster = new Cluster({ groupRequestMsMax, ...options })
     const wake = (): void => this.#wake?.()
     this.#fetcher = new Fetcher(this.#cluster, this.#settings, wake)
-    this.#group = groupOf(this.#cluster, this.#settings, wake)
+    this.#group = createGroup(this.#cluster, this.#settings, wake)
     this.#topics = []
     this.#listener = {}
     this.#states = []
-    this.#whole = undefined
+    this.#assignedTopics = undefined
     this.#joining = undefined
     this.#wake = undefined
     this.#isClosed = false
@@ -90,7 +90,7 @@ export class Consumer {
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
     if (this.#topics.length > 0) await this.#group?.membership.leave()
     this.#topics = []
-    this.#whole = undefined
+    this.#assignedTopics = undefined
     this.#joining = undefined
     for (const name of topicsOf(partitions)) await this.#cluster.topic(name)
     await this.#replaceStates(partitions)
@@ -104,14 +104,14 @@ export class Consumer {
       topic,
       partitions[index]!.length,
     ])
-    this.#whole = new PartitionCounts(new Map(counts))
+    this.#assignedTopics = new PartitionCounts(new Map(counts))
   }
 
   /** Subscribes to topics. The consumer joins the group in the next `poll`. */
   subscribe(topics: readonly string[], listener: RebalanceListener = {}): void {
     this.#groupOrThrow()
     this.#topics = [...new Set(topics)]
-    this.#whole = undefined
+    this.#assignedTopics = undefined
     this.#listener = listener
   }
 
@@ -136,7 +136,7 @@ export class Consumer {
 
   /** Seeks to the first record at or after the time (ms since 1970), or to the end if there is none. */
   seekToTime(partition: TopicPartition, timestampMs: Int64): void {
-    this.#stateOf(partition).reset(timeOf(timestampMs))
+    this.#stateOf(partition).reset(validateTimestamp(timestampMs))
   }
 
   /** Offset of the next record that `poll` will return; -1 while unknown. */
@@ -159,7 +159,7 @@ export class Consumer {
     partitions: readonly TopicPartition[],
     timestampMs: Int64,
   ): Promise<readonly number[]> {
-    return offsetsFor(this.#cluster, partitions, timeOf(timestampMs))
+    return offsetsFor(this.#cluster, partitions, validateTimestamp(timestampMs))
   }
 
   /**
@@ -187,7 +187,7 @@ export class Consumer {
         const records = this.#take()
         const leftMs = deadlineMs - clock.monotonicMs()
         if (records.length > 0 || leftMs <= 0 || isEnough()) return records
-        await this.#changed(leftMs)
+        await this.#waitForChange(leftMs)
       }
     } finally {
       this.#group?.membership.onPoll(false)
@@ -270,7 +270,7 @@ export class Consumer {
   /** Assigns partitions that were added to the topics from `assignTopics`. */
   #addPartitions(): void {
     const { metadata } = this.#cluster
-    const known = this.#whole
+    const known = this.#assignedTopics
     if (known?.differFrom(metadata) !== true) return
     const now = PartitionCounts.of([...known.byTopic.keys()], metadata)
     const added: PartitionState[] = []
@@ -282,7 +282,7 @@ export class Consumer {
       }
     }
     if (added.length === 0) return
-    this.#whole = now
+    this.#assignedTopics = now
     this.#states = [...this.#states, ...added]
     this.#fetcher.states = this.#states
   }
@@ -292,11 +292,11 @@ export class Consumer {
     const { membership } = this.#groupOrThrow()
     if (this.#joining === undefined) {
       if (!membership.needsJoin(this.#topics)) return true
-      await this.#giveUpPartitions(membership.isMember)
+      await this.#revokePartitions(membership.isMember)
       this.#joining = membership.join(this.#topics)
     }
     try {
-      const assigned = await this.#before(deadlineMs, this.#joining)
+      const assigned = await this.#withDeadline(deadlineMs, this.#joining)
       if (assigned === undefined) return false
       // If this fails, the next call retries it.
       await this.#replaceStates(assigned)
@@ -309,7 +309,7 @@ export class Consumer {
     return true
   }
 
-  async #giveUpPartitions(isMember: boolean): Promise<void> {
+  async #revokePartitions(isMember: boolean): Promise<void> {
     const given = this.assignment
     const listener = this.#listener
     try {
@@ -324,7 +324,7 @@ export class Consumer {
   #dropStates(): void {
     for (const state of this.#states) {
       state.isAssigned = false
-      state.onAnswered()
+      state.clearRetryState()
     }
     this.#states = []
     this.#fetcher.states = []
@@ -334,30 +334,30 @@ export class Consumer {
     this.#dropStates()
     const states = partitions.map(({ topic, partition }) => new PartitionState(topic, partition))
     // A leader with stale metadata may assign a deleted topic. That must not prevent reading the others.
-    await this.#cluster.lookFor(topicsOf(partitions))
+    await this.#cluster.loadTopics(topicsOf(partitions))
     const offsets = (await this.#group?.offsets.committed(partitions)) ?? []
     states.forEach((state, index) => {
       const { offset = -1, leaderEpoch } = offsets[index] ?? {}
       // No log reaches an offset above 2^53, so such a commit is treated as missing.
       if (offset >= 0 && Number.isSafeInteger(offset)) state.seek(offset, leaderEpoch)
-      else this.#beginWithout(state)
+      else this.#applyOffsetReset(state)
     })
     this.#states = states
     this.#fetcher.states = states
   }
 
-  #beginWithout(state: PartitionState): void {
+  #applyOffsetReset(state: PartitionState): void {
     switch (this.#settings.offsetReset) {
       case 'earliest':
         return state.reset(EARLIEST)
       case 'latest':
         return state.reset(LATEST)
       case 'none':
-        return state.fail(this.#withoutOffset(state))
+        return state.fail(this.#noOffsetError(state))
     }
   }
 
-  #withoutOffset({ name }: PartitionState): ClientError {
+  #noOffsetError({ name }: PartitionState): ClientError {
     const { groupId } = this.#settings
     const what =
       groupId === undefined
@@ -385,7 +385,7 @@ export class Consumer {
   }
 
   /** Waits until the state changes, the time is up, or the metadata expires. */
-  #changed(waitMsMax: number): Promise<void> {
+  #waitForChange(waitMsMax: number): Promise<void> {
     const { clock } = this.#cluster.settings
     const freshForMs = this.#cluster.freshForMs || WAIT_MS_MAX
     const waitMs = Math.ceil(Math.min(waitMsMax, freshForMs, WAIT_MS_MAX))
@@ -400,7 +400,10 @@ export class Consumer {
   }
 
   /** Resolves with the promise's value, or with undefined at the deadline. */
-  async #before<Value>(deadlineMs: number, promise: Promise<Value>): Promise<Value | undefined> {
+  async #withDeadline<Value>(
+    deadlineMs: number,
+    promise: Promise<Value>,
+  ): Promise<Value | undefined> {
     const { clock } = this.#cluster.settings
     const leftMs = Math.min(Math.max(0, deadlineMs - clock.monotonicMs()), TIMER_MS_MAX)
     let timer: Timer | undefined
@@ -454,7 +457,7 @@ function topicsOf(partitions: readonly TopicPartition[]): readonly string[] {
   return [...new Set(partitions.map(({ topic }) => topic))]
 }
 
-function timeOf(timestampMs: Int64): Int64 {
+function validateTimestamp(timestampMs: Int64): Int64 {
   const isExact = typeof timestampMs === 'bigint' || Number.isSafeInteger(timestampMs)
   if (isExact && timestampMs >= 0 && timestampMs < 2n ** 63n) return timestampMs
   throw new ClientError(
@@ -463,7 +466,7 @@ function timeOf(timestampMs: Int64): Int64 {
   )
 }
 
-function groupOf(
+function createGroup(
   cluster: Cluster,
   settings: ConsumerSettings,
   onOut: () => void,

@@ -28,7 +28,7 @@ export interface SessionRequest {
 const FIRST_EPOCH = 0
 const EPOCHS = 0x7fffffff
 
-interface Known {
+interface SessionPartition {
   readonly topic: string
   readonly partition: number
   fetchOffset: number
@@ -49,7 +49,7 @@ interface Known {
 export class FetchSession {
   readonly #partitionBytesMax: number
   /** The partitions in the broker's session, in the order they were added. */
-  #known: Map<string, Known>
+  #known: Map<string, SessionPartition>
   #sessionId: number
   #epoch: number
 
@@ -68,7 +68,7 @@ export class FetchSession {
     const isFull = this.#epoch === FIRST_EPOCH
     if (isFull) this.#known = new Map()
     const left = new Set(this.#known.keys())
-    const changed: Known[] = []
+    const changed: SessionPartition[] = []
     for (const { topic, partition, fetchOffset, leaderEpoch } of wanted) {
       const name = `${topic} ${partition}`
       left.delete(name)
@@ -78,7 +78,7 @@ export class FetchSession {
       this.#known.set(name, now)
       changed.push(now)
     }
-    const forgotten: Known[] = []
+    const forgotten: SessionPartition[] = []
     for (const name of left) {
       forgotten.push(this.#known.get(name)!)
       this.#known.delete(name)
@@ -113,7 +113,7 @@ export class FetchSession {
     this.#epoch = FIRST_EPOCH
   }
 
-  #topicsOf(changed: readonly Known[]): FetchRequestTopic[] {
+  #topicsOf(changed: readonly SessionPartition[]): FetchRequestTopic[] {
     const topics = new Map<string, FetchRequestTopic>()
     for (const { topic, partition, fetchOffset, leaderEpoch } of changed) {
       let entry = topics.get(topic)
@@ -132,7 +132,7 @@ export class FetchSession {
   }
 }
 
-function forgottenOf(forgotten: readonly Known[]): FetchRequestForgottenTopic[] {
+function forgottenOf(forgotten: readonly SessionPartition[]): FetchRequestForgottenTopic[] {
   const topics = new Map<string, FetchRequestForgottenTopic>()
   for (const { topic, partition } of forgotten) {
     let entry = topics.get(topic)

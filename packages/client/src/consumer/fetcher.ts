@@ -9,8 +9,8 @@ import {
 } from '@samsa/protocol'
 import type { OffsetAt } from '../admin/offsets.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { isRetriable, refusal, retryWaitMs } from '../cluster/retry.ts'
-import type { Effort } from '../cluster/watch.ts'
+import { isRetriable, errorFromCode, retryWaitMs } from '../cluster/retry.ts'
+import type { ProgressTracker } from '../cluster/watch.ts'
 import type { ClientError } from '../errors.ts'
 import { AbortedBatches } from './aborted-batches.ts'
 import { FetchedRecords, nextFetchOffset } from './fetched-records.ts'
@@ -28,17 +28,17 @@ const OLD_LEADER_TRIES_MAX = 60
  * How long to read from a follower before going back to the leader, which alone knows whether the follower is
  * lagging.
  */
-const NEARBY_MS_MAX = 60_000
+const READ_REPLICA_MS_MAX = 60_000
 
 /** The fetch state for one broker. */
 interface BrokerFetch {
   readonly session: FetchSession
-  isUnderWay: boolean
+  isInFlight: boolean
   /** Consecutive failed requests. */
   failures: number
   retryAtMs: number
   /** Set from the first request until one succeeds. */
-  effort: Effort | undefined
+  progress: ProgressTracker | undefined
 }
 
 /**
@@ -71,13 +71,13 @@ export class Fetcher {
 
   set states(states: readonly PartitionState[]) {
     this.#states = states
-    for (const broker of this.#brokers.values()) endEffort(broker)
+    for (const broker of this.#brokers.values()) endProgress(broker)
   }
 
   close(): void {
     this.#isClosed = true
-    for (const broker of this.#brokers.values()) endEffort(broker)
-    for (const state of this.#states) state.onAnswered()
+    for (const broker of this.#brokers.values()) endProgress(broker)
+    for (const state of this.#states) state.clearRetryState()
   }
 
   /**
@@ -103,7 +103,7 @@ export class Fetcher {
     const byLeader = this.#wantedByLeader(nowMs)
     for (const [nodeId, broker] of this.#brokers) {
       // A broker that no longer leads any assigned partition cannot be stalling the consumer.
-      if (!broker.isUnderWay && !byLeader.has(nodeId)) endEffort(broker)
+      if (!broker.isInFlight && !byLeader.has(nodeId)) endProgress(broker)
     }
     for (const [nodeId, states] of byLeader) this.#fetchFrom(nodeId, states, nowMs)
   }
@@ -119,15 +119,15 @@ export class Fetcher {
       const { metadata } = this.#cluster
       const leaderId = metadata.leaderOf(state.topic, state.partition)
       if (leaderId < 0) {
-        this.#backOff(state, refusal(state.name, ErrorCode.LEADER_NOT_AVAILABLE))
+        this.#backOff(state, errorFromCode(state.name, ErrorCode.LEADER_NOT_AVAILABLE))
         continue
       }
       state.leaderEpoch = metadata.leaderEpochOf(state.topic, state.partition)
       if (state.leaderEpoch < state.leaderEpochMin && state.failures < OLD_LEADER_TRIES_MAX) {
-        this.#backOff(state, refusal(state.name, ErrorCode.FENCED_LEADER_EPOCH))
+        this.#backOff(state, errorFromCode(state.name, ErrorCode.FENCED_LEADER_EPOCH))
         continue
       }
-      const nodeId = state.nearbyReplica < 0 ? leaderId : state.nearbyReplica
+      const nodeId = state.readReplica < 0 ? leaderId : state.readReplica
       const states = byLeader.get(nodeId)
       if (states === undefined) byLeader.set(nodeId, [state])
       else states.push(state)
@@ -137,9 +137,9 @@ export class Fetcher {
 
   #fetchFrom(nodeId: number, states: readonly PartitionState[], nowMs: number): void {
     const broker = this.#brokers.get(nodeId) ?? this.#newBroker(nodeId)
-    if (broker.isUnderWay || broker.retryAtMs > nowMs) return
-    broker.isUnderWay = true
-    broker.effort ??= this.#cluster.settings.watch.begin(
+    if (broker.isInFlight || broker.retryAtMs > nowMs) return
+    broker.isInFlight = true
+    broker.progress ??= this.#cluster.settings.stallMonitor.begin(
       'Fetch',
       () => {
         const address = this.#cluster.metadata.brokers.get(nodeId)
@@ -147,16 +147,16 @@ export class Fetcher {
       },
       this.#settings.fetchWaitMsMax,
     )
-    broker.effort.begun()
+    broker.progress.begun()
     void this.#request(nodeId, broker.session, states).then((error) => {
-      broker.isUnderWay = false
-      this.#leaveNearby(nodeId, states, error !== undefined)
+      broker.isInFlight = false
+      this.#leaveReadReplica(nodeId, states, error !== undefined)
       if (error === undefined) {
         broker.failures = 0
-        endEffort(broker)
+        endProgress(broker)
       } else {
         broker.failures++
-        broker.effort?.failed(error)
+        broker.progress?.failed(error)
         broker.retryAtMs = this.#retryAtMs(broker.failures)
       }
       this.#onChange()
@@ -168,11 +168,11 @@ export class Fetcher {
    * Switches partitions back from a follower to the leader. Runs between requests, so that no partition is fetched
    * from two brokers at once.
    */
-  #leaveNearby(nodeId: number, states: readonly PartitionState[], hasFailed: boolean): void {
+  #leaveReadReplica(nodeId: number, states: readonly PartitionState[], hasFailed: boolean): void {
     const nowMs = this.#cluster.settings.clock.monotonicMs()
     for (const state of states) {
-      if (state.nearbyReplica !== nodeId) continue
-      if (hasFailed || nowMs >= state.nearbyUntilMs) state.nearbyReplica = -1
+      if (state.readReplica !== nodeId) continue
+      if (hasFailed || nowMs >= state.readReplicaUntilMs) state.readReplica = -1
     }
   }
 
@@ -180,10 +180,10 @@ export class Fetcher {
     const session = new FetchSession(this.#settings.partitionFetchBytesMax)
     const broker: BrokerFetch = {
       session,
-      isUnderWay: false,
+      isInFlight: false,
       failures: 0,
       retryAtMs: 0,
-      effort: undefined,
+      progress: undefined,
     }
     this.#brokers.set(nodeId, broker)
     return broker
@@ -196,7 +196,7 @@ export class Fetcher {
     states: readonly PartitionState[],
   ): Promise<ClientError | undefined> {
     const { fetchWaitMsMax, fetchBytesMin, fetchBytesMax, isolationLevel } = this.#settings
-    const asked = new Map(states.map((state) => [`${state.topic} ${state.partition}`, state]))
+    const requested = new Map(states.map((state) => [`${state.topic} ${state.partition}`, state]))
     const seeks = new Map(states.map((state) => [state, state.seeks]))
     const epochs = states.map(({ leaderEpoch }) => leaderEpoch)
     try {
@@ -217,9 +217,9 @@ export class Fetcher {
       })
       const response = await connection.send(fetchApi, version, request)
       if (!session.onResponse(response.errorCode, response.sessionId)) {
-        return refusal('Fetch', response.errorCode)
+        return errorFromCode('Fetch', response.errorCode)
       }
-      this.#onResponse(response, asked, seeks)
+      this.#onResponse(response, requested, seeks)
       return undefined
     } catch (error) {
       session.onLost()
@@ -232,52 +232,53 @@ export class Fetcher {
 
   #onResponse(
     response: FetchResponse,
-    asked: ReadonlyMap<string, PartitionState>,
+    requested: ReadonlyMap<string, PartitionState>,
     seeks: ReadonlyMap<PartitionState, number>,
   ): void {
     for (const { topic, partitions } of response.responses) {
-      for (const answer of partitions) {
-        const state = asked.get(`${topic} ${answer.partitionIndex}`)
+      for (const result of partitions) {
+        const state = requested.get(`${topic} ${result.partitionIndex}`)
         // Ignore the data if the partition was unassigned or there was a seek after the request.
         if (state === undefined || !state.isAssigned) continue
         if (state.seeks !== seeks.get(state)) continue
-        this.#onPartition(state, answer)
+        this.#onPartition(state, result)
       }
     }
   }
 
-  #onPartition(state: PartitionState, answer: FetchResponseTopicPartition): void {
-    if (answer.errorCode !== ErrorCode.NONE) return this.#onRefused(state, answer.errorCode)
-    state.onAnswered()
-    state.highWatermark = answer.highWatermark
-    if (answer.preferredReadReplica >= 0) return this.#onSentOn(state, answer.preferredReadReplica)
-    const { records } = answer
+  #onPartition(state: PartitionState, result: FetchResponseTopicPartition): void {
+    if (result.errorCode !== ErrorCode.NONE) return this.#onPartitionError(state, result.errorCode)
+    state.clearRetryState()
+    state.highWatermark = result.highWatermark
+    if (result.preferredReadReplica >= 0)
+      return this.#onPreferredReadReplica(state, result.preferredReadReplica)
+    const { records } = result
     if (records === null || records.sizeBytes === 0) return
     const [bytes] = records.pieces
     if (bytes === undefined) return
     const { tools, checksCrcs } = this.#settings
     const next = nextFetchOffset(bytes, state.fetchOffset)
     if (next === state.fetchOffset) return
-    const aborted = new AbortedBatches(answer.abortedTransactions)
+    const aborted = new AbortedBatches(result.abortedTransactions)
     this.#fetched.push(new FetchedRecords(state, bytes, aborted, tools, checksCrcs))
     this.#bufferedBytes += bytes.length
     state.fetchOffset = next
   }
 
-  #onSentOn(state: PartitionState, nodeId: number): void {
+  #onPreferredReadReplica(state: PartitionState, nodeId: number): void {
     const { metadata, settings } = this.#cluster
     if (!metadata.brokers.has(nodeId)) {
-      return this.#backOff(state, refusal(state.name, ErrorCode.REPLICA_NOT_AVAILABLE))
+      return this.#backOff(state, errorFromCode(state.name, ErrorCode.REPLICA_NOT_AVAILABLE))
     }
-    state.nearbyReplica = nodeId
-    state.nearbyUntilMs = settings.clock.monotonicMs() + NEARBY_MS_MAX
+    state.readReplica = nodeId
+    state.readReplicaUntilMs = settings.clock.monotonicMs() + READ_REPLICA_MS_MAX
   }
 
-  #onRefused(state: PartitionState, errorCode: number): void {
-    const error = refusal(`Fetch for ${state.name} at offset ${state.fetchOffset}`, errorCode)
-    if (state.nearbyReplica >= 0) {
+  #onPartitionError(state: PartitionState, errorCode: number): void {
+    const error = errorFromCode(`Fetch for ${state.name} at offset ${state.fetchOffset}`, errorCode)
+    if (state.readReplica >= 0) {
       // Go back to the leader, which may have what the follower lacks.
-      state.nearbyReplica = -1
+      state.readReplica = -1
       return this.#backOff(state, error)
     }
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#settings.offsetReset !== 'none') {
@@ -289,9 +290,11 @@ export class Fetcher {
 
   #backOff(state: PartitionState, error: ClientError): void {
     if (this.#isClosed) return
-    const { watch, bootstrap } = this.#cluster.settings
-    state.effort ??= watch.begin(`Fetch for ${state.name}`, () => bootstrap.map(addressText))
-    state.effort.failed(error)
+    const { stallMonitor, bootstrap } = this.#cluster.settings
+    state.progress ??= stallMonitor.begin(`Fetch for ${state.name}`, () =>
+      bootstrap.map(addressText),
+    )
+    state.progress.failed(error)
     state.failures++
     state.retryAtMs = this.#retryAtMs(state.failures)
     void this.#cluster.refresh().catch(() => {})
@@ -333,7 +336,7 @@ export class Fetcher {
   }
 }
 
-function endEffort(broker: BrokerFetch): void {
-  broker.effort?.end()
-  broker.effort = undefined
+function endProgress(broker: BrokerFetch): void {
+  broker.progress?.end()
+  broker.progress = undefined
 }

@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '@samsa/base'
 import type { OffsetAt } from '../admin/offsets.ts'
-import type { Effort } from '../cluster/watch.ts'
+import type { ProgressTracker } from '../cluster/watch.ts'
 
 /** A consumer's state for one partition. A new instance is created each time the partition is assigned. */
 export class PartitionState implements TopicPartition {
@@ -20,9 +20,9 @@ export class PartitionState implements TopicPartition {
   /** The leader epoch to send in fetches; -1 while unknown. */
   leaderEpoch: number
   /** The follower that the leader chose for fetches; -1 to fetch from the leader. */
-  nearbyReplica: number
+  readReplica: number
   /** When to go back to the leader, on the monotonic clock. */
-  nearbyUntilMs: number
+  readReplicaUntilMs: number
   /** Counts seeks. Data fetched before the latest seek is discarded. */
   seeks: number
   isAssigned: boolean
@@ -36,7 +36,7 @@ export class PartitionState implements TopicPartition {
   /** The earliest time for the next attempt after a failure, on the monotonic clock. */
   retryAtMs: number
   /** Set while fetches for this partition keep failing. */
-  effort: Effort | undefined
+  progress: ProgressTracker | undefined
 
   constructor(topic: string, partition: number) {
     this.topic = topic
@@ -46,8 +46,8 @@ export class PartitionState implements TopicPartition {
     this.leaderEpochMin = -1
     this.fetchOffset = -1
     this.leaderEpoch = -1
-    this.nearbyReplica = -1
-    this.nearbyUntilMs = 0
+    this.readReplica = -1
+    this.readReplicaUntilMs = 0
     this.seeks = 0
     this.isAssigned = true
     this.resetTo = undefined
@@ -55,7 +55,7 @@ export class PartitionState implements TopicPartition {
     this.failure = undefined
     this.failures = 0
     this.retryAtMs = 0
-    this.effort = undefined
+    this.progress = undefined
   }
 
   get name(): string {
@@ -82,22 +82,22 @@ export class PartitionState implements TopicPartition {
   }
 
   /** Clears the retry state after a successful response. */
-  onAnswered(): void {
+  clearRetryState(): void {
     this.leaderEpochMin = -1
     this.failures = 0
     this.retryAtMs = 0
-    this.effort?.end()
-    this.effort = undefined
+    this.progress?.end()
+    this.progress = undefined
   }
 
   #begin(offset: number, resetTo: OffsetAt | undefined): void {
     this.seeks++
-    this.nearbyReplica = -1
+    this.readReplica = -1
     this.position = offset
     this.positionEpoch = -1
     this.fetchOffset = offset
     this.resetTo = resetTo
     this.failure = undefined
-    this.onAnswered()
+    this.clearRetryState()
   }
 }

@@ -1,8 +1,8 @@
 import type { Address } from '@samsa/base'
 import { ErrorCode, findCoordinatorApi, findCoordinatorRequest } from '@samsa/protocol'
-import type { Purpose } from '../cluster/broker-connections.ts'
+import type { ConnectionPurpose } from '../cluster/broker-connections.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import { ensureAccepted, isRetriable } from '../cluster/retry.ts'
+import { ensureNoError, isRetriable } from '../cluster/retry.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 
 const KEY_TYPE_GROUP = 0
@@ -20,7 +20,7 @@ export class CoordinatorLink {
   }
 
   /** Use the purpose `group` for requests that wait for other members and would block heartbeats and commits. */
-  async connection(purpose: Purpose): Promise<ClientConnection> {
+  async connection(purpose: ConnectionPurpose): Promise<ClientConnection> {
     this.#address ??= await this.#find()
     try {
       return await this.#cluster.brokerAt(this.#address, purpose)
@@ -41,7 +41,7 @@ export class CoordinatorLink {
     const request = findCoordinatorRequest({ key: this.#groupId, keyType: KEY_TYPE_GROUP })
     const version = connection.versionOf(findCoordinatorApi, 3)
     const { errorCode, host, port } = await connection.send(findCoordinatorApi, version, request)
-    ensureAccepted(`FindCoordinator for group ${this.#groupId}`, errorCode)
+    ensureNoError(`FindCoordinator for group ${this.#groupId}`, errorCode)
     return { host, port }
   }
 }

@@ -12,7 +12,7 @@ import {
   type OffsetFetchRequestTopic,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { ensureAccepted, withRetries } from '../cluster/retry.ts'
+import { ensureNoError, withRetries } from '../cluster/retry.ts'
 import type { CoordinatorLink } from './coordinator-link.ts'
 
 const UNKNOWN = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
@@ -73,7 +73,7 @@ export class GroupOffsets {
       groupInstanceId,
       topics,
     })
-    return this.#tried(`OffsetCommit for group ${this.#groupId}`, async (what) => {
+    return this.#retrying(`OffsetCommit for group ${this.#groupId}`, async (what) => {
       const connection = await this.#link.connection('requests')
       const version = connection.versionOf(offsetCommitApi, 9)
       const response = await connection.send(offsetCommitApi, version, request)
@@ -81,7 +81,7 @@ export class GroupOffsets {
         const isUnknown = partitions.some(({ errorCode }) => errorCode === UNKNOWN)
         if (skipsGone && isUnknown && (await this.#isGone(name))) continue
         for (const { partitionIndex, errorCode } of partitions) {
-          ensureAccepted(`${what}, partition ${name}-${partitionIndex}`, errorCode)
+          ensureNoError(`${what}, partition ${name}-${partitionIndex}`, errorCode)
         }
       }
     })
@@ -93,13 +93,13 @@ export class GroupOffsets {
    */
   committed(partitions: readonly TopicPartition[]): Promise<readonly CommittedPosition[]> {
     const topics = fetchTopicsOf(partitions)
-    return this.#tried(`OffsetFetch for group ${this.#groupId}`, async (what) => {
+    return this.#retrying(`OffsetFetch for group ${this.#groupId}`, async (what) => {
       const connection = await this.#link.connection('requests')
       const version = connection.versionOf(offsetFetchApi, 7)
       const requireStable = version >= 7
       const request = offsetFetchRequest({ groupId: this.#groupId, topics, requireStable })
       const response = await connection.send(offsetFetchApi, version, request)
-      ensureAccepted(what, response.errorCode)
+      ensureNoError(what, response.errorCode)
       const offsets = new Map<string, CommittedPosition>()
       for (const topic of response.topics) {
         for (const {
@@ -108,7 +108,7 @@ export class GroupOffsets {
           committedLeaderEpoch,
           errorCode,
         } of topic.partitions) {
-          ensureAccepted(`${what}, partition ${topic.name}-${partitionIndex}`, errorCode)
+          ensureNoError(`${what}, partition ${topic.name}-${partitionIndex}`, errorCode)
           offsets.set(`${topic.name} ${partitionIndex}`, {
             offset: Number(committedOffset),
             leaderEpoch: committedLeaderEpoch,
@@ -122,11 +122,11 @@ export class GroupOffsets {
   }
 
   async #isGone(topic: string): Promise<boolean> {
-    await this.#cluster.want([topic])
+    await this.#cluster.track([topic])
     return this.#cluster.metadata.errorOf(topic) === UNKNOWN
   }
 
-  #tried<Value>(what: string, attempt: (what: string) => Promise<Value>): Promise<Value> {
+  #retrying<Value>(what: string, attempt: (what: string) => Promise<Value>): Promise<Value> {
     return withRetries(what, this.#cluster.settings, async () => {
       try {
         return await attempt(what)

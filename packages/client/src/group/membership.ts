@@ -16,7 +16,7 @@ import {
   type SyncGroupRequestAssignment,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { ensureAccepted, refusal, withRetries } from '../cluster/retry.ts'
+import { ensureNoError, errorFromCode, withRetries } from '../cluster/retry.ts'
 import type { ConsumerSettings } from '../consumer/options.ts'
 import { ClientError } from '../errors.ts'
 import {
@@ -69,7 +69,7 @@ export class Membership {
   #calls: number
   #topics: readonly string[]
   /** The partition counts that the assignment was based on; undefined unless this member is the group leader. */
-  #divided: PartitionCounts | undefined
+  #assignedCounts: PartitionCounts | undefined
   /** When the last poll returned, on the monotonic clock; Infinity during a poll. */
   #idleSinceMs: number
   #heartbeat: Timer | undefined
@@ -92,7 +92,7 @@ export class Membership {
     this.#state = 'out'
     this.#calls = 0
     this.#topics = []
-    this.#divided = undefined
+    this.#assignedCounts = undefined
     this.#idleSinceMs = Number.POSITIVE_INFINITY
     this.#heartbeat = undefined
     this.#failure = undefined
@@ -114,7 +114,7 @@ export class Membership {
     if (this.#state !== 'member') return true
     const isSame =
       topics.length === this.#topics.length && topics.every((name) => this.#topics.includes(name))
-    return !isSame || this.#divided?.differFrom(this.#cluster.metadata) === true
+    return !isSame || this.#assignedCounts?.differFrom(this.#cluster.metadata) === true
   }
 
   /** Records that the application has entered or left `poll`. */
@@ -130,8 +130,8 @@ export class Membership {
     this.#state = 'out'
     const { settings } = this.#cluster
     for (;;) {
-      const joined = await this.#tried('JoinGroup', () => this.#joinOnce(topics, call))
-      const assigned = joined && (await this.#tried('SyncGroup', () => this.#sync(joined, call)))
+      const joined = await this.#retrying('JoinGroup', () => this.#joinOnce(topics, call))
+      const assigned = joined && (await this.#retrying('SyncGroup', () => this.#sync(joined, call)))
       if (assigned !== undefined) {
         this.#topics = topics
         this.#state = 'member'
@@ -172,27 +172,27 @@ export class Membership {
   }
 
   /** Retries a JoinGroup or SyncGroup. Resolves with undefined if the group has moved on and the member must rejoin. */
-  #tried<Value>(what: string, attempt: () => Promise<Value>): Promise<Value | undefined> {
+  #retrying<Value>(what: string, attempt: () => Promise<Value>): Promise<Value | undefined> {
     const run = async (): Promise<Value | undefined> => {
       try {
         return await attempt()
       } catch (error) {
         this.#link.onError(error)
-        if (error instanceof ClientError && this.#isLeftBehind(error.errorCode)) return undefined
+        if (error instanceof ClientError && this.#requiresRejoin(error.errorCode)) return undefined
         throw error
       }
     }
     // The responses to both requests wait for the other members.
-    const patienceMs = this.#settings.rebalanceTimeoutMs
+    const expectedWaitMs = this.#settings.rebalanceTimeoutMs
     return withRetries(
       `${what} for group ${this.#groupId}`,
       this.#cluster.settings,
       run,
-      patienceMs,
+      expectedWaitMs,
     )
   }
 
-  #isLeftBehind(errorCode: number): boolean {
+  #requiresRejoin(errorCode: number): boolean {
     if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.#memberId = ''
     return (
       errorCode === ErrorCode.UNKNOWN_MEMBER_ID ||
@@ -201,7 +201,7 @@ export class Membership {
     )
   }
 
-  #ensureWanted(call: number): void {
+  #ensureCurrent(call: number): void {
     if (call === this.#calls) return
     throw new ClientError('CLIENT_CLOSED', `the member has left group ${this.#groupId}.`)
   }
@@ -209,7 +209,7 @@ export class Membership {
   async #joinOnce(topics: readonly string[], call: number): Promise<JoinGroupResponse> {
     const { sessionTimeoutMs, rebalanceTimeoutMs, groupInstanceId } = this.#settings
     const connection = await this.#link.connection('group')
-    this.#ensureWanted(call)
+    this.#ensureCurrent(call)
     // A pending JoinGroup keeps the session alive, so no heartbeats are needed.
     this.#stop()
     const metadata = encodeSubscription(topics)
@@ -224,12 +224,12 @@ export class Membership {
     })
     const version = connection.versionOf(joinGroupApi)
     const response = await connection.send(joinGroupApi, version, request)
-    this.#ensureWanted(call)
+    this.#ensureCurrent(call)
     if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED && this.#memberId === '') {
       this.#memberId = response.memberId
       return this.#joinOnce(topics, call)
     }
-    ensureAccepted(`JoinGroup for group ${this.#groupId}`, response.errorCode)
+    ensureNoError(`JoinGroup for group ${this.#groupId}`, response.errorCode)
     this.#memberId = response.memberId
     this.#generationId = response.generationId
     // Heartbeat again now, because SyncGroup waits for the leader's assignment, which may be slow.
@@ -240,7 +240,7 @@ export class Membership {
   async #sync(joined: JoinGroupResponse, call: number): Promise<readonly TopicPartition[]> {
     const assignments = await this.#assign(joined)
     const connection = await this.#link.connection('group')
-    this.#ensureWanted(call)
+    this.#ensureCurrent(call)
     const request = syncGroupRequest({
       groupId: this.#groupId,
       generationId: joined.generationId,
@@ -252,8 +252,8 @@ export class Membership {
     })
     const version = connection.versionOf(syncGroupApi)
     const response = await connection.send(syncGroupApi, version, request)
-    this.#ensureWanted(call)
-    ensureAccepted(`SyncGroup for group ${this.#groupId}`, response.errorCode)
+    this.#ensureCurrent(call)
+    ensureNoError(`SyncGroup for group ${this.#groupId}`, response.errorCode)
     return decodeAssignment(response.assignment)
   }
 
@@ -262,14 +262,14 @@ export class Membership {
    * partitions.
    */
   async #assign(joined: JoinGroupResponse): Promise<SyncGroupRequestAssignment[]> {
-    this.#divided = undefined
+    this.#assignedCounts = undefined
     if (joined.leader !== joined.memberId) return []
     const members = joined.members.map(decodeSubscription)
     const topics = [...new Set(members.flatMap((member) => member.topics))]
-    await this.#cluster.want(topics)
-    this.#divided = PartitionCounts.of(topics, this.#cluster.metadata)
+    await this.#cluster.track(topics)
+    this.#assignedCounts = PartitionCounts.of(topics, this.#cluster.metadata)
     if (joined.skipAssignment) return []
-    return [...assignRanges(members, this.#divided.byTopic)].map(([memberId, partitions]) =>
+    return [...assignRanges(members, this.#assignedCounts.byTopic)].map(([memberId, partitions]) =>
       syncGroupRequestAssignment({ memberId, assignment: encodeAssignment(partitions) }),
     )
   }
@@ -278,12 +278,12 @@ export class Membership {
     const { clock } = this.#cluster.settings
     this.#heartbeat = clock.setTimer(this.#settings.heartbeatIntervalMs, () => {
       this.#heartbeat = undefined
-      void this.#beat(this.#generationId, this.#calls)
+      void this.#sendHeartbeat(this.#generationId, this.#calls)
     })
   }
 
-  async #beat(generationId: number, call: number): Promise<void> {
-    if (this.#isForgotten()) return this.#leaveIdle()
+  async #sendHeartbeat(generationId: number, call: number): Promise<void> {
+    if (this.#isPollOverdue()) return this.#leaveIdle()
     let errorCode: number = ErrorCode.NONE
     try {
       const connection = await this.#link.connection('requests')
@@ -295,7 +295,7 @@ export class Membership {
       const { sessionTimeoutMs } = this.#settings
       const response = await connection.send(heartbeatApi, version, request, sessionTimeoutMs)
       errorCode = response.errorCode
-      if (errorCode !== ErrorCode.NONE) this.#link.onError(refusal('Heartbeat', errorCode))
+      if (errorCode !== ErrorCode.NONE) this.#link.onError(errorFromCode('Heartbeat', errorCode))
     } catch (error) {
       this.#link.onError(error)
       if (!(error instanceof ClientError)) throw error
@@ -317,7 +317,7 @@ export class Membership {
       case ErrorCode.FENCED_INSTANCE_ID:
       case ErrorCode.GROUP_AUTHORIZATION_FAILED:
         this.#reset()
-        this.#failure = refusal(`Heartbeat for group ${this.#groupId}`, errorCode)
+        this.#failure = errorFromCode(`Heartbeat for group ${this.#groupId}`, errorCode)
         break
       case ErrorCode.REBALANCE_IN_PROGRESS:
         this.#scheduleHeartbeat()
@@ -332,7 +332,7 @@ export class Membership {
   }
 
   /** Whether the application has not polled for so long that the member must give up its partitions. */
-  #isForgotten(): boolean {
+  #isPollOverdue(): boolean {
     const idleMs = this.#cluster.settings.clock.monotonicMs() - this.#idleSinceMs
     return idleMs > this.#settings.rebalanceTimeoutMs
   }

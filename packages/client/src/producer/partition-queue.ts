@@ -1,6 +1,6 @@
 import { partitionName } from '@samsa/base'
 import { BatchBuilder, type NewRecord } from '@samsa/protocol'
-import type { Effort } from '../cluster/watch.ts'
+import type { ProgressTracker } from '../cluster/watch.ts'
 import type { ClientError } from '../errors.ts'
 import { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
@@ -36,7 +36,7 @@ export class PartitionQueue {
   /** The earliest time for the next attempt after a failure, on the monotonic clock. */
   retryAtMs: number
   /** Set while the queue is not empty. */
-  effort: Effort | undefined
+  progress: ProgressTracker | undefined
 
   constructor(topic: string, partition: number, settings: ProducerSettings) {
     this.topic = topic
@@ -53,7 +53,7 @@ export class PartitionQueue {
     this.failures = 0
     this.lastError = undefined
     this.retryAtMs = 0
-    this.effort = undefined
+    this.progress = undefined
   }
 
   get name(): string {

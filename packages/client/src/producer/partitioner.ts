@@ -8,13 +8,13 @@ import type { KnownPartition } from '../cluster/cluster-metadata.ts'
  */
 export class Partitioner {
   readonly #random: Random
-  readonly #bytesPerTurn: number
-  readonly #turns: Map<string, { partition: number; bytesLeft: number }>
+  readonly #stickyBytes: number
+  readonly #stickyByTopic: Map<string, { partition: number; bytesLeft: number }>
 
-  constructor(random: Random, bytesPerTurn: number) {
+  constructor(random: Random, stickyBytes: number) {
     this.#random = random
-    this.#bytesPerTurn = bytesPerTurn
-    this.#turns = new Map()
+    this.#stickyBytes = stickyBytes
+    this.#stickyByTopic = new Map()
   }
 
   partitionOf(
@@ -24,13 +24,13 @@ export class Partitioner {
     partitions: readonly KnownPartition[],
   ): number {
     if (key !== null) return partitionForKey(key, partitions.length)
-    let turn = this.#turns.get(topic)
-    if (turn === undefined || turn.bytesLeft <= 0 || !hasLeader(partitions[turn.partition])) {
-      turn = { partition: this.#draw(partitions), bytesLeft: this.#bytesPerTurn }
-      this.#turns.set(topic, turn)
+    let sticky = this.#stickyByTopic.get(topic)
+    if (sticky === undefined || sticky.bytesLeft <= 0 || !hasLeader(partitions[sticky.partition])) {
+      sticky = { partition: this.#draw(partitions), bytesLeft: this.#stickyBytes }
+      this.#stickyByTopic.set(topic, sticky)
     }
-    turn.bytesLeft -= bytes
-    return turn.partition
+    sticky.bytesLeft -= bytes
+    return sticky.partition
   }
 
   #draw(partitions: readonly KnownPartition[]): number {

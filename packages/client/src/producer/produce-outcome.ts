@@ -27,7 +27,7 @@ export type ProduceOutcome =
  * Errors that the leader returns before it appends. After any other error the batch may still be in the log: a
  * leader that is deposed while waiting for its followers returns NOT_LEADER_OR_FOLLOWER.
  */
-const refusedBeforeWriting: ReadonlySet<number> = new Set([
+const rejectedBeforeAppend: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.MESSAGE_TOO_LARGE,
   ErrorCode.INVALID_TOPIC_EXCEPTION,
@@ -43,7 +43,7 @@ const refusedBeforeWriting: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_RECORD,
 ])
 
-export function outcomeOf(
+export function classifyProduceError(
   errorCode: number,
   { isUncertain, recordsCount }: Pick<ProducerBatch, 'isUncertain' | 'recordsCount'>,
 ): ProduceOutcome {
@@ -64,7 +64,7 @@ export function outcomeOf(
       if (isUncertain) return 'failedUncertain'
       return recordsCount > 1 ? 'split' : 'failed'
     default: {
-      const wasNotTaken = !isUncertain && refusedBeforeWriting.has(errorCode)
+      const wasNotTaken = !isUncertain && rejectedBeforeAppend.has(errorCode)
       if (errorMeaning(errorCode).isRetriable) return wasNotTaken ? 'retry' : 'retryUncertain'
       return wasNotTaken ? 'failed' : 'failedUncertain'
     }

@@ -9,13 +9,13 @@ import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 
 /** One in-flight batch with its partition's queue. */
-export interface Sending {
+export interface InFlightBatch {
   readonly queue: PartitionQueue
   readonly batch: ProducerBatch
 }
 
-export function produceRequestOf(
-  sendings: readonly Sending[],
+export function buildProduceRequest(
+  sendings: readonly InFlightBatch[],
   acks: number,
   timeoutMs: number,
 ): ProduceRequest {

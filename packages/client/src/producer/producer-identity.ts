@@ -1,6 +1,6 @@
 import { initProducerIdApi, initProducerIdRequest } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { ensureAccepted, withRetries } from '../cluster/retry.ts'
+import { ensureNoError, withRetries } from '../cluster/retry.ts'
 import type { ProducerIdentity } from './producer-batch.ts'
 
 /** Requests a new producer ID from any broker. */
@@ -15,7 +15,7 @@ export function newProducerIdentity(cluster: Cluster): Promise<ProducerIdentity>
     })
     const version = connection.versionOf(initProducerIdApi, 4)
     const response = await connection.send(initProducerIdApi, version, request)
-    ensureAccepted('InitProducerId', response.errorCode)
+    ensureNoError('InitProducerId', response.errorCode)
     return { producerId: response.producerId, producerEpoch: response.producerEpoch }
   })
 }

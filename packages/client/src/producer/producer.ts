@@ -189,9 +189,9 @@ export class Producer {
       return this.#appendAll(this.#laneOf(topic), records)
     }
     const appended: Appended[] = new Array(records.length)
-    const places = Map.groupBy(records.keys(), (index) => records[index]!.topic)
+    const indexesByTopic = Map.groupBy(records.keys(), (index) => records[index]!.topic)
     await Promise.all(
-      [...places].map(async ([name, indexes]) => {
+      [...indexesByTopic].map(async ([name, indexes]) => {
         const ofTopic = indexes.map((index) => records[index]!)
         const parts = await this.#appendAll(this.#laneOf(name), ofTopic)
         for (const [at, index] of indexes.entries()) appended[index] = parts[at]!

@@ -6,13 +6,13 @@ import {
   type ProduceResponseTopicPartition,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { isRetriable, refusal, retryWaitMs } from '../cluster/retry.ts'
+import { isRetriable, errorFromCode, retryWaitMs } from '../cluster/retry.ts'
 import { ClientError } from '../errors.ts'
 import type { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
-import { outcomeOf } from './produce-outcome.ts'
-import { produceRequestOf, type Sending } from './produce-request.ts'
+import { classifyProduceError } from './produce-outcome.ts'
+import { buildProduceRequest, type InFlightBatch } from './produce-request.ts'
 import type { ProducerBatch, ProducerIdentity } from './producer-batch.ts'
 import { newProducerIdentity, nextEpochOf } from './producer-identity.ts'
 
@@ -104,15 +104,15 @@ export class Sender {
         this.#fail(queue.dropFirst()!, error)
       }
       for (const batch of queue.drain()) this.#fail(batch, error)
-      queue.effort?.end()
+      queue.progress?.end()
     }
     this.#active.clear()
   }
 
   #activate(queue: PartitionQueue): void {
-    const { watch, bootstrap } = this.#cluster.settings
+    const { stallMonitor, bootstrap } = this.#cluster.settings
     const { metadata } = this.#cluster
-    queue.effort = watch.begin(`Produce to ${queue.name}`, () => {
+    queue.progress = stallMonitor.begin(`Produce to ${queue.name}`, () => {
       const leader = metadata.brokers.get(metadata.leaderOf(queue.topic, queue.partition))
       return (leader === undefined ? bootstrap : [leader]).map(addressText)
     })
@@ -140,10 +140,10 @@ export class Sender {
     const nodeId = this.#cluster.metadata.leaderOf(queue.topic, queue.partition)
     if (nodeId < 0) {
       const errorCode = this.#cluster.metadata.errorOf(queue.topic)
-      queue.lastError = refusal(queue.name, errorCode || ErrorCode.LEADER_NOT_AVAILABLE)
-      queue.effort?.failed(queue.lastError)
+      queue.lastError = errorFromCode(queue.name, errorCode || ErrorCode.LEADER_NOT_AVAILABLE)
+      queue.progress?.failed(queue.lastError)
       queue.failures++
-      queue.retryAtMs = nowMs + this.#later(queue.failures)
+      queue.retryAtMs = nowMs + this.#scheduleRetry(queue.failures)
       return
     }
     const queues = byLeader.get(nodeId)
@@ -152,7 +152,7 @@ export class Sender {
   }
 
   #sendTo(nodeId: number, queues: readonly PartitionQueue[]): void {
-    let sendings: Sending[] = []
+    let sendings: InFlightBatch[] = []
     let bytes = 0
     for (const queue of queues) {
       if ((this.#inFlight.get(nodeId) ?? 0) >= this.#settings.inFlightMax) return
@@ -169,7 +169,7 @@ export class Sender {
     if (sendings.length > 0) this.#launch(nodeId, sendings)
   }
 
-  #launch(nodeId: number, sendings: readonly Sending[]): void {
+  #launch(nodeId: number, sendings: readonly InFlightBatch[]): void {
     this.#inFlight.set(nodeId, (this.#inFlight.get(nodeId) ?? 0) + 1)
     void this.#request(nodeId, sendings).finally(() => {
       this.#inFlight.set(nodeId, (this.#inFlight.get(nodeId) ?? 1) - 1)
@@ -178,14 +178,14 @@ export class Sender {
   }
 
   /** Never rejects: each batch ends up delivered, failed, or back in its queue. */
-  async #request(nodeId: number, sendings: readonly Sending[]): Promise<void> {
+  async #request(nodeId: number, sendings: readonly InFlightBatch[]): Promise<void> {
     const { acks } = this.#settings
     const { requestMsMax } = this.#cluster.settings
     let isSent = false
     try {
       const connection = await this.#cluster.broker(nodeId, 'produce')
       const version = connection.versionOf(produceApi, 12)
-      const request = produceRequestOf(sendings, acks, requestMsMax)
+      const request = buildProduceRequest(sendings, acks, requestMsMax)
       if (acks === 0) {
         await connection.sendOnly(produceApi, version, request)
         for (const sending of sendings) {
@@ -200,14 +200,14 @@ export class Sender {
     }
   }
 
-  #onResponse(sendings: readonly Sending[], response: ProduceResponse): void {
-    const answers = new Map<string, ProduceResponseTopicPartition>()
+  #onResponse(sendings: readonly InFlightBatch[], response: ProduceResponse): void {
+    const results = new Map<string, ProduceResponseTopicPartition>()
     for (const { name, partitionResponses } of response.responses) {
-      for (const answer of partitionResponses) answers.set(`${name} ${answer.index}`, answer)
+      for (const result of partitionResponses) results.set(`${name} ${result.index}`, result)
     }
     for (const sending of sendings) {
-      const answer = answers.get(`${sending.queue.topic} ${sending.queue.partition}`)
-      if (answer !== undefined) this.#onAnswer(sending, answer)
+      const result = results.get(`${sending.queue.topic} ${sending.queue.partition}`)
+      if (result !== undefined) this.#onPartitionResponse(sending, result)
       else {
         const what = `Produce to ${sending.queue.name}: the partition is missing from the response.`
         this.#onLost(sending, new ClientError('CLIENT_BAD_RESPONSE', what), true)
@@ -215,14 +215,14 @@ export class Sender {
     }
   }
 
-  #onAnswer(sending: Sending, answer: ProduceResponseTopicPartition): void {
+  #onPartitionResponse(sending: InFlightBatch, result: ProduceResponseTopicPartition): void {
     const { queue, batch } = sending
     if (queue.inFlight !== batch) return
-    if (answer.errorCode === ErrorCode.NONE) return this.#succeed(sending, answer.baseOffset)
-    const error = refusal(`Produce to ${queue.name}`, answer.errorCode)
-    switch (outcomeOf(answer.errorCode, batch)) {
+    if (result.errorCode === ErrorCode.NONE) return this.#succeed(sending, result.baseOffset)
+    const error = errorFromCode(`Produce to ${queue.name}`, result.errorCode)
+    switch (classifyProduceError(result.errorCode, batch)) {
       case 'delivered':
-        return this.#succeed(sending, answer.baseOffset)
+        return this.#succeed(sending, result.baseOffset)
       case 'newIdentity':
         if (!this.#settings.isIdempotent) return this.#giveUp(sending, error)
         if (batch.identity === this.#identity) this.#identity = undefined
@@ -243,17 +243,17 @@ export class Sender {
   }
 
   /** Handles a batch that got no response. Without idempotence a retry may duplicate it, as with any client. */
-  #onLost(sending: Sending, error: ClientError, isSent: boolean): void {
+  #onLost(sending: InFlightBatch, error: ClientError, isSent: boolean): void {
     if (sending.queue.inFlight !== sending.batch) return
     if (isSent) sending.batch.isUncertain = true
     if (isRetriable(error)) this.#retry(sending, error)
     else this.#giveUp(sending, error)
   }
 
-  #retry({ queue, batch }: Sending, error: ClientError): void {
-    queue.effort?.failed(error)
+  #retry({ queue, batch }: InFlightBatch, error: ClientError): void {
+    queue.progress?.failed(error)
     queue.lastError = error
-    const waitMs = this.#later(queue.failures + 1)
+    const waitMs = this.#scheduleRetry(queue.failures + 1)
     queue.onRetry(batch, this.#cluster.settings.clock.monotonicMs() + waitMs)
   }
 
@@ -261,31 +261,31 @@ export class Sender {
    * Schedules a retry and refreshes the metadata to find the current leader. A failed refresh is repeated with the
    * next retry.
    */
-  #later(failures: number): number {
+  #scheduleRetry(failures: number): number {
     const waitMs = retryWaitMs(failures, this.#cluster.settings)
     void this.#cluster.refresh().catch(() => {})
     this.#cluster.settings.timers.after(waitMs + 1, () => this.#wakeAfterTimers())
     return waitMs
   }
 
-  #succeed({ queue, batch }: Sending, baseOffset: number): void {
+  #succeed({ queue, batch }: InFlightBatch, baseOffset: number): void {
     queue.onDelivered(batch)
-    queue.effort?.succeeded()
+    queue.progress?.succeeded()
     this.#deactivateIfEmpty(queue)
     batch.succeed(baseOffset)
     this.#settle(batch)
   }
 
-  #giveUp({ queue, batch }: Sending, error: ClientError): void {
+  #giveUp({ queue, batch }: InFlightBatch, error: ClientError): void {
     queue.onFailed()
-    queue.effort?.succeeded()
+    queue.progress?.succeeded()
     this.#deactivateIfEmpty(queue)
     this.#fail(batch, error)
   }
 
   #deactivateIfEmpty(queue: PartitionQueue): void {
     if (!queue.isEmpty) return
-    queue.effort?.end()
+    queue.progress?.end()
     this.#active.delete(queue)
   }
 
@@ -301,7 +301,7 @@ export class Sender {
     if (delivery.isSettled) this.#onSettled(delivery)
   }
 
-  #lateError({ name, failures, lastError }: PartitionQueue): ClientError {
+  #timeoutError({ name, failures, lastError }: PartitionQueue): ClientError {
     const what = `Produce to ${name}: timed out after ${this.#settings.deliveryMsMax} ms`
     if (failures === 0 || lastError === undefined) {
       return new ClientError('CLIENT_TIMED_OUT', `${what}.`)
@@ -321,10 +321,10 @@ export class Sender {
     let nextMs = Number.POSITIVE_INFINITY
     for (const queue of this.#active) {
       while (queue.expiresAtMs <= nowMs) {
-        const isUnderWay = queue.inFlight !== undefined
-        const error = this.#lateError(queue)
+        const isInFlight = queue.inFlight !== undefined
+        const error = this.#timeoutError(queue)
         const batch = queue.dropFirst()!
-        if (isUnderWay) batch.isUncertain = true
+        if (isInFlight) batch.isUncertain = true
         this.#fail(batch, error)
       }
       nextMs = Math.min(nextMs, queue.expiresAtMs)

@@ -1,4 +1,4 @@
-import { RefusedError, valueOf } from '@samsa/client'
+import { RejectedError, valueOf } from '@samsa/client'
 import type { Pod } from '../kube/objects.ts'
 import { liveConfigOf, valueWithout } from '../model/live-config.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
@@ -86,6 +86,6 @@ async function alter(admin: ClusterAdmin, changes: readonly Change[]): Promise<s
 
 /** Returns the broker's reason for rejecting a request. Rethrows any other error. */
 export function reasonOf(error: unknown): string {
-  if (error instanceof RefusedError) return error.reason
+  if (error instanceof RejectedError) return error.reason
   throw error
 }

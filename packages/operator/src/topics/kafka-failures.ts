@@ -1,4 +1,4 @@
-import { type ClientError, RefusedError } from '@samsa/client'
+import { type ClientError, RejectedError } from '@samsa/client'
 import type { Verdict } from './topic-status.ts'
 
 export const UNKNOWN_TOPIC = 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -15,7 +15,7 @@ const PASSING: readonly string[] = ['INVALID_REPLICATION_FACTOR', 'INVALID_PARTI
 export const AWAY = 'Kafka cannot be reached. The operator keeps trying; its log has the cause.'
 
 export function isRefusal(error: ClientError, errorName: string): boolean {
-  return error instanceof RefusedError && error.errorName === errorName
+  return error instanceof RejectedError && error.errorName === errorName
 }
 
 /**
@@ -29,7 +29,7 @@ export function verdictOn(error: ClientError): Verdict {
   })
   // The operator is stopping, which is not a Kafka problem.
   if (error.code === 'CLIENT_CLOSED') return { problems: [], isOpen: true }
-  if (!(error instanceof RefusedError)) return failed(AWAY, true)
+  if (!(error instanceof RejectedError)) return failed(AWAY, true)
   const { errorName, reason } = error
   if (TOO_EARLY.includes(errorName)) return { problems: [], isOpen: true }
   const advice =

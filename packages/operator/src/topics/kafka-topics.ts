@@ -1,5 +1,5 @@
 import { failure, type Logger, success } from '@samsa/base'
-import { ClientError, type Outcome, type Outcomes, RefusedError } from '@samsa/client'
+import { ClientError, type Outcome, type Outcomes, RejectedError } from '@samsa/client'
 import type { KafkaTopic } from '../resources/topic.ts'
 import type { AdminOf } from '../runtime/context.ts'
 import { claimedName } from './claims.ts'
@@ -53,7 +53,7 @@ export class KafkaTopics {
     const created = await this.#create(owners.filter((one) => one.status?.topicId === undefined))
     const toDescribe = owners.map(claimedName).filter((name) => {
       const outcome = created.get(name)
-      return outcome === undefined || (!outcome.ok && outcome.failure instanceof RefusedError)
+      return outcome === undefined || (!outcome.ok && outcome.failure instanceof RejectedError)
     })
     const described = await this.#describe(toDescribe)
     const [lost, present]: [KafkaTopic[], [KafkaTopic, LiveTopic][]] = [[], []]
@@ -147,7 +147,7 @@ export class KafkaTopics {
     })
     const errors = [...outcomes.values()].flatMap((one) => (one.ok ? [] : one.failure))
     const cause = errors.find(
-      (one) => !(one instanceof RefusedError) && one.code !== 'CLIENT_CLOSED',
+      (one) => !(one instanceof RejectedError) && one.code !== 'CLIENT_CLOSED',
     )
     if (cause !== undefined)
       this.#logger.log('warn', 'cannot reach Kafka', { reason: cause.message })

@@ -1,5 +1,5 @@
 /** Builds the status of a KafkaUser. No I/O. */
-import { ClientError, RefusedError } from '@samsa/client'
+import { ClientError, RejectedError } from '@samsa/client'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Condition } from '../kube/objects.ts'
 import type { KafkaUser } from '../resources/user.ts'
@@ -27,7 +27,7 @@ export function statusOf(
 
 function conditionOf(failure: Error): Condition {
   if (failure instanceof RefusedResourceError) return notReady(failure.reason, failure.message)
-  if (failure instanceof RefusedError) return notReady('KafkaError', failure.message)
+  if (failure instanceof RejectedError) return notReady('KafkaError', failure.message)
   if (failure instanceof ClientError) return notReady('KafkaError', AWAY)
   return notReady(failure.name, failure.message)
 }

@@ -4,7 +4,7 @@ import {
   type ConfigEntry,
   type PartitionDescription,
   type QuorumDescription,
-  RefusedError,
+  RejectedError,
   type TopicDescription,
 } from '@samsa/client'
 import { testUuid } from '@samsa/testkit/by-hand'
@@ -44,7 +44,7 @@ export function adminOf(reach: () => Promise<View>, close: () => void): ClusterA
       const { set = {}, remove = [] } = given!
       const { configs, cordons, refusedKeys } = await change('configs')
       if (Object.keys(set).some((key) => refusedKeys.has(key)) || remove.includes(IN_SYNC_MIN)) {
-        return [failure(new RefusedError('IncrementalAlterConfigs', INVALID_CONFIG, 'Not so.'))]
+        return [failure(new RejectedError('IncrementalAlterConfigs', INVALID_CONFIG, 'Not so.'))]
       }
       if (given!.name !== '') {
         if (set[CORDONED] === undefined) cordons.delete(Number(given!.name))
@@ -59,7 +59,7 @@ export function adminOf(reach: () => Promise<View>, close: () => void): ClusterA
       const { set = {}, remove = [] } = given!
       const memory = await change('quotas')
       if (Object.keys(set).some((key) => memory.refusedKeys.has(key))) {
-        return [failure(new RefusedError('AlterClientQuotas', INVALID_CONFIG, 'Not so.'))]
+        return [failure(new RejectedError('AlterClientQuotas', INVALID_CONFIG, 'Not so.'))]
       }
       const all = Object.entries({ ...memory.defaultQuotas, ...set })
       memory.defaultQuotas = Object.fromEntries(all.filter(([key]) => !remove.includes(key)))
@@ -76,7 +76,7 @@ function quorumAdminOf(
       const view = await reach()
       const { memory } = view
       const refuse = (why: string) =>
-        new RefusedError('UpdateFeatures', INVALID_UPDATE_VERSION, why)
+        new RejectedError('UpdateFeatures', INVALID_UPDATE_VERSION, why)
       if (update!.name === KRAFT_VERSION) {
         const { ids, up } = electorateOf(view)
         if (up.length < ids.length || memory.refusedKeys.has(KRAFT_VERSION)) throw refuse('Not so.')

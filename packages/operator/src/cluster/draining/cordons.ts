@@ -1,5 +1,5 @@
 /** The broker config that keeps new partitions off brokers and volumes that are being removed (KIP-1066). */
-import { RefusedError, valueOf } from '@samsa/client'
+import { RejectedError, valueOf } from '@samsa/client'
 import type { ClusterAdmin } from '../cluster-pass.ts'
 import type { DrainRecord } from './drain-record.ts'
 
@@ -19,7 +19,7 @@ export async function setCordons(
   for (const [id, value] of cordons) {
     if ((await cordonOf(admin, id)) === value) continue
     const [outcome] = await admin.alterConfigs([{ ...brokerOf(id), set: { [KEY]: value } }])
-    if (outcome?.ok === false && !(outcome.failure instanceof RefusedError)) throw outcome.failure
+    if (outcome?.ok === false && !(outcome.failure instanceof RejectedError)) throw outcome.failure
   }
 }
 

@@ -3,7 +3,12 @@
  * state in every pass.
  */
 import { partitionNameOf } from '@samsa/base'
-import { type Assignment, type PlacedBroker, planMoves, type Reassignment } from '@samsa/client'
+import {
+  type PartitionAssignment,
+  type PlacedBroker,
+  planReassignments,
+  type Reassignment,
+} from '@samsa/client'
 
 /**
  * Maximum concurrent reassignments in the cluster, including those that others started. Kept low so that partitions
@@ -12,7 +17,7 @@ import { type Assignment, type PlacedBroker, planMoves, type Reassignment } from
 export const MOVES_MAX = 20
 
 export interface MovesView {
-  readonly assignments: readonly Assignment[]
+  readonly assignments: readonly PartitionAssignment[]
   readonly moving: readonly Reassignment[]
   /** Names of the partitions that have no leader. */
   readonly leaderless: ReadonlySet<string>
@@ -25,7 +30,7 @@ export interface MovesView {
 export type NextMoves =
   | {
       readonly kind: 'move'
-      readonly moves: readonly Assignment[]
+      readonly moves: readonly PartitionAssignment[]
       /** The number of partitions still on the removed brokers, including those being reassigned. */
       readonly left: number
       /** The name of one such partition that has no leader. */
@@ -48,7 +53,7 @@ export function nextMoves(view: MovesView): NextMoves {
   const brokers = staying.map(
     (id) => unfenced.find(({ nodeId }) => nodeId === id) ?? { nodeId: id },
   )
-  const { moves, stranded } = planMoves({ assignments, brokers, leaving })
+  const { moves, stranded } = planReassignments({ assignments, brokers, leaving })
   const [first] = stranded
   if (first !== undefined) {
     const message =
@@ -67,7 +72,7 @@ export function nextMoves(view: MovesView): NextMoves {
   const redirected = moves.filter((move) => targets.has(partitionNameOf(move)))
   // Skip partitions without a leader: their reassignment never finishes, or finishes by an unclean election of an
   // empty new replica.
-  const hasLeader = (one: Assignment): boolean => !leaderless.has(partitionNameOf(one))
+  const hasLeader = (one: PartitionAssignment): boolean => !leaderless.has(partitionNameOf(one))
   const fresh = moves.filter((move) => !targets.has(partitionNameOf(move)) && hasLeader(move))
   const room = Math.max(MOVES_MAX - moving.filter(hasLeader).length, 0)
   const held = view.assignments.filter(({ replicas }) =>
