@@ -13,7 +13,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Disk, FileDescriptor } from '@samsa/base'
 import { NodeClock, NodeDisk } from '@samsa/base/node'
-import { Pace } from '@samsa/log/pace'
+import { InlineIoBudget } from '@samsa/log/pace'
 import { printTable } from './measure.ts'
 
 const KIB = 1024
@@ -49,12 +49,12 @@ const TURN_MS_MAX = 10
 interface Figures {
   readonly wallUs: number[]
   readonly stallsMs: number[]
-  readonly pace: Pace
+  readonly pace: InlineIoBudget
   cpuUs: number
 }
 
 function newFigures(): Figures {
-  const pace = new Pace(new NodeClock(), SLOW_MS, TURN_MS_MAX)
+  const pace = new InlineIoBudget(new NodeClock(), SLOW_MS, TURN_MS_MAX)
   return { wallUs: [], stallsMs: [], pace, cpuUs: 0 }
 }
 

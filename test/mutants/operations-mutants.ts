@@ -63,7 +63,7 @@ export const operationsMutants: readonly Mutant[] = [
     name: 'incomplete-copy-is-swapped-in',
     file: `${log}/move/replica-move.ts`,
     find: 'while (!this.#copier.isComplete) {',
-    replace: 'while (this.#isCalledOff && !this.#copier.isComplete) {',
+    replace: 'while (this.#isCancelled && !this.#copier.isComplete) {',
   },
   {
     name: 'old-directory-keeps-the-partition',

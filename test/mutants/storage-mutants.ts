@@ -20,7 +20,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'recovery-keeps-later-segments',
     file: `${log}/recovery/load-log.ts`,
-    find: "if (reason !== '') await this.#cutBehind(index, reason, recovered.truncatedBytes)",
+    find: "if (reason !== '') await this.#removeSegmentsAfter(index, reason, recovered.truncatedBytes)",
     replace: '',
   },
   {
@@ -123,9 +123,9 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'last-sequence-lost-in-compaction',
     file: `${log}/clean/batch-fates.ts`,
-    find: 'const staysEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)',
+    find: 'const keepIfEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)',
     replace:
-      'const staysEmpty = batch.nextOffset === rules.endOffset && isLastOfProducer(batch, rules)',
+      'const keepIfEmpty = batch.nextOffset === rules.endOffset && isLastOfProducer(batch, rules)',
   },
   {
     name: 'tombstone-dropped-too-soon',

@@ -12,7 +12,7 @@ import {
   defaultLogConfig,
   openPartitionLog,
   type PartitionLog,
-  type SoundCopy,
+  type ReplicaBatchSource,
   syncFile,
   writeFully,
 } from '@samsa/log'
@@ -46,7 +46,7 @@ function batchesWith(value: string): Buffer[] {
 
 /** The two replicas' batches differ, as they do when one replica has compacted more than the other. */
 const [own, others] = [batchesWith('own'), batchesWith('other')]
-const copy: SoundCopy = (from) => Promise.resolve(others[from]!)
+const copy: ReplicaBatchSource = (from) => Promise.resolve(others[from]!)
 
 function open({ doors }: SimHost): Promise<PartitionLog> {
   const shared = { memory: createMemoryPool(), logger: silentLogger, metrics: createMetrics() }
@@ -96,7 +96,7 @@ test('crashes during a repair and the next start leave either the old or the new
     const simulation = new Simulation({ seed: events })
     const host = simulation.host('node')
     const log = await damagedLog(simulation, host)
-    void log.mend(copy).then(() => (isDone = true))
+    void log.repair(copy).then(() => (isDone = true))
     await simulation.run({ until: () => isDone, eventsMax: events })
     host.kill(crashModes[(events >> 1) % crashModes.length]!)
     host.restart()
@@ -119,7 +119,7 @@ test('a repair that runs out of file descriptors leaves no file behind', async (
   const log = await damagedLog(simulation, host)
   const before = host.volume.filePaths()
   host.volume.inject({ operation: 'open', code: 'DISK_TOO_MANY_FILES', path: '01.index.' })
-  await expect(simulation.complete(() => log.mend(copy))).rejects.toThrow(DiskError)
+  await expect(simulation.complete(() => log.repair(copy))).rejects.toThrow(DiskError)
   expect(host.volume.filePaths()).toEqual(before)
 })
 
@@ -134,7 +134,7 @@ test.for([
     const log = await damagedLog(simulation, host)
     let isFirst = true
     // The value at offset 0 is copied. Then the leader compacts it away, and later its tombstone at offset 1.
-    const slowCopy: SoundCopy = async (from) => {
+    const slowCopy: ReplicaBatchSource = async (from) => {
       if (from === 1 && isFirst) {
         isFirst = false
         const { deleteRetentionMs } = log.config
@@ -142,7 +142,7 @@ test.for([
       }
       return others[isCompactedMeanwhile && !isFirst ? 2 : from]!
     }
-    const ended = log.mend(slowCopy).then(
+    const ended = log.repair(slowCopy).then(
       () => 'repaired',
       (error: Error) => error.message,
     )

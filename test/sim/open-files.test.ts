@@ -105,7 +105,7 @@ test('a file descriptor shortage is logged once a minute, and retries back off',
   const shortage = new FileShortage(doors.clock, { log: () => toldMs.push(simulation.nowMs) })
   const fault = volume.inject({ operation: 'list', code, times: Infinity })
   simulation.after(150_000, () => fault.remove())
-  await simulation.complete(() => shortage.patientDisk(doors.disk).list('/'))
+  await simulation.complete(() => shortage.retryingDisk(doors.disk).list('/'))
   expect(toldMs.map((ms) => Math.floor(ms / 60_000))).toEqual([0, 1, 2])
   expect(fault.hits).toBeLessThan(320)
 })

@@ -1,10 +1,10 @@
 import { escapeControls } from '@samsa/base'
-import { type Fact, jsonText } from '@samsa/log/inspect'
+import { type DumpItem, jsonText } from '@samsa/log/inspect'
 
-type Value = Fact['fields'][string]
+type Value = DumpItem['fields'][string]
 
 /** Formats all non-null fields as `name: value`, as kafka-dump-log does. Records are prefixed with `|`. */
-export function factText({ kind, fields }: Fact): string {
+export function factText({ kind, fields }: DumpItem): string {
   const mark = kind === 'record' ? '| ' : ''
   const parts: string[] = []
   for (const [name, value] of Object.entries(fields)) {

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/server'
-import { type Fact, kindOfFile, openDump } from '@samsa/log/inspect'
+import { type DumpItem, kindOfFile, openDump } from '@samsa/log/inspect'
 import { expect, test } from 'vitest'
 import { factText, jsonLine } from '../src/fact-text.ts'
 
@@ -12,9 +12,9 @@ const missing = 'SAMSA_PEERS_KIT does not name the kit with data directories of 
 const tools = createBatchTools(loadNodeAccelerators())
 const { disk } = createNodeDoors()
 
-async function factsOf(path: string): Promise<{ facts: Fact[]; fault: string }> {
+async function factsOf(path: string): Promise<{ facts: DumpItem[]; fault: string }> {
   const dump = await openDump(disk, tools, path, kindOfFile(path)!, true)
-  const facts: Fact[] = []
+  const facts: DumpItem[] = []
   for (;;) {
     const { done, value } = dump.facts.next()
     if (done !== true) {

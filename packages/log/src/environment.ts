@@ -14,11 +14,11 @@ import { AppendLoad } from './files/append-load.ts'
 import { FileShortage } from './files/file-shortage.ts'
 import { FileTable } from './files/file-table.ts'
 import { FullDiskLog } from './files/full-disk-log.ts'
-import { Pace } from './files/pace.ts'
+import { InlineIoBudget } from './files/pace.ts'
 import { WriteBack } from './files/write-back.ts'
 import { IndexPageCache } from './index/page-cache.ts'
 import { JobRunner } from './job/job-runner.ts'
-import { Slots } from './job/slots.ts'
+import { ConcurrencyLimiter } from './job/slots.ts'
 import { LogMetrics } from './metrics.ts'
 import { defaultLogLimits, type LogDependencies, type LogLimits } from './options.ts'
 import { AppendGathering } from './partition/append-gathering.ts'
@@ -41,11 +41,11 @@ export interface LogEnvironment {
   readonly shortage: FileShortage
   readonly fullDisks: FullDiskLog
   /** Limits how many segments are opened for readers at once, to fewer files than the file table always keeps open. */
-  readonly openings: Slots
-  readonly readPace: Pace
+  readonly openings: ConcurrencyLimiter
+  readonly inlineReads: InlineIoBudget
   /** Budget for zero-copy sends, whose system call also does the work of the receiving side of the connection. */
-  readonly sendPace: Pace
-  readonly writePace: Pace
+  readonly inlineSends: InlineIoBudget
+  readonly inlineWrites: InlineIoBudget
   readonly appendLoad: AppendLoad
   readonly writeBack: WriteBack
   readonly indexPages: IndexPageCache
@@ -87,7 +87,7 @@ export function createLogEnvironment(dependencies: LogDependencies): LogEnvironm
     logger,
     limits.openFilesMax,
   )
-  const disk = shortage.patientDisk(doors.disk)
+  const disk = shortage.retryingDisk(doors.disk)
   return {
     clock,
     compute,
@@ -103,10 +103,10 @@ export function createLogEnvironment(dependencies: LogDependencies): LogEnvironm
     files,
     shortage,
     fullDisks: new FullDiskLog(clock, logger),
-    openings: new Slots(() => OPENINGS_MAX),
-    readPace: new Pace(clock, SLOW_READ_MS, READ_TURN_MS_MAX),
-    sendPace: new Pace(clock, SLOW_SEND_MS, SEND_TURN_MS_MAX),
-    writePace: new Pace(clock, SLOW_WRITE_MS, WRITE_TURN_MS_MAX),
+    openings: new ConcurrencyLimiter(() => OPENINGS_MAX),
+    inlineReads: new InlineIoBudget(clock, SLOW_READ_MS, READ_TURN_MS_MAX),
+    inlineSends: new InlineIoBudget(clock, SLOW_SEND_MS, SEND_TURN_MS_MAX),
+    inlineWrites: new InlineIoBudget(clock, SLOW_WRITE_MS, WRITE_TURN_MS_MAX),
     appendLoad: new AppendLoad(clock),
     writeBack: new WriteBack(disk, files),
     indexPages: new IndexPageCache(disk, limits.indexCacheBytesMax),

@@ -75,7 +75,7 @@ export class LogDirectoryUnformattedError extends BrokerError {
 }
 
 /** A log directory that was in use when the node last ran is now empty or missing. */
-export class LogDirectoryAwayError extends BrokerError {
+export class LogDirectoryMissingError extends BrokerError {
   override readonly name = 'LogDirectoryMissingError'
   readonly code = 'LOG_DIRECTORY_AWAY'
   readonly path: string
@@ -116,7 +116,7 @@ export class LogOfflineError extends BrokerError {
 }
 
 /** A directory that is in use no longer exists. */
-export class LogFolderGoneError extends LogOfflineError {
+export class LogDirectoryRemovedError extends LogOfflineError {
   constructor(path: string, options?: ErrorOptions) {
     super(path, 'it was removed, or its disk was unmounted, while the node was running', options)
   }
@@ -141,7 +141,7 @@ function extentText({ path, logStartOffset, logEndOffset, sizeBytes }: LogExtent
 export abstract class LogWithheldError extends BrokerError {}
 
 /** A partition exists in several log directories, and the metadata does not identify the right one. */
-export class LogRivalsError extends LogWithheldError {
+export class LogDuplicateDirectoriesError extends LogWithheldError {
   override readonly name = 'LogDuplicateDirectoriesError'
   readonly code = 'LOG_RIVALS'
 
@@ -155,13 +155,13 @@ export class LogRivalsError extends LogWithheldError {
 }
 
 /** A partition's directory is missing, and its records may exist elsewhere. */
-export class LogFolderMissingError extends LogWithheldError {
+export class PartitionDirectoryMissingError extends LogWithheldError {
   override readonly name = 'PartitionDirectoryMissingError'
   readonly code = 'LOG_FOLDER_MISSING'
 
   /** `paths` are the partition's stray and future directories. */
-  static leftover(partition: string, paths: readonly string[]): LogFolderMissingError {
-    return new LogFolderMissingError(
+  static leftover(partition: string, paths: readonly string[]): PartitionDirectoryMissingError {
+    return new PartitionDirectoryMissingError(
       `${partition} is offline: its directory is missing, but there are records of it in ` +
         `${paths.join(' and ')}, which may be outdated or incomplete. If other brokers have the partition, ` +
         'start them, and it will be copied from the leader. Otherwise stop the node and rename that ' +
@@ -171,14 +171,14 @@ export class LogFolderMissingError extends LogWithheldError {
   }
 
   /** `paths` are the partition's directories in other log directories. */
-  static away(
+  static inUnavailableDirectory(
     partition: string,
     directory: string,
     directoryId: string,
     paths: readonly string[],
-  ): LogFolderMissingError {
+  ): PartitionDirectoryMissingError {
     const others = paths.length === 0 ? '' : ` ${paths.join(' and ')} may lack records.`
-    return new LogFolderMissingError(
+    return new PartitionDirectoryMissingError(
       `${partition} is offline: it may be in ${directory}, which is unavailable.${others} Put that ` +
         'directory back into log.dirs and restart the node. If it is permanently lost, start the node once ' +
         `with samsa.lost.log.dirs=${directoryId}`,
@@ -231,7 +231,7 @@ export class LogTooManyFilesError extends LogPostponedError {
 }
 
 /** The path of a partition's directory is occupied by something else, which Samsa does not touch. */
-export class LogPlaceTakenError extends LogPostponedError {
+export class LogPathOccupiedError extends LogPostponedError {
   override readonly name = 'LogPathOccupiedError'
   readonly code = 'LOG_PLACE_TAKEN'
   readonly path: string
@@ -281,7 +281,7 @@ export class LogCorruptBatchError extends BrokerError {
 }
 
 /** A corrupt batch could not be repaired with the data from another replica. The log is unchanged. */
-export class LogMendError extends BrokerError {
+export class LogRepairError extends BrokerError {
   override readonly name = 'LogRepairError'
   readonly code = 'LOG_CORRUPT_BATCH'
 

@@ -16,11 +16,11 @@ export type {
   MetaProperties,
   OwnedPartitionLog,
   PartitionLog,
-  PartitionPlaces,
-  PlacedPartition,
+  PartitionAssignments,
+  AssignedPartition,
   ReadDone,
   ReadOptions,
-  SoundCopy,
+  ReplicaBatchSource,
   TimestampOffset,
   WithheldReplica,
 } from './types.ts'
@@ -46,15 +46,15 @@ export {
   LogCopyError,
   LogCorruptBatchError,
   LogDirectoriesLostError,
-  LogDirectoryAwayError,
+  LogDirectoryMissingError,
   LogDirectoryIdentityError,
   LogDirectoryUnformattedError,
   LogDiskFullError,
   LogFileFormatError,
-  LogMendError,
+  LogRepairError,
   LogOfflineError,
   LogOldFormatError,
-  LogPlaceTakenError,
+  LogPathOccupiedError,
   LogPostponedError,
   LogTooManyFilesError,
   LogTopicIdMismatchError,
@@ -74,7 +74,7 @@ export {
 export type { FileContent, ReplaceOptions } from './files/atomic-file.ts'
 export { FileShortage } from './files/file-shortage.ts'
 export { parseTruncatedFileName, truncatedFileName } from './files/truncated-file.ts'
-export { Serial } from './partition/serial.ts'
+export { SerialExecutor } from './partition/serial.ts'
 export { openLogManager } from './manager/log-manager.ts'
 export { openPartitionLog } from './manager/open-partition-log.ts'
 export type { OpenPartitionLogOptions } from './manager/open-partition-log.ts'

@@ -217,13 +217,13 @@ export interface PartitionLog {
    * Whether `repair` can run: the log is compacted, a closed segment has a corrupt batch, all closed segments are
    * committed, and no other operation is using them.
    */
-  canBeMended(highWatermark: Offset): boolean
+  canBeRepaired(highWatermark: Offset): boolean
   /**
    * Replaces all closed segments with batches from another replica. Call it right after `canBeRepaired`. Appends
    * and reads continue. Rejects with the errors of `copy`, or if another operation aborts it; no data is lost in
    * that case.
    */
-  mend(copy: SoundCopy): Promise<void>
+  repair(copy: ReplicaBatchSource): Promise<void>
   /** Closes the active segment and starts a new one at the log end offset. Does nothing if it is empty. */
   roll(): Promise<void>
   /** Makes everything appended so far durable. Resolves with the new recovery point. */
@@ -250,7 +250,7 @@ export interface PartitionLog {
  * Fetches whole, CRC-checked batches from another replica, in order, starting with the one that contains or follows
  * `from`. Resolves to undefined after waiting for a quota; the caller then calls again.
  */
-export type SoundCopy = (from: Offset) => Promise<Uint8Array | undefined>
+export type ReplicaBatchSource = (from: Offset) => Promise<Uint8Array | undefined>
 
 /** A log opened on its own by `openPartitionLog`, not by a log manager. */
 export interface OwnedPartitionLog extends PartitionLog {
@@ -305,7 +305,7 @@ export interface LogPlacement {
 }
 
 /** A partition that the metadata assigns to this broker. */
-export interface PlacedPartition {
+export interface AssignedPartition {
   readonly topic: string
   readonly topicId: Uuid
   readonly partition: number
@@ -318,10 +318,10 @@ export interface PlacedPartition {
 }
 
 /** This broker's partitions and log directories according to the metadata, at the time its logs are loaded. */
-export interface PartitionPlaces {
-  all(): Iterable<PlacedPartition>
+export interface PartitionAssignments {
+  all(): Iterable<AssignedPartition>
   /** Undefined if this broker has no such partition. */
-  byName(topic: string, partition: number): PlacedPartition | undefined
+  byName(topic: string, partition: number): AssignedPartition | undefined
   /**
    * Whether this broker has registered the log directory. Partitions in an unregistered one are not renamed to
    * strays.
@@ -402,7 +402,7 @@ export interface LogManager {
    * `…-stray` and kept. `decideReplica` chooses among several directories of a partition. Rejects with
    * `LogDirectoriesLostError` or `LogOldFormatError`.
    */
-  load(configOf: (topic: string) => LogConfig, places?: PartitionPlaces): Promise<void>
+  load(configOf: (topic: string) => LogConfig, assignments?: PartitionAssignments): Promise<void>
   /**
    * Losses that `load` found among the assigned partitions. The checkpoints are rewritten afterwards, so the next
    * start does not report them again.

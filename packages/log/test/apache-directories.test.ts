@@ -16,19 +16,19 @@ import {
   samplesMissing,
 } from './support/samples.ts'
 import { readCommitted } from './support/transactions.ts'
-import { tools, Workshop } from './support/workshop.ts'
+import { tools, LogFixture } from './support/workshop.ts'
 
-async function identityOf(workshop: Workshop): Promise<{ clusterId: string; nodeId: number }> {
-  const meta = await readMetaProperties(workshop.disk, workshop.directory)
+async function identityOf(fixture: LogFixture): Promise<{ clusterId: string; nodeId: number }> {
+  const meta = await readMetaProperties(fixture.disk, fixture.directory)
   return { clusterId: meta!.clusterId, nodeId: meta!.nodeId }
 }
 
 /** Copies a sample log directory and opens it as a node would. */
-async function openCopy(workshop: Workshop, node: SampleNode): Promise<LogManager> {
-  cpSync(node.data, workshop.directory, { recursive: true })
-  const manager = await workshop.openManager(await identityOf(workshop))
-  await manager.openMetadataLog(workshop.config)
-  await manager.load(() => workshop.config)
+async function openCopy(fixture: LogFixture, node: SampleNode): Promise<LogManager> {
+  cpSync(node.data, fixture.directory, { recursive: true })
+  const manager = await fixture.openManager(await identityOf(fixture))
+  await manager.openMetadataLog(fixture.config)
+  await manager.load(() => fixture.config)
   return manager
 }
 
@@ -45,8 +45,8 @@ async function visibleRecords(log: PartitionLog) {
 
 describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) => {
   test('opens with exactly the records that a Java consumer read', async () => {
-    await using workshop = new Workshop()
-    const manager = await openCopy(workshop, node)
+    await using fixture = new LogFixture()
+    const manager = await openCopy(fixture, node)
     const hadMarker = existsSync(join(node.data, '.kafka_cleanshutdown'))
     expect(manager.directories[0]!.cleanShutdown !== null).toBe(hadMarker)
     let compared = 0
@@ -63,8 +63,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
   })
 
   test('has the start offsets that Apache Kafka reported, and the same end offsets or, after a kill, later ones', async () => {
-    await using workshop = new Workshop()
-    const manager = await openCopy(workshop, node)
+    await using fixture = new LogFixture()
+    const manager = await openCopy(fixture, node)
     const expected = expectedPartitions(node)
     let compared = 0
     for (const name of partitionsOf(node)) {
@@ -79,8 +79,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
   })
 
   test('returns the same read_committed records that a Java consumer got', async () => {
-    await using workshop = new Workshop()
-    const manager = await openCopy(workshop, node)
+    await using fixture = new LogFixture()
+    const manager = await openCopy(fixture, node)
     const expected = expectedPartitions(node)
     let compared = 0
     for (const name of partitionsOf(node)) {
@@ -103,14 +103,14 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
   })
 
   test('is unchanged after Samsa shuts down cleanly and restarts', async () => {
-    await using workshop = new Workshop()
-    const manager = await openCopy(workshop, node)
+    await using fixture = new LogFixture()
+    const manager = await openCopy(fixture, node)
     const before = new Map<string, unknown>()
     for (const log of manager.all()) {
       before.set(log.name, [log.logStartOffset, log.logEndOffset, await visibleRecords(log)])
     }
     await manager.close()
-    const again = await openCopyAgain(workshop, manager)
+    const again = await openCopyAgain(fixture, manager)
     for (const log of again.all()) {
       const after = [log.logStartOffset, log.logEndOffset, await visibleRecords(log)]
       expect([log.name, after]).toEqual([log.name, before.get(log.name)])
@@ -119,8 +119,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
   })
 
   test('timestamp lookups return the first record at or after the timestamp', async () => {
-    await using workshop = new Workshop()
-    const manager = await openCopy(workshop, node)
+    await using fixture = new LogFixture()
+    const manager = await openCopy(fixture, node)
     for (const log of manager.all()) {
       if (isDamaged(node, log.name)) continue
       const seen = await visibleRecords(log)
@@ -140,8 +140,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
 const withTransactions = sampleNodes().filter(({ sample }) => sample.startsWith('single-'))
 
 test.each(withTransactions)('$sample has its transaction indexes rebuilt', async (node) => {
-  await using workshop = new Workshop()
-  cpSync(node.data, workshop.directory, { recursive: true })
+  await using fixture = new LogFixture()
+  cpSync(node.data, fixture.directory, { recursive: true })
   // If the cleaner has removed a transaction's records, its marker no longer ends a transaction.
   const partitions = partitionsOf(node).filter((name) => !name.startsWith('compacted-'))
   const indexes = partitions.flatMap((partition) =>
@@ -150,13 +150,13 @@ test.each(withTransactions)('$sample has its transaction indexes rebuilt', async
       .map((name) => join(partition, name)),
   )
   for (const name of [...indexes, '.kafka_cleanshutdown', 'recovery-point-offset-checkpoint']) {
-    rmSync(join(workshop.directory, name), { force: true })
+    rmSync(join(fixture.directory, name), { force: true })
   }
-  const manager = await workshop.openManager(await identityOf(workshop))
-  await manager.load(() => workshop.config)
+  const manager = await fixture.openManager(await identityOf(fixture))
+  await manager.load(() => fixture.config)
   await manager.close()
   for (const name of indexes) {
-    const made = readFileSync(join(workshop.directory, name), 'hex')
+    const made = readFileSync(join(fixture.directory, name), 'hex')
     expect([name, made]).toEqual([name, readFileSync(join(node.data, name), 'hex')])
   }
 })
@@ -167,16 +167,16 @@ test('producer state from Apache Kafka is restored, including open transactions'
   skip(samplesMissing !== undefined, samplesMissing)
   const node = sampleNodes().find((candidate) => candidate.sample === 'single-clean')!
   const expected = expectedPartitions(node)
-  await using workshop = new Workshop()
+  await using fixture = new LogFixture()
   // Idle producers expire after a day.
   const times = Object.values(expected).flatMap(({ producers = [] }) => producers)
-  workshop.clock.setWallMs(Math.max(...times.map(({ last_timestamp }) => last_timestamp)) + 1000)
-  const manager = await openCopy(workshop, node)
+  fixture.clock.setWallMs(Math.max(...times.map(({ last_timestamp }) => last_timestamp)) + 1000)
+  const manager = await openCopy(fixture, node)
   let compared = 0
   for (const name of partitionsOf(node)) {
     const producers = expected[name]?.producers
     if (producers === undefined) continue
-    const told = logOf(manager, name)
+    const producerStates = logOf(manager, name)
       .activeProducers()
       .map((producer) => ({
         producer_id: producer.producerId,
@@ -186,7 +186,7 @@ test('producer state from Apache Kafka is restored, including open transactions'
         coordinator_epoch: orNull(producer.coordinatorEpoch),
         transaction_start: orNull(producer.currentTransactionFirstOffset),
       }))
-    const sorted = told.toSorted((one, other) => one.producer_id - other.producer_id)
+    const sorted = producerStates.toSorted((one, other) => one.producer_id - other.producer_id)
     expect([name, sorted]).toEqual([name, producers])
     compared += producers.length
   }
@@ -204,11 +204,11 @@ function offsetsIn(ranges: string): number[] {
   })
 }
 
-async function openCopyAgain(workshop: Workshop, closed: LogManager): Promise<LogManager> {
+async function openCopyAgain(fixture: LogFixture, closed: LogManager): Promise<LogManager> {
   const { clusterId, nodeId } = closed.directories[0]!.meta
-  const manager = await workshop.openManager({ clusterId, nodeId })
+  const manager = await fixture.openManager({ clusterId, nodeId })
   expect(manager.directories[0]!.cleanShutdown).not.toBeNull()
-  await manager.load(() => workshop.config)
+  await manager.load(() => fixture.config)
   return manager
 }
 
@@ -217,8 +217,8 @@ test('a directory of a killed broker is recovered to the same offsets as by Apac
 }) => {
   skip(samplesMissing !== undefined, samplesMissing)
   const node = sampleNodes().find((candidate) => candidate.sample === 'single-killed')!
-  await using workshop = new Workshop()
-  const manager = await openCopy(workshop, node)
+  await using fixture = new LogFixture()
+  const manager = await openCopy(fixture, node)
   const path = join(node.data, '../../offsets-after-recovery.json')
   const expected = JSON.parse(readFileSync(path, 'utf8')) as Record<
     string,

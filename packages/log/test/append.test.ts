@@ -5,7 +5,7 @@ import { BatchView, ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf, sequenced } from './support/batches.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
-import { tools, Workshop } from './support/workshop.ts'
+import { tools, LogFixture } from './support/workshop.ts'
 
 const LOG = '00000000000000000000.log'
 
@@ -26,11 +26,11 @@ function appendAll(log: PartitionLog, batches: readonly Uint8Array[]): Promise<A
 }
 
 test('offset and leader epoch are patched into the batch, and its CRC stays valid', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf({ count: 4 }))
   await append(log, batchOf({ count: 2 }), { leaderEpoch: 6 })
-  const bytes = readFileSync(workshop.path(LOG))
+  const bytes = readFileSync(fixture.path(LOG))
   expect(batchRanges(bytes)).toEqual([
     [0, 3],
     [4, 5],
@@ -42,33 +42,33 @@ test('offset and leader epoch are patched into the batch, and its CRC stays vali
 })
 
 test('entries that arrive during a write are written together in the next one', async () => {
-  await using workshop = new Workshop(pooled)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(pooled)
+  const log = await fixture.open()
   await append(log, batchOf())
-  workshop.disk.reset()
-  const go = workshop.disk.holdWrites()
+  fixture.disk.reset()
+  const go = fixture.disk.holdWrites()
   const first = appendAll(log, [batchOf()])
-  await workshop.turnEnd()
+  await fixture.turnEnd()
   const others = appendAll(log, [batchOf(), batchOf(), batchOf()])
-  await workshop.turnEnd()
-  expect(workshop.disk.writes).toBe(0)
+  await fixture.turnEnd()
+  expect(fixture.disk.writes).toBe(0)
   go()
   const outcomes = [...(await first), ...(await others)]
   expect(outcomes.map((outcome) => outcome.baseOffset)).toEqual([1, 2, 3, 4])
-  expect(workshop.disk.writes).toBe(2)
+  expect(fixture.disk.writes).toBe(2)
 })
 
 test('the log end offset advances only once the write has completed', async () => {
-  await using workshop = new Workshop(pooled)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(pooled)
+  const log = await fixture.open()
   await append(log, batchOf())
-  const go = workshop.disk.holdWrites()
+  const go = fixture.disk.holdWrites()
   const seen: number[] = []
   log.setListener({ onEndOffset: () => seen.push(log.logEndOffset) })
   const first = appendAll(log, [sequenced(0)])
-  await workshop.turnEnd()
+  await fixture.turnEnd()
   const second = appendAll(log, [sequenced(1)])
-  await workshop.turnEnd()
+  await fixture.turnEnd()
   expect([log.logEndOffset, log.activeProducers().length, seen.length]).toEqual([1, 0, 0])
   go()
   await Promise.all([first, second])
@@ -77,25 +77,25 @@ test('the log end offset advances only once the write has completed', async () =
 })
 
 test('the appends of one event loop turn become one write at the end of the turn', async () => {
-  await using workshop = new Workshop()
-  workshop.clock.stop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  fixture.clock.stop()
+  const log = await fixture.open()
   await append(log, batchOf())
-  workshop.disk.reset()
+  fixture.disk.reset()
   let doneCount = 0
   for (let index = 0; index < 3; index += 1) {
     const entry = { origin: 'client', leaderEpoch: leaderEpoch(0), bytes: batchOf() } as const
     log.append(entry, () => doneCount++)
   }
-  expect([workshop.disk.writes, doneCount]).toEqual([0, 0])
-  await workshop.turnEnd()
-  expect([workshop.disk.writes, doneCount]).toEqual([1, 3])
+  expect([fixture.disk.writes, doneCount]).toEqual([0, 0])
+  await fixture.turnEnd()
+  expect([fixture.disk.writes, doneCount]).toEqual([1, 3])
 })
 
 test('gathered appends are written before the turn ends once they reach the size limit', async () => {
   const batch = batchOf()
-  await using workshop = new Workshop({ limits: { gatheredBytesMax: 3 * batch.length } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ limits: { gatheredBytesMax: 3 * batch.length } })
+  const log = await fixture.open()
   await append(log, batchOf())
   const [one, other] = [appendAll(log, [batchOf(), batchOf()]), appendAll(log, [batchOf()])]
   expect(log.logEndOffset).toBe(1)
@@ -105,8 +105,8 @@ test('gathered appends are written before the turn ends once they reach the size
 })
 
 test('an append from within an append callback keeps its order', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf())
   const offsets: number[] = []
   await new Promise<void>((resolve) => {
@@ -126,12 +126,12 @@ test.each([
   ['inline', {}],
   ['on the thread pool', pooled],
 ])('short writes %s are continued to the last byte', async (_how, options) => {
-  await using workshop = new Workshop(options)
-  const log = await workshop.open()
-  workshop.disk.writeBytesMax = 7
+  await using fixture = new LogFixture(options)
+  const log = await fixture.open()
+  fixture.disk.writeBytesMax = 7
   const outcomes = await appendAll(log, [batchOf({ count: 3 }), batchOf(), batchOf()])
   expect(outcomes.every((outcome) => outcome.errorCode === ErrorCode.NONE)).toBe(true)
-  workshop.disk.writeBytesMax = Number.POSITIVE_INFINITY
+  fixture.disk.writeBytesMax = Number.POSITIVE_INFINITY
   const bytes = await readAll(log, 0)
   expect(batchRanges(bytes).length).toBe(3)
   expect(new BatchView(bytes).isValid(tools.checksum)).toBe(true)
@@ -143,73 +143,73 @@ test.each([
 ])(
   'a write that fails %s leaves no partial data, and the log keeps working',
   async (_how, options) => {
-    await using workshop = new Workshop(options)
-    const log = await workshop.open()
+    await using fixture = new LogFixture(options)
+    const log = await fixture.open()
     await append(log, sequenced(0))
-    const sizeBytes = statSync(workshop.path(LOG)).size
-    workshop.disk.bytesLeft = 30
+    const sizeBytes = statSync(fixture.path(LOG)).size
+    fixture.disk.bytesLeft = 30
     const failed = await append(log, sequenced(1))
     expect(failed.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    expect(statSync(workshop.path(LOG)).size).toBe(sizeBytes)
+    expect(statSync(fixture.path(LOG)).size).toBe(sizeBytes)
     expect([log.logEndOffset, log.isOffline]).toEqual([1, false])
 
-    workshop.disk.bytesLeft = Number.POSITIVE_INFINITY
+    fixture.disk.bytesLeft = Number.POSITIVE_INFINITY
     const again = await append(log, sequenced(1))
     expect([again.errorCode, again.baseOffset]).toEqual([ErrorCode.NONE, 1])
   },
 )
 
 test('a failed write returns KAFKA_STORAGE_ERROR to its whole group and to no other append', async () => {
-  await using workshop = new Workshop(pooled)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(pooled)
+  const log = await fixture.open()
   await append(log, batchOf())
-  const go = workshop.disk.holdWrites()
+  const go = fixture.disk.holdWrites()
   const first = appendAll(log, [batchOf()])
-  await workshop.turnEnd()
+  await fixture.turnEnd()
   const group = appendAll(log, [batchOf(), sequenced(0), sequenced(0)])
-  workshop.disk.bytesLeft = batchOf().length
+  fixture.disk.bytesLeft = batchOf().length
   go()
   expect((await first)[0]!.errorCode).toBe(ErrorCode.NONE)
   const outcomes = await group
   expect(outcomes.map((outcome) => outcome.errorCode)).toEqual([56, 56, 56])
-  workshop.disk.bytesLeft = Number.POSITIVE_INFINITY
+  fixture.disk.bytesLeft = Number.POSITIVE_INFINITY
   expect((await append(log, batchOf())).baseOffset).toBe(2)
 })
 
 test('the directory goes offline if a failed write cannot be truncated', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf())
   const heard: string[] = []
   log.setListener({ onOffline: (_log, error) => heard.push(error.code) })
-  workshop.disk.bytesLeft = 10
-  workshop.disk.isTruncateFailing = true
+  fixture.disk.bytesLeft = 10
+  fixture.disk.isTruncateFailing = true
   expect((await append(log, batchOf())).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
   expect(log.isOffline).toBe(true)
   expect(heard).toEqual(['LOG_OFFLINE'])
-  workshop.disk.bytesLeft = Number.POSITIVE_INFINITY
+  fixture.disk.bytesLeft = Number.POSITIVE_INFINITY
   expect((await append(log, batchOf())).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
 })
 
 test('a failed sync takes the directory offline and is not retried', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf())
-  workshop.disk.isSyncFailing = true
+  fixture.disk.isSyncFailing = true
   await expect(log.flush('flush')).rejects.toThrow(/offline/)
-  workshop.disk.isSyncFailing = false
-  workshop.disk.reset()
+  fixture.disk.isSyncFailing = false
+  fixture.disk.reset()
   await expect(log.flush('flush')).rejects.toThrow(/offline/)
-  expect(workshop.disk.syncs).toEqual([])
+  expect(fixture.disk.syncs).toEqual([])
 })
 
 test('append returns false when the queue exceeds its limit, but still accepts the entry', async () => {
-  await using workshop = new Workshop({
+  await using fixture = new LogFixture({
     limits: { writeNowBytesMax: 0, partitionAppendQueueBytesMax: 3000 },
   })
-  const log = await workshop.open()
+  const log = await fixture.open()
   await append(log, batchOf())
-  const go = workshop.disk.holdWrites()
+  const go = fixture.disk.holdWrites()
   const bytes = (): Uint8Array => batchOf({ valueBytes: 1000 })
   const answers: boolean[] = []
   const done: Promise<AppendOutcome>[] = []
@@ -229,62 +229,62 @@ test('append returns false when the queue exceeds its limit, but still accepts t
 })
 
 test('a full segment rolls, and the old one is synced with its indexes and a snapshot', async () => {
-  await using workshop = new Workshop({ config: { segmentBytes: 500 } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ config: { segmentBytes: 500 } })
+  const log = await fixture.open()
   for (let index = 0; index < 8; index += 1) await append(log, sequenced(index))
   expect(log.segmentCount).toBeGreaterThan(1)
   await log.flush('flush')
-  const names = readdirSync(workshop.path('.')).filter((name) => name.endsWith('.snapshot'))
+  const names = readdirSync(fixture.path('.')).filter((name) => name.endsWith('.snapshot'))
   expect(names.length).toBe(log.segmentCount - 1)
   expect(log.recoveryPoint).toBe(log.logEndOffset)
   expect(batchRanges(await readAll(log, 0)).length).toBe(8)
 })
 
 test('a roll on a full disk rejects the queued appends and changes nothing', async () => {
-  await using workshop = new Workshop({ config: { segmentBytes: 200 } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ config: { segmentBytes: 200 } })
+  const log = await fixture.open()
   await append(log, batchOf({ valueBytes: 80 }))
-  workshop.disk.isOpenFailing = true
+  fixture.disk.isOpenFailing = true
   const refused = await append(log, batchOf({ valueBytes: 80 }))
   expect([refused.errorCode, log.segmentCount, log.isOffline]).toEqual([56, 1, false])
-  workshop.disk.isOpenFailing = false
+  fixture.disk.isOpenFailing = false
   const taken = await append(log, batchOf({ valueBytes: 80 }))
   expect([taken.errorCode, taken.baseOffset, log.segmentCount]).toEqual([0, 1, 2])
 })
 
 test('a disk fault during a roll takes the directory offline at the first append that needs the roll', async () => {
-  await using workshop = new Workshop({ config: { segmentBytes: 200 } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ config: { segmentBytes: 200 } })
+  const log = await fixture.open()
   await append(log, batchOf({ valueBytes: 80 }))
   const heard: string[] = []
   log.setListener({ onOffline: (_log, error) => heard.push(error.code) })
-  workshop.disk.open = (path) =>
+  fixture.disk.open = (path) =>
     Promise.reject(new DiskError('DISK_PERMISSION', 'open', path, 'EACCES'))
   const refused = await append(log, batchOf({ valueBytes: 80 }))
   expect([refused.errorCode, log.isOffline, heard]).toEqual([56, true, ['LOG_OFFLINE']])
 })
 
 test('flush.messages delays the append result until the records are synced', async () => {
-  await using workshop = new Workshop({ config: { flushMessages: 3 } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ config: { flushMessages: 3 } })
+  const log = await fixture.open()
   await append(log, batchOf())
   await append(log, batchOf())
-  workshop.disk.reset()
+  fixture.disk.reset()
   await append(log, batchOf())
-  expect(workshop.disk.syncs.filter((path) => path.endsWith('.log')).length).toBe(1)
+  expect(fixture.disk.syncs.filter((path) => path.endsWith('.log')).length).toBe(1)
   expect(log.recoveryPoint).toBe(3)
 })
 
 test('flush.ms triggers a sync shortly after a write', async () => {
-  await using workshop = new Workshop({ config: { flushMs: 5 } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ config: { flushMs: 5 } })
+  const log = await fixture.open()
   await append(log, batchOf())
   await expect.poll(() => log.recoveryPoint).toBe(offset(1))
 })
 
 test('appending an incomplete batch fails an assertion in the caller', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf())
   const entry = { origin: 'client', leaderEpoch: leaderEpoch(0) } as const
   const cut = { ...entry, bytes: batchOf().subarray(0, 65) }
@@ -292,12 +292,12 @@ test('appending an incomplete batch fails an assertion in the caller', async () 
 })
 
 test('an unexpected error in a write takes the directory offline and fails all queued appends without crashing', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf())
   const heard: string[] = []
   log.setListener({ onOffline: (_log, error) => heard.push(error.code) })
-  const { disk } = workshop
+  const { disk } = fixture
   const writevNow = disk.writevNow.bind(disk)
   disk.writevNow = () => {
     disk.writevNow = writevNow
@@ -310,8 +310,8 @@ test('an unexpected error in a write takes the directory offline and fails all q
 })
 
 test('an unexpected error after a thread pool write takes the directory offline too', async () => {
-  await using workshop = new Workshop(pooled)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(pooled)
+  const log = await fixture.open()
   await append(log, batchOf())
   const heard: string[] = []
   log.setListener({
@@ -326,8 +326,8 @@ test('an unexpected error after a thread pool write takes the directory offline 
 })
 
 test('an exception in one append callback affects neither the log nor the next callback', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf())
   const entry = { origin: 'client', leaderEpoch: leaderEpoch(0) } as const
   log.append({ ...entry, bytes: batchOf() }, () => {

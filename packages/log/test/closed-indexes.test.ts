@@ -4,7 +4,7 @@ import type { PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { append } from './support/log-calls.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 const BATCHES = 40
 /** Seven batches fill a segment. */
@@ -23,58 +23,58 @@ async function fill(log: PartitionLog): Promise<void> {
   expect(log.segmentCount).toBeGreaterThan(3)
 }
 
-function indexesOf(workshop: Workshop): Record<string, string> {
+function indexesOf(fixture: LogFixture): Record<string, string> {
   const files: Record<string, string> = {}
-  for (const name of readdirSync(workshop.path('.'))) {
-    if (name.endsWith('index')) files[name] = readFileSync(workshop.path(name)).toString('hex')
+  for (const name of readdirSync(fixture.path('.'))) {
+    if (name.endsWith('index')) files[name] = readFileSync(fixture.path(name)).toString('hex')
   }
   return files
 }
 
 /** Returns the indexes as rebuilt by a full recovery. */
-async function madeAgain(workshop: Workshop): Promise<Record<string, string>> {
-  await (await workshop.open()).close()
-  return indexesOf(workshop)
+async function madeAgain(fixture: LogFixture): Promise<Record<string, string>> {
+  await (await fixture.open()).close()
+  return indexesOf(fixture)
 }
 
 test('segments that were synced batch by batch have complete indexes after a clean shutdown', async () => {
-  await using workshop = new Workshop(small)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(small)
+  const log = await fixture.open()
   await fill(log)
   await log.close()
-  const left = indexesOf(workshop)
-  expect(left).toEqual(await madeAgain(workshop))
+  const left = indexesOf(fixture)
+  expect(left).toEqual(await madeAgain(fixture))
 })
 
 test('a flush writes the indexes of a closed segment without waiting for shutdown', async () => {
-  await using workshop = new Workshop(small)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(small)
+  const log = await fixture.open()
   await append(log, batchOf({ timestamp: 5 }))
   await append(log, batchOf({ timestamp: 6 }))
   await log.flush('flush')
   await log.roll()
   await log.flush('flush')
   const sizes = ['.index', '.timeindex'].map(
-    (suffix) => readFileSync(workshop.path(`${'0'.repeat(20)}${suffix}`)).length,
+    (suffix) => readFileSync(fixture.path(`${'0'.repeat(20)}${suffix}`)).length,
   )
   expect(sizes).toEqual([8, 12])
 })
 
 test('indexes that lost their last entries are rebuilt before a timestamp lookup', async () => {
-  await using workshop = new Workshop(small)
-  const written = await workshop.open()
+  await using fixture = new LogFixture(small)
+  const written = await fixture.open()
   await fill(written)
   await written.close()
-  const whole = indexesOf(workshop)
+  const whole = indexesOf(fixture)
   const closed = Object.keys(whole).filter((name) => parseInt(name, 10) < ACTIVE_BASE)
   for (const name of closed) {
-    truncateSync(workshop.path(name), name.endsWith('.index') ? 16 : 24)
+    truncateSync(fixture.path(name), name.endsWith('.index') ? 16 : 24)
   }
-  const log = await workshop.open({ isCleanStop: true, recoveryPoint: offset(BATCHES) })
+  const log = await fixture.open({ isCleanStop: true, recoveryPoint: offset(BATCHES) })
   for (let index = 0; index < BATCHES; index += 1) {
     const found = await log.offsetForTimestamp(timeOf(index) - 5, log.logEndOffset)
     expect(found).toMatchObject({ offset: index, timestamp: timeOf(index) })
   }
   await log.close()
-  expect(indexesOf(workshop)).toEqual(whole)
+  expect(indexesOf(fixture)).toEqual(whole)
 })

@@ -5,7 +5,7 @@ import { defaultCleanerConfig, type LogConfig, type LogManager } from '@samsa/lo
 import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
 import { compactedConfig, contentOf, write } from './support/compacted.ts'
-import { Directories, placesOf } from './support/directories.ts'
+import { Directories, assignmentsOf } from './support/directories.ts'
 import { TOPIC_ID } from './support/workshop.ts'
 
 const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
@@ -16,8 +16,8 @@ const logOf = (manager: LogManager): Log => manager.get('t', 0) as Log
 async function start(directories: Directories, config: LogConfig): Promise<LogManager> {
   const cleaner = { ...defaultCleanerConfig, isEnabled: false }
   const options = { directories: directories.paths, cleaner: () => cleaner }
-  const manager = await directories.workshop.openManager(options)
-  const places = placesOf({ isOnlyReplica: false, directoryId: directories.idOf(0) })
+  const manager = await directories.fixture.openManager(options)
+  const places = assignmentsOf({ isOnlyReplica: false, directoryId: directories.idOf(0) })
   await manager.load(() => config, places)
   manager.start({ brokerEpoch: () => 1, highWatermark: (log) => log.logEndOffset })
   return manager
@@ -65,7 +65,7 @@ test.for(Object.keys(changes))(
 test('a restored backup is compacted from its start, whatever the replaced log had reached', async () => {
   await using directories = await Directories.make()
   const folder = join(directories.paths[0]!, 't-0')
-  const backup = join(directories.workshop.directory, 'backup')
+  const backup = join(directories.fixture.directory, 'backup')
   await (await startWithLog(directories)).close()
   cpSync(folder, backup, { recursive: true })
   const live = await start(directories, compactedConfig)

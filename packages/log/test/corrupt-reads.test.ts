@@ -4,7 +4,7 @@ import { defaultCheckConfig, type LogRead, type PartitionLog } from '@samsa/log'
 import { BatchView } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 const BATCHES = 6
 const VALUE_BYTES = 100_000
@@ -12,8 +12,8 @@ const LAST_OFFSET_DELTA_AT = 23
 const LOG = '00000000000000000000.log'
 
 /** Creates a closed log whose batch at offset 3 has one corrupt byte. */
-async function damaged(shop: Workshop, at: number = VALUE_BYTES / 2): Promise<void> {
-  const log = await shop.open()
+async function damaged(fixture: LogFixture, at: number = VALUE_BYTES / 2): Promise<void> {
+  const log = await fixture.open()
   let position = 0
   for (let seed = 0; seed < BATCHES; seed += 1) {
     const bytes = batchOf({ seed, valueBytes: VALUE_BYTES })
@@ -22,7 +22,7 @@ async function damaged(shop: Workshop, at: number = VALUE_BYTES / 2): Promise<vo
     if (seed < 3) position += bytes.length
   }
   await log.close()
-  const file = openSync(shop.path(LOG), 'r+')
+  const file = openSync(fixture.path(LOG), 'r+')
   writeSync(file, new Uint8Array([127]), 0, 1, position + at)
   closeSync(file)
 }
@@ -45,9 +45,9 @@ function offsetsIn({ pieces }: LogRead): number[] {
 test.each([true, false])(
   'readers get the records before a corrupt batch, then CORRUPT_MESSAGE, and the log stays online (isToBeSent: %s)',
   async (isToBeSent) => {
-    await using shop = new Workshop()
-    await damaged(shop)
-    const log = await shop.open({ isCleanStop: true })
+    await using fixture = new LogFixture()
+    await damaged(fixture)
+    const log = await fixture.open({ isCleanStop: true })
     const first = await read(log, 0, isToBeSent)
     expect([first.errorCode, offsetsIn(first), first.nextOffset]).toEqual([0, [0, 1, 2], 3])
     first.release()
@@ -61,28 +61,28 @@ test.each([true, false])(
     behind.release()
 
     expect(log.corruptBatches.map((batch) => [batch.offset, batch.path])).toEqual([
-      [3, shop.path(LOG)],
+      [3, fixture.path(LOG)],
     ])
-    expect(shop.logger.lines.filter((line) => line === 'error found a corrupt batch')).toHaveLength(
-      1,
-    )
+    expect(
+      fixture.logger.lines.filter((line) => line === 'error found a corrupt batch'),
+    ).toHaveLength(1)
     expect(log.isOffline).toBe(false)
   },
 )
 
 test('a batch that claims to end beyond the log end is corrupt, and readers do not wait for it', async () => {
-  await using shop = new Workshop()
-  await damaged(shop, LAST_OFFSET_DELTA_AT)
-  const log = await shop.open({ isCleanStop: true })
+  await using fixture = new LogFixture()
+  await damaged(fixture, LAST_OFFSET_DELTA_AT)
+  const log = await fixture.open({ isCleanStop: true })
   const found = await read(log, 3, false)
   expect([found.errorCode, found.sizeBytes, found.nextOffset]).toEqual([2, 0, 4])
   found.release()
 })
 
 test('data that was checked once or just written is sent straight from the file', async () => {
-  await using shop = new Workshop({ limits: { tailCacheBytesMax: 0 } })
-  await damaged(shop)
-  const log = await shop.open({ isCleanStop: true })
+  await using fixture = new LogFixture({ limits: { tailCacheBytesMax: 0 } })
+  await damaged(fixture)
+  const log = await fixture.open({ isCleanStop: true })
   const kinds: boolean[] = []
   for (let again = 0; again < 2; again += 1) {
     const found = await read(log, 4, true)
@@ -99,10 +99,10 @@ test('data that was checked once or just written is sent straight from the file'
 })
 
 test('with CRC checks disabled, reads return corrupt bytes unchanged', async () => {
-  await using shop = new Workshop()
-  await damaged(shop)
+  await using fixture = new LogFixture()
+  await damaged(fixture)
   const checks = (): typeof defaultCheckConfig => ({ ...defaultCheckConfig, isOnRead: false })
-  const log = await shop.open({ isCleanStop: true, checks })
+  const log = await fixture.open({ isCleanStop: true, checks })
   const all = await read(log, 0, false)
   expect(offsetsIn(all)).toEqual([0, 1, 2, 3, 4, 5])
   all.release()

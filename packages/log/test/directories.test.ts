@@ -4,7 +4,7 @@ import { createMetrics, type LogFields, offset, Wheel } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import type { LogEnvironment } from '../src/environment.ts'
-import { Slots } from '../src/job/slots.ts'
+import { ConcurrencyLimiter } from '../src/job/slots.ts'
 import { LoadProgress } from '../src/manager/load-progress.ts'
 import { Volumes } from '../src/manager/volumes.ts'
 import { LogMetrics } from '../src/metrics.ts'
@@ -56,14 +56,14 @@ test.each([
     const first = await directories.open()
     for (const log of await makeThree(first)) await append(log, batchOf())
     await first.abandon()
-    const mend = directories.failing.fail(['open', 'list'], path)
+    const stopFailing = directories.failing.fail(['open', 'list'], path)
     const manager = await directories.open()
     expect(manager.directories.map(({ isOffline }) => isOffline)).toEqual([false, true, false])
     expect(manager.get('t', 0)!.logEndOffset).toBe(1)
     const asked = manager.getOrCreate('t', TOPIC_ID, 1, config, { isNew: false })
     await expect(asked).rejects.toThrow(/it may be in the failed log directory .*\/b/)
     await manager.close()
-    mend()
+    stopFailing()
     const again = await directories.open()
     expect([0, 1, 2].map((partition) => again.get('t', partition)!.logEndOffset)).toEqual([1, 1, 1])
   },
@@ -72,7 +72,7 @@ test.each([
 test('a directory that is removed while in use is logged once, however many partitions it held', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
-  const { lines } = directories.workshop.logger
+  const { lines } = directories.fixture.logger
   for (let partition = 0; partition < 20; partition++) {
     const placement = { isNew: true, directoryId: manager.directories[1]!.meta.directoryId }
     await append(await manager.getOrCreate('t', TOPIC_ID, partition, config, placement), batchOf())
@@ -109,7 +109,7 @@ test('the metadata log can have a dedicated directory', async () => {
   await using directories = await Directories.make()
   const [first, second, third] = directories.paths
   const options = { directories: [first!, second!], metadataDirectory: third! }
-  const manager = await directories.workshop.openManager(options)
+  const manager = await directories.fixture.openManager(options)
   expect((await manager.openMetadataLog(config)).path).toBe(`${third}/__cluster_metadata-0`)
   expect(manager.directories.map(({ path }) => path)).toEqual([first, second])
   await expect(directories.open()).rejects.toMatchObject({ code: 'DISK_LOCKED' })
@@ -130,7 +130,7 @@ test('a full disk keeps acknowledged records, rejects new ones, and recovers onc
   for (let attempt = 0; attempt < 5; attempt += 1) {
     expect((await append(log, sequenced(20))).errorCode).toBe(56)
   }
-  const { lines } = directories.workshop.logger
+  const { lines } = directories.fixture.logger
   expect(lines.filter((line) => line.includes('the disk is full'))).toHaveLength(1)
   await expect(log.flush('flush')).rejects.toMatchObject({ code: 'LOG_DISK_FULL' })
   await expect(log.deleteRecordsBefore(offset(5))).rejects.toMatchObject({ code: 'LOG_DISK_FULL' })
@@ -150,7 +150,7 @@ test('operations wait while too many files are open, and no directory goes offli
   for (let index = 0; index < 60; index += 1) await append(log, sequenced(index))
   const free = directories.failing.fail(['open', 'syncDirectory'], /./, 'DISK_TOO_MANY_FILES')
   const waiting = Promise.all([manager.writeCheckpoints(), directories.make(manager, 1)])
-  const { lines } = directories.workshop.logger
+  const { lines } = directories.fixture.logger
   await expect.poll(() => lines.join()).toContain('too many files are open')
   free()
   await waiting
@@ -236,7 +236,7 @@ test('a sync that fails on a full disk takes the directory offline and is never 
 
 test('an unresponsive volume is queried once, and every caller times out', async () => {
   await using directories = await Directories.make()
-  const { clock, dependencies, disk } = directories.workshop
+  const { clock, dependencies, disk } = directories.fixture
   let asked = 0
   disk.volume = () => {
     asked += 1
@@ -277,29 +277,29 @@ test('a preallocated segment is trimmed when it is closed or recovered', async (
 test('a slow startup logs its progress every few seconds', () => {
   let nowMs = 0
   const due: { atMs: number; run: () => void }[] = []
-  const told: [string, LogFields?][] = []
+  const logged: [string, LogFields?][] = []
   const metrics = new LogMetrics(createMetrics())
   const progress = new LoadProgress({
     clock: { monotonicMs: () => nowMs },
     wheel: { schedule: (atMs: number, run: () => void) => due.push({ atMs, run }) },
-    logger: { log: (_level: string, ...line: [string, LogFields?]) => told.push(line) },
+    logger: { log: (_level: string, ...line: [string, LogFields?]) => logged.push(line) },
     metrics,
   } as unknown as LogEnvironment)
-  progress.find(3)
-  progress.load()
+  progress.addFound(3)
+  progress.addLoaded()
   metrics.recoveredBytes.add(700)
   for (const { atMs, run } of due.splice(0)) {
     nowMs = atMs
     run()
   }
   expect(nowMs).toBe(5000)
-  expect(told).toEqual([['loading logs', { loaded: 1, of: 3, checkedBytes: 700, tookMs: 5000 }]])
+  expect(logged).toEqual([['loading logs', { loaded: 1, of: 3, checkedBytes: 700, tookMs: 5000 }]])
   expect([metrics.logsToLoad.value, due.length]).toEqual([2, 1])
 })
 
 test('the concurrency limiter follows changes of its limit', async () => {
   let countMax = 2
-  const slots = new Slots(() => countMax)
+  const slots = new ConcurrencyLimiter(() => countMax)
   const ends: (() => void)[] = []
   const work = Array.from({ length: 6 }, () =>
     slots.run(() => new Promise<void>((resolve) => ends.push(resolve))),

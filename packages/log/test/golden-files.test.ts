@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { append } from './support/log-calls.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 interface LogVector {
   readonly case: string
@@ -29,15 +29,15 @@ const vectors = readFileSync(fileURLToPath(new URL('golden/files.jsonl', import.
 for (const vector of vectors) {
   test(`a closed log has exactly the files that Apache Kafka writes: ${vector.case}`, async () => {
     const config = vector.topicConfig
-    await using workshop = new Workshop({
+    await using fixture = new LogFixture({
       config: {
         segmentBytes: Number(config['internal.segment.bytes']),
         indexIntervalBytes: Number(config['index.interval.bytes']),
         segmentIndexBytes: Number(config['segment.index.bytes']),
       },
     })
-    workshop.clock.setWallMs(vector.now)
-    const log = await workshop.open()
+    fixture.clock.setWallMs(vector.now)
+    const log = await fixture.open()
     for (const step of vector.steps) {
       const outcome = await append(log, stampedTime(vector, step.hex), step)
       expect(outcome.errorCode).toBe(0)
@@ -45,7 +45,7 @@ for (const vector of vectors) {
     expect(log.logEndOffset).toBe(vector.logEndOffset)
     expect(log.lastStableOffset(log.logEndOffset)).toBe(vector.lastStableOffset)
     await log.close()
-    expect(filesOf(join(workshop.directory, 't-0'))).toEqual(expectedFiles(vector))
+    expect(filesOf(join(fixture.directory, 't-0'))).toEqual(expectedFiles(vector))
   })
 }
 

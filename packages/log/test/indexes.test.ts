@@ -6,13 +6,13 @@ import { expect, test } from 'vitest'
 import { createLogEnvironment } from '../src/environment.ts'
 import { OffsetIndex } from '../src/index/offset-index.ts'
 import { TimeIndex } from '../src/index/time-index.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 const BASE = 1_000_000_000_000
 
-function newIndexes(workshop: Workshop) {
-  const environment = createLogEnvironment(workshop.dependencies)
-  const path = (name: string): string => join(workshop.directory, name)
+function newIndexes(fixture: LogFixture) {
+  const environment = createLogEnvironment(fixture.dependencies)
+  const path = (name: string): string => join(fixture.directory, name)
   const offsets = new OffsetIndex(environment, path('a.index'), offset(BASE), 10_485_760)
   const times = new TimeIndex(environment, path('a.timeindex'), offset(BASE), 10_485_760)
   const files = [offsets.entries.file, times.entries.file]
@@ -27,8 +27,8 @@ function newIndexes(workshop: Workshop) {
 }
 
 test('lookups in a multi-page index match a plain list, however much of it is on disk', async () => {
-  await using workshop = new Workshop()
-  await using indexes = newIndexes(workshop)
+  await using fixture = new LogFixture()
+  await using indexes = newIndexes(fixture)
   const { offsets } = indexes
   await offsets.entries.open()
   const list: [number, number][] = []
@@ -37,20 +37,20 @@ test('lookups in a multi-page index match a plain list, however much of it is on
     offsets.append(BASE + index * 7, index * 4100)
     if (index === 1700) await offsets.entries.flush()
   }
-  expect(statSync(join(workshop.directory, 'a.index')).size).toBeGreaterThan(20_000)
+  expect(statSync(join(fixture.directory, 'a.index')).size).toBeGreaterThan(20_000)
   for (let at = BASE; at < BASE + 3010 * 7; at += 5) {
     const expected = list.findLast(([entry]) => entry <= at)?.[1] ?? 0
     expect(offsets.lookup(at)).toBe(expected)
   }
   expect(offsets.entries.hasPending).toBe(true)
   await offsets.entries.flush()
-  expect(statSync(join(workshop.directory, 'a.index')).size).toBe(24_000)
+  expect(statSync(join(fixture.directory, 'a.index')).size).toBe(24_000)
 })
 
 test('an index truncated at any point keeps the earlier entries and can be appended to', async () => {
-  await using workshop = new Workshop()
+  await using fixture = new LogFixture()
   const run = async (count: number, flushAt: number, cutAt: number): Promise<void> => {
-    await using indexes = newIndexes(workshop)
+    await using indexes = newIndexes(fixture)
     const { offsets, times } = indexes
     await offsets.entries.reset()
     await times.entries.reset()
@@ -71,7 +71,7 @@ test('an index truncated at any point keeps the earlier entries and can be appen
     expect(offsets.lookup(BASE + 5000)).toBe(900_000)
     await offsets.entries.flush()
     await times.entries.flush()
-    const bytes = readFileSync(join(workshop.directory, 'a.index'))
+    const bytes = readFileSync(join(fixture.directory, 'a.index'))
     expect([bytes.length, bytes.readInt32BE(bytes.length - 8)]).toEqual([(kept + 1) * 8, 5000])
   }
   const counts = fc.integer({ min: 0, max: 1200 })
@@ -80,8 +80,8 @@ test('an index truncated at any point keeps the earlier entries and can be appen
 })
 
 test('a time index accepts only larger timestamps, and finds the batch to start from', async () => {
-  await using workshop = new Workshop()
-  await using indexes = newIndexes(workshop)
+  await using fixture = new LogFixture()
+  await using indexes = newIndexes(fixture)
   const { times } = indexes
   for (const [time, at] of [
     [5, 1],
@@ -96,18 +96,18 @@ test('a time index accepts only larger timestamps, and finds the batch to start 
 })
 
 test('a timestamp above 2^53 stays positive on disk', async () => {
-  await using workshop = new Workshop()
-  await using indexes = newIndexes(workshop)
+  await using fixture = new LogFixture()
+  await using indexes = newIndexes(fixture)
   const { times } = indexes
   times.append(2 ** 63, BASE + 1)
   await times.entries.flush()
-  const bytes = readFileSync(join(workshop.directory, 'a.timeindex'))
+  const bytes = readFileSync(join(fixture.directory, 'a.timeindex'))
   expect(bytes.readBigInt64BE(0)).toBe(9_223_372_036_854_775_807n)
 })
 
 test('the index page cache stays within its limit, however many pages are read', async () => {
-  await using workshop = new Workshop({ limits: { indexCacheBytesMax: 65_536 } })
-  await using indexes = newIndexes(workshop)
+  await using fixture = new LogFixture({ limits: { indexCacheBytesMax: 65_536 } })
+  await using indexes = newIndexes(fixture)
   const { environment, offsets } = indexes
   await offsets.entries.open()
   for (let index = 1; index <= 20_000; index += 1) offsets.append(BASE + index, index * 100)

@@ -3,23 +3,23 @@ import { offset } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { HugeSegmentDisk } from './support/huge-segment.ts'
 import { batchRanges, read } from './support/log-calls.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 const GIBIBYTE = 1_073_741_824
 const INTERVAL_BYTES = 4096
 
 /** Opens a cleanly closed log whose only segment has 1 GiB of equal batches. */
-async function openHuge(workshop: Workshop) {
-  const disk = workshop.disk as HugeSegmentDisk
-  mkdirSync(workshop.path('.'))
-  writeFileSync(workshop.path('00000000000000000000.log'), '')
-  writeFileSync(workshop.path('00000000000000000000.index'), disk.indexBytes())
+async function openHuge(fixture: LogFixture) {
+  const disk = fixture.disk as HugeSegmentDisk
+  mkdirSync(fixture.path('.'))
+  writeFileSync(fixture.path('00000000000000000000.log'), '')
+  writeFileSync(fixture.path('00000000000000000000.index'), disk.indexBytes())
   const last = Buffer.alloc(12)
   last.writeBigInt64BE(1000n)
-  writeFileSync(workshop.path('00000000000000000000.timeindex'), last)
-  writeFileSync(workshop.path('leader-epoch-checkpoint'), '0\n1\n0 0\n')
+  writeFileSync(fixture.path('00000000000000000000.timeindex'), last)
+  writeFileSync(fixture.path('leader-epoch-checkpoint'), '0\n1\n0 0\n')
   disk.reset()
-  const log = await workshop.open({ isCleanStop: true })
+  const log = await fixture.open({ isCleanStop: true })
   return { log, disk }
 }
 
@@ -31,8 +31,8 @@ const hugeDisk = (valueBytes: number) => ({
 test.each([50, 1000, 20_000])(
   'a clean start reads only the tail of a 1 GiB log (values of %i bytes)',
   async (valueBytes) => {
-    await using workshop = new Workshop(hugeDisk(valueBytes))
-    const { log, disk } = await openHuge(workshop)
+    await using fixture = new LogFixture(hugeDisk(valueBytes))
+    const { log, disk } = await openHuge(fixture)
     expect(log.logEndOffset).toBe(disk.batchCount)
     expect(disk.count('.log').bytes).toBeLessThanOrEqual(INTERVAL_BYTES * 2 + disk.batchBytes)
   },
@@ -41,8 +41,8 @@ test.each([50, 1000, 20_000])(
 test.each([50, 1000, 20_000])(
   'a lookup in a 1 GiB segment reads at most two index intervals and a batch (values of %i bytes)',
   async (valueBytes) => {
-    await using workshop = new Workshop(hugeDisk(valueBytes))
-    const { log, disk } = await openHuge(workshop)
+    await using fixture = new LogFixture(hugeDisk(valueBytes))
+    const { log, disk } = await openHuge(fixture)
     const allowed = INTERVAL_BYTES * 2 + disk.batchBytes
     for (let step = 1; step <= 100; step += 1) {
       const at = Math.floor((log.logEndOffset * step) / 101)
@@ -56,8 +56,8 @@ test.each([50, 1000, 20_000])(
 )
 
 test('a timestamp lookup reads one index interval and the batch that has the record', async () => {
-  await using workshop = new Workshop(hugeDisk(1000))
-  const { log, disk } = await openHuge(workshop)
+  await using fixture = new LogFixture(hugeDisk(1000))
+  const { log, disk } = await openHuge(fixture)
   const found = await log.offsetForTimestamp(1000, log.logEndOffset)
   expect(found).toEqual({ timestamp: 1000, offset: offset(0), leaderEpoch: 0 })
   disk.reset()

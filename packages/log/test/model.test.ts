@@ -4,38 +4,38 @@ import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
 import { findingsIn } from './support/findings.ts'
 import { command, type Command, LogModel, type ModelHost } from './support/model.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 /** Casts to the implementation, which exposes retention. */
 const asLog = (log: PartitionLog): Log => log as Log
 
-function hostOf(workshop: Workshop): ModelHost {
+function hostOf(fixture: LogFixture): ModelHost {
   return {
     async reopen(log: OwnedPartitionLog, isClean: boolean) {
       const { logStartOffset, recoveryPoint } = log
       await (isClean ? log.close() : log.abandon())
-      return workshop.open({ isCleanStop: isClean, logStartOffset, recoveryPoint })
+      return fixture.open({ isCleanStop: isClean, logStartOffset, recoveryPoint })
     },
     async retain(log, bytes) {
       const { config } = log
       asLog(log).setConfig({ ...config, retentionBytes: bytes })
-      await asLog(log).applyRetention(log.logEndOffset, workshop.clock.wallMs())
+      await asLog(log).applyRetention(log.logEndOffset, fixture.clock.wallMs())
       asLog(log).setConfig(config)
     },
   }
 }
 
 async function play(commands: readonly Command[], limits: Partial<LogLimits>): Promise<void> {
-  await using workshop = new Workshop({
+  await using fixture = new LogFixture({
     config: { segmentBytes: 7000, indexIntervalBytes: 600, retentionMs: -1, fileDeleteDelayMs: 1 },
     limits,
   })
-  workshop.clock.setWallMs(2000)
-  const model = new LogModel(await workshop.open(), hostOf(workshop))
+  fixture.clock.setWallMs(2000)
+  const model = new LogModel(await fixture.open(), hostOf(fixture))
   for (const step of commands) await model.run(step)
   await model.checkAll()
   await model.log.close()
-  expect(await findingsIn(workshop)).toEqual([])
+  expect(await findingsIn(fixture)).toEqual([])
 }
 
 const bounds = { numRuns: 25, interruptAfterTimeLimit: 25_000, markInterruptAsFailure: true }

@@ -5,7 +5,7 @@ import {
   defaultCleanerConfig,
   type LogManager,
   type PartitionLog,
-  type PartitionPlaces,
+  type PartitionAssignments,
 } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { commonEnd } from '../src/move/common-end.ts'
@@ -13,7 +13,7 @@ import { LogCopier } from '../src/move/log-copier.ts'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { compactedConfig, contentOf, logOf, write } from './support/compacted.ts'
-import { config, Directories, placesOf } from './support/directories.ts'
+import { config, Directories, assignmentsOf } from './support/directories.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
 
 /** A throttle so low that no sizable copy completes. */
@@ -124,25 +124,25 @@ test('a future log is promoted only if the metadata names its directory and no d
   await expect.poll(() => [...first.futures()][0]!.logEndOffset).toBe(20)
   await first.close()
   const [source, target] = [directories.idOf(0), directories.idOf(1)]
-  const endWith = async (paths: readonly string[], places: PartitionPlaces) => {
+  const endWith = async (paths: readonly string[], places: PartitionAssignments) => {
     const manager = await directories.open({ directories: paths }, {}, places)
     await manager.close()
     return manager.get('t', 0)?.logEndOffset
   }
   const others = directories.paths.slice(1)
   expect(
-    await endWith(others, placesOf({ directoryId: source, missing: [source] })),
+    await endWith(others, assignmentsOf({ directoryId: source, missing: [source] })),
   ).toBeUndefined()
   expect(
-    await endWith(others, placesOf({ directoryId: target, dropped: [source] })),
+    await endWith(others, assignmentsOf({ directoryId: target, dropped: [source] })),
   ).toBeUndefined()
   // The source directory was declared lost, and the future log has the only copy.
-  expect(await endWith(others, placesOf({ directoryId: source }))).toBeUndefined()
+  expect(await endWith(others, assignmentsOf({ directoryId: source }))).toBeUndefined()
   expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-future'])
   rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })
-  expect(await endWith(directories.paths, placesOf({ directoryId: source }))).toBeUndefined()
+  expect(await endWith(directories.paths, assignmentsOf({ directoryId: source }))).toBeUndefined()
   expect(directories.folders()).toEqual(['b t-0.*-future'])
-  expect(await endWith(directories.paths, placesOf({ directoryId: target }))).toBe(20)
+  expect(await endWith(directories.paths, assignmentsOf({ directoryId: target }))).toBe(20)
   expect(directories.folders()).toEqual(['b t-0'])
 })
 
@@ -244,14 +244,14 @@ test('if the old directory fails in the last step, the partition is complete in 
   const manager = await directories.open()
   const log = await directories.make(manager)
   await fill(log, 60)
-  const mend = directories.failing.fail(['rename'], /\/a\/t-0$/)
+  const stopFailing = directories.failing.fail(['rename'], /\/a\/t-0$/)
   await manager.move('t', 0, manager.directories[1]!)
   await moved(manager, 'b')
   await expect.poll(() => directories.lost).toEqual(['a LOG_OFFLINE'])
   await fill(log, 5, 60)
   await manager.abandon()
-  mend()
-  const again = await directories.open({}, {}, placesOf({ directoryId: directories.idOf(1) }))
+  stopFailing()
+  const again = await directories.open({}, {}, assignmentsOf({ directoryId: directories.idOf(1) }))
   expect(again.get('t', 0)!.logEndOffset).toBe(65)
   expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
 })

@@ -10,7 +10,7 @@ import { replayProducers } from '../src/recovery/replay-producers.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { countingDisk } from './support/counting-disk.ts'
 import { append } from './support/log-calls.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 const SEGMENTS = 300
 /** Batches per segment, enough for its index to have entries. */
@@ -53,12 +53,12 @@ function read(log: PartitionLog, from: number): Promise<LogRead> {
 
 test('hundreds of old segments are read concurrently with few open files', async () => {
   const files = new OpenFiles()
-  await using shop = new Workshop({
+  await using fixture = new LogFixture({
     diskOn: (below) => countingDisk(files.watch(below)),
     config: { segmentBytes: BATCHES * 90, indexIntervalBytes: 80 },
     limits: { openFilesMax: OPEN_FILES_MAX },
   })
-  const written = await shop.open()
+  const written = await fixture.open()
   const batches = Array.from({ length: BATCHES }, (_, seed) => batchOf({ seed }))
   for (let segment = 0; segment < SEGMENTS; segment += 1) {
     const bytes = Buffer.concat(batches)
@@ -66,7 +66,7 @@ test('hundreds of old segments are read concurrently with few open files', async
     await new Promise((resolve) => written.append(entry, resolve))
   }
   await written.close()
-  const log = await shop.open({ isCleanStop: true })
+  const log = await fixture.open({ isCleanStop: true })
   expect(log.segmentCount).toBe(SEGMENTS)
   files.most = 0
   const last = Array.from({ length: SEGMENTS }, (_, at) => at * BATCHES + BATCHES - 1)
@@ -77,13 +77,13 @@ test('hundreds of old segments are read concurrently with few open files', async
 })
 
 test('pinned files stay open, however many other files are opened', async () => {
-  await using shop = new Workshop()
-  const table = new FileTable(shop.disk, shop.logger, 1)
+  await using fixture = new LogFixture()
+  const table = new FileTable(fixture.disk, fixture.logger, 1)
   const [kept, ...others] = Array.from(
     { length: 2 * RECENT },
-    (_, index) => new LogFile(`${shop.directory}/${index}`),
+    (_, index) => new LogFile(`${fixture.directory}/${index}`),
   )
-  await table.keep([kept!], async () => {
+  await table.pin([kept!], async () => {
     await table.open(kept!, 'create')
     for (const file of others) await table.open(file, 'create')
     expect(kept!.descriptor).not.toBe(CLOSED)
@@ -120,8 +120,8 @@ class InterruptedJobs extends JobRunner {
 }
 
 test('producer state is replayed from the whole log, however many other files are opened meanwhile', async () => {
-  await using shop = new Workshop({ limits: { openFilesMax: OPEN_FILES_MAX } })
-  const log = await shop.open()
+  await using fixture = new LogFixture({ limits: { openFilesMax: OPEN_FILES_MAX } })
+  const log = await fixture.open()
   const { environment, segments, config } = (log as Log).core
   const batches = Array.from({ length: 3000 }, (_, seed) => sequenced(seed))
   await append(log, Buffer.concat(batches), { origin: 'coordinator' })
@@ -132,11 +132,11 @@ test('producer state is replayed from the whole log, however many other files ar
 })
 
 test('a timestamp lookup works after the time index was evicted', async () => {
-  await using shop = new Workshop({
+  await using fixture = new LogFixture({
     limits: { openFilesMax: OPEN_FILES_MAX },
     config: { indexIntervalBytes: 80 },
   })
-  const log = await shop.open()
+  const log = await fixture.open()
   const batches = Array.from({ length: 2000 }, (_, seed) =>
     batchOf({ seed, timestamp: 1000 + seed }),
   )

@@ -6,16 +6,16 @@ import { TAIL_BLOCK_BYTES } from '../src/cache/tail-block.ts'
 import { TailCache } from '../src/cache/tail-cache.ts'
 import { TailChunks } from '../src/cache/tail-chunks.ts'
 import { FileTable, LogFile } from '../src/files/file-table.ts'
-import { Pace } from '../src/files/pace.ts'
+import { InlineIoBudget } from '../src/files/pace.ts'
 import { type Job, JobRunner } from '../src/job/job-runner.ts'
 import { CheckpointWriter } from '../src/manager/checkpoint-writer.ts'
-import { sideBySide } from '../src/manager/side-by-side.ts'
+import { forEachConcurrently } from '../src/manager/side-by-side.ts'
 import { AppendQueue } from '../src/partition/append-queue.ts'
 import { piecesAfter } from '../src/partition/group-write.ts'
 import { ReadHints } from '../src/partition/read-hints.ts'
 import type { Segment } from '../src/segment/segment.ts'
 import { SettableClock } from './support/clock.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 test('a block that a reader holds is not recycled, and nothing is cached when all are held', () => {
   const cache = new TailCache(2 * TAIL_BLOCK_BYTES)
@@ -71,11 +71,11 @@ test('idle cache blocks are freed unless a reader holds them', () => {
 })
 
 test('the number of open files stays near its limit, and recently used files are kept', async () => {
-  await using workshop = new Workshop()
-  const table = new FileTable(workshop.disk, workshop.logger, 100)
+  await using fixture = new LogFixture()
+  const table = new FileTable(fixture.disk, fixture.logger, 100)
   const files: LogFile[] = []
   for (let index = 0; index < 600; index += 1) {
-    const path = join(workshop.directory, String(index))
+    const path = join(fixture.directory, String(index))
     writeFileSync(path, '')
     files.push(new LogFile(path))
     await table.open(files[index]!, 'read')
@@ -91,7 +91,7 @@ test('the number of open files stays near its limit, and recently used files are
 
 test('slow operations use the thread pool, and one per second is tried inline again', () => {
   const clock = new SettableClock()
-  const pace = new Pace(clock, 100, 1_000_000)
+  const pace = new InlineIoBudget(clock, 100, 1_000_000)
   const operate = (tookMs: number): boolean => {
     if (!pace.begin()) return false
     clock.skip(tookMs)
@@ -110,7 +110,7 @@ test('slow operations use the thread pool, and one per second is tried inline ag
 
 test('many inline operations in one event loop turn do not block it for long', async () => {
   const clock = new SettableClock()
-  const pace = new Pace(clock, 100, 5)
+  const pace = new InlineIoBudget(clock, 100, 5)
   let done = 0
   while (pace.begin() && done < 100) {
     clock.skip(1)
@@ -210,24 +210,24 @@ test('concurrency is limited, and the first failure is thrown once all running w
     if (item === 5) throw new Error('five')
   }
   const items = Array.from({ length: 20 }, (_, index) => index)
-  await expect(sideBySide(items, 3, work)).rejects.toThrow('five')
+  await expect(forEachConcurrently(items, 3, work)).rejects.toThrow('five')
   expect([most, running]).toEqual([3, 0])
   expect(ended.length).toBeLessThan(12)
 })
 
 test('queued checkpoint writes are merged, and unchanged content is not rewritten', async () => {
-  await using workshop = new Workshop()
+  await using fixture = new LogFixture()
   let at = 1
   const collect = () => [{ topic: 't', partition: 0, offset: offset(at) }]
-  const writer = new CheckpointWriter(workshop.disk, workshop.directory, 'f', collect)
+  const writer = new CheckpointWriter(fixture.disk, fixture.directory, 'f', collect)
   const first = writer.write()
   const second = writer.write()
   expect(second).toBe(first)
   await first
-  workshop.disk.reset()
+  fixture.disk.reset()
   await writer.write()
-  expect(workshop.disk.syncs.length).toBe(0)
+  expect(fixture.disk.syncs.length).toBe(0)
   at = 2
   await writer.write()
-  expect(workshop.disk.syncs.length).toBe(1)
+  expect(fixture.disk.syncs.length).toBe(1)
 })

@@ -12,15 +12,15 @@ import { offset, uuid, ZERO_UUID } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
-import { config, Directories, placesOf } from './support/directories.ts'
+import { config, Directories, assignmentsOf } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
 import { TOPIC_ID } from './support/workshop.ts'
 
 const HIGH_WATERMARKS = 'replication-offset-checkpoint'
 const OTHER_ID = uuid('vZkpshDwT8WYDQSkk0Bg5A')
 
-const known = placesOf()
-const unknown = placesOf({ isAssigned: false })
+const known = assignmentsOf()
+const unknown = assignmentsOf({ isAssigned: false })
 
 /** Writes `count` records to `t-0` in the first directory, and stops the node. */
 async function written(directories: Directories, count: number): Promise<void> {
@@ -58,7 +58,7 @@ async function strayed(directories: Directories): Promise<string> {
 
 /** Leaves ten records in `a`, and a different one in `b` that was written while the directory in `a` was missing. */
 async function diverged(directories: Directories): Promise<void> {
-  const [place, away] = [directories.paths[0]!, directories.workshop.directory].map((path) =>
+  const [place, away] = [directories.paths[0]!, directories.fixture.directory].map((path) =>
     join(path, 't-0'),
   )
   await written(directories, 10)
@@ -80,7 +80,7 @@ test('a partition that has only a stray is offline until the stray is renamed as
   await expect(reopen(manager)).rejects.toMatchObject({ code: 'LOG_FOLDER_MISSING' })
   await manager.close()
   const advice = /records of it in (\S+), .* rename that directory to (\S+) /
-  const [, from, name] = advice.exec(directories.workshop.logger.lines.join())!
+  const [, from, name] = advice.exec(directories.fixture.logger.lines.join())!
   expect(from).toBe(stray)
   renameSync(from!, join(directories.paths[0]!, name!))
   const restored = await directories.open({}, {}, known)
@@ -90,17 +90,17 @@ test('a partition that has only a stray is offline until the stray is renamed as
 test('a partition starts empty once its stray is removed, or if the stray belongs to another topic', async () => {
   await using directories = await Directories.make()
   const stray = await strayed(directories)
-  const other = await directories.open({}, {}, placesOf({ topicId: OTHER_ID }))
+  const other = await directories.open({}, {}, assignmentsOf({ topicId: OTHER_ID }))
   expect([...other.withheld()]).toEqual([])
   await other.close()
-  renameSync(stray, join(directories.workshop.directory, 'kept'))
+  renameSync(stray, join(directories.fixture.directory, 'kept'))
   expect((await reopen(await directories.open({}, {}, known))).logEndOffset).toBe(0)
 })
 
 test('a replica that other brokers hold starts empty next to its stray, at startup or later', async () => {
   await using directories = await Directories.make()
   await strayed(directories)
-  const held = await directories.open({}, {}, placesOf({ isHeldElsewhere: true }))
+  const held = await directories.open({}, {}, assignmentsOf({ isHeldElsewhere: true }))
   expect([ends(held), [...held.withheld()]]).toEqual([[], []])
   await held.close()
   const manager = await directories.open({}, {}, known)
@@ -113,7 +113,7 @@ test('a stray next to the only replica is logged and not used', async () => {
   const stray = await strayed(directories)
   await written(directories, 0)
   expect(ends(await directories.open({}, {}, known))).toEqual([['t-0', 0]])
-  expect(directories.workshop.logger.lines.join()).toContain(`which is not used: ${stray}`)
+  expect(directories.fixture.logger.lines.join()).toContain(`which is not used: ${stray}`)
 })
 
 test('a renamed directory becomes a stray, and its partition does not start empty', async () => {
@@ -131,7 +131,7 @@ test('a new replica never adopts a directory that was not loaded, even one of it
   const foreign = await directories.open(
     {},
     {},
-    placesOf({ isAssigned: false, knowsDirectories: false }),
+    assignmentsOf({ isAssigned: false, knowsDirectories: false }),
   )
   expect([ends(foreign), directories.folders()]).toEqual([[], ['a t-0']])
   const made = await directories.make(foreign)
@@ -143,7 +143,11 @@ test('of two directories, the one in the assigned log directory is used, with it
   await written(directories, 5)
   put(directories, 'copy', 0, 1)
   writeFileSync(join(directories.paths[1]!, HIGH_WATERMARKS), '0\n1\nt 0 2\n')
-  const manager = await directories.open({}, {}, placesOf({ directoryId: directories.idOf(1) }))
+  const manager = await directories.open(
+    {},
+    {},
+    assignmentsOf({ directoryId: directories.idOf(1) }),
+  )
   expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
   expect(manager.checkpointedHighWatermark('t', 0)).toBe(2)
 })
@@ -151,7 +155,11 @@ test('of two directories, the one in the assigned log directory is used, with it
 test('the only replica is offline while another directory has records that the assigned one lacks', async () => {
   await using directories = await Directories.make()
   await diverged(directories)
-  const manager = await directories.open({}, {}, placesOf({ directoryId: directories.idOf(1) }))
+  const manager = await directories.open(
+    {},
+    {},
+    assignmentsOf({ directoryId: directories.idOf(1) }),
+  )
   expect([ends(manager), directories.folders()]).toEqual([[], ['a t-0', 'b t-0']])
   await expect(reopen(manager)).rejects.toMatchObject({
     code: 'LOG_RIVALS',
@@ -166,7 +174,7 @@ test('the only replica is offline while another directory has records that the a
 test('with other replicas, the assigned directory is used whatever the other one contains', async () => {
   await using directories = await Directories.make()
   await diverged(directories)
-  const places = placesOf({ directoryId: directories.idOf(1), isOnlyReplica: false })
+  const places = assignmentsOf({ directoryId: directories.idOf(1), isOnlyReplica: false })
   const manager = await directories.open({}, {}, places)
   expect([ends(manager), manager.lossesAtLoad]).toEqual([[['t-0', 1]], []])
 })
@@ -174,7 +182,7 @@ test('with other replicas, the assigned directory is used whatever the other one
 test('two directories, neither of them assigned, stay offline until other brokers hold the partition', async () => {
   await using directories = await Directories.make()
   await diverged(directories)
-  const manager = await directories.open({}, {}, placesOf({ isOnlyReplica: false }))
+  const manager = await directories.open({}, {}, assignmentsOf({ isOnlyReplica: false }))
   await expect(reopen(manager)).rejects.toMatchObject({ code: 'LOG_RIVALS' })
   expect((await reopen(manager, true)).logEndOffset).toBe(0)
   expect(directories.folders()).toEqual(['a t-0', 'a t-0.*-stray', 'b t-0.*-stray'])
@@ -186,7 +194,7 @@ test('a replica that a reassignment adds after startup uses none of the earlier 
   const manager = await directories.open(
     {},
     {},
-    placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID] }),
+    assignmentsOf({ directoryId: OTHER_ID, missing: [OTHER_ID] }),
   )
   const added = await manager.getOrCreate('t', TOPIC_ID, 0, config, {
     isNew: true,
@@ -211,12 +219,12 @@ test('an old directory does not substitute for an unavailable log directory unle
     const manager = await directories.open(
       {},
       {},
-      placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID] }),
+      assignmentsOf({ directoryId: OTHER_ID, missing: [OTHER_ID] }),
     )
     await expect(reopen(manager)).rejects.toThrow(`samsa.lost.log.dirs=${OTHER_ID}`)
     await manager.close()
   }
-  const givenUp = await directories.open({}, {}, placesOf({ directoryId: OTHER_ID }))
+  const givenUp = await directories.open({}, {}, assignmentsOf({ directoryId: OTHER_ID }))
   expect(ends(givenUp)).toEqual([['t-0', 5]])
 })
 
@@ -225,7 +233,7 @@ test('a partition that was moved by hand out of a now missing log directory is u
   await written(directories, 5)
   put(directories, 'move', 0, 1)
   const directoryId = directories.idOf(0)
-  const places = placesOf({ directoryId, missing: [directoryId] })
+  const places = assignmentsOf({ directoryId, missing: [directoryId] })
   const manager = await directories.open({ directories: directories.paths.slice(1) }, {}, places)
   expect(ends(manager)).toEqual([['t-0', 5]])
 })
@@ -233,7 +241,11 @@ test('a partition that was moved by hand out of a now missing log directory is u
 test('a metadata directory whose meta.properties was rewritten with a new id keeps its partitions', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
-  const places = placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID], knowsDirectories: false })
+  const places = assignmentsOf({
+    directoryId: OTHER_ID,
+    missing: [OTHER_ID],
+    knowsDirectories: false,
+  })
   expect(ends(await directories.open({}, {}, places))).toEqual([['t-0', 5]])
 })
 
@@ -247,17 +259,25 @@ test('after a swap that the controller never learned of, the partition is comple
   await first.close()
   const [directoryId, target] = [directories.idOf(0), directories.idOf(1)]
   const only = { directories: directories.paths.slice(0, 1) }
-  const without = await directories.open(only, {}, placesOf({ directoryId, dropped: [target] }))
+  const without = await directories.open(
+    only,
+    {},
+    assignmentsOf({ directoryId, dropped: [target] }),
+  )
   await expect(reopen(without)).rejects.toThrow(/it may be in \/mnt\/away/)
   expect([...without.withheld()]).toMatchObject([{ directoryId: target }])
   await without.close()
-  expect(ends(await directories.open({}, {}, placesOf({ directoryId })))).toEqual([['t-0', 1]])
+  expect(ends(await directories.open({}, {}, assignmentsOf({ directoryId })))).toEqual([['t-0', 1]])
 })
 
 test('a partition whose directory is missing is not created, but a new one is', async () => {
   await using directories = await Directories.make()
   for (const directoryId of [OTHER_ID, ZERO_UUID]) {
-    const manager = await directories.open({}, {}, placesOf({ directoryId, missing: [OTHER_ID] }))
+    const manager = await directories.open(
+      {},
+      {},
+      assignmentsOf({ directoryId, missing: [OTHER_ID] }),
+    )
     await expect(reopen(manager)).rejects.toThrow(/t-0 is offline: it may be in \/mnt\/away/)
     expect((await manager.getOrCreate('new', OTHER_ID, 0, config)).logEndOffset).toBe(0)
     await manager.close()
@@ -272,7 +292,7 @@ test('a partition whose directory was removed is reported as a loss, once', asyn
   expect(manager.lossesAtLoad).toEqual([
     { topic: 't', partition: 0, expectedEndOffset: 5, logEndOffset: undefined },
   ])
-  expect(directories.workshop.logger.lines.join()).toContain('partitions have lost records')
+  expect(directories.fixture.logger.lines.join()).toContain('partitions have lost records')
   await manager.close()
   expect((await directories.open({}, {}, known)).lossesAtLoad).toEqual([])
 })
@@ -302,7 +322,7 @@ test('a crash in the middle of a truncation is not reported as a loss', async ()
 test('a deleted and recreated topic is not reported as a loss', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
-  const recreated = placesOf({ topicId: OTHER_ID })
+  const recreated = assignmentsOf({ topicId: OTHER_ID })
   const manager = await directories.open({}, {}, known)
   await manager.delete('t', 0)
   await manager.getOrCreate('t', OTHER_ID, 0, config)
@@ -326,9 +346,9 @@ test('a partition copied from a crashed node is recovered, whichever log directo
   const bytes = readFileSync(firstSegment)
   bytes[bytes.length - 1]! ^= 1
   writeFileSync(firstSegment, bytes)
-  renameSync(join(a, 't-0'), join(directories.workshop.directory, 't-0'))
+  renameSync(join(a, 't-0'), join(directories.fixture.directory, 't-0'))
   await (await directories.open()).close()
-  renameSync(join(directories.workshop.directory, 't-0'), join(b, 't-0'))
+  renameSync(join(directories.fixture.directory, 't-0'), join(b, 't-0'))
   const [[, end]] = ends(await directories.open({}, {}, known)) as [[string, number]]
   expect(end).toBeLessThan(60)
 })
@@ -341,13 +361,13 @@ test('a directory of an earlier topic with the same name is not used for the cur
   const log = await manager.getOrCreate('t', OTHER_ID, 0, config)
   await append(log, batchOf())
   await manager.close()
-  const again = await directories.open({}, {}, placesOf({ topicId: OTHER_ID }))
+  const again = await directories.open({}, {}, assignmentsOf({ topicId: OTHER_ID }))
   expect([ends(again), directories.folders()]).toEqual([[['t-0', 1]], ['a t-0', 'b t-0.*-stray']])
 })
 
 test('a partition that other nodes hold is recreated if its directory was replaced, but not if it failed', async () => {
   await using directories = await Directories.make()
-  const away = placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID] })
+  const away = assignmentsOf({ directoryId: OTHER_ID, missing: [OTHER_ID] })
   const manager = await directories.open({}, {}, away)
   const placement = { isNew: false, isHeldElsewhere: true, directoryId: OTHER_ID }
   expect((await manager.getOrCreate('t', TOPIC_ID, 0, config, placement)).logEndOffset).toBe(0)

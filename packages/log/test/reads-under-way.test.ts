@@ -35,8 +35,8 @@ test('an in-flight read continues in the new directory when its partition moves'
 
 test('a reader of segments that compaction replaces finds the records after them', async () => {
   await using directories = await Directories.make({ limits })
-  const { workshop, failing, paths } = directories
-  const manager = await openCompacted(workshop, { directories: paths.slice(0, 1) })
+  const { fixture, failing, paths } = directories
+  const manager = await openCompacted(fixture, { directories: paths.slice(0, 1) })
   const log = await logOf(manager)
   while (log.segmentCount < 5) await write(log, ['a', `${log.logEndOffset}`])
   // Let compaction merge all segments into one.

@@ -6,13 +6,13 @@ import type { Log } from '../src/partition/log.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { Directories } from './support/directories.ts'
 import { append, read, readAll } from './support/log-calls.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 const NOW = 1_750_000_000_000
 
-async function filled(workshop: Workshop, count: number): Promise<Log> {
-  workshop.clock.setWallMs(NOW)
-  const log = await workshop.open()
+async function filled(fixture: LogFixture, count: number): Promise<Log> {
+  fixture.clock.setWallMs(NOW)
+  const log = await fixture.open()
   for (let index = 0; index < count; index += 1) {
     await append(log, batchOf({ valueBytes: 50, timestamp: NOW - (count - index) * 1000 }))
   }
@@ -22,8 +22,8 @@ async function filled(workshop: Workshop, count: number): Promise<Log> {
 const small = { segmentBytes: 600 }
 
 test('segments whose newest record is older than retention.ms are deleted, and newer ones are kept', async () => {
-  await using workshop = new Workshop({ config: { ...small, retentionMs: 20_000 } })
-  const log = await filled(workshop, 50)
+  await using fixture = new LogFixture({ config: { ...small, retentionMs: 20_000 } })
+  const log = await filled(fixture, 50)
   await log.applyRetention(log.logEndOffset, NOW)
   expect(log.logStartOffset).toBeGreaterThan(20)
   expect(log.logStartOffset).toBeLessThanOrEqual(30)
@@ -32,36 +32,36 @@ test('segments whose newest record is older than retention.ms are deleted, and n
 })
 
 test('a fully expired active segment is rolled and deleted too', async () => {
-  await using workshop = new Workshop({ config: { ...small, retentionMs: 20_000 } })
-  const log = await filled(workshop, 10)
+  await using fixture = new LogFixture({ config: { ...small, retentionMs: 20_000 } })
+  const log = await filled(fixture, 10)
   await log.applyRetention(log.logEndOffset, NOW + 60_000)
   expect([log.logStartOffset, log.logEndOffset, log.sizeBytes]).toEqual([10, 10, 0])
   expect((await append(log, batchOf())).baseOffset).toBe(10)
 })
 
 test('above retention.bytes the oldest segments are deleted, but never to below that size', async () => {
-  await using workshop = new Workshop({
+  await using fixture = new LogFixture({
     config: { ...small, retentionMs: -1, retentionBytes: 2000 },
   })
-  const log = await filled(workshop, 50)
+  const log = await filled(fixture, 50)
   await log.applyRetention(log.logEndOffset, NOW)
   expect(log.sizeBytes).toBeGreaterThanOrEqual(2000)
   expect(log.sizeBytes).toBeLessThan(2000 + 600)
 })
 
 test('nothing at or above the high watermark is deleted', async () => {
-  await using workshop = new Workshop({ config: { ...small, retentionMs: 0 } })
-  const log = await filled(workshop, 50)
+  await using fixture = new LogFixture({ config: { ...small, retentionMs: 0 } })
+  const log = await filled(fixture, 50)
   await log.applyRetention(offset(17), NOW + 1)
   expect(log.logStartOffset).toBeLessThanOrEqual(17)
   expect(log.logStartOffset).toBeGreaterThan(8)
 })
 
 test('a compacted log loses segments only through DeleteRecords', async () => {
-  await using workshop = new Workshop({
+  await using fixture = new LogFixture({
     config: { ...small, isDeleted: false, isCompacted: true, retentionMs: 0, retentionBytes: 0 },
   })
-  const log = await filled(workshop, 50)
+  const log = await filled(fixture, 50)
   await log.applyRetention(log.logEndOffset, NOW + 60_000)
   expect(log.logStartOffset).toBe(0)
   const segments = log.segmentCount
@@ -71,30 +71,30 @@ test('a compacted log loses segments only through DeleteRecords', async () => {
 })
 
 test('deleted files are renamed immediately and removed after the delay', async () => {
-  await using workshop = new Workshop({
+  await using fixture = new LogFixture({
     config: { ...small, retentionMs: 0, fileDeleteDelayMs: 20 },
   })
-  const log = await filled(workshop, 30)
+  const log = await filled(fixture, 30)
   await log.applyRetention(offset(20), NOW + 1)
-  const names = (): string[] => readdirSync(workshop.path('.'))
+  const names = (): string[] => readdirSync(fixture.path('.'))
   expect(names().some((name) => name.endsWith('.log.deleted'))).toBe(true)
   await expect.poll(() => names().filter((name) => name.endsWith('.deleted'))).toEqual([])
 })
 
 test('an in-flight read keeps its file while retention deletes the segment', async () => {
-  await using workshop = new Workshop({
+  await using fixture = new LogFixture({
     config: { ...small, retentionMs: 0 },
     limits: { readNowBytesMax: 0, tailCacheBytesMax: 0 },
   })
-  const log = await filled(workshop, 30)
+  const log = await filled(fixture, 30)
   const reading = read(log, 0, { maxBytes: 200 })
   await log.applyRetention(log.logEndOffset, NOW + 1)
   expect((await reading).baseOffset).toBe(0)
 })
 
 test('records can be deleted up to any offset, repeatedly, but not beyond the log end', async () => {
-  await using workshop = new Workshop()
-  const log = await filled(workshop, 10)
+  await using fixture = new LogFixture()
+  const log = await filled(fixture, 10)
   const moved: number[] = []
   log.setListener({ onStartOffset: () => moved.push(log.logStartOffset) })
   const answers: number[] = []
@@ -106,8 +106,8 @@ test('records can be deleted up to any offset, repeatedly, but not beyond the lo
 })
 
 test('truncation applies to the files, the leader epochs and the producer state', async () => {
-  await using workshop = new Workshop({ config: { ...small, indexIntervalBytes: 100 } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ config: { ...small, indexIntervalBytes: 100 } })
+  const log = await fixture.open()
   for (let index = 0; index < 40; index += 1) {
     const bytes = sequenced(index, 1, { valueBytes: 40, timestamp: 1000 + index })
     await append(log, bytes, { leaderEpoch: Math.floor(index / 10) })
@@ -122,28 +122,28 @@ test('truncation applies to the files, the leader epochs and the producer state'
   const next = await append(log, sequenced(17, 1, { valueBytes: 40 }), { leaderEpoch: 9 })
   expect([next.errorCode, next.baseOffset]).toEqual([0, 17])
   await log.close()
-  const again = await workshop.open({ isCleanStop: true })
+  const again = await fixture.open({ isCleanStop: true })
   expect([again.logEndOffset, again.latestLeaderEpoch]).toEqual([18, 9])
 })
 
 test('truncating at the log end removes an epoch without records, also after a restart', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf(), { leaderEpoch: 3 })
   log.assignEpochStartOffset(leaderEpoch(4), log.logEndOffset)
   await log.truncateTo(log.logEndOffset)
   await append(log, batchOf(), { leaderEpoch: 3 })
   expect(log.latestLeaderEpoch).toBe(3)
   await log.close()
-  const again = await workshop.open({ isCleanStop: true })
+  const again = await fixture.open({ isCleanStop: true })
   expect([again.latestLeaderEpoch, again.epochForOffset(offset(1))]).toEqual([3, 3])
 })
 
 test('truncation waits for in-flight appends, and truncated records are not served afterwards', async () => {
-  await using workshop = new Workshop({
+  await using fixture = new LogFixture({
     limits: { writeNowBytesMax: 0, readNowBytesMax: 0, tailCacheBytesMax: 0 },
   })
-  const log = await workshop.open()
+  const log = await fixture.open()
   await append(log, batchOf())
   const appended = append(log, batchOf())
   const truncated = log.truncateTo(offset(1))
@@ -154,13 +154,13 @@ test('truncation waits for in-flight appends, and truncated records are not serv
 })
 
 test('a log restarted at an offset is empty and continues there', async () => {
-  await using workshop = new Workshop({ config: small })
-  const log = await filled(workshop, 30)
+  await using fixture = new LogFixture({ config: small })
+  const log = await filled(fixture, 30)
   await log.truncateFullyAndStartAt(offset(1000))
   expect([log.logStartOffset, log.logEndOffset, log.sizeBytes]).toEqual([1000, 1000, 0])
   expect((await append(log, batchOf())).baseOffset).toBe(1000)
   await log.abandon()
-  const again = await workshop.open()
+  const again = await fixture.open()
   expect([again.logStartOffset, again.logEndOffset]).toEqual([1000, 1001])
 })
 

@@ -11,7 +11,7 @@ import {
 import { replaceFile } from '../src/files/atomic-file.ts'
 import {
   DELETE_DIRECTORY_SUFFIX,
-  folderNameAside,
+  suffixedDirectoryName,
   offsetOfFileName,
   partitionOfDirectoryName,
 } from '../src/files/names.ts'
@@ -24,7 +24,7 @@ import {
 import { formatPartitionMetadata, parsePartitionMetadata } from '../src/meta/partition-metadata.ts'
 import { ProducerBatch, ProducerEntry } from '../src/producer/producer-entry.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../src/producer/snapshot-format.ts'
-import { tools, TOPIC_ID, Workshop } from './support/workshop.ts'
+import { tools, TOPIC_ID, LogFixture } from './support/workshop.ts'
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('utf8')
 const entries = [
@@ -58,8 +58,8 @@ describe('checkpoint files', () => {
   })
 
   test('are replaced atomically, even if a crash left a temporary file', async () => {
-    await using workshop = new Workshop()
-    const { disk, directory } = workshop
+    await using fixture = new LogFixture()
+    const { disk, directory } = fixture
     writeFileSync(join(directory, 'f.tmp'), 'longer than what is written after it, and nonsense')
     await replaceFile(disk, directory, 'f', formatOffsetCheckpoint(entries))
     expect(readFileSync(join(directory, 'f'), 'utf8')).toBe('0\n2\norders 0 42\na.b_c-d 11 0\n')
@@ -68,14 +68,14 @@ describe('checkpoint files', () => {
   })
 
   test('are read completely if they exceed the first read', async () => {
-    await using workshop = new Workshop()
+    await using fixture = new LogFixture()
     const many = Array.from({ length: 3000 }, (_, partition) => ({
       topic: 'a-topic-with-a-long-name',
       partition,
       offset: offset(partition * 7),
     }))
-    await replaceFile(workshop.disk, workshop.directory, 'f', formatOffsetCheckpoint(many))
-    const found = await readOffsetCheckpoint(workshop.disk, workshop.directory, 'f')
+    await replaceFile(fixture.disk, fixture.directory, 'f', formatOffsetCheckpoint(many))
+    const found = await readOffsetCheckpoint(fixture.disk, fixture.directory, 'f')
     expect([found.size, found.get('a-topic-with-a-long-name-2999')]).toEqual([3000, 20_993])
   })
 
@@ -206,7 +206,7 @@ test('file and directory names are parsed, and other names are ignored', () => {
   for (const other of ['a', 'a-', '-1', 'a-01', 'a-1-delete', 'meta.properties', 'a-9999999999']) {
     expect(partitionOfDirectoryName(other)).toBeUndefined()
   }
-  const name = folderNameAside('t'.repeat(249), 3, TOPIC_ID, DELETE_DIRECTORY_SUFFIX)
+  const name = suffixedDirectoryName('t'.repeat(249), 3, TOPIC_ID, DELETE_DIRECTORY_SUFFIX)
   expect([
     name.length,
     name.endsWith('-3.123456789 0abcdef7edcba0987654321-delete'.replace(' ', '')),

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf } from './support/batches.ts'
 import { append, batchRanges, read } from './support/log-calls.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 const LIMITS = { tailCacheBytesMax: 0, spanBytesMin: 200 }
 
@@ -34,8 +34,8 @@ function bytesOf(span: FileSpan, chunkBytes: number = 300): Promise<Uint8Array> 
   })
 }
 
-async function filledLog(workshop: Workshop, count: number) {
-  const log = await workshop.open()
+async function filledLog(fixture: LogFixture, count: number) {
+  const log = await fixture.open()
   for (let index = 0; index < count; index += 1) {
     await append(log, batchOf({ count: 1 + (index % 3), valueBytes: 100, seed: index }))
   }
@@ -44,8 +44,8 @@ async function filledLog(workshop: Workshop, count: number) {
 
 test('spans cover every batch of a log whole and exactly once, across segments', async () => {
   const config = { segmentBytes: 3000, indexIntervalBytes: 300 }
-  await using workshop = new Workshop({ config, limits: LIMITS })
-  const log = await filledLog(workshop, 60)
+  await using fixture = new LogFixture({ config, limits: LIMITS })
+  const log = await filledLog(fixture, 60)
   expect(log.segmentCount).toBeGreaterThan(3)
   let at = 0
   let spans = 0
@@ -69,8 +69,8 @@ test('spans cover every batch of a log whole and exactly once, across segments',
 
 test('no span extends beyond upTo or starts after the requested offset', async () => {
   const config = { segmentBytes: 3000, indexIntervalBytes: 300 }
-  await using workshop = new Workshop({ config, limits: LIMITS })
-  const log = await filledLog(workshop, 60)
+  await using fixture = new LogFixture({ config, limits: LIMITS })
+  const log = await filledLog(fixture, 60)
   const end = log.logEndOffset
   await fc.assert(
     fc.asyncProperty(fc.nat(end - 1), fc.nat(end), async (from, upTo) => {
@@ -88,8 +88,8 @@ test('no span extends beyond upTo or starts after the requested offset', async (
 })
 
 test('a first batch larger than maxBytes is read into memory, because a span cannot end inside it', async () => {
-  await using workshop = new Workshop({ limits: LIMITS })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ limits: LIMITS })
+  const log = await fixture.open()
   await append(log, batchOf({ count: 1, valueBytes: 9000 }))
   await append(log, batchOf({ count: 1, valueBytes: 9000 }))
   const sent = await readToSend(log, 0, { maxBytes: 5000 })
@@ -98,8 +98,8 @@ test('a first batch larger than maxBytes is read into memory, because a span can
 })
 
 test('small reads, and callers that need the records, get bytes instead of a span', async () => {
-  await using workshop = new Workshop({ limits: { ...LIMITS, spanBytesMin: 65_536 } })
-  const log = await filledLog(workshop, 20)
+  await using fixture = new LogFixture({ limits: { ...LIMITS, spanBytesMin: 65_536 } })
+  const log = await filledLog(fixture, 20)
   const sent = await readToSend(log, 0)
   expect(sent.span).toBeUndefined()
   sent.release()
@@ -108,8 +108,8 @@ test('small reads, and callers that need the records, get bytes instead of a spa
 
 test('a span stays readable to its end if its segment is deleted', async () => {
   const config = { segmentBytes: 3000, indexIntervalBytes: 300, fileDeleteDelayMs: 0 }
-  await using workshop = new Workshop({ config, limits: LIMITS })
-  const log = await filledLog(workshop, 60)
+  await using fixture = new LogFixture({ config, limits: LIMITS })
+  const log = await filledLog(fixture, 60)
   const sent = await readToSend(log, 0, { maxBytes: 2000 })
   const before = await bytesOf(sent.span!)
   await log.deleteRecordsBefore(log.logEndOffset)

@@ -69,7 +69,7 @@ test('foreign files and directories are left alone, whatever their names', async
     new Set(['mine']),
   )
   expect(readdirSync(join(path, 't-0')).filter((name) => name.startsWith('notes')).length).toBe(3)
-  expect(await findingsIn({ disk: directories.workshop.disk, directory: path })).toEqual([])
+  expect(await findingsIn({ disk: directories.fixture.disk, directory: path })).toEqual([])
 })
 
 test('a partition whose path is occupied by something else is postponed, and other partitions are not', async () => {

@@ -4,7 +4,7 @@ import { CODEC_GZIP, CODEC_ZSTD } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { append } from './support/log-calls.ts'
-import { Workshop } from './support/workshop.ts'
+import { LogFixture } from './support/workshop.ts'
 
 const lookUp = async (
   log: PartitionLog,
@@ -15,8 +15,8 @@ const lookUp = async (
 }
 
 test('a timestamp between, at and after the records returns the next record, that record and none', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   for (const timestamp of [2, 4, 6, 8]) await append(log, batchOf({ timestamp }))
   const asked = [0, 2, 3, 4, 5, 8, 9, Number.MAX_SAFE_INTEGER]
   const answers: unknown[][] = []
@@ -36,8 +36,8 @@ test('a timestamp between, at and after the records returns the next record, tha
 })
 
 test('with nanosecond timestamps up to the largest long, each record is found by its own timestamp', async () => {
-  await using workshop = new Workshop({ config: { segmentBytes: 400, indexIntervalBytes: 100 } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ config: { segmentBytes: 400, indexIntervalBytes: 100 } })
+  const log = await fixture.open()
   const now = 1_797_998_314_302_000_000n
   const times = [
     ...Array.from({ length: 40 }, (_, index) => now + 3n * BigInt(index)),
@@ -54,8 +54,8 @@ test('with nanosecond timestamps up to the largest long, each record is found by
 test.each([0, CODEC_GZIP, CODEC_ZSTD])(
   'the record is found inside a batch (codec %i), even with unordered timestamps',
   async (codec) => {
-    await using workshop = new Workshop()
-    const log = await workshop.open()
+    await using fixture = new LogFixture()
+    const log = await fixture.open()
     await append(log, batchOf({ timestamps: [100, 50, 300, 200], codec }))
     await append(log, batchOf({ timestamps: [250, 400, 10], codec }))
     expect(await lookUp(log, 60)).toEqual([100, 0])
@@ -66,8 +66,8 @@ test.each([0, CODEC_GZIP, CODEC_ZSTD])(
 )
 
 test('timestamp lookups work across rolls and after a restart', async () => {
-  await using workshop = new Workshop({ config: { segmentBytes: 400, indexIntervalBytes: 100 } })
-  const log = await workshop.open()
+  await using fixture = new LogFixture({ config: { segmentBytes: 400, indexIntervalBytes: 100 } })
+  const log = await fixture.open()
   for (let index = 0; index < 50; index += 1) {
     await append(log, batchOf({ timestamp: 1000 + ((index * 37) % 100), valueBytes: 30 }))
   }
@@ -80,23 +80,23 @@ test('timestamp lookups work across rolls and after a restart', async () => {
     expect(await lookUp(log, timestamp)).toEqual(naive(timestamp))
   }
   await log.close()
-  const again = await workshop.open({ isCleanStop: true })
+  const again = await fixture.open({ isCleanStop: true })
   for (let timestamp = 995; timestamp < 1105; timestamp += 1) {
     expect(await lookUp(again, timestamp)).toEqual(naive(timestamp))
   }
 })
 
 test('a record at or above upTo is not returned', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   for (const timestamp of [10, 20, 30]) await append(log, batchOf({ timestamp }))
   expect(await log.offsetForTimestamp(15, offset(1))).toBeNull()
   expect(await log.offsetForTimestamp(15, offset(2))).toMatchObject({ offset: 1 })
 })
 
 test('the result has the leader epoch in which the record was written', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   await append(log, batchOf({ timestamp: 10 }), { leaderEpoch: 3 })
   await append(log, batchOf({ timestamp: 20 }), { leaderEpoch: 8 })
   expect(await log.offsetForTimestamp(10, offset(2))).toMatchObject({ leaderEpoch: 3 })
@@ -104,8 +104,8 @@ test('the result has the leader epoch in which the record was written', async ()
 })
 
 test('the largest timestamp can be that of a deleted record while its segment exists', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   for (const timestamp of [40, 10, 30]) {
     await append(log, batchOf({ timestamp }), { leaderEpoch: 3 })
   }
@@ -114,7 +114,7 @@ test('the largest timestamp can be that of a deleted record while its segment ex
 })
 
 test('an empty log has no largest timestamp', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   expect(await log.maxTimestampOffset()).toBeNull()
 })

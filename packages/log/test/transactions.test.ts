@@ -4,7 +4,7 @@ import type { LogRead, OwnedPartitionLog, PartitionLog } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { committedRead } from '../src/partition/committed-read.ts'
+import { withAbortedTransactions } from '../src/partition/committed-read.ts'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf } from './support/batches.ts'
 import { append } from './support/log-calls.ts'
@@ -16,22 +16,22 @@ import {
   readCommitted,
   transactional,
 } from './support/transactions.ts'
-import { Workshop, type WorkshopOptions } from './support/workshop.ts'
+import { LogFixture, type LogFixtureOptions } from './support/workshop.ts'
 
 const small = { config: { segmentBytes: 500, indexIntervalBytes: 100, fileDeleteDelayMs: 1 } }
 
 /** Producer timestamps are close to this time, because older producers expire at startup. */
 const NOW = 2000
 
-async function play(steps: readonly Step[], options: WorkshopOptions): Promise<void> {
-  await using workshop = new Workshop(options)
-  workshop.clock.setWallMs(NOW)
+async function play(steps: readonly Step[], options: LogFixtureOptions): Promise<void> {
+  await using fixture = new LogFixture(options)
+  fixture.clock.setWallMs(NOW)
   const reopen = async (log: OwnedPartitionLog, isClean: boolean): Promise<OwnedPartitionLog> => {
     const { recoveryPoint } = log
     await (isClean ? log.close() : log.abandon())
-    return workshop.open({ isCleanStop: isClean, recoveryPoint })
+    return fixture.open({ isCleanStop: isClean, recoveryPoint })
   }
-  const model = new TransactionModel(await workshop.open(), reopen)
+  const model = new TransactionModel(await fixture.open(), reopen)
   for (const one of steps) await model.run(one)
   await model.check()
 }
@@ -50,9 +50,9 @@ test.each([
 })
 
 /** Writes two aborted transactions of two producers, one nested in the other, over several segments. */
-async function abortedLog(workshop: Workshop): Promise<OwnedPartitionLog> {
-  workshop.clock.setWallMs(NOW)
-  const log = await workshop.open()
+async function abortedLog(fixture: LogFixture): Promise<OwnedPartitionLog> {
+  fixture.clock.setWallMs(NOW)
+  const log = await fixture.open()
   const write = async (bytes: Uint8Array): Promise<void> => {
     expect((await appendAsCoordinator(log, bytes)).errorCode).toBe(ErrorCode.NONE)
   }
@@ -67,29 +67,29 @@ async function abortedLog(workshop: Workshop): Promise<OwnedPartitionLog> {
   return log
 }
 
-const told = [
+const expectedAborts = [
   { producerId: 2, firstOffset: 1, lastOffset: 3, lastStableOffset: 0 },
   { producerId: 1, firstOffset: 0, lastOffset: 5, lastStableOffset: 6 },
 ]
 
-function indexesIn(workshop: Workshop): string[] {
-  return readdirSync(workshop.path('.')).filter((name) => name.endsWith('.txnindex'))
+function indexesIn(fixture: LogFixture): string[] {
+  return readdirSync(fixture.path('.')).filter((name) => name.endsWith('.txnindex'))
 }
 
 test('an aborted transaction is found in the segment of its marker, for records in any earlier segment', async () => {
-  await using workshop = new Workshop(small)
-  const log = await abortedLog(workshop)
+  await using fixture = new LogFixture(small)
+  const log = await abortedLog(fixture)
   expect(log.segmentCount).toBeGreaterThan(2)
-  expect(await log.abortedTransactions(offset(0), offset(1))).toEqual([told[1]])
-  expect(await log.abortedTransactions(offset(0), offset(2))).toEqual(told)
-  expect(await log.abortedTransactions(offset(4), offset(8))).toEqual([told[1]])
+  expect(await log.abortedTransactions(offset(0), offset(1))).toEqual([expectedAborts[1]])
+  expect(await log.abortedTransactions(offset(0), offset(2))).toEqual(expectedAborts)
+  expect(await log.abortedTransactions(offset(4), offset(8))).toEqual([expectedAborts[1]])
   expect(await log.abortedTransactions(offset(6), offset(8))).toEqual([])
   expect(await readCommitted(log, 0, 8)).toEqual([2, 6])
 })
 
 test('a log without aborted transactions has no transaction index', async () => {
-  await using workshop = new Workshop(small)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(small)
+  const log = await fixture.open()
   for (let count = 0; count < 8; count += 1) {
     await appendAsCoordinator(log, transactional(1, { valueBytes: 100 }))
     await appendAsCoordinator(log, markerOf(1, 'commit'))
@@ -98,20 +98,20 @@ test('a log without aborted transactions has no transaction index', async () => 
   await appendAsCoordinator(log, markerOf(1, 'abort'))
   expect(log.segmentCount).toBeGreaterThan(2)
   await log.close()
-  expect(indexesIn(workshop)).toEqual([])
+  expect(indexesIn(fixture)).toEqual([])
 })
 
 test('a transaction index is deleted with its segment', async () => {
-  await using workshop = new Workshop(small)
-  const log = await abortedLog(workshop)
+  await using fixture = new LogFixture(small)
+  const log = await abortedLog(fixture)
   await log.flush('flush')
-  expect(indexesIn(workshop).length).toBe(2)
+  expect(indexesIn(fixture).length).toBe(2)
   await log.truncateTo(offset(2))
-  expect(indexesIn(workshop).length).toBe(1)
+  expect(indexesIn(fixture).length).toBe(1)
   expect(await log.abortedTransactions(offset(0), offset(8))).toEqual([])
   expect(log.lastStableOffset(offset(2))).toBe(0)
   await log.truncateFullyAndStartAt(offset(100))
-  expect(indexesIn(workshop)).toEqual([])
+  expect(indexesIn(fixture)).toEqual([])
   expect(log.lastStableOffset(offset(100))).toBe(100)
 })
 
@@ -130,34 +130,34 @@ describe('an invalid transaction index is rebuilt from the log', () => {
   }
 
   test.each(damages)('%s', async (_how, hurt) => {
-    await using workshop = new Workshop(small)
-    await (await abortedLog(workshop)).close()
-    for (const name of indexesIn(workshop)) hurt(workshop.path(name))
-    const log = await workshop.open({ isCleanStop: true })
-    expect(workshop.logger.lines).toContain('warn rebuilding transaction index from its log')
-    expect(await log.abortedTransactions(offset(0), offset(8))).toEqual(told)
+    await using fixture = new LogFixture(small)
+    await (await abortedLog(fixture)).close()
+    for (const name of indexesIn(fixture)) hurt(fixture.path(name))
+    const log = await fixture.open({ isCleanStop: true })
+    expect(fixture.logger.lines).toContain('warn rebuilding transaction index from its log')
+    expect(await log.abortedTransactions(offset(0), offset(8))).toEqual(expectedAborts)
     expect(await readCommitted(log, 0, 8)).toEqual([2, 6])
   })
 })
 
 test('after a crash the transaction index is rebuilt from the recovery point, even if it is missing', async () => {
-  await using workshop = new Workshop(small)
-  await (await abortedLog(workshop)).abandon()
-  for (const name of indexesIn(workshop)) rmSync(workshop.path(name))
-  const log = await workshop.open()
-  expect(await log.abortedTransactions(offset(0), offset(8))).toEqual(told)
+  await using fixture = new LogFixture(small)
+  await (await abortedLog(fixture)).abandon()
+  for (const name of indexesIn(fixture)) rmSync(fixture.path(name))
+  const log = await fixture.open()
+  expect(await log.abortedTransactions(offset(0), offset(8))).toEqual(expectedAborts)
 })
 
 test('an open transaction is restored from a snapshot, however old its producer is', async () => {
-  await using workshop = new Workshop(small)
-  workshop.clock.setWallMs(NOW)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(small)
+  fixture.clock.setWallMs(NOW)
+  const log = await fixture.open()
   await appendAsCoordinator(log, batchOf())
   await appendAsCoordinator(log, transactional(1))
   await appendAsCoordinator(log, batchOf())
   await log.close()
-  workshop.clock.setWallMs(NOW + 10 * workshop.config.producerIdExpirationMs)
-  const again = await workshop.open({ isCleanStop: true })
+  fixture.clock.setWallMs(NOW + 10 * fixture.config.producerIdExpirationMs)
+  const again = await fixture.open({ isCleanStop: true })
   expect(again.activeProducers()).toMatchObject([
     { producerId: 1, currentTransactionFirstOffset: 1 },
   ])
@@ -169,8 +169,8 @@ test('an open transaction is restored from a snapshot, however old its producer 
 })
 
 test('the last stable offset of an open transaction is never below the log start offset', async () => {
-  await using workshop = new Workshop(small)
-  const log = await workshop.open()
+  await using fixture = new LogFixture(small)
+  const log = await fixture.open()
   await appendAsCoordinator(log, transactional(1))
   await appendAsCoordinator(log, batchOf({ count: 5 }))
   expect(log.lastStableOffset(offset(6))).toBe(0)
@@ -186,11 +186,11 @@ test.each([
   ],
   ['that is in flight while other segments are deleted returns nothing', 6, ErrorCode.NONE],
 ])('a read_committed read %s', async (_what, from, errorCode) => {
-  await using workshop = new Workshop(small)
-  const log = await abortedLog(workshop)
+  await using fixture = new LogFixture(small)
+  const log = await abortedLog(fixture)
   const { core } = log as PartitionLog as Log
   const given: [number, number][] = []
-  const give = committedRead(core, offset(from), (read) => {
+  const give = withAbortedTransactions(core, offset(from), (read) => {
     given.push([read.errorCode, read.sizeBytes])
     read.release()
   })
@@ -204,8 +204,8 @@ test.each([
 })
 
 test('thousands of aborted transactions stay on disk and are found', async () => {
-  await using workshop = new Workshop()
-  const log = await workshop.open()
+  await using fixture = new LogFixture()
+  const log = await fixture.open()
   const pending: Promise<unknown>[] = []
   for (let count = 0; count < 3000; count += 1) {
     pending.push(appendAsCoordinator(log, transactional(1, { valueBytes: 1 })))
@@ -213,7 +213,7 @@ test('thousands of aborted transactions stay on disk and are found', async () =>
     if (count % 100 === 0) await Promise.all(pending.splice(0))
   }
   await Promise.all(pending)
-  expect(existsSync(workshop.path('00000000000000000000.txnindex'))).toBe(true)
+  expect(existsSync(fixture.path('00000000000000000000.txnindex'))).toBe(true)
   const aborted = await log.abortedTransactions(offset(4000), offset(4010))
   expect(aborted.map(({ firstOffset }) => firstOffset)).toEqual([4000, 4002, 4004, 4006, 4008])
   const all = await log.abortedTransactions(offset(0), offset(6000))
@@ -222,8 +222,8 @@ test('thousands of aborted transactions stay on disk and are found', async () =>
 
 describe('markers', () => {
   /** Producer 1 has epoch 3, and a transaction that is either open or ended by a marker of epoch 3. */
-  async function logAtEpoch3(workshop: Workshop, isOpen: boolean): Promise<OwnedPartitionLog> {
-    const log = await workshop.open()
+  async function logAtEpoch3(fixture: LogFixture, isOpen: boolean): Promise<OwnedPartitionLog> {
+    const log = await fixture.open()
     await appendAsCoordinator(log, transactional(1, { producerEpoch: 3 }))
     if (!isOpen) await appendAsCoordinator(log, markerOf(1, 'commit', { producerEpoch: 3 }))
     return log
@@ -241,8 +241,8 @@ describe('markers', () => {
   ])(
     'with a transaction open (%s), a marker of epoch %i and version %i returns %i',
     async (isOpen, producerEpoch, version, errorCode) => {
-      await using workshop = new Workshop()
-      const log = await logAtEpoch3(workshop, isOpen)
+      await using fixture = new LogFixture()
+      const log = await logAtEpoch3(fixture, isOpen)
       const marker = markerOf(1, 'abort', { producerEpoch })
       expect((await appendAsCoordinator(log, marker, version)).errorCode).toBe(errorCode)
       const isEnded = !isOpen || errorCode === ErrorCode.NONE
@@ -251,8 +251,8 @@ describe('markers', () => {
   )
 
   test('a transaction at the maximum producer epoch can end without an epoch bump', async () => {
-    await using workshop = new Workshop()
-    const log = await workshop.open()
+    await using fixture = new LogFixture()
+    const log = await fixture.open()
     const producerEpoch = 0x7fff
     await appendAsCoordinator(log, transactional(1, { producerEpoch }))
     const { errorCode } = await appendAsCoordinator(log, markerOf(1, 'abort', { producerEpoch }), 2)
@@ -260,8 +260,8 @@ describe('markers', () => {
   })
 
   test('an older coordinator is fenced', async () => {
-    await using workshop = new Workshop()
-    const log = await workshop.open()
+    await using fixture = new LogFixture()
+    const log = await fixture.open()
     await appendAsCoordinator(log, markerOf(1, 'commit', { coordinatorEpoch: 5 }))
     const late = markerOf(1, 'commit', { coordinatorEpoch: 4 })
     const { errorCode } = await appendAsCoordinator(log, late)
@@ -269,8 +269,8 @@ describe('markers', () => {
   })
 
   test('a marker with a new epoch lets the producer start at sequence 0 again', async () => {
-    await using workshop = new Workshop()
-    const log = await workshop.open()
+    await using fixture = new LogFixture()
+    const log = await fixture.open()
     const write = (producerEpoch: number, baseSequence: number) =>
       append(log, transactional(1, { producerEpoch, baseSequence }))
     expect((await write(0, 0)).errorCode).toBe(ErrorCode.NONE)

@@ -14,7 +14,7 @@ import { type Finding, repairPartition, segmentParts, verifyDirectory } from '@s
 import { expect, test } from 'vitest'
 import { batchOf, sequenced } from './support/batches.ts'
 import { appendAsCoordinator, markerOf, transactional } from './support/transactions.ts'
-import { tools, Workshop } from './support/workshop.ts'
+import { tools, LogFixture } from './support/workshop.ts'
 
 const BATCHES = 40
 const SEGMENT = '00000000000000000000'
@@ -25,8 +25,8 @@ function append(log: PartitionLog, bytes: Uint8Array): Promise<unknown> {
 }
 
 /** Writes a cleanly closed partition with several segments, a producer and an aborted transaction. */
-async function written(shop: Workshop): Promise<void> {
-  const log = await shop.open()
+async function written(fixture: LogFixture): Promise<void> {
+  const log = await fixture.open()
   await append(log, sequenced(0))
   await appendAsCoordinator(log, transactional(9))
   await appendAsCoordinator(log, markerOf(9, 'abort'))
@@ -36,24 +36,24 @@ async function written(shop: Workshop): Promise<void> {
   await log.close()
 }
 
-const shopOptions = { config: { segmentBytes: 3000, indexIntervalBytes: 300 } }
+const fixtureOptions = { config: { segmentBytes: 3000, indexIntervalBytes: 300 } }
 
-async function verify(shop: Workshop): Promise<Finding[]> {
+async function verify(fixture: LogFixture): Promise<Finding[]> {
   const found: Finding[] = []
-  const partitions = { directory: shop.directory, names: ['t-0'], isAll: false }
-  await verifyDirectory(shop.disk, tools, partitions, (finding) => found.push(finding))
+  const partitions = { directory: fixture.directory, names: ['t-0'], isAll: false }
+  await verifyDirectory(fixture.disk, tools, partitions, (finding) => found.push(finding))
   return found
 }
 
 /** Returns the base offsets of all readable batches. */
-async function batchesOf(shop: Workshop): Promise<number[]> {
+async function batchesOf(fixture: LogFixture): Promise<number[]> {
   const found: number[] = []
-  for (const name of await shop.disk.list(`${shop.directory}/t-0`)) {
+  for (const name of await fixture.disk.list(`${fixture.directory}/t-0`)) {
     if (!name.endsWith('.log')) continue
-    const file = await shop.disk.open(shop.path(name), 'read')
-    const sizeBytes = await shop.disk.sizeOf(file)
+    const file = await fixture.disk.open(fixture.path(name), 'read')
+    const sizeBytes = await fixture.disk.sizeOf(file)
     for (const part of segmentParts(
-      shop.disk,
+      fixture.disk,
       file,
       sizeBytes,
       parseInt(name, 10),
@@ -61,7 +61,7 @@ async function batchesOf(shop: Workshop): Promise<number[]> {
     )) {
       if (part.fault === undefined) found.push(part.batch.baseOffset)
     }
-    await shop.disk.close(file)
+    await fixture.disk.close(file)
   }
   return found
 }
@@ -76,15 +76,15 @@ function invert(path: string, position: number): void {
 }
 
 test('an undamaged partition passes verification, and a repair changes none of its batches', async () => {
-  await using shop = new Workshop(shopOptions)
-  await written(shop)
-  expect(await verify(shop)).toEqual([])
-  const before = await batchesOf(shop)
+  await using fixture = new LogFixture(fixtureOptions)
+  await written(fixture)
+  expect(await verify(fixture)).toEqual([])
+  const before = await batchesOf(fixture)
   expect(before).toHaveLength(BATCHES + 3)
-  const repaired = await repairPartition(shop.dependencies, shop.directory, 't-0')
+  const repaired = await repairPartition(fixture.dependencies, fixture.directory, 't-0')
   expect(repaired).toEqual({ faults: 0, lostBytes: 0, endOffset: BATCHES + 3 })
-  expect(await batchesOf(shop)).toEqual(before)
-  expect(await verify(shop)).toEqual([])
+  expect(await batchesOf(fixture)).toEqual(before)
+  expect(await verify(fixture)).toEqual([])
 })
 
 /** Each case gives the byte to invert and the number of batches that are lost. */
@@ -98,47 +98,47 @@ test.each<[what: string, file: string, position: number, lost: number]>([
   ['a producer in the transaction index', `${SEGMENT}.txnindex`, 9, 0],
   ['an epoch', 'leader-epoch-checkpoint', 4, 0],
 ])('damage to %s is found and repaired', async (_, name, position, lost) => {
-  await using shop = new Workshop(shopOptions)
-  await written(shop)
-  const before = await batchesOf(shop)
-  invert(shop.path(name), position)
-  const found = await verify(shop)
+  await using fixture = new LogFixture(fixtureOptions)
+  await written(fixture)
+  const before = await batchesOf(fixture)
+  invert(fixture.path(name), position)
+  const found = await verify(fixture)
   expect(found.map(({ path, remedy }) => [path, remedy])).toContainEqual([
-    shop.path(name),
+    fixture.path(name),
     'repair',
   ])
 
-  const marker = `${shop.directory}/.kafka_cleanshutdown`
+  const marker = `${fixture.directory}/.kafka_cleanshutdown`
   writeFileSync(marker, '')
-  await repairPartition(shop.dependencies, shop.directory, 't-0')
+  await repairPartition(fixture.dependencies, fixture.directory, 't-0')
   // A replica that has lost records must not count as cleanly shut down.
   expect(existsSync(marker)).toBe(lost === 0)
-  expect(await verify(shop)).toEqual([])
-  const after = await batchesOf(shop)
+  expect(await verify(fixture)).toEqual([])
+  const after = await batchesOf(fixture)
   expect(after.filter((base) => !before.includes(base))).toEqual([])
   expect(after).toHaveLength(before.length - lost)
-  const log = await shop.open({ isCleanStop: true })
+  const log = await fixture.open({ isCleanStop: true })
   expect(log.logEndOffset).toBe(BATCHES + 3)
   expect(await log.abortedTransactions(offset(0), log.logEndOffset)).toHaveLength(1)
 })
 
 test('a missing entry for an aborted transaction is found', async () => {
-  await using shop = new Workshop(shopOptions)
-  await written(shop)
-  truncateSync(shop.path(`${SEGMENT}.txnindex`), 0)
-  expect((await verify(shop)).map(({ what }) => what)).toEqual([
+  await using fixture = new LogFixture(fixtureOptions)
+  await written(fixture)
+  truncateSync(fixture.path(`${SEGMENT}.txnindex`), 0)
+  expect((await verify(fixture)).map(({ what }) => what)).toEqual([
     'the transaction aborted at offset 2 is missing',
   ])
 })
 
 test('a torn tail is left for the next start after a crash, but is damage after a clean shutdown', async () => {
-  await using shop = new Workshop(shopOptions)
-  await written(shop)
-  const last = (await shop.disk.list(`${shop.directory}/t-0`)).findLast((it) =>
+  await using fixture = new LogFixture(fixtureOptions)
+  await written(fixture)
+  const last = (await fixture.disk.list(`${fixture.directory}/t-0`)).findLast((it) =>
     it.endsWith('.log'),
   )!
-  truncateSync(shop.path(last), readFileSync(shop.path(last)).length - 5)
-  expect((await verify(shop)).map(({ remedy }) => remedy)).toContain('start')
-  closeSync(openSync(`${shop.directory}/.kafka_cleanshutdown`, 'w'))
-  expect((await verify(shop)).map(({ remedy }) => remedy)).not.toContain('start')
+  truncateSync(fixture.path(last), readFileSync(fixture.path(last)).length - 5)
+  expect((await verify(fixture)).map(({ remedy }) => remedy)).toContain('start')
+  closeSync(openSync(`${fixture.directory}/.kafka_cleanshutdown`, 'w'))
+  expect((await verify(fixture)).map(({ remedy }) => remedy)).not.toContain('start')
 })

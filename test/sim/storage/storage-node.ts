@@ -11,8 +11,8 @@ import type {
   LogLimits,
   LogManager,
   PartitionLog,
-  PartitionPlaces,
-  PlacedPartition,
+  PartitionAssignments,
+  AssignedPartition,
 } from '@samsa/log'
 import { createChecksum, createCompression } from '@samsa/protocol'
 import type { BatchTools } from '@samsa/protocol'
@@ -104,8 +104,8 @@ const textOf = ({ volume }: SimHost, path: string): string =>
  * Builds metadata that includes every topic on the disk, so that a topic that should have been deleted is still
  * loaded and detected.
  */
-function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): PartitionPlaces {
-  const placed = new Map<string, PlacedPartition>()
+function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): PartitionAssignments {
+  const placed = new Map<string, AssignedPartition>()
   // Lists directories, not files: a crash can leave a new partition's directory empty.
   const paths = DIRECTORIES.flatMap((directory) =>
     [...host.volume.directoryAt('list', directory).names.keys()].map(
@@ -126,6 +126,6 @@ function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): Part
     })
   }
   const none = new Map<Uuid, string>()
-  const byName = (topic: string): PlacedPartition | undefined => placed.get(topic)
+  const byName = (topic: string): AssignedPartition | undefined => placed.get(topic)
   return { all: () => placed.values(), byName, knows: () => true, missing: none, dropped: none }
 }

@@ -14,7 +14,13 @@ import {
   openLogManager,
   writeMetaProperties,
 } from '@samsa/log'
-import type { AppendOutcome, LogManager, LogRead, PartitionLog, PartitionPlaces } from '@samsa/log'
+import type {
+  AppendOutcome,
+  LogManager,
+  LogRead,
+  PartitionLog,
+  PartitionAssignments,
+} from '@samsa/log'
 import { BatchView, buildBatch, createChecksum, createCompression } from '@samsa/protocol'
 import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
 import { LogPromises } from './log-promises.ts'
@@ -130,7 +136,7 @@ export class LogWorld {
     return manager
   }
 
-  #places(): PartitionPlaces {
+  #places(): PartitionAssignments {
     // A topic is deleted from the metadata before the log manager deletes it.
     if (this.#promises.isLeaving) this.#promises = this.#nextTopic()
     const placed = {

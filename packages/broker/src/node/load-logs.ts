@@ -2,7 +2,7 @@ import { type Disk, type Logger, type NodeId, type Uuid, ZERO_UUID } from '@sams
 import {
   isReservedDirectory,
   type LogConfig,
-  LogDirectoryAwayError,
+  LogDirectoryMissingError,
   type LogManager,
 } from '@samsa/log'
 import type { StaticConfig } from '@samsa/config'
@@ -124,7 +124,7 @@ function tellMissing(
     const partitions = absentIn(logs, byDirectory.get(id))
     const awayPath = awayPaths.get(id)
     if (awayPath !== undefined) {
-      logger.log('error', new LogDirectoryAwayError(awayPath, id).message, { partitions })
+      logger.log('error', new LogDirectoryMissingError(awayPath, id).message, { partitions })
     } else if (partitions > 0 && !hasFailed) {
       const unreplicated = byDirectory
         .get(id)

@@ -1,7 +1,7 @@
 import { BrokerError } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
-import { type Fact, type FileKind, fileKinds, kindOfFile, openDump } from '@samsa/log/inspect'
+import { type DumpItem, type FileKind, fileKinds, kindOfFile, openDump } from '@samsa/log/inspect'
 import { factText, jsonLine } from '../fact-text.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, words } from '../frame/option.ts'
@@ -53,7 +53,7 @@ then be incomplete. If a file is corrupt, the command prints what it can read an
     for (const path of files) {
       if (!isJson && files.length > 1) await print(`${path}\n`)
       const show = isJson
-        ? ({ kind: of, fields }: Fact) => jsonLine({ file: path, kind: of, ...fields })
+        ? ({ kind: of, fields }: DumpItem) => jsonLine({ file: path, kind: of, ...fields })
         : factText
       const fault = await dumpOne(path, kind, options.records, (fact) => print(show(fact)))
       if (fault === '') continue
@@ -87,7 +87,7 @@ async function dumpOne(
   path: string,
   kind: FileKind | undefined,
   hasRecords: boolean,
-  print: (fact: Fact) => Promise<void> | undefined,
+  print: (fact: DumpItem) => Promise<void> | undefined,
 ): Promise<string> {
   const { disk } = createNodeDoors()
   const tools = createBatchTools(loadNodeAccelerators())

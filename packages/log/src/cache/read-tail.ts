@@ -1,6 +1,6 @@
 import { offset, type Offset } from '@samsa/base'
 import type { LogCore } from '../partition/log-core.ts'
-import { runOfBatches } from '../partition/batch-run.ts'
+import { findBatchRun } from '../partition/batch-run.ts'
 import { LogReadResult } from '../partition/log-read.ts'
 import type { ReadOptions } from '../types.ts'
 import type { TailBlock } from './tail-block.ts'
@@ -65,7 +65,7 @@ class TailCollector {
       this.nextOffset = offset(chunk.nextOffset)
       return true
     }
-    const run = runOfBatches(
+    const run = findBatchRun(
       chunk.block.bytes,
       chunk.start,
       chunk.end,

@@ -33,7 +33,7 @@ export class TailBlock {
   }
 
   /** Drops the block's memory right away, because partitions may keep references to the block for a long time. */
-  giveUp(): void {
+  free(): void {
     this.recycle()
     this.bytes = EMPTY
   }

@@ -2,7 +2,7 @@ import { TAIL_BLOCK_BYTES, TailBlock } from './tail-block.ts'
 import type { TailChunks } from './tail-chunks.ts'
 
 /** Schedules `callback` to run once, after the tail cache's idle timeout. */
-export type Later = (callback: () => void) => void
+export type ScheduleIdleScan = (callback: () => void) => void
 
 /**
  * Node-wide cache of the newest batches of partitions that are being read at the log end. Batches are copied into a
@@ -14,14 +14,14 @@ export class TailCache {
   readonly #blocksMax: number
   /** Blocks, oldest first. The last one is being filled. */
   #blocks: TailBlock[]
-  readonly #later: Later
-  readonly #look: () => void
+  readonly #scheduleIdleScan: ScheduleIdleScan
+  readonly #onIdleScan: () => void
 
-  constructor(bytesMax: number, later: Later = () => {}) {
+  constructor(bytesMax: number, scheduleIdleScan: ScheduleIdleScan = () => {}) {
     this.#blocksMax = Math.floor(bytesMax / TAIL_BLOCK_BYTES)
     this.#blocks = []
-    this.#later = later
-    this.#look = () => this.#giveUpOld()
+    this.#scheduleIdleScan = scheduleIdleScan
+    this.#onIdleScan = () => this.#freeIdleBlocks()
   }
 
   /** Memory allocated so far. It grows with use, up to the limit. */
@@ -53,7 +53,7 @@ export class TailCache {
     const current = this.#blocks.at(-1)
     if (current !== undefined && current.usedBytes + sizeBytes <= TAIL_BLOCK_BYTES) return current
     if (this.#blocks.length < this.#blocksMax) {
-      if (this.#blocks.length === 0) this.#later(this.#look)
+      if (this.#blocks.length === 0) this.#scheduleIdleScan(this.#onIdleScan)
       const block = new TailBlock()
       this.#blocks.push(block)
       return block
@@ -66,13 +66,13 @@ export class TailCache {
     return block
   }
 
-  #giveUpOld(): void {
+  #freeIdleBlocks(): void {
     this.#blocks = this.#blocks.filter((block) => {
       const isKept = block.isFresh || block.holds > 0
       block.isFresh = false
-      if (!isKept) block.giveUp()
+      if (!isKept) block.free()
       return isKept
     })
-    if (this.#blocks.length > 0) this.#later(this.#look)
+    if (this.#blocks.length > 0) this.#scheduleIdleScan(this.#onIdleScan)
   }
 }

@@ -8,7 +8,7 @@ export interface CheckInput {
 
 export interface CheckOutput {
   /** Total size of the complete, valid batches before the first incomplete or corrupt one. */
-  readonly soundBytes: number
+  readonly validBytes: number
   /** Offset after the last valid batch; −1 if there is no valid batch. */
   readonly nextOffset: number
   /** Declared size of the batch after the valid ones, complete or not; 0 if its header is invalid or incomplete. */
@@ -31,12 +31,12 @@ export function createCheckTask({ checksum }: BatchTools): ComputeTask<CheckInpu
         if (!isWhole || !batch.isValid(checksum)) {
           const nextBytes = isBatch ? sizeBytes : 0
           const isCorrupt = !isBatch || isWhole
-          return { soundBytes: position, nextOffset, nextBytes, isCorrupt }
+          return { validBytes: position, nextOffset, nextBytes, isCorrupt }
         }
         ;({ nextOffset } = batch)
         batch.position = batch.endPosition
       }
-      return { soundBytes: batch.position, nextOffset, nextBytes: 0, isCorrupt: false }
+      return { validBytes: batch.position, nextOffset, nextBytes: 0, isCorrupt: false }
     },
   }
 }

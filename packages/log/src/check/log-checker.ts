@@ -21,25 +21,25 @@ export class LogChecker {
   readonly #task: ComputeTask<CheckInput, CheckOutput>
   readonly #signal: StopSignal
   /** Wall-clock time of each segment's last check, or of its last write if it was never checked. */
-  readonly #seenMs: WeakMap<Segment, number>
+  readonly #lastCheckedMs: WeakMap<Segment, number>
   #timer: Timer | undefined
-  #underWay: Promise<void> | undefined
+  #running: Promise<void> | undefined
 
   constructor(environment: LogEnvironment, logs: () => Iterable<Log>) {
     this.#environment = environment
     this.#logs = logs
     this.#task = createCheckTask(environment)
     this.#signal = new StopSignal(environment.clock)
-    this.#seenMs = new WeakMap()
+    this.#lastCheckedMs = new WeakMap()
     this.#timer = undefined
-    this.#underWay = undefined
+    this.#running = undefined
   }
 
   start(): void {
     if (this.#signal.isStopped) return
     const { clock, wheel, logger } = this.#environment
     this.#timer = wheel.schedule(clock.monotonicMs() + PAUSE_MS, () => {
-      this.#underWay = this.#checkAll()
+      this.#running = this.#checkAll()
         .catch((error: unknown) =>
           logger.log('warn', 'background CRC check of old segments failed', { error }),
         )
@@ -51,7 +51,7 @@ export class LogChecker {
   async close(): Promise<void> {
     this.#signal.stop()
     this.#timer?.cancel()
-    await this.#underWay
+    await this.#running
   }
 
   async #checkAll(): Promise<void> {
@@ -71,10 +71,10 @@ export class LogChecker {
     const { intervalMs } = checks()
     if (intervalMs < 0 || this.#signal.isStopped || log.isOffline || segment.isDeleted) return
     try {
-      const seenMs = await this.#lastSeen(segment)
+      const seenMs = await this.#getLastCheckedMs(segment)
       if (clock.wallMs() - seenMs < intervalMs) return
       await checkSegment(log, segment, this.#task, this.#signal)
-      this.#seenMs.set(segment, clock.wallMs())
+      this.#lastCheckedMs.set(segment, clock.wallMs())
     } catch (error) {
       // A disk error here does not take the log directory offline. That is left to a reader that hits the same
       // error.
@@ -83,16 +83,16 @@ export class LogChecker {
         path: segment.log.path,
         error,
       })
-      this.#seenMs.set(segment, clock.wallMs())
+      this.#lastCheckedMs.set(segment, clock.wallMs())
     }
   }
 
-  async #lastSeen(segment: Segment): Promise<number> {
-    const known = this.#seenMs.get(segment)
+  async #getLastCheckedMs(segment: Segment): Promise<number> {
+    const known = this.#lastCheckedMs.get(segment)
     if (known !== undefined) return known
     const { disk, clock } = this.#environment
     const modifiedMs = (await disk.status(segment.log.path))?.modifiedMs ?? clock.wallMs()
-    this.#seenMs.set(segment, modifiedMs)
+    this.#lastCheckedMs.set(segment, modifiedMs)
     return modifiedMs
   }
 }

@@ -31,11 +31,11 @@ export async function checkSegment(
     await transferred((done) => environment.disk.read(file, bytes, position, done))
     const found = await environment.compute.run(task, { bytes })
     if (!isWanted()) return
-    const { soundBytes, nextBytes, isCorrupt } = found
-    if (soundBytes > 0) segment.noteChecked(position, position + soundBytes)
+    const { validBytes, nextBytes, isCorrupt } = found
+    if (validBytes > 0) segment.noteChecked(position, position + validBytes)
     if (found.nextOffset >= 0) next = offset(found.nextOffset)
-    position += soundBytes
-    const isTorn = !isCorrupt && soundBytes === 0 && position + nextBytes > segment.sizeBytes
+    position += validBytes
+    const isTorn = !isCorrupt && validBytes === 0 && position + nextBytes > segment.sizeBytes
     if (isCorrupt || isTorn) {
       core.noteCorrupt(segment, position, next)
       // The start of the next batch is unknown, so the check ends here.
@@ -43,7 +43,7 @@ export async function checkSegment(
       position += nextBytes
     }
     wanted = Math.max(CHUNK_BYTES, isCorrupt ? 0 : nextBytes)
-    environment.metrics.checkedBytes.add(soundBytes)
+    environment.metrics.checkedBytes.add(validBytes)
     await signal.pause((bytes.length / environment.checks().bytesPerSecondMax) * 1000)
   }
 }

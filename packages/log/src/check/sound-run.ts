@@ -10,7 +10,7 @@ import type { Segment } from '../segment/segment.ts'
  * position `position`. Batches before the run's start are verified too, because corruption may be the reason they
  * were skipped.
  */
-export function soundRun(
+export function verifyBatchRun(
   { checks, checksum, metrics }: LogEnvironment,
   segment: Segment,
   position: number,
@@ -32,7 +32,7 @@ export function soundRun(
 }
 
 /** Returns the next offset according to the header of the first batch in `bytes`, or −1 if the header is incomplete. */
-export function endOf(bytes: Uint8Array): number {
+export function declaredNextOffset(bytes: Uint8Array): number {
   return bytes.length < RECORD_BATCH_OVERHEAD ? NO_OFFSET : new BatchView(bytes).nextOffset
 }
 
@@ -41,7 +41,7 @@ export function endOf(bytes: Uint8Array): number {
  * next batch's header if available, else from the corrupt batch's own. Returns −1 if the batch size or that offset
  * is implausible.
  */
-export function offsetBehind(bytes: Uint8Array, logEndOffset: number): number {
+export function offsetAfterCorruptBatch(bytes: Uint8Array, logEndOffset: number): number {
   if (bytes.length < RECORD_BATCH_OVERHEAD) return NO_OFFSET
   const { sizeBytes, nextOffset } = new BatchView(bytes)
   if (sizeBytes < RECORD_BATCH_OVERHEAD || sizeBytes > bytes.length) return NO_OFFSET

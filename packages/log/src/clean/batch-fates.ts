@@ -9,23 +9,23 @@ import type { Chunk } from './segment-chunks.ts'
  * What the cleaner does with a batch, decided from its header. These flags are passed to the cleaner tasks as one
  * byte per batch.
  */
-export const fate = {
+export const batchAction = {
   /** Drop the batch, whatever it contains. */
-  gone: 0,
+  drop: 0,
   /** Keep each record that is the newest for its key. */
-  judged: 1,
+  filterRecords: 1,
   /** Keep all records of the batch. */
-  keeps: 2,
+  keepRecords: 2,
   /** Drop all records of the batch. */
-  loses: 4,
+  dropRecords: 4,
   /** Keep the batch header even if no records remain. */
-  staysEmpty: 8,
+  keepIfEmpty: 8,
   /** The batch is the marker of a transaction that has no data batches left. */
-  isMarkerOfNothing: 16,
+  isOrphanMarker: 16,
 } as const
 
 /** State outside a batch that determines whether the cleaner keeps it. */
-export interface FateRules {
+export interface BatchRetentionRules {
   readonly nowMs: number
   /** The batch that ends at this offset is kept, even if empty, so that the log does not appear to end earlier. */
   readonly endOffset: Offset
@@ -45,14 +45,14 @@ export function lastOffsetOf(batch: BatchView): Offset {
  * Sets the batch actions for the cleaner's first pass, which ignores the keys of control batches and aborted
  * transactions.
  */
-export function decideKeys({ bytes, fates }: Chunk, transactions: CleanedTransactions): void {
+export function decideKeys({ bytes, actions }: Chunk, transactions: CleanedTransactions): void {
   const walker = new BatchWalker(bytes)
   for (let index = 0; walker.next(); index++) {
     const { batch } = walker
-    fates[index] = fate.gone
-    if (batch.magic !== MAGIC_V2) fates[index] = fate.judged
-    else if (batch.isControl) transactions.isSpent(batch, ignore)
-    else if (!transactions.isAborted(batch)) fates[index] = fate.judged
+    actions[index] = batchAction.drop
+    if (batch.magic !== MAGIC_V2) actions[index] = batchAction.filterRecords
+    else if (batch.isControl) transactions.isMarkerObsolete(batch, ignore)
+    else if (!transactions.isAborted(batch)) actions[index] = batchAction.filterRecords
   }
 }
 
@@ -62,33 +62,35 @@ function ignore(): void {}
  * Sets the batch actions for the cleaner's second pass. Throws `InvalidRecordError` for a malformed transaction
  * marker.
  */
-export function decideBatches({ bytes, fates }: Chunk, rules: FateRules): void {
+export function decideBatches({ bytes, actions }: Chunk, rules: BatchRetentionRules): void {
   const walker = new BatchWalker(bytes)
   for (let index = 0; walker.next(); index++) {
     const { batch } = walker
-    fates[index] = batch.magic === MAGIC_V2 ? fateOf(batch, rules) : fate.judged
+    actions[index] =
+      batch.magic === MAGIC_V2 ? decideBatch(batch, rules) : batchAction.filterRecords
   }
 }
 
-function fateOf(batch: BatchView, rules: FateRules): number {
+function decideBatch(batch: BatchView, rules: BatchRetentionRules): number {
   const { isControl } = batch
   const { transactions } = rules
   const isSpent = isControl
-    ? transactions.isSpent(batch, rules.onAborted)
+    ? transactions.isMarkerObsolete(batch, rules.onAborted)
     : transactions.isAborted(batch)
-  const loses = isSpent && (!isControl || (batch.deleteHorizonMs ?? Infinity) <= rules.nowMs)
-  const staysEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)
-  if (loses) return staysEmpty ? fate.loses | fate.staysEmpty : fate.gone
-  const records = isControl ? fate.keeps : fate.judged
+  const dropRecords = isSpent && (!isControl || (batch.deleteHorizonMs ?? Infinity) <= rules.nowMs)
+  const keepIfEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)
+  if (dropRecords)
+    return keepIfEmpty ? batchAction.dropRecords | batchAction.keepIfEmpty : batchAction.drop
+  const records = isControl ? batchAction.keepRecords : batchAction.filterRecords
   return (
     records |
-    (staysEmpty ? fate.staysEmpty : 0) |
-    (isControl && isSpent ? fate.isMarkerOfNothing : 0)
+    (keepIfEmpty ? batchAction.keepIfEmpty : 0) |
+    (isControl && isSpent ? batchAction.isOrphanMarker : 0)
   )
 }
 
 /** If a producer's state has no data batch, its marker with the current producer epoch counts as its last batch. */
-function isLastOfProducer(batch: BatchView, { producers }: FateRules): boolean {
+function isLastOfProducer(batch: BatchView, { producers }: BatchRetentionRules): boolean {
   if (!batch.hasProducerId) return false
   const entry = producers.get(batch.producerId)
   if (entry === undefined) return false

@@ -6,7 +6,7 @@ import { largestTimestampOf } from '../partition/retention.ts'
 import { FIRST_TIMESTAMP_UNKNOWN, type Segment } from '../segment/segment.ts'
 
 /** The range of a compacted log that can be cleaned now, and how urgently it needs cleaning. */
-export interface CleanablePart {
+export interface CleanableRange {
   readonly log: Log
   readonly firstDirtyOffset: Offset
   /** Base offset of the first segment that must not be cleaned. */
@@ -23,11 +23,11 @@ export interface CleanablePart {
  * segments that extend beyond the last stable offset, and segments with records younger than
  * `min.compaction.lag.ms`. Rejects with `DiskError`.
  */
-export async function cleanablePartOf(
+export async function findCleanableRange(
   log: Log,
   lastStableOffset: Offset,
   nowMs: number,
-): Promise<CleanablePart | undefined> {
+): Promise<CleanableRange | undefined> {
   const { core } = log
   const { all, length } = core.segments
   const firstDirtyOffset = knownFirstDirtyOffset(core)

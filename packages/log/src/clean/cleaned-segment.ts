@@ -86,7 +86,7 @@ export class CleanedSegment {
     const { segment } = this
     const { environment } = this.#core
     segment.completeTimeIndex()
-    await segment.giveRoomBack()
+    await segment.trimPreallocation()
     await syncLogFile(environment, segment.log, 'flush')
     await syncIndexes(environment, segment)
   }

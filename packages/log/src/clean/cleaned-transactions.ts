@@ -70,7 +70,7 @@ export class CleanedTransactions {
    * Whether a control batch is no longer needed. For an abort marker that is still needed, calls `keep` with its
    * transaction. Throws `InvalidRecordError`.
    */
-  isSpent(batch: BatchView, keep: (transaction: AbortedTransaction) => void): boolean {
+  isMarkerObsolete(batch: BatchView, keep: (transaction: AbortedTransaction) => void): boolean {
     this.#reach(batch.lastOffset)
     if (batch.recordsCount === 0) return true
     const marker = endTransactionMarkerOf(batch)

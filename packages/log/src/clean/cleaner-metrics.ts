@@ -1,5 +1,5 @@
 import type { Clock, Counter, Metrics } from '@samsa/base'
-import type { CleanablePart } from './cleanable-part.ts'
+import type { CleanableRange } from './cleanable-part.ts'
 import type { CleaningStats } from './cleaning-stats.ts'
 
 /** Statistics of one cleaner's most recent cleaning. */
@@ -41,7 +41,7 @@ export class CleanerMetrics {
     this.#dirtiestRatio = dirtiestRatio
   }
 
-  noteCleaning(cleaner: number, stats: CleaningStats, { delayMs }: CleanablePart): void {
+  noteCleaning(cleaner: number, stats: CleaningStats, { delayMs }: CleanableRange): void {
     this.#last.set(cleaner, { stats, delayMs })
     this.bytesRead.add(stats.bytesRead)
     this.bytesWritten.add(stats.bytesWritten)

@@ -9,8 +9,8 @@ import {
   LegacyBatchView,
   MAGIC_V2,
 } from '@samsa/protocol'
-import { fate, lastOffsetOf } from './batch-fates.ts'
-import { KeyCollector, NewestOfKeys } from './key-judges.ts'
+import { batchAction, lastOffsetOf } from './batch-fates.ts'
+import { KeyCollector, NewestRecordFilter } from './key-judges.ts'
 import { OffsetMap } from './offset-map.ts'
 
 /**
@@ -29,7 +29,7 @@ export interface CollectInput extends BatchesInput {
   readonly startOffset: number
 }
 
-export interface Collected {
+export interface CollectKeysResult {
   readonly isFull: boolean
   /** All keys up to this offset are in the offset map; −1 if no record was examined. */
   readonly latestOffset: number
@@ -44,7 +44,7 @@ export interface FilterInput extends BatchesInput {
   readonly deleteHorizonMs: number
 }
 
-export interface Filtered {
+export interface FilterBatchesResult {
   /** Size of the retained batches, which are at the start of `output` unless `grownBytes` is set. */
   readonly sizeBytes: number
   /** The retained batches, if recompression made them too large for `output`. */
@@ -60,8 +60,8 @@ export interface Filtered {
  */
 export interface CleanerTasks {
   /** Adds keys to the offset map. Only one such task may run per map at a time. */
-  readonly collectKeys: ComputeTask<CollectInput, Collected>
-  readonly filterBatches: ComputeTask<FilterInput, Filtered>
+  readonly collectKeys: ComputeTask<CollectInput, CollectKeysResult>
+  readonly filterBatches: ComputeTask<FilterInput, FilterBatchesResult>
 }
 
 /**
@@ -85,19 +85,23 @@ export function createCleanerTasks(tools: BatchTools): CleanerTasks {
 
 function batchesOf({ chunk, batchesBytes, batchesCount }: BatchesInput): {
   readonly walker: BatchWalker
-  readonly fates: Uint8Array
+  readonly actions: Uint8Array
 } {
   const walker = new BatchWalker(new Uint8Array(chunk, 0, batchesBytes))
-  return { walker, fates: new Uint8Array(chunk, batchesBytes, batchesCount) }
+  return { walker, actions: new Uint8Array(chunk, batchesBytes, batchesCount) }
 }
 
-function collectKeys(input: CollectInput, filter: BatchFilter, tools: BatchTools): Collected {
+function collectKeys(
+  input: CollectInput,
+  filter: BatchFilter,
+  tools: BatchTools,
+): CollectKeysResult {
   const collector = new KeyCollector(new OffsetMap(input.map), input.startOffset)
-  const { walker, fates } = batchesOf(input)
+  const { walker, actions } = batchesOf(input)
   for (let index = 0; walker.next() && !collector.isFull; index++) {
     const { batch } = walker
     check(batch, tools)
-    if (fates[index] !== fate.gone) filter.visit(batch, collector)
+    if (actions[index] !== batchAction.drop) filter.visit(batch, collector)
     if (!collector.isFull) collector.latestOffset = lastOffsetOf(batch)
   }
   const { isFull, latestOffset } = collector
@@ -109,40 +113,46 @@ function filterBatches(
   filter: BatchFilter,
   output: ByteSink,
   tools: BatchTools,
-): Filtered {
+): FilterBatchesResult {
   const { map, latestOffset, nowMs, deleteHorizonMs } = input
-  const judge = new NewestOfKeys(new OffsetMap(map), latestOffset)
-  const { walker, fates } = batchesOf(input)
+  const recordFilter = new NewestRecordFilter(new OffsetMap(map), latestOffset)
+  const { walker, actions } = batchesOf(input)
   output.sizeBytes = 0
   let recordsRead = 0
   let recordsKept = 0
   for (let index = 0; walker.next(); index++) {
     const { batch } = walker
     check(batch, tools)
-    const decided = fates[index]!
-    if (decided === fate.gone) continue
-    judge.verdict =
-      (decided & fate.loses) !== 0
+    const decided = actions[index]!
+    if (decided === batchAction.drop) continue
+    recordFilter.retention =
+      (decided & batchAction.dropRecords) !== 0
         ? 'keep none'
-        : (decided & fate.keeps) !== 0
+        : (decided & batchAction.keepRecords) !== 0
           ? 'keep all'
           : 'keep the newest'
-    judge.dropsTombstones = (batch.deleteHorizonMs ?? Infinity) <= nowMs
-    const staysEmpty = (decided & fate.staysEmpty) !== 0
-    const isMarkerOfNothing = (decided & fate.isMarkerOfNothing) !== 0
-    const batchFate = {
+    recordFilter.dropsTombstones = (batch.deleteHorizonMs ?? Infinity) <= nowMs
+    const staysEmpty = (decided & batchAction.keepIfEmpty) !== 0
+    const isMarkerOfNothing = (decided & batchAction.isOrphanMarker) !== 0
+    const batchRetention = {
       keepsEmptyBatch: staysEmpty,
       isObsoleteMarker: isMarkerOfNothing,
       deleteHorizonMs,
     }
     recordsRead += batch.magic === MAGIC_V2 ? batch.recordsCount : 1
-    recordsKept += filter.filter(batch, batchFate, judge, output)
+    recordsKept += filter.filter(batch, batchRetention, recordFilter, output)
   }
   const { sizeBytes } = output
   const hasGrown = sizeBytes > input.output.byteLength
   if (!hasGrown) new Uint8Array(input.output).set(output.bytes.subarray(0, sizeBytes))
   const grownBytes = hasGrown ? output.take() : undefined
-  return { sizeBytes, grownBytes, recordsRead, recordsKept, keylessCount: judge.keylessCount }
+  return {
+    sizeBytes,
+    grownBytes,
+    recordsRead,
+    recordsKept,
+    keylessCount: recordFilter.keylessCount,
+  }
 }
 
 function check(batch: BatchView, tools: BatchTools): void {

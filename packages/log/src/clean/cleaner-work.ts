@@ -1,17 +1,17 @@
 import { DiskError, type Metrics, type Offset } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import { LogTooManyFilesError } from '../errors.ts'
-import { lacksFiles } from '../files/file-shortage.ts'
+import { isTooManyOpenFiles } from '../files/file-shortage.ts'
 import { ByteThrottle } from '../job/byte-throttle.ts'
 import type { Log } from '../partition/log.ts'
-import { checkpointAfter, type CleanablePart, cleanablePartOf } from './cleanable-part.ts'
+import { checkpointAfter, type CleanableRange, findCleanableRange } from './cleanable-part.ts'
 import type { CleanerConfig } from './cleaner-config.ts'
 import { CleanerMetrics } from './cleaner-metrics.ts'
 import { type CleanerTasks, createCleanerTasks } from './cleaner-tasks.ts'
 import type { CleaningStats } from './cleaning-stats.ts'
-import { isPassing } from './failures.ts'
+import { isTransientCleaningError } from './failures.ts'
 import { LogCleaning } from './log-cleaning.ts'
-import { MapMemories } from './map-memories.ts'
+import { OffsetMapBuffers } from './map-memories.ts'
 import { beginOffsetMap, offsetMapBytes } from './offset-map.ts'
 import { CleaningStopped, type StopSignal } from './stop-signal.ts'
 import { UncleanableLogs } from './uncleanable-logs.ts'
@@ -41,7 +41,7 @@ export class CleanerWork {
   readonly #host: CleanerHost
   readonly #tasks: CleanerTasks
   readonly #throttle: ByteThrottle
-  readonly #memories: MapMemories
+  readonly #memories: OffsetMapBuffers
   readonly #metrics: CleanerMetrics
   readonly #uncleanable: UncleanableLogs
   #lastCleaningMs: number
@@ -57,7 +57,7 @@ export class CleanerWork {
     this.#host = host
     this.#tasks = createCleanerTasks(environment)
     this.#throttle = new ByteThrottle(environment.clock, () => config().ioBytesPerSecondMax)
-    this.#memories = new MapMemories(environment.jobs)
+    this.#memories = new OffsetMapBuffers(environment.jobs)
     this.#metrics = new CleanerMetrics(metrics, environment.clock)
     this.#uncleanable = new UncleanableLogs(metrics, host.directories)
     this.#lastCleaningMs = Number.NEGATIVE_INFINITY
@@ -67,11 +67,11 @@ export class CleanerWork {
    * Returns the range with the highest dirty ratio among the logs that are due for cleaning, or undefined if none
    * is due.
    */
-  async dirtiest(): Promise<CleanablePart | undefined> {
+  async findDirtiest(): Promise<CleanableRange | undefined> {
     const { clock } = this.#environment
     const candidates = [...this.#host.logs()].filter((log) => this.#mayBeCleaned(log))
     let dirtiestRatio = 0
-    let chosen: CleanablePart | undefined
+    let chosen: CleanableRange | undefined
     for (const [index, log] of candidates.entries()) {
       if (index % LOGS_PER_TURN === LOGS_PER_TURN - 1) {
         await new Promise<void>((next) => clock.afterIo(next))
@@ -92,12 +92,12 @@ export class CleanerWork {
     return !log.isOffline && !this.#uncleanable.has(log)
   }
 
-  async #partOf(log: Log): Promise<CleanablePart | undefined> {
+  async #partOf(log: Log): Promise<CleanableRange | undefined> {
     const highWatermark = this.#host.highWatermark(log)
     if (highWatermark === undefined || log.isOffline) return undefined
     try {
       const lastStableOffset = log.lastStableOffset(highWatermark)
-      return await cleanablePartOf(log, lastStableOffset, this.#environment.clock.wallMs())
+      return await findCleanableRange(log, lastStableOffset, this.#environment.clock.wallMs())
     } catch (error) {
       this.#onFailure(log, error)
       return undefined
@@ -108,7 +108,7 @@ export class CleanerWork {
    * Cleans a log and returns whether that succeeded. Failures are logged. `cleaner` is the number of the concurrent
    * cleaner that runs it.
    */
-  async clean(part: CleanablePart, cleaner: number): Promise<boolean> {
+  async clean(part: CleanableRange, cleaner: number): Promise<boolean> {
     const { log } = part
     const { clock } = this.#environment
     if (!log.mayBeginCleaning || this.#host.isMoving(log)) return false
@@ -125,7 +125,7 @@ export class CleanerWork {
     }
   }
 
-  async #cleanNow(part: CleanablePart, cleaner: number, signal: StopSignal): Promise<void> {
+  async #cleanNow(part: CleanableRange, cleaner: number, signal: StopSignal): Promise<void> {
     const { compute, random } = this.#environment
     const { dedupeBufferBytes, ioBufferBytes, threads, loadFactor } = this.#config()
     const { log, firstDirtyOffset, endOffset } = part
@@ -165,12 +165,12 @@ export class CleanerWork {
   }
 
   /** Called when no cleaning is running. Frees the offset map memory once it has been idle long enough. */
-  rest(): void {
+  onIdle(): void {
     const idleMs = this.#environment.clock.monotonicMs() - this.#lastCleaningMs
     if (idleMs > MEMORY_KEPT_MS) this.#memories.drop()
   }
 
-  #report({ log, firstDirtyOffset }: CleanablePart, to: Offset, stats: CleaningStats): void {
+  #report({ log, firstDirtyOffset }: CleanableRange, to: Offset, stats: CleaningStats): void {
     const { totalMs, indexMs, mapUtilization, ...counts } = stats
     this.#environment.logger.log('info', 'log cleaned', {
       partition: log.name,
@@ -188,8 +188,8 @@ export class CleanerWork {
     const fields = { partition: log.name, error }
     if (error instanceof CleaningStopped || log.isOffline) return
     // `FileShortage` has already logged that file descriptors ran out.
-    if (lacksFiles(error) || error instanceof LogTooManyFilesError) return
-    if (isPassing(error)) {
+    if (isTooManyOpenFiles(error) || error instanceof LogTooManyFilesError) return
+    if (isTransientCleaningError(error)) {
       logger.log('warn', 'log cleaning failed and will be retried', fields)
     } else if (error instanceof DiskError) {
       log.core.fail('compaction', error)

@@ -13,12 +13,12 @@ export class ExclusiveCleaning {
     this.#pauses = 0
   }
 
-  get isUnderWay(): boolean {
+  get isRunning(): boolean {
     return this.#signal !== undefined
   }
 
   get mayBegin(): boolean {
-    return !this.isUnderWay && this.#pauses === 0
+    return !this.isRunning && this.#pauses === 0
   }
 
   run<Result>(clock: Clock, work: (signal: StopSignal) => Promise<Result>): Promise<Result> {

@@ -7,7 +7,7 @@ import { groupSegments, type IndexBytes } from './group-segments.ts'
  * Splits closed segments into the groups in which they are cleaned. A damaged segment gets a group of its own.
  * Rejects with `DiskError`.
  */
-export async function groupsOf(
+export async function buildCleaningGroups(
   core: LogCore,
   segments: readonly Segment[],
   endOffset: Offset,

@@ -20,11 +20,11 @@ export class KeyCollector implements RecordSelector {
   select(scan: RecordScan): void {
     for (let from = 0; from < scan.count && !this.isFull; from += HASHED_MAX) {
       hashKeys(this.#map, scan, from)
-      this.#note(scan, from, Math.min(scan.count, from + HASHED_MAX))
+      this.#addRange(scan, from, Math.min(scan.count, from + HASHED_MAX))
     }
   }
 
-  #note({ offsets, keyBytes }: RecordScan, from: number, to: number): void {
+  #addRange({ offsets, keyBytes }: RecordScan, from: number, to: number): void {
     const map = this.#map
     for (let index = from; index < to; index++) {
       const offset = offsets[index]!
@@ -40,14 +40,14 @@ export class KeyCollector implements RecordSelector {
 }
 
 /** Which records of a batch the cleaner keeps. */
-export type RecordsVerdict = 'keep all' | 'keep none' | 'keep the newest'
+export type RecordRetention = 'keep all' | 'keep none' | 'keep the newest'
 
 /**
  * Second cleaner pass: keeps a record unless the offset map has a newer offset for its key. Tombstones are kept
  * only until their delete horizon.
  */
-export class NewestOfKeys implements RecordSelector {
-  verdict: RecordsVerdict
+export class NewestRecordFilter implements RecordSelector {
+  retention: RecordRetention
   /** Whether the current batch's delete horizon has passed. */
   dropsTombstones: boolean
   /** Number of records without a key, which a compacted topic cannot keep. */
@@ -57,7 +57,7 @@ export class NewestOfKeys implements RecordSelector {
 
   /** Records after `latestOffset` are not in the offset map and are all kept. */
   constructor(map: OffsetMap, latestOffset: number) {
-    this.verdict = 'keep the newest'
+    this.retention = 'keep the newest'
     this.dropsTombstones = false
     this.keylessCount = 0
     this.#map = map
@@ -65,17 +65,21 @@ export class NewestOfKeys implements RecordSelector {
   }
 
   select(scan: RecordScan): void {
-    if (this.verdict !== 'keep the newest') {
-      scan.isRetained.fill(this.verdict === 'keep all' ? 1 : 0, 0, scan.count)
+    if (this.retention !== 'keep the newest') {
+      scan.isRetained.fill(this.retention === 'keep all' ? 1 : 0, 0, scan.count)
       return
     }
     for (let from = 0; from < scan.count; from += HASHED_MAX) {
       hashKeys(this.#map, scan, from)
-      this.#judge(scan, from, Math.min(scan.count, from + HASHED_MAX))
+      this.#filterRange(scan, from, Math.min(scan.count, from + HASHED_MAX))
     }
   }
 
-  #judge({ offsets, keyBytes, hasValue, isRetained }: RecordScan, from: number, to: number): void {
+  #filterRange(
+    { offsets, keyBytes, hasValue, isRetained }: RecordScan,
+    from: number,
+    to: number,
+  ): void {
     const map = this.#map
     for (let index = from; index < to; index++) {
       const offset = offsets[index]!

@@ -1,6 +1,6 @@
 import type { Metrics, Timer } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import type { CleanablePart } from './cleanable-part.ts'
+import type { CleanableRange } from './cleanable-part.ts'
 import type { CleanerConfig } from './cleaner-config.ts'
 import { type CleanerHost, CleanerWork } from './cleaner-work.ts'
 
@@ -24,7 +24,7 @@ export class LogCleaner {
   readonly #host: CleanerHost
   readonly #work: CleanerWork
   /** Running cleanings, keyed by cleaner number. */
-  readonly #underWay: Map<number, Promise<boolean>>
+  readonly #running: Map<number, Promise<boolean>>
   #choosing: Promise<void> | undefined
   #timer: Timer | undefined
   #isClosed: boolean
@@ -39,7 +39,7 @@ export class LogCleaner {
     this.#config = config
     this.#host = host
     this.#work = new CleanerWork(environment, metrics, config, host)
-    this.#underWay = new Map()
+    this.#running = new Map()
     this.#choosing = undefined
     this.#timer = undefined
     this.#isClosed = false
@@ -47,18 +47,18 @@ export class LogCleaner {
 
   /** Starts background cleaning. Does nothing if `log.cleaner.enable` is false. */
   start(): void {
-    if (this.#config().isEnabled) this.#rest()
+    if (this.#config().isEnabled) this.#backOff()
   }
 
   /** Ends the cleaner's backoff early. */
   wake(): void {
-    if (this.#timer !== undefined) this.#chooseOn()
+    if (this.#timer !== undefined) this.#startChoosing()
   }
 
   /** Cleans logs one at a time until none is dirty enough or a cleaning does not succeed. */
   async runToEnd(): Promise<void> {
     while (!this.#isClosed) {
-      const part = await this.#work.dirtiest()
+      const part = await this.#work.findDirtiest()
       if (part === undefined || this.#isClosed || !(await this.#begin(part))) return
     }
   }
@@ -69,45 +69,45 @@ export class LogCleaner {
     this.#timer?.cancel()
     await Promise.all([...this.#host.logs()].map((log) => log.stopCleaning()))
     await this.#choosing
-    await Promise.all(this.#underWay.values())
+    await Promise.all(this.#running.values())
   }
 
-  #rest(): void {
+  #backOff(): void {
     if (this.#isClosed) return
     this.#timer?.cancel()
     const { clock, wheel } = this.#environment
     const dueMs = clock.monotonicMs() + Math.max(BACKOFF_MS_MIN, this.#config().backoffMs)
-    this.#timer = wheel.schedule(dueMs, () => this.#chooseOn())
+    this.#timer = wheel.schedule(dueMs, () => this.#startChoosing())
   }
 
-  #chooseOn(): void {
+  #startChoosing(): void {
     this.#choosing ??= this.#choose()
       .catch((error: unknown) => {
         this.#environment.logger.log('warn', 'failed to select a log for cleaning', { error })
       })
       .then(() => {
         this.#choosing = undefined
-        this.#rest()
+        this.#backOff()
       })
   }
 
   async #choose(): Promise<void> {
-    while (!this.#isClosed && this.#underWay.size < this.#config().threads) {
-      const part = await this.#work.dirtiest()
+    while (!this.#isClosed && this.#running.size < this.#config().threads) {
+      const part = await this.#work.findDirtiest()
       if (part === undefined || this.#isClosed) break
       void this.#begin(part).then((isCleaned) => {
-        if (isCleaned) this.#chooseOn()
+        if (isCleaned) this.#startChoosing()
       })
     }
-    if (this.#underWay.size === 0) this.#work.rest()
+    if (this.#running.size === 0) this.#work.onIdle()
   }
 
   /** Starts a cleaning and resolves to whether it succeeded. */
-  #begin(part: CleanablePart): Promise<boolean> {
+  #begin(part: CleanableRange): Promise<boolean> {
     let cleaner = 0
-    while (this.#underWay.has(cleaner)) cleaner += 1
-    const cleaning = this.#work.clean(part, cleaner).finally(() => this.#underWay.delete(cleaner))
-    this.#underWay.set(cleaner, cleaning)
+    while (this.#running.has(cleaner)) cleaner += 1
+    const cleaning = this.#work.clean(part, cleaner).finally(() => this.#running.delete(cleaner))
+    this.#running.set(cleaner, cleaning)
     return cleaning
   }
 }

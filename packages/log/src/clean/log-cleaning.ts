@@ -7,13 +7,13 @@ import type { LogCore } from '../partition/log-core.ts'
 import type { Log } from '../partition/log.ts'
 import { makeReadable } from '../partition/segment-readiness.ts'
 import type { Segment } from '../segment/segment.ts'
-import { decideBatches, decideKeys, type FateRules } from './batch-fates.ts'
+import { decideBatches, decideKeys, type BatchRetentionRules } from './batch-fates.ts'
 import { CleanedSegment } from './cleaned-segment.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'
-import type { BatchesInput, CleanerTasks, Filtered } from './cleaner-tasks.ts'
+import type { BatchesInput, CleanerTasks, FilterBatchesResult } from './cleaner-tasks.ts'
 import { type CleaningStats, newCleaningStats } from './cleaning-stats.ts'
-import { isPassing } from './failures.ts'
-import { groupsOf } from './groups-of.ts'
+import { isTransientCleaningError } from './failures.ts'
+import { buildCleaningGroups } from './groups-of.ts'
 import { OffsetMap } from './offset-map.ts'
 import { type Chunk, type ChunkBuffers, chunkBuffers, SegmentChunks } from './segment-chunks.ts'
 import { CleaningStopped, type StopSignal } from './stop-signal.ts'
@@ -82,7 +82,7 @@ export class LogCleaning {
     const cleanedTo = offset(latestOffset + 1)
     const toClean = segments.all.filter(({ baseOffset }) => baseOffset < cleanedTo)
     const transactions = new CleanedTransactions()
-    for (const group of await groupsOf(this.#core, toClean, this.#options.endOffset)) {
+    for (const group of await buildCleaningGroups(this.#core, toClean, this.#options.endOffset)) {
       if (group[0]!.isDamaged) transactions.skipTo(this.#endOf(group.at(-1)!))
       else await this.#cleanGroup(group, latestOffset, transactions)
     }
@@ -119,7 +119,7 @@ export class LogCleaning {
     await makeReadable(this.#environment, segment, this.#core.config)
     const position = segment.baseOffset < startOffset ? segment.offsetIndex.lookup(startOffset) : 0
     let latestOffset = Math.max(segment.baseOffset, startOffset) - 1
-    const isDone = await this.#goThrough(segment, position, {
+    const isDone = await this.#processChunks(segment, position, {
       prepare: (chunk) => {
         this.stats.bytesIndexed += chunk.bytes.length
         decideKeys(chunk, transactions)
@@ -134,7 +134,7 @@ export class LogCleaning {
   }
 
   /** Runs a task on each chunk of a segment. Returns false if `take` ended the pass early. */
-  async #goThrough<Output>(
+  async #processChunks<Output>(
     segment: Segment,
     position: number,
     steps: PassSteps<Output>,
@@ -155,7 +155,7 @@ export class LogCleaning {
         running.catch(() => undefined)
       }
     } catch (error) {
-      throw await this.#explained(segment, error)
+      throw await this.#diagnose(segment, error)
     } finally {
       await running?.catch(() => undefined)
       await chunks.close()
@@ -166,8 +166,12 @@ export class LogCleaning {
    * Checks whether a corrupt batch caused `error`. If so, the segment is marked as damaged and the next cleaning
    * skips it.
    */
-  async #explained(segment: Segment, error: unknown): Promise<unknown> {
-    if (error instanceof CleaningStopped || error instanceof DiskError || isPassing(error))
+  async #diagnose(segment: Segment, error: unknown): Promise<unknown> {
+    if (
+      error instanceof CleaningStopped ||
+      error instanceof DiskError ||
+      isTransientCleaningError(error)
+    )
       return error
     const { signal } = this.#options
     if (!segment.isDamaged)
@@ -216,7 +220,7 @@ export class LogCleaning {
     const nextOffset = this.#endOf(segment)
     transactions.add(await this.#log.abortedTransactions(segment.baseOffset, nextOffset))
     const { transactionIndex } = output.segment
-    const rules: FateRules = {
+    const rules: BatchRetentionRules = {
       // After a damaged segment, no delete horizon is treated as expired.
       nowMs: transactions.hasSkipped ? Number.NEGATIVE_INFINITY : this.#nowMs,
       endOffset,
@@ -228,7 +232,7 @@ export class LogCleaning {
       this.#nowMs + config.deleteRetentionMs,
       Number.MAX_SAFE_INTEGER,
     )
-    await this.#goThrough(segment, 0, {
+    await this.#processChunks(segment, 0, {
       prepare: (chunk) => {
         this.stats.bytesRead += chunk.bytes.length
         // Run the task even if all batches are to be dropped, because that decision may rest on a corrupt header.
@@ -258,7 +262,7 @@ export class LogCleaning {
     return next
   }
 
-  #count({ sizeBytes, recordsRead, recordsKept, keylessCount }: Filtered): void {
+  #count({ sizeBytes, recordsRead, recordsKept, keylessCount }: FilterBatchesResult): void {
     this.stats.bytesWritten += sizeBytes
     this.stats.recordsRead += recordsRead
     this.stats.recordsKept += recordsKept

@@ -7,7 +7,7 @@ const STEP_BYTES = 262_144
  * Memory for offset maps, one buffer per concurrent cleaner. The buffers are reused because V8 does not account for
  * the size of shared memory and therefore frees it late.
  */
-export class MapMemories {
+export class OffsetMapBuffers {
   readonly #jobs: JobRunner
   readonly #memories: Map<number, SharedArrayBuffer>
 

@@ -19,20 +19,20 @@ export interface Chunk {
   readonly bytes: Uint8Array
   readonly batchesCount: number
   /** One `batchAction` byte per batch, filled in by the caller. */
-  readonly fates: Uint8Array
+  readonly actions: Uint8Array
 }
 
 /** Three read buffers: one being processed, one ready, and one being read into. */
 export type ChunkBuffers = [SharedArrayBuffer, SharedArrayBuffer, SharedArrayBuffer]
 
 export function chunkBuffers(chunkBytes: number): ChunkBuffers {
-  const make = (): SharedArrayBuffer => new SharedArrayBuffer(withFates(chunkBytes))
+  const make = (): SharedArrayBuffer => new SharedArrayBuffer(withActionBytes(chunkBytes))
   return [make(), make(), make()]
 }
 
-const withFates = (bytes: number): number => bytes + Math.ceil(bytes / BATCH_BYTES_MIN)
+const withActionBytes = (bytes: number): number => bytes + Math.ceil(bytes / BATCH_BYTES_MIN)
 /** Returns how many bytes of a buffer are available for batches, leaving room for their action bytes. */
-const withoutFates = (bytes: number): number =>
+const withoutActionBytes = (bytes: number): number =>
   Math.floor((bytes * BATCH_BYTES_MIN) / (BATCH_BYTES_MIN + 1)) - 1
 
 /**
@@ -98,7 +98,7 @@ export class SegmentChunks {
     if (left === 0) return undefined
     let memory = this.#buffers.shift()!
     this.#buffers.push(memory)
-    const room = withoutFates(memory.byteLength)
+    const room = withoutActionBytes(memory.byteLength)
     let bytes = new Uint8Array(memory, 0, Math.min(room, left))
     let count = await this.#fill(bytes, position)
     let whole = this.#wholeBatches(bytes, count, position)
@@ -118,8 +118,8 @@ export class SegmentChunks {
       if (whole.end === 0) throw new LogCorruptBatchError(this.#path, position, 'it is incomplete')
     }
     this.#position = position + whole.end
-    const fates = new Uint8Array(memory, whole.end, whole.count)
-    return { memory, bytes: bytes.subarray(0, whole.end), batchesCount: whole.count, fates }
+    const actions = new Uint8Array(memory, whole.end, whole.count)
+    return { memory, bytes: bytes.subarray(0, whole.end), batchesCount: whole.count, actions }
   }
 
   async #fill(into: Uint8Array, position: number): Promise<number> {

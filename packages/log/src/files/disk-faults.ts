@@ -1,12 +1,12 @@
 import { DiskError } from '@samsa/base'
 import {
   LogDiskFullError,
-  LogFolderGoneError,
+  LogDirectoryRemovedError,
   LogOfflineError,
   type LogPostponedError,
   LogTooManyFilesError,
 } from '../errors.ts'
-import { lacksFiles } from './file-shortage.ts'
+import { isTooManyOpenFiles } from './file-shortage.ts'
 import { partitionOfDirectoryName } from './names.ts'
 
 /**
@@ -27,9 +27,9 @@ export function isDiskFault(error: unknown): boolean {
  * Returns a retriable error for the operation `what` if it failed for lack of disk space or file descriptors, else
  * undefined. Use only for operations that change nothing when they fail.
  */
-export function postponementOf(what: string, error: unknown): LogPostponedError | undefined {
+export function toPostponedError(what: string, error: unknown): LogPostponedError | undefined {
   if (isFullDisk(error)) return new LogDiskFullError(what, { cause: error })
-  return lacksFiles(error) ? new LogTooManyFilesError(what, { cause: error }) : undefined
+  return isTooManyOpenFiles(error) ? new LogTooManyFilesError(what, { cause: error }) : undefined
 }
 
 /**
@@ -45,7 +45,9 @@ export function offlineError(
   if (cause instanceof DiskError && cause.code === 'DISK_NOT_FOUND') {
     const [, folder = '', rest] = /^\/([^/]+)(\/)?/.exec(cause.path.slice(directory.length)) ?? []
     const isPartition = rest !== undefined || partitionOfDirectoryName(folder) !== undefined
-    return new LogFolderGoneError(isPartition ? `${directory}/${folder}` : directory, { cause })
+    return new LogDirectoryRemovedError(isPartition ? `${directory}/${folder}` : directory, {
+      cause,
+    })
   }
   return new LogOfflineError(what, `${why} (${(cause as Error).message})`, { cause })
 }

@@ -5,7 +5,7 @@ const PAUSE_MS_MAX = 500
 const LOG_INTERVAL_MS = 60_000
 
 /** Whether a call failed only because file descriptors ran out. Such a call has changed nothing. */
-export function lacksFiles(error: unknown): error is DiskError {
+export function isTooManyOpenFiles(error: unknown): error is DiskError {
   return error instanceof DiskError && error.code === 'DISK_TOO_MANY_FILES'
 }
 
@@ -16,8 +16,8 @@ export class FileShortage {
   readonly #makeRoom: (() => void) | undefined
   readonly #throttle: LogThrottle
   /** Path prefixes of the segments whose opens wait for a descriptor; one entry per active `withRetries` call. */
-  readonly #insisted: string[]
-  #isGivenUp: boolean
+  readonly #retriedPrefixes: string[]
+  #isStopped: boolean
 
   /** `makeRoom` closes idle files. */
   constructor(clock: Clock, logger: Pick<Logger, 'log'>, makeRoom?: () => void) {
@@ -25,19 +25,19 @@ export class FileShortage {
     this.#logger = logger
     this.#makeRoom = makeRoom
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
-    this.#insisted = []
-    this.#isGivenUp = false
+    this.#retriedPrefixes = []
+    this.#isStopped = false
   }
 
   /** Wraps `disk` so that every call that needs a file descriptor waits until one is available. */
-  patientDisk(disk: Disk): Disk {
-    const patiently = <Value>(call: () => Promise<Value>): Promise<Value> => this.#tried(call, true)
+  retryingDisk(disk: Disk): Disk {
+    const retrying = <Value>(call: () => Promise<Value>): Promise<Value> => this.#retry(call, true)
     return {
-      open: (path, mode) => patiently(() => disk.open(path, mode)),
-      list: (path) => patiently(() => disk.list(path)),
-      syncDirectory: (path) => patiently(() => disk.syncDirectory(path)),
-      readFile: (path, sizeBytesMax) => patiently(() => disk.readFile(path, sizeBytesMax)),
-      lockDirectory: (path) => patiently(() => disk.lockDirectory(path)),
+      open: (path, mode) => retrying(() => disk.open(path, mode)),
+      list: (path) => retrying(() => disk.list(path)),
+      syncDirectory: (path) => retrying(() => disk.syncDirectory(path)),
+      readFile: (path, sizeBytesMax) => retrying(() => disk.readFile(path, sizeBytesMax)),
+      lockDirectory: (path) => retrying(() => disk.lockDirectory(path)),
       close: (file) => disk.close(file),
       status: (path) => disk.status(path),
       sizeOf: (file) => disk.sizeOf(file),
@@ -64,7 +64,7 @@ export class FileShortage {
    */
   segmentDisk(disk: Disk): Pick<Disk, 'close' | 'open' | 'rename'> {
     return {
-      open: (path, mode) => this.#tried(() => disk.open(path, mode), path),
+      open: (path, mode) => this.#retry(() => disk.open(path, mode), path),
       close: (file) => disk.close(file),
       rename: (from, to) => disk.rename(from, to),
     }
@@ -74,41 +74,42 @@ export class FileShortage {
    * Runs `work`, which must not be left half done. Meanwhile, opens of segment files whose path starts with
    * `prefix` wait for a descriptor instead of failing.
    */
-  async insist<Value>(prefix: string, work: () => Promise<Value>): Promise<Value> {
-    this.insistAlways(prefix)
+  async withRetries<Value>(prefix: string, work: () => Promise<Value>): Promise<Value> {
+    this.alwaysRetry(prefix)
     try {
       return await work()
     } finally {
-      this.#insisted.splice(this.#insisted.indexOf(prefix), 1)
+      this.#retriedPrefixes.splice(this.#retriedPrefixes.indexOf(prefix), 1)
     }
   }
 
   /** Like `withRetries`, but permanent. */
-  insistAlways(prefix: string): void {
-    this.#insisted.push(prefix)
+  alwaysRetry(prefix: string): void {
+    this.#retriedPrefixes.push(prefix)
   }
 
   /** Stops retrying. Calls that are waiting fail if their next attempt does. */
-  giveUp(): void {
-    this.#isGivenUp = true
+  stopRetrying(): void {
+    this.#isStopped = true
   }
 
   /** `waits` is true if the call always retries, or else the path of the segment file being opened. */
-  async #tried<Value>(call: () => Promise<Value>, waits: string | true): Promise<Value> {
+  async #retry<Value>(call: () => Promise<Value>, waits: string | true): Promise<Value> {
     for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
       try {
         return await call()
       } catch (error) {
-        if (!lacksFiles(error) || this.#isGivenUp) throw error
+        if (!isTooManyOpenFiles(error) || this.#isStopped) throw error
         this.#makeRoom?.()
-        this.#tell(error)
-        if (waits !== true && !this.#insisted.some((start) => waits.startsWith(start))) throw error
+        this.#warn(error)
+        if (waits !== true && !this.#retriedPrefixes.some((start) => waits.startsWith(start)))
+          throw error
       }
       await new Promise<void>((resolve) => this.#clock.setTimer(pauseMs, resolve))
     }
   }
 
-  #tell({ path }: DiskError): void {
+  #warn({ path }: DiskError): void {
     if (!this.#throttle.take()) return
     const message =
       'too many files are open, disk operations are waiting: raise the open file limit (ulimit -n)'

@@ -12,7 +12,7 @@ export class LogFile {
   descriptor: FileDescriptor
   lastUse: number
   /** Number of operations that pin the file open, because they need it together with other files. */
-  keeps: number
+  pinCount: number
   opening: Promise<FileDescriptor> | undefined
   /** Set during a rename. Resolves, even if the rename fails, once `path` is up to date. */
   renaming: Promise<void> | undefined
@@ -21,7 +21,7 @@ export class LogFile {
     this.path = path
     this.descriptor = CLOSED
     this.lastUse = 0
-    this.keeps = 0
+    this.pinCount = 0
     this.opening = undefined
     this.renaming = undefined
   }
@@ -84,12 +84,12 @@ export class FileTable {
   }
 
   /** Protects these files from eviction until `work` has ended. */
-  async keep<Value>(files: readonly LogFile[], work: () => Promise<Value>): Promise<Value> {
-    for (const file of files) file.keeps += 1
+  async pin<Value>(files: readonly LogFile[], work: () => Promise<Value>): Promise<Value> {
+    for (const file of files) file.pinCount += 1
     try {
       return await work()
     } finally {
-      for (const file of files) file.keeps -= 1
+      for (const file of files) file.pinCount -= 1
     }
   }
 
@@ -132,7 +132,7 @@ export class FileTable {
   evict(): void {
     const count = Math.max(1, Math.floor(this.#openFilesMax * EVICTED_SHARE))
     const idle = [...this.#open].filter(
-      ({ keeps, lastUse }) => keeps === 0 && lastUse < this.#useCount - this.#recentUses,
+      ({ pinCount, lastUse }) => pinCount === 0 && lastUse < this.#useCount - this.#recentUses,
     )
     for (const file of idle.sort((a, b) => a.lastUse - b.lastUse).slice(0, count)) {
       this.close(file).catch((error: unknown) => {

@@ -11,19 +11,19 @@ export class FullDiskLog {
   readonly #logger: Pick<Logger, 'log'>
   readonly #throttle: LogThrottle
   /** Appends rejected since the last warning. */
-  #refusedCount: number
+  #rejectedCount: number
 
   constructor(clock: Clock, logger: Pick<Logger, 'log'>) {
     this.#logger = logger
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
-    this.#refusedCount = 0
+    this.#rejectedCount = 0
   }
 
   refused(partition: string, path: string): void {
-    this.#refusedCount++
+    this.#rejectedCount++
     if (!this.#throttle.take()) return
-    const fields = { path, partition, refused: this.#refusedCount }
+    const fields = { path, partition, refused: this.#rejectedCount }
     this.#logger.log('warn', 'the disk is full: appends are rejected until space is freed', fields)
-    this.#refusedCount = 0
+    this.#rejectedCount = 0
   }
 }

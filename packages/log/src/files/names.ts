@@ -27,7 +27,7 @@ export const FIRST_DIRTY_OFFSET_FILE = 'cleaner-offset-checkpoint'
  * Suffixes of partition directories: a deleted partition, a stray replica that is not in the metadata, and a future
  * replica that is being copied.
  */
-export type FolderSuffix =
+export type PartitionDirectorySuffix =
   | typeof DELETE_DIRECTORY_SUFFIX
   | typeof STRAY_DIRECTORY_SUFFIX
   | typeof FUTURE_DIRECTORY_SUFFIX
@@ -71,7 +71,7 @@ export function partitionOfDirectoryName(
 }
 
 /** A partition directory within a log directory. */
-export interface LogFolder {
+export interface PartitionDirectory {
   readonly name: string
   readonly topic: string
   readonly partition: number
@@ -80,7 +80,7 @@ export interface LogFolder {
 }
 
 /** Whether a directory name has the form that `suffixedDirectoryName` and Apache Kafka produce with this suffix. */
-export function isAside(name: string, suffix: FolderSuffix): boolean {
+export function hasDirectorySuffix(name: string, suffix: PartitionDirectorySuffix): boolean {
   return name.endsWith(suffix) && /-\d{1,10}\.[0-9a-f]{32}$/.test(name.slice(0, -suffix.length))
 }
 
@@ -88,7 +88,7 @@ export function isAside(name: string, suffix: FolderSuffix): boolean {
  * Parses the directory name of a current or future log. Returns undefined for other names, including deleted and
  * stray partitions.
  */
-export function logFolderOf(name: string): LogFolder | undefined {
+export function parsePartitionDirectory(name: string): PartitionDirectory | undefined {
   const future = /^(.+)\.[0-9a-f]{32}-future$/.exec(name)
   const found = partitionOfDirectoryName(future?.[1] ?? name)
   return found === undefined ? undefined : { ...found, name, isFuture: future !== null }
@@ -98,11 +98,11 @@ export function logFolderOf(name: string): LogFolder | undefined {
  * Builds the name of a partition directory that is not the one in use: `topic-0.<32 hex digits>-delete` (or another
  * suffix). The topic is shortened to keep the name within 255 characters.
  */
-export function folderNameAside(
+export function suffixedDirectoryName(
   topic: string,
   partition: number,
   id: Uuid,
-  suffix: FolderSuffix,
+  suffix: PartitionDirectorySuffix,
 ): string {
   const hex = Buffer.from(id, 'base64url').toString('hex')
   const rest = `-${partition}.${hex}${suffix}`

@@ -20,7 +20,7 @@ const UNCOUNTED_MS = 0.5
  * too many dirty pages), inline I/O would stall the whole node, so the thread pool is used and one operation per
  * second is tried inline again.
  */
-export class Pace {
+export class InlineIoBudget {
   readonly #clock: Clock
   readonly #slowMs: number
   readonly #turnMsMax: number

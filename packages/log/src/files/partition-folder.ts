@@ -15,7 +15,7 @@ const OWN_FILE = new RegExp(
  * file. Returns undefined if the path is not a directory (macOS creates a file `._t-0` next to `t-0`) or belongs to
  * another program (`.Trash-1000`); such paths are left alone. Rejects with `DiskError`.
  */
-export async function partitionFiles(
+export async function listPartitionFiles(
   disk: Disk,
   path: string,
 ): Promise<readonly string[] | undefined> {

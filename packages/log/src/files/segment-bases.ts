@@ -5,7 +5,7 @@ import { LOG_SUFFIX, offsetOfFileName } from './names.ts'
  * Returns the base offsets of the segments among the file names of a partition directory. Subdirectories are
  * ignored, whatever their names.
  */
-export async function segmentBases(
+export async function findSegmentBaseOffsets(
   disk: Disk,
   path: string,
   names: readonly string[],

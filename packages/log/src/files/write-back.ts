@@ -2,7 +2,7 @@ import type { Disk } from '@samsa/base'
 import type { FileTable, LogFile } from './file-table.ts'
 
 /** The segment fields that write-back needs. */
-export interface WrittenBack {
+export interface WriteBackSegment {
   readonly log: LogFile
   readonly sizeBytes: number
   /** File position up to which write-back has been requested from the kernel. */
@@ -15,7 +15,7 @@ export interface WrittenBack {
  */
 const STEP_BYTES = 4_194_304
 /** Maximum concurrent write-backs. Each one occupies a thread of the disk's thread pool. */
-const UNDER_WAY_MAX = 2
+const IN_FLIGHT_MAX = 2
 
 /**
  * Under heavy load, starts write-back of appended data early and in small steps. By default the kernel waits until
@@ -25,24 +25,24 @@ const UNDER_WAY_MAX = 2
 export class WriteBack {
   readonly #disk: Disk
   readonly #files: FileTable
-  #underWayCount: number
+  #inFlightCount: number
 
   constructor(disk: Disk, files: FileTable) {
     this.#disk = disk
     this.#files = files
-    this.#underWayCount = 0
+    this.#inFlightCount = 0
   }
 
   /** Called after an append, while the segment's file is open. */
-  appended(segment: WrittenBack): void {
+  appended(segment: WriteBackSegment): void {
     const from = segment.writtenBackTo
     const sizeBytes = segment.sizeBytes - from
-    if (sizeBytes < STEP_BYTES || this.#underWayCount === UNDER_WAY_MAX) return
+    if (sizeBytes < STEP_BYTES || this.#inFlightCount === IN_FLIGHT_MAX) return
     if (this.#disk.writeBack === undefined) return
     segment.writtenBackTo = segment.sizeBytes
-    this.#underWayCount++
+    this.#inFlightCount++
     this.#disk.writeBack(this.#files.use(segment.log), from, sizeBytes, () => {
-      this.#underWayCount--
+      this.#inFlightCount--
     })
   }
 }

@@ -65,12 +65,12 @@ export class EntryFile {
   }
 
   /** Opens an existing index file and counts its complete entries. Rejects with `DiskError`. */
-  async adopt(): Promise<{ readonly hasRest: boolean }> {
+  async adopt(): Promise<{ readonly hasPartialEntry: boolean }> {
     const descriptor = await this.#environment.files.open(this.file, 'create')
     const sizeBytes = await this.#environment.disk.sizeOf(descriptor)
     this.#writtenCount = Math.floor(sizeBytes / this.entryBytes)
     this.count = this.#writtenCount
-    return { hasRest: sizeBytes % this.entryBytes !== 0 }
+    return { hasPartialEntry: sizeBytes % this.entryBytes !== 0 }
   }
 
   /** Points `view` and `at` at entry `index`. Throws `DiskError`. */

@@ -13,13 +13,13 @@ import {
 } from '../files/names.ts'
 import { parseCleanShutdown } from '../meta/clean-shutdown.ts'
 import { parsePartitionMetadata } from '../meta/partition-metadata.ts'
-import type { Fact } from './fact.ts'
+import type { DumpItem } from './fact.ts'
 
 /**
  * Parses a small text file of a log directory, choosing the format by file name. Unknown names are parsed as offset
  * checkpoints. Throws `LogFileFormatError` or `MetaPropertiesError`.
  */
-export function checkpointFacts(name: string, text: string, path: string): Fact['fields'][] {
+export function dumpCheckpoint(name: string, text: string, path: string): DumpItem['fields'][] {
   if (name.startsWith(LEADER_EPOCH_FILE)) {
     return parseLeaderEpochs(text, path).map(({ epoch, startOffset }) => ({ epoch, startOffset }))
   }
@@ -36,13 +36,13 @@ export function checkpointFacts(name: string, text: string, path: string): Fact[
 }
 
 /** Returns the properties as written, without the validation that a starting node applies. */
-function propertiesIn(text: string, path: string): Fact['fields'] {
+function propertiesIn(text: string, path: string): DumpItem['fields'] {
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new MetaPropertiesError(path, parsed.failure)
   return Object.fromEntries(parsed.value)
 }
 
-function quorumStateIn(text: string, path: string): Fact['fields'] {
+function quorumStateIn(text: string, path: string): DumpItem['fields'] {
   try {
     const { version, state } = parseQuorumState(text)
     return { version, ...(state as unknown as Record<string, Json>) }

@@ -4,9 +4,9 @@ import { fileNameOf } from '../files/names.ts'
 import { TRANSACTION_ENTRY_BYTES } from '../index/transaction-index.ts'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'
-import { checkpointFacts } from './dump-checkpoint.ts'
+import { dumpCheckpoint } from './dump-checkpoint.ts'
 import { dumpSegment } from './dump-segment.ts'
-import { type Dump, entriesOf, type Fact } from './fact.ts'
+import { type Dump, entriesOf, type DumpItem } from './fact.ts'
 import { baseOffsetOfFile, contentOfFile, type FileKind } from './file-kind.ts'
 import {
   OFFSET_ENTRY_BYTES,
@@ -61,11 +61,11 @@ function dumpEntries(
   switch (kind) {
     case 'index': {
       const entries = offsetIndexEntries(bytes, baseOffset).map((entry) => ({ ...entry }))
-      return entriesOf(entries, faultBehind(bytes, entries.length, OFFSET_ENTRY_BYTES))
+      return entriesOf(entries, checkTrailingBytes(bytes, entries.length, OFFSET_ENTRY_BYTES))
     }
     case 'timeindex': {
       const entries = timeIndexEntries(bytes, baseOffset).map((entry) => ({ ...entry }))
-      return entriesOf(entries, faultBehind(bytes, entries.length, TIME_ENTRY_BYTES))
+      return entriesOf(entries, checkTrailingBytes(bytes, entries.length, TIME_ENTRY_BYTES))
     }
     case 'txnindex': {
       const rest = bytes.length % TRANSACTION_ENTRY_BYTES
@@ -75,7 +75,7 @@ function dumpEntries(
     case 'snapshot':
       return entriesOf(decodeProducerSnapshot(bytes, tools.checksum, path).map(producerFields))
     case 'checkpoint':
-      return entriesOf(checkpointFacts(fileNameOf(path), Buffer.from(bytes).toString('utf8'), path))
+      return entriesOf(dumpCheckpoint(fileNameOf(path), Buffer.from(bytes).toString('utf8'), path))
   }
 }
 
@@ -83,12 +83,12 @@ function dumpEntries(
  * Checks that an index's entries are followed by nothing but preallocated zeros. Returns the problem, or an empty
  * string.
  */
-function faultBehind(bytes: Uint8Array, count: number, entryBytes: number): string {
+function checkTrailingBytes(bytes: Uint8Array, count: number, entryBytes: number): string {
   const isEmpty = bytes.subarray(count * entryBytes).every((byte) => byte === 0)
   return isEmpty ? '' : `byte ${count * entryBytes}: index entry is invalid or out of order`
 }
 
-function producerFields(producer: ProducerEntry): Fact['fields'] {
+function producerFields(producer: ProducerEntry): DumpItem['fields'] {
   const { currentTransactionFirstOffset, batches } = producer
   const [batch] = batches
   const known = {

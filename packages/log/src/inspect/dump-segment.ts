@@ -6,7 +6,7 @@ import {
   openRecords,
   RecordCursor,
 } from '@samsa/protocol'
-import type { Dump, Fact } from './fact.ts'
+import type { Dump, DumpItem } from './fact.ts'
 import { type LogContent, recordContent } from './record-content.ts'
 import { segmentParts, type SegmentPart } from './segment-parts.ts'
 
@@ -54,7 +54,7 @@ export function faultText({ position, end, fault }: SegmentPart): string {
   return `${bytes} that are not a valid batch`
 }
 
-function batchFields(batch: BatchView, position: number, isValid: boolean): Fact['fields'] {
+function batchFields(batch: BatchView, position: number, isValid: boolean): DumpItem['fields'] {
   return {
     baseOffset: batch.baseOffset,
     lastOffset: batch.lastOffset,

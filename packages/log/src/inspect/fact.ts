@@ -1,20 +1,20 @@
 import type { Json } from '@samsa/protocol/schema'
 
 /** One item in the dump of a file. Field names are those of kafka-dump-log; a missing value is null. */
-export interface Fact {
+export interface DumpItem {
   /** A `record` belongs to the preceding `batch`. */
   readonly kind: 'batch' | 'record' | 'entry'
   readonly fields: Readonly<Record<string, Json>>
 }
 
 /** Yields a file's contents in order, then returns what is wrong with the file, or an empty string if it is valid. */
-export type Dump = Generator<Fact, string, void>
+export type Dump = Generator<DumpItem, string, void>
 
-export function entry(fields: Fact['fields']): Fact {
+export function entry(fields: DumpItem['fields']): DumpItem {
   return { kind: 'entry', fields }
 }
 
-export function* entriesOf(facts: Iterable<Fact['fields']>, fault: string = ''): Dump {
+export function* entriesOf(facts: Iterable<DumpItem['fields']>, fault: string = ''): Dump {
   for (const fields of facts) yield entry(fields)
   return fault
 }

@@ -14,7 +14,7 @@ const NOTHING: Json = {}
  * Decodes the subscriptions and assignments that a classic group record stores as bytes. Only the consumer protocol
  * is decoded; other protocols stay in base64.
  */
-export function withMembersRead(group: JsonObject): JsonObject {
+export function decodeGroupMembers(group: JsonObject): JsonObject {
   const { protocolType, members } = group
   if (protocolType !== 'consumer' || !Array.isArray(members)) return group
   return {

@@ -31,7 +31,7 @@ export class OffsetIndexCheck implements BatchCheck {
   take(batch: BatchView, position: number): void {
     const entry = this.#entries[this.#next]
     if (entry === undefined || entry.position > position) return
-    if (entry.position < position || entry.offset !== batch.lastOffset) this.#refuse(entry)
+    if (entry.position < position || entry.offset !== batch.lastOffset) this.#reportMismatch(entry)
     this.#next += 1
   }
 
@@ -41,10 +41,10 @@ export class OffsetIndexCheck implements BatchCheck {
 
   finish(): void {
     const entry = this.#entries[this.#next]
-    if (entry !== undefined) this.#refuse(entry)
+    if (entry !== undefined) this.#reportMismatch(entry)
   }
 
-  #refuse({ offset, position }: OffsetIndexEntry): void {
+  #reportMismatch({ offset, position }: OffsetIndexEntry): void {
     this.fault ||= `no batch with last offset ${offset} starts at byte ${position}`
     this.#next = this.#entries.length
   }
@@ -72,7 +72,7 @@ export class TimeIndexCheck implements BatchCheck {
       const entry = this.#entries[this.#next]
       if (entry === undefined || entry.offset > batch.lastOffset) return
       const isTrue = entry.offset >= batch.baseOffset && entry.timestamp === this.#largest
-      if (!isTrue && this.#isSure) this.#refuse(entry)
+      if (!isTrue && this.#isSure) this.#reportMismatch(entry)
       this.#next += 1
     }
   }
@@ -84,10 +84,10 @@ export class TimeIndexCheck implements BatchCheck {
 
   finish(): void {
     const entry = this.#entries[this.#next]
-    if (entry !== undefined && this.#isSure) this.#refuse(entry)
+    if (entry !== undefined && this.#isSure) this.#reportMismatch(entry)
   }
 
-  #refuse({ timestamp, offset }: TimeIndexEntry): void {
+  #reportMismatch({ timestamp, offset }: TimeIndexEntry): void {
     this.fault ||= `the largest timestamp up to offset ${offset} is not ${timestamp}`
   }
 }
@@ -143,7 +143,7 @@ export class TransactionIndexCheck implements BatchCheck {
     if (!this.#isAbort(batch)) return
     const entry = this.#entries[this.#next]
     if (entry?.lastOffset === lastOffset && entry.producerId === producerId) this.#next += 1
-    else if (entry !== undefined && entry.lastOffset <= lastOffset) this.#refuse(entry)
+    else if (entry !== undefined && entry.lastOffset <= lastOffset) this.#reportMismatch(entry)
     else if (hadRecords) this.fault ||= `the transaction aborted at offset ${lastOffset} is missing`
   }
 
@@ -154,10 +154,10 @@ export class TransactionIndexCheck implements BatchCheck {
 
   finish(): void {
     const entry = this.#entries[this.#next]
-    if (entry !== undefined) this.#refuse(entry)
+    if (entry !== undefined) this.#reportMismatch(entry)
   }
 
-  #refuse({ lastOffset, producerId }: AbortedTransaction): void {
+  #reportMismatch({ lastOffset, producerId }: AbortedTransaction): void {
     this.fault ||= `producer ${producerId} has no abort marker at offset ${lastOffset}`
     this.#next = this.#entries.length
   }

@@ -6,7 +6,7 @@ import {
   offsetOfFileName,
   partitionOfDirectoryName,
 } from '../files/names.ts'
-import { partitionFiles } from '../files/partition-folder.ts'
+import { listPartitionFiles } from '../files/partition-folder.ts'
 
 /** Partitions of one log directory. */
 export interface FoundPartitions {
@@ -32,7 +32,7 @@ export async function partitionsIn(disk: Disk, path: string): Promise<FoundParti
   const partitions: string[] = []
   for (const it of names) {
     if (partitionOfDirectoryName(it) === undefined) continue
-    if ((await partitionFiles(disk, `${folder}/${it}`)) !== undefined) partitions.push(it)
+    if ((await listPartitionFiles(disk, `${folder}/${it}`)) !== undefined) partitions.push(it)
   }
   if (partitions.length === 0 && !names.includes(META_PROPERTIES_FILE)) return undefined
   return { directory: folder, names: partitions, isAll: true }

@@ -16,7 +16,7 @@ export interface SmallFiles {
  * Reads and parses a small text file. Returns undefined if it is missing or malformed; a malformed file is
  * reported. Rejects with `DiskError`.
  */
-export async function readSmallFile<Content>(
+export async function readAndParseFile<Content>(
   { disk, directory, report }: SmallFiles,
   name: string,
   remedy: Remedy,
@@ -25,7 +25,9 @@ export async function readSmallFile<Content>(
   const path = `${directory}/${name}`
   const bytes = await smallFileBytes(disk, path)
   if (bytes === undefined) return undefined
-  return attempt(report, { path, remedy }, () => parse(Buffer.from(bytes).toString('utf8'), path))
+  return parseOrReport(report, { path, remedy }, () =>
+    parse(Buffer.from(bytes).toString('utf8'), path),
+  )
 }
 
 /** Returns undefined if the file is missing. Rejects with `DiskError`. */
@@ -42,7 +44,7 @@ export async function smallFileBytes(disk: Disk, path: string): Promise<Uint8Arr
  * Returns the result of `read`. If that throws because the file is malformed, reports a finding and returns
  * undefined.
  */
-export function attempt<Content>(
+export function parseOrReport<Content>(
   report: Report,
   finding: Omit<Finding, 'position' | 'what'>,
   read: () => Content,

@@ -29,8 +29,8 @@ import {
   votersRecordSchema,
 } from '@samsa/protocol'
 import type { Json, JsonObject } from '@samsa/protocol/schema'
-import type { Fact } from './fact.ts'
-import { withMembersRead } from './group-members.ts'
+import type { DumpItem } from './fact.ts'
+import { decodeGroupMembers } from './group-members.ts'
 import { messageJson } from './message-json.ts'
 import { withoutSecrets } from './secrets.ts'
 
@@ -48,7 +48,7 @@ export function contentOfTopic(topic: string): LogContent {
   return topics.get(topic) ?? 'data'
 }
 
-type Fields = Fact['fields']
+type Fields = DumpItem['fields']
 
 /** Decodes a record's key and value according to the kind of log. Throws `DecodeError`. */
 export function recordContent(cursor: RecordCursor, isControl: boolean, of: LogContent): Fields {
@@ -128,7 +128,7 @@ function coordinatorContent(
   const { version, message } = coordinator.decodeValue(type, valueBytes)
   const { name } = coordinator.values[type]!
   const json = messageJson(name, message, version)
-  const data = name === 'GroupMetadataValue' ? withMembersRead(json as JsonObject) : json
+  const data = name === 'GroupMetadataValue' ? decodeGroupMembers(json as JsonObject) : json
   return { key: keyJson, payload: { version: String(version), data } }
 }
 

@@ -12,7 +12,7 @@ import {
   partitionOfDirectoryName,
   SEGMENT_SUFFIXES,
 } from '../files/names.ts'
-import { segmentBases } from '../files/segment-bases.ts'
+import { findSegmentBaseOffsets } from '../files/segment-bases.ts'
 import { openPartitionLog } from '../manager/open-partition-log.ts'
 import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import type { LogDependencies } from '../options.ts'
@@ -45,7 +45,7 @@ export async function repairPartition(
   const { disk } = dependencies.doors
   const path = `${directory}/${name}`
   const names = await disk.list(path)
-  const bases = await segmentBases(disk, path, names)
+  const bases = await findSegmentBaseOffsets(disk, path, names)
   let firstOffset = 0
   let [faults, lostBytes] = [0, 0]
   for (const baseOffset of bases) {

@@ -52,10 +52,10 @@ export function* segmentParts(
   const walk = new SegmentWalk(new FileWindow(disk, file, sizeBytes), baseOffset, checksum)
   walk.nextOffset = firstOffset
   for (let position = 0; position < sizeBytes;) {
-    const fault = walk.look(position)
+    const fault = walk.checkBatchAt(position)
     const end = fault === undefined ? position + walk.batch.sizeBytes : walk.endOfFault(position)
     // The search for the end of the fault moved the batch view, so point it back.
-    if (fault !== undefined) walk.look(position)
+    if (fault !== undefined) walk.checkBatchAt(position)
     yield { batch: walk.batch, position, end, fault }
     if (fault === undefined) walk.nextOffset = walk.batch.nextOffset
     position = end
@@ -79,9 +79,9 @@ class SegmentWalk {
   }
 
   /** Points `batch` at the batch at `position` and returns its fault, if any. */
-  look(position: number): SegmentFault | undefined {
+  checkBatchAt(position: number): SegmentFault | undefined {
     const { batch } = this
-    const fault = this.#lookAtHeader(position)
+    const fault = this.#checkHeaderAt(position)
     if (fault !== undefined) return fault
     const { sizeBytes } = batch
     const at = this.#window.load(position, sizeBytes)
@@ -91,7 +91,7 @@ class SegmentWalk {
     return this.#hasOffsets() ? undefined : 'offsets'
   }
 
-  #lookAtHeader(position: number): SegmentFault | undefined {
+  #checkHeaderAt(position: number): SegmentFault | undefined {
     const at = this.#window.load(position, RECORD_BATCH_OVERHEAD)
     if (at < 0) return 'torn'
     const { bytes, sizeBytes } = this.#window
@@ -116,9 +116,9 @@ class SegmentWalk {
    */
   endOfFault(position: number): number {
     const { sizeBytes } = this.#window
-    if (this.#lookAtHeader(position) === undefined) {
+    if (this.#checkHeaderAt(position) === undefined) {
       const end = position + this.batch.sizeBytes
-      if (end === sizeBytes || this.look(end) === undefined) return end
+      if (end === sizeBytes || this.checkBatchAt(end) === undefined) return end
     }
     for (let next = position + 1; next + RECORD_BATCH_OVERHEAD <= sizeBytes; next += 1) {
       const at = this.#window.load(next, RECORD_BATCH_OVERHEAD)
@@ -126,8 +126,8 @@ class SegmentWalk {
       if (this.#window.bytes[at + MAGIC_OFFSET] !== MAGIC_V2) continue
       // Check the offsets before the CRC: they rule out almost all garbage without reading a batch of arbitrary
       // size.
-      if (this.#lookAtHeader(next) !== undefined || !this.#hasOffsets()) continue
-      if (this.look(next) === undefined) return next
+      if (this.#checkHeaderAt(next) !== undefined || !this.#hasOffsets()) continue
+      if (this.checkBatchAt(next) === undefined) return next
     }
     return sizeBytes
   }

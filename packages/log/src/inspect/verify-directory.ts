@@ -11,7 +11,7 @@ import {
 import { parseMetaProperties } from '../meta/meta-properties.ts'
 import type { Report } from './finding.ts'
 import type { FoundPartitions } from './partitions-in.ts'
-import { readSmallFile } from './read-small-file.ts'
+import { readAndParseFile } from './read-small-file.ts'
 import { verifyPartition } from './verify-partition.ts'
 
 export interface VerifiedDirectory {
@@ -32,13 +32,13 @@ export async function verifyDirectory(
 ): Promise<VerifiedDirectory> {
   const small = { disk, directory, report }
   if (isAll) {
-    await readSmallFile(small, META_PROPERTIES_FILE, 'restore', parseMetaProperties)
+    await readAndParseFile(small, META_PROPERTIES_FILE, 'restore', parseMetaProperties)
     for (const name of [LOG_START_OFFSET_FILE, HIGH_WATERMARK_FILE]) {
-      await readSmallFile(small, name, 'start', parseOffsetCheckpoint)
+      await readAndParseFile(small, name, 'start', parseOffsetCheckpoint)
     }
   }
   const recoveryPoints =
-    (await readSmallFile(small, RECOVERY_POINT_FILE, 'start', parseOffsetCheckpoint)) ??
+    (await readAndParseFile(small, RECOVERY_POINT_FILE, 'start', parseOffsetCheckpoint)) ??
     (new Map() as OffsetsByPartition)
   const isCleanStop = (await disk.status(`${directory}/${CLEAN_SHUTDOWN_FILE}`)) !== undefined
   let [batches, sizeBytes] = [0, 0]

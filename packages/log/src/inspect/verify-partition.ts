@@ -20,7 +20,7 @@ import {
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
-import { segmentBases } from '../files/segment-bases.ts'
+import { findSegmentBaseOffsets } from '../files/segment-bases.ts'
 import { parsePartitionMetadata } from '../meta/partition-metadata.ts'
 import { endTransactionMarkerOf } from '../producer/control-marker.ts'
 import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'
@@ -33,7 +33,7 @@ import {
   TransactionIndexCheck,
 } from './index-checks.ts'
 import { offsetIndexEntries, timeIndexEntries, transactionIndexEntries } from './index-entries.ts'
-import { attempt, readSmallFile, smallFileBytes } from './read-small-file.ts'
+import { parseOrReport, readAndParseFile, smallFileBytes } from './read-small-file.ts'
 import { type VerifiedSegment, verifySegment } from './verify-segment.ts'
 
 export interface VerifiedPartition {
@@ -77,22 +77,22 @@ class PartitionCheck {
   async run(mayBeTorn: boolean): Promise<VerifiedPartition> {
     const names = await this.#disk.list(this.#path)
     const small = { disk: this.#disk, directory: this.#path, report: this.#report }
-    await readSmallFile(small, PARTITION_METADATA_FILE, 'start', parsePartitionMetadata)
-    const epochs = await readSmallFile(small, LEADER_EPOCH_FILE, 'repair', parseEpochs)
+    await readAndParseFile(small, PARTITION_METADATA_FILE, 'start', parsePartitionMetadata)
+    const epochs = await readAndParseFile(small, LEADER_EPOCH_FILE, 'repair', parseEpochs)
     const epochCheck = new EpochCheck(epochs ?? [])
-    const bases = await segmentBases(this.#disk, this.#path, names)
+    const bases = await findSegmentBaseOffsets(this.#disk, this.#path, names)
     let [batches, sizeBytes, endOffset] = [0, 0, 0]
     for (const [index, baseOffset] of bases.entries()) {
-      this.#checkBorder(baseOffset, index === 0 ? baseOffset : endOffset)
+      this.#checkBoundary(baseOffset, index === 0 ? baseOffset : endOffset)
       const found = await this.#checkSegment(baseOffset, bases[index + 1], epochCheck, mayBeTorn)
       batches += found.batches
       sizeBytes += found.sizeBytes
       endOffset = found.nextOffset
     }
-    this.#tellFault(LEADER_EPOCH_FILE, epochCheck)
+    this.#reportFault(LEADER_EPOCH_FILE, epochCheck)
     for (const name of names) await this.#checkProducers(name)
     if (this.#isMetadata) {
-      await readSmallFile(small, 'quorum-state', 'restore', parseQuorumState)
+      await readAndParseFile(small, 'quorum-state', 'restore', parseQuorumState)
       for (const name of names) await this.#checkQuorumSnapshot(name)
     }
     return { batches, sizeBytes, endOffset }
@@ -102,11 +102,11 @@ class PartitionCheck {
    * Checks that a segment continues the previous one. Compaction can leave offset gaps between segments, but the
    * metadata log must have none.
    */
-  #checkBorder(baseOffset: number, endBefore: number): void {
+  #checkBoundary(baseOffset: number, endBefore: number): void {
     const isHole = this.#isMetadata && baseOffset > endBefore
     if (baseOffset >= endBefore && !isHole) return
     const what = `the segment starts at offset ${baseOffset}, but the previous one ends at ${endBefore}`
-    this.#tell(offsetFileName(baseOffset, LOG_SUFFIX), what, this.#lossRemedy)
+    this.#reportFinding(offsetFileName(baseOffset, LOG_SUFFIX), what, this.#lossRemedy)
   }
 
   /** The metadata log must be restored, not repaired, because it must not lose committed records. */
@@ -128,16 +128,16 @@ class PartitionCheck {
     const found = await verifySegment(this.#disk, this.#tools, place, rules, this.#report)
     for (const [name, check] of indexes) {
       check.finish()
-      this.#tellFault(name, check)
+      this.#reportFault(name, check)
     }
     return found
   }
 
-  #tellFault(name: string, { fault }: BatchCheck): void {
-    if (fault !== '') this.#tell(name, fault, 'repair')
+  #reportFault(name: string, { fault }: BatchCheck): void {
+    if (fault !== '') this.#reportFinding(name, fault, 'repair')
   }
 
-  #tell(name: string, what: string, remedy: Remedy): void {
+  #reportFinding(name: string, what: string, remedy: Remedy): void {
     this.#report({ path: `${this.#path}/${name}`, position: null, what, remedy })
   }
 
@@ -167,13 +167,13 @@ class PartitionCheck {
     const path = `${this.#path}/${name}`
     const bytes = await smallFileBytes(this.#disk, path)
     if (bytes === undefined) return
-    const producers = attempt(this.#report, { path, remedy: 'start' }, () =>
+    const producers = parseOrReport(this.#report, { path, remedy: 'start' }, () =>
       decodeProducerSnapshot(bytes, this.#tools.checksum, path),
     )
     const late = producers?.find(({ batches }) => (batches[0]?.lastOffset ?? -1) >= at)
     if (late === undefined) return
     const what = `the snapshot was taken at offset ${at}, but producer ${late.producerId} has a later batch in it`
-    this.#tell(name, what, 'repair')
+    this.#reportFinding(name, what, 'repair')
   }
 
   async #checkQuorumSnapshot(name: string): Promise<void> {

@@ -6,7 +6,7 @@ import { segmentParts, type SegmentPart } from './segment-parts.ts'
 import type { Finding, Remedy, Report } from './finding.ts'
 
 /** A segment's file and its position in the partition. */
-export interface SegmentPlace {
+export interface SegmentLocation {
   readonly path: string
   readonly baseOffset: number
   /** Base offset of the next segment; undefined for the last segment. */
@@ -33,14 +33,14 @@ export interface VerifiedSegment {
 export async function verifySegment(
   disk: Disk,
   tools: BatchTools,
-  place: SegmentPlace,
+  location: SegmentLocation,
   rules: SegmentRules,
   report: Report,
 ): Promise<VerifiedSegment> {
-  const file = await disk.open(place.path, 'read')
+  const file = await disk.open(location.path, 'read')
   try {
     const sizeBytes = await disk.sizeOf(file)
-    const { baseOffset } = place
+    const { baseOffset } = location
     let batches = 0
     let nextOffset = baseOffset
     let lost: SegmentPart | undefined
@@ -52,13 +52,13 @@ export async function verifySegment(
         continue
       }
       if (lost !== undefined)
-        report(lostBatches(place.path, lost, nextOffset, batch.baseOffset, rules))
+        report(lostBatches(location.path, lost, nextOffset, batch.baseOffset, rules))
       lost = undefined
       for (const check of rules.checks) check.take(batch, position)
       batches += 1
       nextOffset = batch.nextOffset
     }
-    if (lost !== undefined) reportEnd(place, lost, nextOffset, rules, report)
+    if (lost !== undefined) reportEnd(location, lost, nextOffset, rules, report)
     return { batches, sizeBytes, nextOffset }
   } finally {
     await disk.close(file)
@@ -84,7 +84,7 @@ function lostBatches(
 
 /** Reports unreadable bytes at the end of a segment. In the last segment, they are the normal result of a crash. */
 function reportEnd(
-  { path, nextBaseOffset }: SegmentPlace,
+  { path, nextBaseOffset }: SegmentLocation,
   lost: SegmentPart,
   nextOffset: number,
   rules: SegmentRules,

@@ -3,7 +3,7 @@
  * recoveries than the disk can serve only slow each other down. The limit is reread whenever work arrives or ends,
  * so it can change at run time.
  */
-export class Slots {
+export class ConcurrencyLimiter {
   readonly #countMax: () => number
   readonly #waiting: (() => void)[]
   #running: number
@@ -16,9 +16,9 @@ export class Slots {
 
   /** Runs `work` once a slot is free, in FIFO order. */
   async run<Value>(work: () => Promise<Value>): Promise<Value> {
-    const turn = new Promise<void>((resolve) => this.#waiting.push(resolve))
+    const admitted = new Promise<void>((resolve) => this.#waiting.push(resolve))
     this.#admit()
-    await turn
+    await admitted
     try {
       return await work()
     } finally {

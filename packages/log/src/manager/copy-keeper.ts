@@ -1,28 +1,28 @@
 import type { LogEnvironment } from '../environment.ts'
 import {
   DELETE_DIRECTORY_SUFFIX,
-  folderNameAside,
+  suffixedDirectoryName,
   FUTURE_DIRECTORY_SUFFIX,
 } from '../files/names.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
 import type { LogSources } from '../types.ts'
 import { failDirectory } from './fail-directory.ts'
-import type { LogFolders } from './log-folders.ts'
+import type { PartitionDirectories } from './log-folders.ts'
 import { openNewLog } from './open-new-log.ts'
-import { type LeftDirectory, swapNames } from './swap-names.ts'
+import { type OldDirectory, swapNames } from './swap-names.ts'
 
 /** Creates the future logs for moves between log directories, and later swaps them in or discards them. */
-export class CopyKeeper {
+export class FutureLogs {
   readonly #environment: LogEnvironment
-  readonly #folders: LogFolders
+  readonly #folders: PartitionDirectories
   readonly #owner: LogOwner
   /** Returns undefined until the log manager is started. */
   readonly #sources: () => LogSources | undefined
 
   constructor(
     environment: LogEnvironment,
-    folders: LogFolders,
+    folders: PartitionDirectories,
     owner: LogOwner,
     sources: () => LogSources | undefined,
   ) {
@@ -37,16 +37,16 @@ export class CopyKeeper {
    * `PartitionDirectories.withFreeName`.
    */
   async open(log: Log, directory: DirectoryState): Promise<Log> {
-    await this.#folders.forgetGone(directory)
+    await this.#folders.purgeStaleCheckpoints(directory)
     // Reject the move right away if the partition's name is taken there, because it could never complete.
     await this.#folders.withFreeName(directory, log, () => Promise.resolve())
     // A power failure must not leave the future log without its source.
     await this.#environment.disk.syncDirectory(log.core.identity.directory.path)
     const { topic, partition, topicId, config, logStartOffset } = log
     const id = this.#environment.random.uuid()
-    const folder = folderNameAside(topic, partition, id, FUTURE_DIRECTORY_SUFFIX)
-    const place = { topic, partition, topicId, config, folder }
-    return openNewLog(this.#environment, directory, place, this.#owner, logStartOffset)
+    const folder = suffixedDirectoryName(topic, partition, id, FUTURE_DIRECTORY_SUFFIX)
+    const spec = { topic, partition, topicId, config, folder }
+    return openNewLog(this.#environment, directory, spec, this.#owner, logStartOffset)
   }
 
   /** Closes a future log that is no longer needed and schedules its deletion. */
@@ -75,13 +75,13 @@ export class CopyKeeper {
    */
   async swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean> {
     const { directory: from } = log.core.identity
-    let left: LeftDirectory | undefined
+    let left: OldDirectory | undefined
     const retired = await log.takeOver(copy, async () => {
       if (!(await finish())) return false
       if (copy.topicId !== log.topicId) await copy.claim(log.topicId)
       // A crash may leave both partition directories, so each must be in the checkpoints of its log directory.
-      await this.#writeHints(from)
-      await this.#folders.writeHints(copy.core.identity.directory)
+      await this.#writeCheckpoints(from)
+      await this.#folders.writeCheckpoints(copy.core.identity.directory)
       left = await swapNames(this.#environment, this.#folders, log, copy)
       return true
     })
@@ -97,8 +97,8 @@ export class CopyKeeper {
       for (const segment of retired) segment.moveTo(left.path)
       this.#folders.removeLater(left.path, log.config.fileDeleteDelayMs, retired)
     } else failDirectory(from, `failed to remove ${name} from it`, left.failure)
-    await this.#writeHints(from)
-    await this.#writeHints(log.core.identity.directory)
+    await this.#writeCheckpoints(from)
+    await this.#writeCheckpoints(log.core.identity.directory)
     return true
   }
 
@@ -106,7 +106,7 @@ export class CopyKeeper {
    * Errors are ignored: a disk fault has already been logged, and after a full disk the next checkpoint write
    * retries.
    */
-  async #writeHints(directory: DirectoryState): Promise<void> {
-    await this.#folders.writeHints(directory).catch(() => undefined)
+  async #writeCheckpoints(directory: DirectoryState): Promise<void> {
+    await this.#folders.writeCheckpoints(directory).catch(() => undefined)
   }
 }

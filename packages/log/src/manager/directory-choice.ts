@@ -3,16 +3,16 @@ import type { Log } from '../partition/log.ts'
 import type { OpenDirectory } from './open-directory.ts'
 
 /** Spreads new partitions over the log directories. */
-export class DirectoryChoice {
+export class LogDirectoryChooser {
   readonly #directories: readonly OpenDirectory[]
   /** The log directory chosen for each partition that is being created and is not yet among the logs. */
-  readonly #underWay: OpenDirectory[]
+  readonly #pending: OpenDirectory[]
   /** Paths of cordoned log directories, which get no new partitions while others are available. */
   cordoned: ReadonlySet<string>
 
   constructor(directories: readonly OpenDirectory[]) {
     this.#directories = directories
-    this.#underWay = []
+    this.#pending = []
     this.cordoned = new Set()
   }
 
@@ -30,12 +30,12 @@ export class DirectoryChoice {
     const free = this.#directories.filter((directory) => !taken.has(directory))
     const chosen = free.find(({ meta }) => meta.directoryId === chosenId)
     const directory = chosen?.isOffline === false ? chosen : this.#fewest(logs, free)
-    this.#underWay.push(directory)
+    this.#pending.push(directory)
     return directory
   }
 
   done(directory: OpenDirectory): void {
-    this.#underWay.splice(this.#underWay.indexOf(directory), 1)
+    this.#pending.splice(this.#pending.indexOf(directory), 1)
   }
 
   #fewest(logs: Iterable<Log>, free: readonly OpenDirectory[]): OpenDirectory {
@@ -48,7 +48,7 @@ export class DirectoryChoice {
       if (before !== undefined) counts.set(state, before + 1)
     }
     for (const log of logs) count(log.core.identity.directory)
-    for (const { state } of this.#underWay) count(state)
+    for (const { state } of this.#pending) count(state)
     return open.reduce((best, next) =>
       counts.get(next.state)! < counts.get(best.state)! ? next : best,
     )

@@ -1,6 +1,6 @@
 import type { Disk } from '@samsa/base'
 import type { OffsetCheckpointEntry } from '../checkpoint/offset-checkpoint.ts'
-import { postponementOf } from '../files/disk-faults.ts'
+import { toPostponedError } from '../files/disk-faults.ts'
 import {
   FIRST_DIRTY_OFFSET_FILE,
   HIGH_WATERMARK_FILE,
@@ -54,7 +54,7 @@ export class DirectoryFiles {
       await this.writers[what].write()
     } catch (error) {
       throw (
-        postponementOf(`a checkpoint of ${path}`, error) ??
+        toPostponedError(`a checkpoint of ${path}`, error) ??
         failDirectory(state, 'failed to write its checkpoint', error)
       )
     }

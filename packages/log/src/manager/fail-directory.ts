@@ -1,13 +1,16 @@
 import type { BrokerError } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { isDiskFault, offlineError, postponementOf } from '../files/disk-faults.ts'
+import { isDiskFault, offlineError, toPostponedError } from '../files/disk-faults.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 
 /**
  * Runs startup work on one log directory. A disk fault takes the directory offline, and startup continues without
  * it.
  */
-export async function orLose(directory: DirectoryState, work: () => Promise<void>): Promise<void> {
+export async function runOrFailDirectory(
+  directory: DirectoryState,
+  work: () => Promise<void>,
+): Promise<void> {
   try {
     await work()
   } catch (error) {
@@ -18,7 +21,7 @@ export async function orLose(directory: DirectoryState, work: () => Promise<void
 }
 
 /** Logs the failure of a log directory once, not once per partition. */
-export function tellLost(
+export function logDirectoryFailure(
   { logger }: Pick<LogEnvironment, 'logger'>,
   { path }: DirectoryState,
   { code, message }: BrokerError,
@@ -37,8 +40,8 @@ export function failDirectory(directory: DirectoryState, why: string, cause: unk
  * Returns the error to throw if the partition directory `name` cannot be created. A disk fault takes the log
  * directory offline.
  */
-export function asFailureOf(directory: DirectoryState, name: string, error: unknown): unknown {
-  const postponement = postponementOf(`creating the log of ${name}`, error)
+export function toCreateLogError(directory: DirectoryState, name: string, error: unknown): unknown {
+  const postponement = toPostponedError(`creating the log of ${name}`, error)
   if (postponement !== undefined || !isDiskFault(error)) return postponement ?? error
   return failDirectory(directory, `failed to create ${name} in it`, error)
 }

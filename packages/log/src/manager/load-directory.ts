@@ -4,12 +4,17 @@ import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
 import { unlinkIfThere } from '../files/atomic-file.ts'
-import { DELETE_DIRECTORY_SUFFIX, isAside, type LogFolder, logFolderOf } from '../files/names.ts'
-import { partitionFiles } from '../files/partition-folder.ts'
+import {
+  DELETE_DIRECTORY_SUFFIX,
+  hasDirectorySuffix,
+  type PartitionDirectory,
+  parsePartitionDirectory,
+} from '../files/names.ts'
+import { listPartitionFiles } from '../files/partition-folder.ts'
 import { markRunning, RUNNING_FILE } from '../meta/clean-shutdown.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
-import type { PartitionPlaces } from '../types.ts'
+import type { PartitionAssignments } from '../types.ts'
 import {
   checkpointedEnd,
   contiguousFrom,
@@ -17,26 +22,26 @@ import {
   readCheckpoints,
 } from './directory-checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
-import { orLose } from './fail-directory.ts'
+import { runOrFailDirectory } from './fail-directory.ts'
 import type { LoadProgress } from './load-progress.ts'
-import type { LogFolders } from './log-folders.ts'
+import type { PartitionDirectories } from './log-folders.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { openInDirectory, readTopicId } from './open-partition-log.ts'
-import { sideBySide } from './side-by-side.ts'
+import { forEachConcurrently } from './side-by-side.ts'
 import { collectStrays, type Stray } from './strays.ts'
 
 /** The owner of the loaded logs, and the inputs that loading needs. */
 export interface LoadTarget {
   readonly owner: LogOwner
   /** The partitions assigned to this broker. If undefined, every partition on disk is loaded. */
-  readonly places: PartitionPlaces | undefined
+  readonly assignments: PartitionAssignments | undefined
   readonly metadataDirectory: OpenDirectory
   readonly progress: LoadProgress
   readonly configOf: (topic: string) => LogConfig
 }
 
 /** A partition directory whose name and topic ID match a partition assigned to this broker. */
-export interface LoadedFolder {
+export interface LoadedPartition {
   readonly log: Log
   readonly isFuture: boolean
   /** The node has never had this partition under this `directory.id`, so an administrator put it there. */
@@ -48,12 +53,12 @@ export interface LoadedFolder {
 export interface LoadedDirectory {
   readonly state: DirectoryState
   readonly checkpoints: DirectoryCheckpoints
-  readonly folders: readonly LoadedFolder[]
+  readonly folders: readonly LoadedPartition[]
   /** Names of the partition directories that were not loaded because they belong to another topic or broker. */
   readonly unassigned: readonly string[]
   readonly strays: readonly Stray[]
   /** Paths of `-delete` directories. */
-  readonly doomed: readonly string[]
+  readonly pendingDeletion: readonly string[]
 }
 
 /**
@@ -67,7 +72,7 @@ export async function loadDirectories(
 ): Promise<readonly LoadedDirectory[]> {
   const loaded: LoadedDirectory[] = []
   const loading = files.map(({ directory }) =>
-    orLose(directory.state, async () => {
+    runOrFailDirectory(directory.state, async () => {
       if (directory.isOffline) return
       loaded.push(await loadDirectory(environment, directory, target))
     }),
@@ -84,26 +89,31 @@ async function loadDirectory(
   target: LoadTarget,
 ): Promise<LoadedDirectory> {
   const { loadConcurrencyMax } = environment.limits
-  const { places, progress } = target
+  const { assignments, progress } = target
   const checkpoints = await readCheckpoints(environment, directory.path)
   const names = await environment.disk.list(directory.path)
-  const found = await foldersOf(environment, directory, names, places !== undefined)
-  const toLoad = found.filter((it) => places === undefined || isPlaced(it, places))
-  progress.find(toLoad.length)
+  const found = await findPartitionDirectories(
+    environment,
+    directory,
+    names,
+    assignments !== undefined,
+  )
+  const toLoad = found.filter((it) => assignments === undefined || isAssigned(it, assignments))
+  progress.addFound(toLoad.length)
   // A node cannot have run without its metadata directory, so a new ID means that meta.properties was rewritten.
   const hasNewId =
-    directory === target.metadataDirectory && places?.knows(directory.state.id) === false
+    directory === target.metadataDirectory && assignments?.knows(directory.state.id) === false
   const wasRunning = names.includes(RUNNING_FILE)
-  const folders: LoadedFolder[] = []
-  await sideBySide(toLoad, loadConcurrencyMax, async ({ folder, files, foundId }) => {
+  const folders: LoadedPartition[] = []
+  await forEachConcurrently(toLoad, loadConcurrencyMax, async ({ folder, files, foundId }) => {
     const { topic, partition } = folder
     const name = partitionName(topic, partition)
     const config = target.configOf(topic)
-    const place = { topic, partition, topicId: ZERO_UUID, config, folder: folder.name }
+    const spec = { topic, partition, topicId: ZERO_UUID, config, folder: folder.name }
     // A clean shutdown checkpoints every partition that it closes. A partition without an entry was added
     // afterwards.
     const wasHere = folder.isFuture || checkpoints.recoveryPoints.has(name)
-    const isReplicated = places?.byName(topic, partition)?.isOnlyReplica === false
+    const isReplicated = assignments?.byName(topic, partition)?.isOnlyReplica === false
     const hints = {
       files,
       isContiguous: false,
@@ -113,8 +123,8 @@ async function loadDirectory(
       logStartOffset: checkpoints.logStartOffsets.get(name) ?? offset(0),
       slots: directory.recoveries,
     }
-    const placeFound = foundId === undefined ? place : { ...place, foundId }
-    const log = await openInDirectory(environment, directory.state, placeFound, hints, target.owner)
+    const specWithId = foundId === undefined ? spec : { ...spec, foundId }
+    const log = await openInDirectory(environment, directory.state, specWithId, hints, target.owner)
     log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
     log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
     log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
@@ -129,13 +139,13 @@ async function loadDirectory(
       isImported: hasNewId || !isListed,
       hasUncheckedGaps,
     })
-    progress.load()
+    progress.addLoaded()
   })
   if (wasRunning && folders.some(({ hasUncheckedGaps }) => hasUncheckedGaps)) {
     // `finishLoading` recreates the file once those logs are flushed.
     await unlinkIfThere(environment.disk, `${directory.path}/${RUNNING_FILE}`)
   }
-  directory.isWhole = true
+  directory.isFullyLoaded = true
   const loaded = new Set(toLoad)
   // Empty directories have no data to preserve.
   const unassigned = found
@@ -146,9 +156,9 @@ async function loadDirectory(
     checkpoints,
     folders,
     unassigned: unassigned.map(({ name }) => name),
-    strays: await collectStrays(environment, directory, names, unassigned, places),
-    doomed: names
-      .filter((name) => isAside(name, DELETE_DIRECTORY_SUFFIX))
+    strays: await collectStrays(environment, directory, names, unassigned, assignments),
+    pendingDeletion: names
+      .filter((name) => hasDirectorySuffix(name, DELETE_DIRECTORY_SUFFIX))
       .map((name) => `${directory.path}/${name}`),
   }
 }
@@ -160,7 +170,7 @@ async function loadDirectory(
 export async function finishLoading(
   { disk }: LogEnvironment,
   { folders, state }: LoadedDirectory,
-  checkpoints: Pick<LogFolders, 'writeHints'>,
+  checkpoints: Pick<PartitionDirectories, 'writeCheckpoints'>,
   openLogs: ReadonlySet<Log>,
 ): Promise<void> {
   const unchecked = folders.filter(
@@ -168,7 +178,7 @@ export async function finishLoading(
   )
   try {
     for (const { log } of unchecked) await log.flush('flush')
-    if (unchecked.length > 0) await checkpoints.writeHints(state)
+    if (unchecked.length > 0) await checkpoints.writeCheckpoints(state)
     await markRunning(disk, state.path)
   } catch (error) {
     // A full disk must not prevent startup.
@@ -176,26 +186,26 @@ export async function finishLoading(
   }
 }
 
-interface FoundFolder {
-  readonly folder: LogFolder
+interface FoundPartition {
+  readonly folder: PartitionDirectory
   readonly files: readonly string[]
   /** Topic ID in the directory: zero if it has none, undefined if it was not read. */
   readonly foundId: Uuid | undefined
 }
 
 /** Finds the partition directories in a log directory, except that of the metadata log. */
-async function foldersOf(
+async function findPartitionDirectories(
   environment: LogEnvironment,
   { path }: OpenDirectory,
   names: readonly string[],
   areIdsWanted: boolean,
-): Promise<readonly FoundFolder[]> {
-  const found: FoundFolder[] = []
-  const folders = names.map(logFolderOf).filter((folder) => folder !== undefined)
-  await sideBySide(folders, environment.limits.loadConcurrencyMax, async (folder) => {
+): Promise<readonly FoundPartition[]> {
+  const found: FoundPartition[] = []
+  const folders = names.map(parsePartitionDirectory).filter((folder) => folder !== undefined)
+  await forEachConcurrently(folders, environment.limits.loadConcurrencyMax, async (folder) => {
     if (folder.topic === CLUSTER_METADATA) return
     const at = `${path}/${folder.name}`
-    const files = await partitionFiles(environment.disk, at)
+    const files = await listPartitionFiles(environment.disk, at)
     if (files === undefined) return
     const foundId = areIdsWanted ? await readTopicId(environment, at) : undefined
     found.push({ folder, files, foundId })
@@ -207,7 +217,10 @@ async function foldersOf(
  * Whether the partition is assigned to this broker. A directory that a crash left without a topic ID is matched by
  * name.
  */
-function isPlaced({ folder, foundId }: FoundFolder, places: PartitionPlaces): boolean {
-  const placed = places.byName(folder.topic, folder.partition)
-  return placed !== undefined && (foundId === ZERO_UUID || foundId === placed.topicId)
+function isAssigned(
+  { folder, foundId }: FoundPartition,
+  assignments: PartitionAssignments,
+): boolean {
+  const assigned = assignments.byName(folder.topic, folder.partition)
+  return assigned !== undefined && (foundId === ZERO_UUID || foundId === assigned.topicId)
 }

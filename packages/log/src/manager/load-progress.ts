@@ -2,7 +2,7 @@ import type { Gauge, Timer } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 
 /** Interval between progress messages during a slow startup. */
-const TOLD_MS = 5000
+const REPORT_INTERVAL_MS = 5000
 
 /** Logs the progress of log loading every few seconds. A fast startup logs nothing. */
 export class LoadProgress {
@@ -22,7 +22,7 @@ export class LoadProgress {
     this.#startBytes = metrics.recoveredBytes.value
     this.#found = 0
     this.#loaded = 0
-    this.#tellLater()
+    this.#scheduleReport()
   }
 
   get loaded(): number {
@@ -34,13 +34,13 @@ export class LoadProgress {
   }
 
   /** Adds `count` to the number of logs to load. */
-  find(count: number): void {
+  addFound(count: number): void {
     this.#found += count
     this.#environment.metrics.logsFound.set(this.#found)
     this.#leftGauge.set(this.#found - this.#loaded)
   }
 
-  load(): void {
+  addLoaded(): void {
     this.#loaded += 1
     this.#leftGauge.set(this.#found - this.#loaded)
   }
@@ -50,16 +50,16 @@ export class LoadProgress {
     this.#leftGauge.set(0)
   }
 
-  #tellLater(): void {
+  #scheduleReport(): void {
     const { clock, logger, metrics, wheel } = this.#environment
-    this.#timer = wheel.schedule(clock.monotonicMs() + TOLD_MS, () => {
+    this.#timer = wheel.schedule(clock.monotonicMs() + REPORT_INTERVAL_MS, () => {
       logger.log('info', 'loading logs', {
         loaded: this.#loaded,
         of: this.#found,
         checkedBytes: metrics.recoveredBytes.value - this.#startBytes,
         tookMs: this.tookMs,
       })
-      this.#tellLater()
+      this.#scheduleReport()
     })
   }
 }

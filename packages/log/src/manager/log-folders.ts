@@ -1,21 +1,25 @@
 import { partitionName } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { LogPlaceTakenError, LogPostponedError } from '../errors.ts'
-import { type FolderSuffix, folderNameAside, STRAY_DIRECTORY_SUFFIX } from '../files/names.ts'
-import { partitionFiles } from '../files/partition-folder.ts'
+import { LogPathOccupiedError, LogPostponedError } from '../errors.ts'
+import {
+  type PartitionDirectorySuffix,
+  suffixedDirectoryName,
+  STRAY_DIRECTORY_SUFFIX,
+} from '../files/names.ts'
+import { listPartitionFiles } from '../files/partition-folder.ts'
 import { relocate } from '../partition/adopt-files.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log } from '../partition/log.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
-import { asFailureOf } from './fail-directory.ts'
+import { toCreateLogError } from './fail-directory.ts'
 import { removeDirectoryTree } from './remove-directory.ts'
 
 type NamedPartition = Pick<Log, 'topic' | 'partition'>
 
 /** Renames and removes partition directories, and keeps the checkpoints consistent with them. */
-export class LogFolders {
+export class PartitionDirectories {
   readonly #environment: LogEnvironment
   readonly #files: readonly DirectoryFiles[]
   /**
@@ -23,7 +27,7 @@ export class LogFolders {
    * The number changes with each removal, since a write that is already in flight may not reflect it.
    */
   readonly #stale: Map<DirectoryState, number>
-  #goneCount: number
+  #removalCount: number
   /** Lower-case partition names that are currently being claimed. */
   readonly #naming: Map<string, Promise<void>>
 
@@ -31,7 +35,7 @@ export class LogFolders {
     this.#environment = environment
     this.#files = files
     this.#stale = new Map()
-    this.#goneCount = 0
+    this.#removalCount = 0
     this.#naming = new Map()
   }
 
@@ -41,7 +45,7 @@ export class LogFolders {
   }
 
   /** Writes all checkpoint files of a log directory. Does nothing if it is offline. */
-  async writeHints(directory: DirectoryState): Promise<void> {
+  async writeCheckpoints(directory: DirectoryState): Promise<void> {
     const files = this.filesOf(directory)
     if (files === undefined || directory.isOffline) return
     const gone = this.#stale.get(directory)
@@ -56,19 +60,19 @@ export class LogFolders {
    * Removes checkpoint entries of deleted partitions. Call this before creating a partition, so that it does not
    * inherit the entries of an earlier one with the same name. Rejects like `writeCheckpoints`.
    */
-  async forgetGone(directory: DirectoryState): Promise<void> {
-    if (this.#stale.has(directory)) await this.writeHints(directory)
+  async purgeStaleCheckpoints(directory: DirectoryState): Promise<void> {
+    if (this.#stale.has(directory)) await this.writeCheckpoints(directory)
   }
 
   /**
    * Updates the checkpoints after a partition was removed. A full disk must not block this, because removal is what
    * frees space.
    */
-  async #noteGone(directory: DirectoryState): Promise<void> {
-    this.#goneCount += 1
-    this.#stale.set(directory, this.#goneCount)
+  async #onPartitionRemoved(directory: DirectoryState): Promise<void> {
+    this.#removalCount += 1
+    this.#stale.set(directory, this.#removalCount)
     try {
-      await this.writeHints(directory)
+      await this.writeCheckpoints(directory)
     } catch (error) {
       if (!(error instanceof LogPostponedError)) throw error
       this.#environment.logger.log(
@@ -83,7 +87,7 @@ export class LogFolders {
    * Removes checkpoint entries of partitions that no longer exist, as left by a crash between renaming a deleted
    * partition and writing the checkpoints. They must not be applied to a later topic with the same name.
    */
-  async forgetAbsent(
+  async purgeAbsentPartitions(
     directory: DirectoryState,
     checkpoints: DirectoryCheckpoints,
     logs: Iterable<Log>,
@@ -95,22 +99,22 @@ export class LogFolders {
     const { recoveryPoints, logStartOffsets, firstDirtyOffsets, highWatermarks } = checkpoints
     const files = [recoveryPoints, logStartOffsets, firstDirtyOffsets, highWatermarks]
     const names = files.flatMap((at) => [...at.keys()])
-    if (!names.every((name) => present.has(name))) await this.#noteGone(directory)
+    if (!names.every((name) => present.has(name))) await this.#onPartitionRemoved(directory)
   }
 
   /**
    * Closes a log, renames its directory with `suffix`, and returns the new path. Resolves once its checkpoint
    * entries are removed, or marked for removal by `purgeStaleCheckpoints`.
    */
-  async moveAside(log: Log, suffix: FolderSuffix): Promise<string> {
+  async moveAside(log: Log, suffix: PartitionDirectorySuffix): Promise<string> {
     const { disk, random } = this.#environment
     await log.retire()
     const { directory, path } = log.core.identity
-    const name = folderNameAside(log.topic, log.partition, random.uuid(), suffix)
+    const name = suffixedDirectoryName(log.topic, log.partition, random.uuid(), suffix)
     const aside = `${directory.path}/${name}`
     await disk.rename(path, aside)
     await disk.syncDirectory(directory.path)
-    await this.#noteGone(directory)
+    await this.#onPartitionRemoved(directory)
     return aside
   }
 
@@ -131,7 +135,7 @@ export class LogFolders {
     this.#naming.set(key, promise)
     try {
       await this.#freeName(directory, named).catch((error: unknown) => {
-        throw asFailureOf(directory, partitionName(named.topic, named.partition), error)
+        throw toCreateLogError(directory, partitionName(named.topic, named.partition), error)
       })
       return await work()
     } finally {
@@ -149,12 +153,12 @@ export class LogFolders {
     const names = await disk.list(path)
     if (!names.includes(name)) {
       const twin = names.find((other) => other.toLowerCase() === name.toLowerCase())
-      throw new LogPlaceTakenError(from, twin)
+      throw new LogPathOccupiedError(from, twin)
     }
-    const files = await partitionFiles(disk, from)
-    if (files === undefined) throw new LogPlaceTakenError(from)
+    const files = await listPartitionFiles(disk, from)
+    if (files === undefined) throw new LogPathOccupiedError(from)
     if (files.length === 0) return disk.removeDirectory(from)
-    const to = `${path}/${folderNameAside(topic, partition, random.uuid(), STRAY_DIRECTORY_SUFFIX)}`
+    const to = `${path}/${suffixedDirectoryName(topic, partition, random.uuid(), STRAY_DIRECTORY_SUFFIX)}`
     await disk.rename(from, to)
     await disk.syncDirectory(path)
     logger.log('warn', 'renamed a stray partition directory; its data is kept', { path: from, to })

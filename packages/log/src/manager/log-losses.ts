@@ -1,8 +1,8 @@
 import { type Logger, offset, partitionName } from '@samsa/base'
 import type { Log } from '../partition/log.ts'
-import type { LogLoss, PlacedPartition } from '../types.ts'
+import type { LogLoss, AssignedPartition } from '../types.ts'
 import { checkpointedEnd } from './directory-checkpoints.ts'
-import { orLose } from './fail-directory.ts'
+import { runOrFailDirectory } from './fail-directory.ts'
 import type { LoadedDirectory } from './load-directory.ts'
 import type { PartitionMap } from './partition-map.ts'
 
@@ -12,7 +12,7 @@ const NAMES_LOGGED_MAX = 20
 export function findLosses(
   loaded: readonly LoadedDirectory[],
   logs: PartitionMap,
-  partitions: Iterable<PlacedPartition>,
+  partitions: Iterable<AssignedPartition>,
 ): readonly LogLoss[] {
   const directories = loaded.map(({ checkpoints, folders, state, unassigned }) => {
     const names = new Set([...unassigned, ...folders.map(({ log }) => log.name)])
@@ -51,7 +51,7 @@ export async function resetCleanerCheckpoints(
         logEndOffset < (checkpoints.recoveryPoints.get(log.name) ?? 0)
       if (isPastEnd) log.hasLostCleanedRecords = logEndOffset > logStartOffset
       if (isPastEnd || mayBeBackup)
-        await orLose(state, () => log.setFirstDirtyOffset(logStartOffset))
+        await runOrFailDirectory(state, () => log.setFirstDirtyOffset(logStartOffset))
     }
   }
 }

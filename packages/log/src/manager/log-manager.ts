@@ -19,7 +19,7 @@ import { createLogEnvironment, type LogEnvironment } from '../environment.ts'
 import { LogDirectoriesLostError, LogTopicIdMismatchError } from '../errors.ts'
 import {
   DELETE_DIRECTORY_SUFFIX,
-  type FolderSuffix,
+  type PartitionDirectorySuffix,
   STRAY_DIRECTORY_SUFFIX,
 } from '../files/names.ts'
 import { writeCleanShutdown } from '../meta/clean-shutdown.ts'
@@ -37,25 +37,30 @@ import type {
   LogPlacement,
   LogSources,
   PartitionLog,
-  PartitionPlaces,
+  PartitionAssignments,
   WithheldReplica,
 } from '../types.ts'
-import { CopyKeeper } from './copy-keeper.ts'
+import { FutureLogs } from './copy-keeper.ts'
 import { DirectoryFiles } from './directory-files.ts'
-import { orLose, tellLost } from './fail-directory.ts'
+import { runOrFailDirectory, logDirectoryFailure } from './fail-directory.ts'
 import { finishLoading, loadDirectories, type LoadedDirectory } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
-import { LogFolders } from './log-folders.ts'
+import { PartitionDirectories } from './log-folders.ts'
 import { findLosses, logLosses, resetCleanerCheckpoints } from './log-losses.ts'
-import { doWithout, type OpenDirectory, openDirectory, openOrLose } from './open-directory.ts'
+import {
+  createMissingDirectory,
+  type OpenDirectory,
+  openDirectory,
+  openOrMarkOffline,
+} from './open-directory.ts'
 import { NewLogs } from './new-logs.ts'
-import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
+import { openInDirectory, type PartitionSpec } from './open-partition-log.ts'
 import { PartitionMap } from './partition-map.ts'
 import { PeriodicWork } from './periodic-work.ts'
-import { ReplicaFolders } from './replica-folders.ts'
+import { ReplicaResolver } from './replica-folders.ts'
 import { ReplicaMoves } from './replica-moves.ts'
 import { runRetentionRounds } from './retention-rounds.ts'
-import { sideBySide } from './side-by-side.ts'
+import { forEachConcurrently } from './side-by-side.ts'
 import { Volumes } from './volumes.ts'
 
 /** The scan for expired producers yields to the event loop after this many producers. */
@@ -76,10 +81,10 @@ export async function openLogManager(options: LogManagerOptions): Promise<LogMan
   let metadata: OpenDirectory | undefined
   try {
     for (const path of directories) {
-      const awayId = options.away?.get(path)
+      const missingId = options.away?.get(path)
       if (path === metadataDirectory) open.push(await openDirectory(environment, path, owner))
-      else if (awayId === undefined) open.push(await openOrLose(environment, path, owner))
-      else open.push(doWithout(environment, path, awayId, owner))
+      else if (missingId === undefined) open.push(await openOrMarkOffline(environment, path, owner))
+      else open.push(createMissingDirectory(environment, path, missingId, owner))
     }
     metadata = open.find(({ path }) => path === metadataDirectory)
     metadata ??= await openDirectory(environment, metadataDirectory!, owner)
@@ -106,11 +111,11 @@ class Manager implements LogManager, LogOwner {
   readonly #creating: Map<string, Promise<Log>>
   /** Partitions whose directories are being renamed. The name is free once the promise resolves. */
   readonly #leaving: Map<string, Promise<void>>
-  readonly #folders: LogFolders
+  readonly #folders: PartitionDirectories
   readonly #newLogs: NewLogs
-  readonly #keeper: CopyKeeper
+  readonly #futureLogs: FutureLogs
   readonly #moves: ReplicaMoves
-  readonly #replicas: ReplicaFolders
+  readonly #replicas: ReplicaResolver
   readonly #volumes: Volumes
   readonly #work: PeriodicWork
   /** Schedules a recovery point checkpoint, because crash recovery detects gaps only in logs that it lists. */
@@ -156,21 +161,21 @@ class Manager implements LogManager, LogOwner {
         new DirectoryFiles(environment.disk, directory, {
           recoveryPoints: () =>
             this.#offsets(directory, (log) => log.core.checkpointed(log.recoveryPoint)),
-          logStartOffsets: () => this.#offsets(directory, movedStartOffset),
+          logStartOffsets: () => this.#offsets(directory, startOffsetToCheckpoint),
           highWatermarks: () => this.#offsets(directory, (log) => this.#highWatermarkToWrite(log)),
           firstDirtyOffsets: () => this.#offsets(directory, knownFirstDirtyOffset),
         }),
     )
-    this.#folders = new LogFolders(environment, this.#files)
+    this.#folders = new PartitionDirectories(environment, this.#files)
     this.#newLogs = new NewLogs(environment, directories, this.#folders, this)
-    this.#keeper = new CopyKeeper(environment, this.#folders, this, () => this.#sources)
-    this.#moves = new ReplicaMoves(environment, this.#keeper, {
+    this.#futureLogs = new FutureLogs(environment, this.#folders, this, () => this.#sources)
+    this.#moves = new ReplicaMoves(environment, this.#futureLogs, {
       movesMax: options.movesMax ?? directories.length,
       ...defaultLiveLogLimits,
       ...options.liveLimits,
     })
-    const parts = { folders: this.#folders, keeper: this.#keeper, moves: this.#moves }
-    this.#replicas = new ReplicaFolders({ environment, directories, logs: this.#logs, ...parts })
+    const parts = { folders: this.#folders, futureLogs: this.#futureLogs, moves: this.#moves }
+    this.#replicas = new ReplicaResolver({ environment, directories, logs: this.#logs, ...parts })
     for (const directory of new Set([...directories, metadata])) this.#watch(directory, options)
   }
 
@@ -178,7 +183,8 @@ class Manager implements LogManager, LogOwner {
     directory.state.join({
       onDirectoryFailed: (error) => {
         // If the failure is fatal, the node logs it when it stops.
-        if (this.unusable === undefined) tellLost(this.#environment, directory.state, error)
+        if (this.unusable === undefined)
+          logDirectoryFailure(this.#environment, directory.state, error)
         onDirectoryLost?.(directory, error)
       },
     })
@@ -210,7 +216,7 @@ class Manager implements LogManager, LogOwner {
 
   async openMetadataLog(config: LogConfig): Promise<PartitionLog> {
     const directory = this.#metadata
-    const place = { topic: CLUSTER_METADATA, partition: 0, topicId: METADATA_TOPIC_ID, config }
+    const spec = { topic: CLUSTER_METADATA, partition: 0, topicId: METADATA_TOPIC_ID, config }
     const hints = {
       isContiguous: true,
       isCleanStop: directory.cleanShutdown !== null,
@@ -223,23 +229,32 @@ class Manager implements LogManager, LogOwner {
       checkpointFirstDirtyOffset: () => Promise.resolve(),
     }
     const { state } = directory
-    this.#metadataLog = await openInDirectory(this.#environment, state, place, hints, owner)
+    this.#metadataLog = await openInDirectory(this.#environment, state, spec, hints, owner)
     return this.#metadataLog
   }
 
-  async load(configOf: (topic: string) => LogConfig, places?: PartitionPlaces): Promise<void> {
+  async load(
+    configOf: (topic: string) => LogConfig,
+    assignments?: PartitionAssignments,
+  ): Promise<void> {
     const progress = new LoadProgress(this.#environment)
-    const target = { owner: this, places, configOf, progress, metadataDirectory: this.#metadata }
+    const target = {
+      owner: this,
+      assignments,
+      configOf,
+      progress,
+      metadataDirectory: this.#metadata,
+    }
     const { shortage } = this.#environment
-    const loading = shortage.insist('', () =>
+    const loading = shortage.withRetries('', () =>
       loadDirectories(this.#environment, this.#files, target),
     )
     const loaded = await loading.finally(() => progress.end())
     if (this.unusable !== undefined) throw this.unusable
-    await shortage.insist('', () => this.#settle(loaded, places))
+    await shortage.withRetries('', () => this.#settle(loaded, assignments))
     const { fileDeleteDelayMs } = configOf('')
-    for (const { doomed } of loaded) {
-      for (const path of doomed) this.#folders.removeLater(path, fileDeleteDelayMs)
+    for (const { pendingDeletion } of loaded) {
+      for (const path of pendingDeletion) this.#folders.removeLater(path, fileDeleteDelayMs)
     }
     this.#environment.logger.log('info', 'logs loaded', {
       partitions: progress.loaded,
@@ -248,22 +263,27 @@ class Manager implements LogManager, LogOwner {
     })
   }
 
-  async #settle(loaded: readonly LoadedDirectory[], places?: PartitionPlaces): Promise<void> {
-    await this.#replicas.settle(loaded, places)
-    const partitions = [...(places?.all() ?? [])].filter(
+  async #settle(
+    loaded: readonly LoadedDirectory[],
+    assignments?: PartitionAssignments,
+  ): Promise<void> {
+    await this.#replicas.settle(loaded, assignments)
+    const partitions = [...(assignments?.all() ?? [])].filter(
       ({ topic, partition }) => !this.#replicas.mayBeIntact(partitionName(topic, partition)),
     )
     this.lossesAtLoad = findLosses(loaded, this.#logs, partitions)
     logLosses(this.#environment.logger, this.lossesAtLoad)
     for (const { state, checkpoints } of loaded) {
-      await orLose(state, () => this.#folders.forgetAbsent(state, checkpoints, this.#all()))
+      await runOrFailDirectory(state, () =>
+        this.#folders.purgeAbsentPartitions(state, checkpoints, this.#all()),
+      )
     }
     const open = new Set(this.#all())
     await resetCleanerCheckpoints(loaded, open)
     for (const directory of loaded) {
       const finish = (): Promise<void> =>
         finishLoading(this.#environment, directory, this.#folders, open)
-      await orLose(directory.state, finish)
+      await runOrFailDirectory(directory.state, finish)
     }
   }
 
@@ -300,7 +320,7 @@ class Manager implements LogManager, LogOwner {
       log !== undefined && directory !== undefined,
       'a move needs an existing partition and a known log directory',
     )
-    await this.#moves.order(log, directory.state)
+    await this.#moves.request(log, directory.state)
   }
 
   async getOrCreate(
@@ -332,10 +352,10 @@ class Manager implements LogManager, LogOwner {
     return log
   }
 
-  async #create(place: PartitionPlace, placement: LogPlacement): Promise<Log> {
-    const found = await this.#replicas.resolve(place, placement)
-    if (found !== undefined) return this.#claim(found, place.topicId)
-    const log = await this.#newLogs.make(place, placement, () => this.#all())
+  async #create(spec: PartitionSpec, placement: LogPlacement): Promise<Log> {
+    const found = await this.#replicas.resolve(spec, placement)
+    if (found !== undefined) return this.#claim(found, spec.topicId)
+    const log = await this.#newLogs.create(spec, placement, () => this.#all())
     this.#logs.set(log)
     if (placement.isReplicated === true) this.#listNewLogs()
     return log
@@ -343,17 +363,17 @@ class Manager implements LogManager, LogOwner {
 
   async delete(topic: string, partition: number): Promise<void> {
     const withheld = this.#replicas.release(partitionName(topic, partition))
-    for (const other of withheld) await this.#keeper.drop(other)
+    for (const other of withheld) await this.#futureLogs.drop(other)
     const log = this.#logs.get(topic, partition)
     if (log === undefined) return
-    const path = await this.#giveUp(log, DELETE_DIRECTORY_SUFFIX)
+    const path = await this.#removeLog(log, DELETE_DIRECTORY_SUFFIX)
     this.#folders.removeLater(path, log.config.fileDeleteDelayMs)
   }
 
   async moveStrayAside(topic: string, partition: number): Promise<void> {
     const log = this.#logs.get(topic, partition)
     if (log === undefined) return
-    const to = await this.#giveUp(log, STRAY_DIRECTORY_SUFFIX)
+    const to = await this.#removeLog(log, STRAY_DIRECTORY_SUFFIX)
     const { path, topicId } = log
     const { logger } = this.#environment
     logger.log('warn', 'renamed a stray partition directory; its data is kept', {
@@ -367,7 +387,7 @@ class Manager implements LogManager, LogOwner {
    * Removes a log from use, renames its directory and returns the new path. The name cannot be reused until its
    * checkpoint entries are removed.
    */
-  async #giveUp(log: Log, suffix: FolderSuffix): Promise<string> {
+  async #removeLog(log: Log, suffix: PartitionDirectorySuffix): Promise<string> {
     const { name, topic, partition } = log
     this.#logs.delete(topic, partition)
     const leaving = this.#moves.cancel(name).then(() => this.#folders.moveAside(log, suffix))
@@ -504,7 +524,7 @@ class Manager implements LogManager, LogOwner {
     const { limits } = this.#environment
     const logs = [...this.#all()]
     if (this.#metadataLog !== undefined) logs.push(this.#metadataLog)
-    await sideBySide(logs, limits.loadConcurrencyMax, (log) => this.#closeLog(log))
+    await forEachConcurrently(logs, limits.loadConcurrencyMax, (log) => this.#closeLog(log))
     for (const files of this.#files) await this.#closeDirectory(files)
     if (!this.#open.includes(this.#metadata)) await this.#metadata.unlock()
     this.#isClosed = true
@@ -520,7 +540,7 @@ class Manager implements LogManager, LogOwner {
       const message = 'failed to close a log cleanly'
       if (!log.isOffline) logger.log('error', message, { partition: log.name, error })
       const directory = this.#open.find(({ state }) => state === log.core.identity.directory)
-      if (directory !== undefined) directory.isWhole = false
+      if (directory !== undefined) directory.isFullyLoaded = false
       await log.abandon()
     }
   }
@@ -528,7 +548,7 @@ class Manager implements LogManager, LogOwner {
   async #closeDirectory(files: DirectoryFiles): Promise<void> {
     const { directory } = files
     try {
-      if (!directory.isWhole || directory.isOffline) return
+      if (!directory.isFullyLoaded || directory.isOffline) return
       await files.write('recoveryPoints')
       await files.write('logStartOffsets')
       if (this.#sources !== undefined) await files.write('highWatermarks')
@@ -549,7 +569,7 @@ class Manager implements LogManager, LogOwner {
   async abandon(): Promise<void> {
     if (this.#isClosed) return
     this.#isClosed = true
-    this.#environment.shortage.giveUp()
+    this.#environment.shortage.stopRetrying()
     this.#work.stop()
     await this.#cleaner.close()
     // No need to wait: a move runs at most one more step, because its logs are closed below.
@@ -567,7 +587,7 @@ class Manager implements LogManager, LogOwner {
  * because a power failure can bring back earlier segments until their renames are durable. It never exceeds the
  * recovery point, so a log that ends below the checkpointed value cannot be the log that it was written for.
  */
-function movedStartOffset(log: Log): Offset | undefined {
+function startOffsetToCheckpoint(log: Log): Offset | undefined {
   const at = Math.min(log.logStartOffset, log.recoveryPoint)
   return at > 0 ? offset(at) : undefined
 }

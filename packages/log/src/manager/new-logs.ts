@@ -1,32 +1,32 @@
 import type { LogEnvironment } from '../environment.ts'
-import { LogPlaceTakenError } from '../errors.ts'
+import { LogPathOccupiedError } from '../errors.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
 import type { LogPlacement } from '../types.ts'
-import { DirectoryChoice } from './directory-choice.ts'
-import type { LogFolders } from './log-folders.ts'
+import { LogDirectoryChooser } from './directory-choice.ts'
+import type { PartitionDirectories } from './log-folders.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { openNewLog } from './open-new-log.ts'
-import type { PartitionPlace } from './open-partition-log.ts'
+import type { PartitionSpec } from './open-partition-log.ts'
 
 /** Creates empty logs, each in a new partition directory. */
 export class NewLogs {
   readonly #environment: LogEnvironment
   readonly #directories: readonly OpenDirectory[]
-  readonly #folders: LogFolders
+  readonly #folders: PartitionDirectories
   readonly #owner: LogOwner
-  readonly #choice: DirectoryChoice
+  readonly #choice: LogDirectoryChooser
 
   constructor(
     environment: LogEnvironment,
     directories: readonly OpenDirectory[],
-    folders: LogFolders,
+    folders: PartitionDirectories,
     owner: LogOwner,
   ) {
     this.#environment = environment
     this.#directories = directories
     this.#folders = folders
     this.#owner = owner
-    this.#choice = new DirectoryChoice(directories)
+    this.#choice = new LogDirectoryChooser(directories)
   }
 
   get cordoned(): ReadonlySet<string> {
@@ -41,8 +41,8 @@ export class NewLogs {
    * Creates a log in the best log directory, given all existing `logs`. If the partition's name is taken there,
    * another directory is tried. Rejects like `openNewLog`.
    */
-  async make(
-    place: PartitionPlace,
+  async create(
+    spec: PartitionSpec,
     { directoryId }: LogPlacement,
     logs: () => Iterable<Log>,
   ): Promise<Log> {
@@ -50,14 +50,14 @@ export class NewLogs {
     for (;;) {
       const directory = this.#choice.take(logs(), directoryId, taken)
       try {
-        await this.#folders.forgetGone(directory.state)
-        return await this.#folders.withFreeName(directory.state, place, () =>
-          openNewLog(this.#environment, directory.state, place, this.#owner),
+        await this.#folders.purgeStaleCheckpoints(directory.state)
+        return await this.#folders.withFreeName(directory.state, spec, () =>
+          openNewLog(this.#environment, directory.state, spec, this.#owner),
         )
       } catch (error) {
         taken.add(directory)
         const isLast = this.#directories.every((it) => it.isOffline || taken.has(it))
-        if (!(error instanceof LogPlaceTakenError) || isLast) throw error
+        if (!(error instanceof LogPathOccupiedError) || isLast) throw error
       } finally {
         this.#choice.done(directory)
       }

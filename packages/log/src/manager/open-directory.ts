@@ -1,17 +1,17 @@
 import { type DirectoryLock, type Uuid, ZERO_UUID } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import {
-  LogDirectoryAwayError,
+  LogDirectoryMissingError,
   LogDirectoryIdentityError,
   LogDirectoryUnformattedError,
 } from '../errors.ts'
 import { isDiskFault } from '../files/disk-faults.ts'
-import { Slots } from '../job/slots.ts'
+import { ConcurrencyLimiter } from '../job/slots.ts'
 import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import { newDirectoryId, readMetaProperties, writeMetaProperties } from '../meta/meta-properties.ts'
 import { DirectoryState } from '../partition/directory-state.ts'
 import type { CleanShutdownMarker, LogDirectory, MetaProperties } from '../types.ts'
-import { failDirectory, tellLost } from './fail-directory.ts'
+import { failDirectory, logDirectoryFailure } from './fail-directory.ts'
 
 /** A log directory. It is locked, unless it failed before the lock was taken. */
 export class OpenDirectory implements LogDirectory {
@@ -20,9 +20,9 @@ export class OpenDirectory implements LogDirectory {
   readonly meta: MetaProperties
   cleanShutdown: CleanShutdownMarker | null
   /** Limits concurrent log recoveries. */
-  readonly recoveries: Slots
+  readonly recoveries: ConcurrencyLimiter
   /** Whether every partition was loaded and none failed to close. A clean shutdown requires both. */
-  isWhole: boolean
+  isFullyLoaded: boolean
   readonly #lock: DirectoryLock | undefined
 
   constructor(
@@ -39,8 +39,8 @@ export class OpenDirectory implements LogDirectory {
     this.absolutePath = absolutePath
     this.meta = meta
     this.cleanShutdown = cleanShutdown
-    this.recoveries = new Slots(() => owner.recoveriesMax())
-    this.isWhole = false
+    this.recoveries = new ConcurrencyLimiter(() => owner.recoveriesMax())
+    this.isFullyLoaded = false
     this.#lock = lock
   }
 
@@ -77,7 +77,7 @@ export interface DirectoryOwner {
  * Like `openDirectory`, but a disk fault only takes this directory offline, so that the others can be used. A
  * directory that is locked or belongs to another node is not a disk fault and still rejects.
  */
-export async function openOrLose(
+export async function openOrMarkOffline(
   environment: LogEnvironment,
   path: string,
   owner: DirectoryOwner,
@@ -88,7 +88,7 @@ export async function openOrLose(
     if (!isDiskFault(error)) throw error
     const directory = unopened(environment, path, ZERO_UUID, owner)
     const { state } = directory
-    tellLost(environment, state, failDirectory(state, 'failed to open it', error))
+    logDirectoryFailure(environment, state, failDirectory(state, 'failed to open it', error))
     return directory
   }
 }
@@ -97,14 +97,14 @@ export async function openOrLose(
  * Returns an offline entry for a known log directory that is now empty because its disk is unmounted or lost. Logs
  * nothing.
  */
-export function doWithout(
+export function createMissingDirectory(
   environment: LogEnvironment,
   path: string,
   directoryId: Uuid,
   owner: DirectoryOwner,
 ): OpenDirectory {
   const directory = unopened(environment, path, directoryId, owner)
-  directory.state.fail(new LogDirectoryAwayError(path, directoryId))
+  directory.state.fail(new LogDirectoryMissingError(path, directoryId))
   return directory
 }
 

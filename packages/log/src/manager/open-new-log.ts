@@ -2,8 +2,8 @@ import { offset, type Offset } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
-import { asFailureOf } from './fail-directory.ts'
-import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
+import { toCreateLogError } from './fail-directory.ts'
+import { openInDirectory, type PartitionSpec } from './open-partition-log.ts'
 
 /**
  * Creates an empty log that starts at `startOffset`. Rejects with `LogPostponedError` if a retry may succeed. A
@@ -12,7 +12,7 @@ import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
 export async function openNewLog(
   environment: LogEnvironment,
   directory: DirectoryState,
-  place: PartitionPlace,
+  spec: PartitionSpec,
   owner: LogOwner,
   startOffset: Offset = offset(0),
 ): Promise<Log> {
@@ -23,8 +23,8 @@ export async function openNewLog(
     logStartOffset: startOffset,
   }
   try {
-    return await openInDirectory(environment, directory, { ...place, isAbsent: true }, hints, owner)
+    return await openInDirectory(environment, directory, { ...spec, isAbsent: true }, hints, owner)
   } catch (error) {
-    throw asFailureOf(directory, place.folder ?? `${place.topic}-${place.partition}`, error)
+    throw toCreateLogError(directory, spec.folder ?? `${spec.topic}-${spec.partition}`, error)
   }
 }

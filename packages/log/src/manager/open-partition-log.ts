@@ -9,9 +9,9 @@ import {
 } from '@samsa/base'
 import type { LogConfig } from '../config.ts'
 import { createLogEnvironment, type LogEnvironment } from '../environment.ts'
-import { LogFileFormatError, LogPlaceTakenError, LogTopicIdMismatchError } from '../errors.ts'
-import { postponementOf } from '../files/disk-faults.ts'
-import { partitionFiles } from '../files/partition-folder.ts'
+import { LogFileFormatError, LogPathOccupiedError, LogTopicIdMismatchError } from '../errors.ts'
+import { toPostponedError } from '../files/disk-faults.ts'
+import { listPartitionFiles } from '../files/partition-folder.ts'
 import { readPartitionMetadata, writePartitionMetadata } from '../meta/partition-metadata.ts'
 import type { LogDependencies } from '../options.ts'
 import { DirectoryState } from '../partition/directory-state.ts'
@@ -20,7 +20,7 @@ import { loadLog, type LoadHints } from '../recovery/load-log.ts'
 import type { OwnedPartitionLog } from '../types.ts'
 import { removeDirectoryTree } from './remove-directory.ts'
 
-export interface PartitionPlace {
+export interface PartitionSpec {
   readonly topic: string
   readonly partition: number
   /** Checked against `partition.metadata`, which is created if it is missing. */
@@ -41,25 +41,25 @@ export interface PartitionPlace {
 export async function openInDirectory(
   environment: LogEnvironment,
   directory: DirectoryState,
-  place: PartitionPlace,
+  spec: PartitionSpec,
   hints: LoadHints,
   owner: LogOwner,
 ): Promise<Log> {
-  const { topic, partition, config } = place
+  const { topic, partition, config } = spec
   const name = partitionName(topic, partition)
-  const path = `${directory.path}/${place.folder ?? name}`
+  const path = `${directory.path}/${spec.folder ?? name}`
   // The metadata log always waits for file descriptors, because the quorum does not retry and stops the node on an
   // error.
-  if (place.topicId === METADATA_TOPIC_ID) environment.shortage.insistAlways(`${path}/`)
+  if (spec.topicId === METADATA_TOPIC_ID) environment.shortage.alwaysRetry(`${path}/`)
   const isNew =
-    hints.files === undefined && (await ensureDirectory(environment.disk, path, directory, place))
+    hints.files === undefined && (await ensureDirectory(environment.disk, path, directory, spec))
   try {
     // Skip reading a new directory: each read is a round trip through the thread pool, which adds up for thousands
     // of partitions.
     const topicId = await claimTopicId(
       environment,
       path,
-      isNew ? { ...place, foundId: ZERO_UUID } : place,
+      isNew ? { ...spec, foundId: ZERO_UUID } : spec,
     )
     const loaded = await loadLog(environment, path, config, isNew ? { ...hints, files: [] } : hints)
     const identity = { topic, partition, name, topicId, path, directory }
@@ -67,7 +67,7 @@ export async function openInDirectory(
   } catch (error) {
     // The retry may use another log directory or never happen. A leftover directory would then block a move, or be
     // mistaken for a replica at the next start.
-    if (isNew && postponementOf(name, error) !== undefined) {
+    if (isNew && toPostponedError(name, error) !== undefined) {
       await removeDirectoryTree(environment.disk, path).catch(() => undefined)
     }
     throw error
@@ -79,10 +79,10 @@ async function ensureDirectory(
   disk: Disk,
   path: string,
   directory: DirectoryState,
-  { isAbsent }: PartitionPlace,
+  { isAbsent }: PartitionSpec,
 ): Promise<boolean> {
   if (isAbsent !== true && (await disk.status(path)) !== undefined) {
-    if ((await partitionFiles(disk, path)) === undefined) throw new LogPlaceTakenError(path)
+    if ((await listPartitionFiles(disk, path)) === undefined) throw new LogPathOccupiedError(path)
     return false
   }
   await disk.makeDirectory(path)
@@ -94,7 +94,7 @@ async function ensureDirectory(
 async function claimTopicId(
   environment: LogEnvironment,
   path: string,
-  { topicId: wanted, foundId }: PartitionPlace,
+  { topicId: wanted, foundId }: PartitionSpec,
 ): Promise<Uuid> {
   const found = foundId ?? (await readTopicId(environment, path))
   if (found === ZERO_UUID) {

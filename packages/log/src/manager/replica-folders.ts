@@ -1,36 +1,41 @@
 import { partitionName, ZERO_UUID } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import {
-  LogFolderMissingError,
+  PartitionDirectoryMissingError,
   LogOfflineError,
-  LogPlaceTakenError,
-  LogRivalsError,
+  LogPathOccupiedError,
+  LogDuplicateDirectoriesError,
 } from '../errors.ts'
 import { STRAY_DIRECTORY_SUFFIX } from '../files/names.ts'
 import type { Log } from '../partition/log.ts'
-import type { LogPlacement, PartitionPlaces, PlacedPartition, WithheldReplica } from '../types.ts'
-import type { CopyKeeper } from './copy-keeper.ts'
-import { orLose } from './fail-directory.ts'
-import type { LoadedDirectory, LoadedFolder } from './load-directory.ts'
-import type { LogFolders } from './log-folders.ts'
+import type {
+  LogPlacement,
+  PartitionAssignments,
+  AssignedPartition,
+  WithheldReplica,
+} from '../types.ts'
+import type { FutureLogs } from './copy-keeper.ts'
+import { runOrFailDirectory } from './fail-directory.ts'
+import type { LoadedDirectory, LoadedPartition } from './load-directory.ts'
+import type { PartitionDirectories } from './log-folders.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import type { PartitionMap } from './partition-map.ts'
 import type { ReplicaMoves } from './replica-moves.ts'
 import { decideReplica, type ReplicaDecision, type ReplicaFacts } from './replica-rule.ts'
 
-export interface ReplicaFoldersOptions {
+export interface ReplicaResolverOptions {
   readonly environment: LogEnvironment
   readonly directories: readonly OpenDirectory[]
-  readonly folders: LogFolders
-  readonly keeper: CopyKeeper
+  readonly folders: PartitionDirectories
+  readonly futureLogs: FutureLogs
   readonly moves: ReplicaMoves
   readonly logs: PartitionMap
 }
 
 /** The directories of one partition, across all log directories. */
 interface FoundReplica {
-  readonly placed: PlacedPartition
-  readonly folders: readonly LoadedFolder[]
+  readonly assigned: AssignedPartition
+  readonly folders: readonly LoadedPartition[]
   /** Paths of the partition's stray directories. */
   readonly strays: readonly string[]
 }
@@ -38,16 +43,16 @@ interface FoundReplica {
 type Offline = Extract<ReplicaDecision<Log>, { outcome: 'rivals' | 'leftover' | 'away' }>
 
 /** Applies `decideReplica` at startup, and again for an offline replica when the ISR changes. */
-export class ReplicaFolders {
-  readonly #options: ReplicaFoldersOptions
+export class ReplicaResolver {
+  readonly #options: ReplicaResolverOptions
   /** Offline replicas by partition name. Their logs stay open so that they keep their checkpoint entries. */
   readonly #withheld: Map<string, FoundReplica & { readonly decision: Offline }>
-  #places: PartitionPlaces | undefined
+  #assignments: PartitionAssignments | undefined
 
-  constructor(options: ReplicaFoldersOptions) {
+  constructor(options: ReplicaResolverOptions) {
     this.#options = options
     this.#withheld = new Map()
-    this.#places = undefined
+    this.#assignments = undefined
   }
 
   /**
@@ -56,20 +61,21 @@ export class ReplicaFolders {
    */
   async settle(
     loaded: readonly LoadedDirectory[],
-    places: PartitionPlaces | undefined,
+    assignments: PartitionAssignments | undefined,
   ): Promise<void> {
-    this.#places = places
+    this.#assignments = assignments
     const folders = Map.groupBy(
       loaded.flatMap((directory) => directory.folders),
       ({ log }) => log.name,
     )
     const strays = loaded.flatMap((directory) => directory.strays)
     const straysById = Map.groupBy(strays, ({ topicId, partition }) => `${topicId} ${partition}`)
-    const partitions = places?.all() ?? [...folders.values()].map(([one]) => unplaced(one!.log))
-    for (const placed of partitions) {
-      const { topic, topicId, partition } = placed
+    const partitions =
+      assignments?.all() ?? [...folders.values()].map(([one]) => withoutAssignment(one!.log))
+    for (const assigned of partitions) {
+      const { topic, topicId, partition } = assigned
       await this.#settleAtStart({
-        placed,
+        assigned,
         folders: folders.get(partitionName(topic, partition)) ?? [],
         strays: straysById.get(`${topicId} ${partition}`)?.map(({ path }) => path) ?? [],
       })
@@ -78,15 +84,15 @@ export class ReplicaFolders {
 
   async #settleAtStart(found: FoundReplica): Promise<void> {
     const { logger } = this.#options.environment
-    const { placed, folders, strays } = found
-    const partition = nameOf(placed)
+    const { assigned, folders, strays } = found
+    const partition = nameOf(assigned)
     const decision = await this.#apply(found)
     if (decision !== undefined) {
       this.#withheld.set(partition, { ...found, decision })
       // An unavailable log directory is logged once, not for each of its partitions.
-      if (folders.length === 0 && !this.#isSurprise(placed, decision)) return
+      if (folders.length === 0 && !this.#isUnexpected(assigned, decision)) return
       logger.log('error', this.#errorOf(found, decision).message, { partition })
-    } else if (strays.length > 0 && placed.isOnlyReplica) {
+    } else if (strays.length > 0 && assigned.isOnlyReplica) {
       const message =
         `${partition} has a stray directory, which is not used: ${strays.join(', ')}. To serve the stray ` +
         `instead, stop the node, move the directory ${partition} out of the log directories, and rename ` +
@@ -100,19 +106,24 @@ export class ReplicaFolders {
    * Rejects with `LogOfflineError` or `LogWithheldError`.
    */
   async resolve(
-    wanted: Pick<PlacedPartition, 'topic' | 'topicId' | 'partition'>,
+    wanted: Pick<AssignedPartition, 'topic' | 'topicId' | 'partition'>,
     { directoryId = ZERO_UUID, isHeldElsewhere = false, isNew }: LogPlacement,
   ): Promise<Log | undefined> {
     const name = nameOf(wanted)
-    const foundId = this.#withheld.get(name)?.placed.topicId ?? ZERO_UUID
+    const foundId = this.#withheld.get(name)?.assigned.topicId ?? ZERO_UUID
     // Since startup, the topic was recreated, or the replica was reassigned to another broker and back.
     if (isNew || (foundId !== ZERO_UUID && foundId !== wanted.topicId)) {
       for (const log of this.release(name)) await this.#setAside(log)
     }
     if (isNew) return undefined
     const withheld = this.#withheld.get(name)
-    const placed = { ...wanted, directoryId, isOnlyReplica: false, ...withheld?.placed }
-    const found = { folders: [], strays: [], ...withheld, placed: { ...placed, isHeldElsewhere } }
+    const assigned = { ...wanted, directoryId, isOnlyReplica: false, ...withheld?.assigned }
+    const found = {
+      folders: [],
+      strays: [],
+      ...withheld,
+      assigned: { ...assigned, isHeldElsewhere },
+    }
     const decision = await this.#apply(found)
     if (decision !== undefined) throw this.#errorOf(found, decision)
     return this.#options.logs.get(wanted.topic, wanted.partition)
@@ -139,58 +150,59 @@ export class ReplicaFolders {
   }
 
   *withheld(): Generator<WithheldReplica> {
-    for (const { decision, placed } of this.#withheld.values()) {
-      if (!this.#isSurprise(placed, decision)) continue
+    for (const { decision, assigned } of this.#withheld.values()) {
+      if (!this.#isUnexpected(assigned, decision)) continue
       const away = decision.outcome === 'away' ? decision.directoryId : ZERO_UUID
-      const { topicId, partition } = placed
+      const { topicId, partition } = assigned
       const directoryId = away === ZERO_UUID ? undefined : away
       yield { topicId, partition, directoryId, hasOnlyLeftovers: decision.outcome === 'leftover' }
     }
   }
 
   /** Returns false if the replica is offline only because a log directory that it may be assigned to is unavailable. */
-  #isSurprise({ directoryId }: PlacedPartition, decision: Offline): boolean {
+  #isUnexpected({ directoryId }: AssignedPartition, decision: Offline): boolean {
     if (decision.outcome !== 'away') return true
     return this.#directories().online.includes(directoryId)
   }
 
-  #directories(placed?: PlacedPartition): ReplicaFacts<Log>['directories'] {
+  #directories(assigned?: AssignedPartition): ReplicaFacts<Log>['directories'] {
     const { directories } = this.#options
-    const places = this.#places
+    const assignments = this.#assignments
     // A partition assigned after startup cannot have been in a dropped log directory.
-    const isOld = placed && places?.byName(placed.topic, placed.partition) !== undefined
+    const isOld = assigned && assignments?.byName(assigned.topic, assigned.partition) !== undefined
     return {
       online: directories.filter(({ isOffline }) => !isOffline).map(({ state }) => state.id),
       failed: directories.filter(({ isOffline }) => isOffline).map(({ state }) => state.id),
-      missing: [...(places?.missing.keys() ?? [])],
-      dropped: isOld === true ? [...places!.dropped.keys()] : [],
+      missing: [...(assignments?.missing.keys() ?? [])],
+      dropped: isOld === true ? [...assignments!.dropped.keys()] : [],
     }
   }
 
   /** Decides and acts. If the replica stays offline, no directory is changed and the decision is returned. */
-  async #apply({ placed, folders, strays }: FoundReplica): Promise<Offline | undefined> {
+  async #apply({ assigned, folders, strays }: FoundReplica): Promise<Offline | undefined> {
     const logs = folders.filter(({ isFuture }) => !isFuture).map(({ log }) => log)
     const futures = folders.filter(({ isFuture }) => isFuture).map(({ log }) => log)
     const decision = decideReplica({
-      ...placed,
+      ...assigned,
       logs,
       futures,
       imported: folders.filter(({ isImported }) => isImported).map(({ log }) => log),
       hasStray: strays.length > 0,
-      directories: this.#directories(placed),
+      directories: this.#directories(assigned),
     })
     if (decision.outcome !== 'create' && !('log' in decision)) return decision
     const log = decision.outcome === 'create' ? undefined : decision.log
     if (decision.outcome === 'promote' && !(await this.#promote(decision.log))) {
       return { outcome: 'leftover' }
     }
-    this.#withheld.delete(nameOf(placed))
+    this.#withheld.delete(nameOf(assigned))
     if (log !== undefined) this.#options.logs.set(log)
     for (const other of [...logs, ...futures]) {
       if (other === log) continue
       if (other.isOffline || log?.isOffline === true) await other.abandon()
       else if (log === undefined || logs.includes(other)) await this.#setAside(other)
-      else await orLose(other.core.identity.directory, () => this.#resumeMove(log, other))
+      else
+        await runOrFailDirectory(other.core.identity.directory, () => this.#resumeMove(log, other))
     }
     return undefined
   }
@@ -200,9 +212,9 @@ export class ReplicaFolders {
     const { environment, folders } = this.#options
     const { path } = future
     try {
-      await orLose(future.core.identity.directory, () => folders.promote(future))
+      await runOrFailDirectory(future.core.identity.directory, () => folders.promote(future))
     } catch (error) {
-      if (error instanceof LogPlaceTakenError) return false
+      if (error instanceof LogPathOccupiedError) return false
       throw error
     }
     environment.logger.log(
@@ -216,7 +228,7 @@ export class ReplicaFolders {
   async #setAside(log: Log): Promise<void> {
     const { environment, folders } = this.#options
     const { name: partition, path } = log
-    await orLose(log.core.identity.directory, async () => {
+    await runOrFailDirectory(log.core.identity.directory, async () => {
       const to = await folders.moveAside(log, STRAY_DIRECTORY_SUFFIX)
       const message =
         'renamed a partition directory that is not the current replica to a stray; its data is kept'
@@ -225,19 +237,20 @@ export class ReplicaFolders {
   }
 
   async #resumeMove(log: Log, future: Log): Promise<void> {
-    const { keeper, moves } = this.#options
-    if (moves.has(log.name) || log.directoryId === future.directoryId) return keeper.drop(future)
+    const { futureLogs, moves } = this.#options
+    if (moves.has(log.name) || log.directoryId === future.directoryId)
+      return futureLogs.drop(future)
     // A power failure may have left gaps in the unsynced part, so copy that part again.
     await future.truncateTo(future.recoveryPoint)
     moves.begin(log, future)
   }
 
-  #errorOf({ placed, folders, strays }: FoundReplica, decision: Offline): Error {
-    const name = nameOf(placed)
+  #errorOf({ assigned, folders, strays }: FoundReplica, decision: Offline): Error {
+    const name = nameOf(assigned)
     const logs = folders.filter(({ isFuture }) => !isFuture).map(({ log }) => log)
-    if (decision.outcome === 'rivals') return new LogRivalsError(name, logs)
+    if (decision.outcome === 'rivals') return new LogDuplicateDirectoriesError(name, logs)
     const paths = [...folders.map(({ log }) => log.path), ...strays]
-    if (decision.outcome === 'leftover') return LogFolderMissingError.leftover(name, paths)
+    if (decision.outcome === 'leftover') return PartitionDirectoryMissingError.leftover(name, paths)
     const { directoryId } = decision
     const failed = this.#options.directories.find(
       ({ isOffline, state }) => isOffline && state.id === directoryId,
@@ -245,17 +258,17 @@ export class ReplicaFolders {
     if (failed !== undefined) {
       return new LogOfflineError(name, `it may be in the failed log directory ${failed.path}`)
     }
-    const { missing, dropped } = this.#places!
+    const { missing, dropped } = this.#assignments!
     const where = missing.get(directoryId) ?? dropped.get(directoryId)!
-    return LogFolderMissingError.away(name, where, directoryId, paths)
+    return PartitionDirectoryMissingError.inUnavailableDirectory(name, where, directoryId, paths)
   }
 }
 
-const nameOf = ({ topic, partition }: Pick<PlacedPartition, 'topic' | 'partition'>): string =>
+const nameOf = ({ topic, partition }: Pick<AssignedPartition, 'topic' | 'partition'>): string =>
   partitionName(topic, partition)
 
 /** Without metadata, a partition has no assigned log directory and no other known replicas. */
-function unplaced({ topic, topicId, partition }: Log): PlacedPartition {
+function withoutAssignment({ topic, topicId, partition }: Log): AssignedPartition {
   const directoryId = ZERO_UUID
   return { topic, topicId, partition, directoryId, isHeldElsewhere: false, isOnlyReplica: true }
 }

@@ -1,11 +1,11 @@
 import type { LogEnvironment } from '../environment.ts'
 import { ByteThrottle } from '../job/byte-throttle.ts'
-import { Slots } from '../job/slots.ts'
+import { ConcurrencyLimiter } from '../job/slots.ts'
 import { type MoveEnd, ReplicaMove } from '../move/replica-move.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log } from '../partition/log.ts'
-import { Serial } from '../partition/serial.ts'
-import type { CopyKeeper } from './copy-keeper.ts'
+import { SerialExecutor } from '../partition/serial.ts'
+import type { FutureLogs } from './copy-keeper.ts'
 
 export interface MoveLimits {
   /** Maximum number of partitions copied concurrently. */
@@ -17,21 +17,21 @@ export interface MoveLimits {
 /** Tracks the partitions that are moving to another log directory. Each has at most one future log. */
 export class ReplicaMoves {
   readonly #environment: LogEnvironment
-  readonly #keeper: CopyKeeper
+  readonly #futureLogs: FutureLogs
   readonly #throttle: ByteThrottle
-  readonly #slots: Slots
+  readonly #slots: ConcurrencyLimiter
   readonly #moves: Map<string, ReplicaMove>
   /** Serializes move requests, so that each sees the result of the previous ones. */
-  readonly #orders: Serial
+  readonly #requests: SerialExecutor
 
-  constructor(environment: LogEnvironment, keeper: CopyKeeper, limits: MoveLimits) {
+  constructor(environment: LogEnvironment, futureLogs: FutureLogs, limits: MoveLimits) {
     const { clock } = environment
     this.#environment = environment
-    this.#keeper = keeper
+    this.#futureLogs = futureLogs
     this.#throttle = new ByteThrottle(clock, () => limits.copiedBytesPerSecondMax())
-    this.#slots = new Slots(() => limits.movesMax)
+    this.#slots = new ConcurrencyLimiter(() => limits.movesMax)
     this.#moves = new Map()
-    this.#orders = new Serial()
+    this.#requests = new SerialExecutor()
   }
 
   has(name: string): boolean {
@@ -47,18 +47,18 @@ export class ReplicaMoves {
    * Starts moving the log to `directory` in the background, and cancels any move to another directory. Resolves
    * once the future log exists. Rejects with `DiskError`.
    */
-  order(log: Log, directory: DirectoryState): Promise<void> {
-    return this.#orders.run(async () => {
+  request(log: Log, directory: DirectoryState): Promise<void> {
+    return this.#requests.run(async () => {
       if (this.#moves.get(log.name)?.copy.core.identity.directory === directory) return
       await this.#end(log.name)
       if (log.core.identity.directory === directory) return
-      this.begin(log, await this.#keeper.open(log, directory))
+      this.begin(log, await this.#futureLogs.open(log, directory))
     })
   }
 
   /** Starts copying from the end of the future log. The source log is not cleaned until the move is done. */
   begin(log: Log, copy: Log): void {
-    const move = new ReplicaMove(this.#environment, log, copy, this.#throttle, this.#keeper)
+    const move = new ReplicaMove(this.#environment, log, copy, this.#throttle, this.#futureLogs)
     this.#moves.set(log.name, move)
     void this.#slots.run(() => move.run())
     void move.ended.then((end) => this.#ended(move, end))
@@ -82,7 +82,7 @@ export class ReplicaMoves {
 
   /** Cancels the move of a partition that is being deleted or should stay where it is. */
   cancel(name: string): Promise<void> {
-    return this.#orders.run(() => this.#end(name))
+    return this.#requests.run(() => this.#end(name))
   }
 
   async #end(name: string): Promise<void> {
@@ -90,7 +90,7 @@ export class ReplicaMoves {
     if (move === undefined || (await move.stop()) !== 'stopped') return
     this.#forget(move)
     try {
-      await this.#keeper.drop(move.copy)
+      await this.#futureLogs.drop(move.copy)
     } catch (error) {
       const { path } = move.copy
       this.#environment.logger.log('warn', 'failed to remove a future log', { path, error })
@@ -101,7 +101,7 @@ export class ReplicaMoves {
     const { name } = move.log
     if (this.#moves.get(name) !== move) return
     this.#moves.delete(name)
-    this.#keeper.onMoveEnded(move.log)
+    this.#futureLogs.onMoveEnded(move.log)
   }
 
   /** Stops all moves. The future logs are kept, so that the next start can resume them. */

@@ -2,7 +2,7 @@
  * Runs `work` for every item, at most `concurrencyMax` at a time. After the first failure no more items start, and
  * the promise rejects with that failure once the running ones have ended.
  */
-export async function sideBySide<Item>(
+export async function forEachConcurrently<Item>(
   items: readonly Item[],
   concurrencyMax: number,
   work: (item: Item) => Promise<void>,

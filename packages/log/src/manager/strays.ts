@@ -1,7 +1,11 @@
 import type { Uuid } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { folderNameAside, isAside, STRAY_DIRECTORY_SUFFIX } from '../files/names.ts'
-import type { PartitionPlaces } from '../types.ts'
+import {
+  suffixedDirectoryName,
+  hasDirectorySuffix,
+  STRAY_DIRECTORY_SUFFIX,
+} from '../files/names.ts'
+import type { PartitionAssignments } from '../types.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { readTopicId } from './open-partition-log.ts'
 
@@ -15,7 +19,7 @@ export interface Stray {
 }
 
 /** A partition directory whose name or topic ID the metadata does not assign to this broker. */
-export interface UnassignedFolder extends Omit<Stray, 'path'> {
+export interface UnassignedPartition extends Omit<Stray, 'path'> {
   readonly name: string
   readonly topic: string
 }
@@ -28,12 +32,12 @@ export async function collectStrays(
   environment: LogEnvironment,
   { path, meta }: OpenDirectory,
   names: readonly string[],
-  unassigned: readonly UnassignedFolder[],
-  places: PartitionPlaces | undefined,
+  unassigned: readonly UnassignedPartition[],
+  assignments: PartitionAssignments | undefined,
 ): Promise<readonly Stray[]> {
   const { disk, logger, random } = environment
   const strays: Stray[] = []
-  const earlier = names.filter((name) => isAside(name, STRAY_DIRECTORY_SUFFIX))
+  const earlier = names.filter((name) => hasDirectorySuffix(name, STRAY_DIRECTORY_SUFFIX))
   for (const name of earlier) {
     const partition = Number(/-(\d+)\.[^.]+$/.exec(name)![1])
     const topicId = await readTopicId(environment, `${path}/${name}`)
@@ -44,9 +48,9 @@ export async function collectStrays(
     logger.log('info', message, { path, count: earlier.length, folders: listed(earlier) })
   }
   if (unassigned.length === 0) return strays
-  const isKnown = places?.knows(meta.directoryId) === true
+  const isKnown = assignments?.knows(meta.directoryId) === true
   for (const { name, topic, partition, topicId } of unassigned) {
-    const aside = folderNameAside(topic, partition, random.uuid(), STRAY_DIRECTORY_SUFFIX)
+    const aside = suffixedDirectoryName(topic, partition, random.uuid(), STRAY_DIRECTORY_SUFFIX)
     if (isKnown) await disk.rename(`${path}/${name}`, `${path}/${aside}`)
     strays.push({ path: `${path}/${isKnown ? aside : name}`, partition, topicId })
   }

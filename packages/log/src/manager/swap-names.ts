@@ -1,12 +1,12 @@
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
-import { DELETE_DIRECTORY_SUFFIX, folderNameAside } from '../files/names.ts'
+import { DELETE_DIRECTORY_SUFFIX, suffixedDirectoryName } from '../files/names.ts'
 import type { Log } from '../partition/log.ts'
 import { failDirectory } from './fail-directory.ts'
-import type { LogFolders } from './log-folders.ts'
+import type { PartitionDirectories } from './log-folders.ts'
 
 /** The state of a partition's old directory after a move. */
-export interface LeftDirectory {
+export interface OldDirectory {
   readonly path: string
   /** The error that prevented renaming it; undefined if it was renamed. */
   readonly failure: unknown
@@ -19,10 +19,10 @@ export interface LeftDirectory {
  */
 export async function swapNames(
   { disk, random }: LogEnvironment,
-  folders: LogFolders,
+  folders: PartitionDirectories,
   log: Log,
   copy: Log,
-): Promise<LeftDirectory> {
+): Promise<OldDirectory> {
   try {
     await folders.promote(copy)
   } catch (error) {
@@ -31,7 +31,12 @@ export async function swapNames(
     throw failDirectory(directory, `failed to promote the future log of ${log.name}`, error)
   }
   const left = log.core.identity
-  const name = folderNameAside(log.topic, log.partition, random.uuid(), DELETE_DIRECTORY_SUFFIX)
+  const name = suffixedDirectoryName(
+    log.topic,
+    log.partition,
+    random.uuid(),
+    DELETE_DIRECTORY_SUFFIX,
+  )
   const aside = `${left.directory.path}/${name}`
   try {
     await disk.rename(left.path, aside)

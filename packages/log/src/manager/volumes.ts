@@ -2,7 +2,7 @@ import { type Clock, type Disk, DiskError, type VolumeStatus, type Wheel } from 
 import type { LogEnvironment } from '../environment.ts'
 
 /** Timeout for a volume status query. */
-const ANSWER_MS_MAX = 5000
+const TIMEOUT_MS = 5000
 
 /**
  * Queries the free space of volumes, with at most one query in flight per path. A query to an unresponsive volume
@@ -12,36 +12,36 @@ export class Volumes {
   readonly #clock: Clock
   readonly #disk: Disk
   readonly #wheel: Wheel
-  readonly #answerMsMax: number
-  readonly #asked: Map<string, Promise<VolumeStatus>>
+  readonly #timeoutMs: number
+  readonly #inFlight: Map<string, Promise<VolumeStatus>>
 
   constructor(
     { clock, disk, wheel }: Pick<LogEnvironment, 'clock' | 'disk' | 'wheel'>,
-    answerMsMax: number = ANSWER_MS_MAX,
+    timeoutMs: number = TIMEOUT_MS,
   ) {
-    this.#answerMsMax = answerMsMax
+    this.#timeoutMs = timeoutMs
     this.#clock = clock
     this.#disk = disk
     this.#wheel = wheel
-    this.#asked = new Map()
+    this.#inFlight = new Map()
   }
 
   /** Returns the status of the volume that contains `path`. Rejects with `DiskError`, including on a timeout. */
   of(path: string): Promise<VolumeStatus> {
-    const asked = this.#asked.get(path) ?? this.#ask(path)
+    const query = this.#inFlight.get(path) ?? this.#startQuery(path)
     return new Promise((resolve, reject) => {
-      const deadlineMs = this.#clock.monotonicMs() + this.#answerMsMax
+      const deadlineMs = this.#clock.monotonicMs() + this.#timeoutMs
       const timer = this.#wheel.schedule(deadlineMs, () => {
-        const why = `timed out after ${this.#answerMsMax} ms`
+        const why = `timed out after ${this.#timeoutMs} ms`
         reject(new DiskError('DISK_IO', 'look up volume of', path, why))
       })
-      asked.then(resolve, reject).finally(() => timer.cancel())
+      query.then(resolve, reject).finally(() => timer.cancel())
     })
   }
 
-  #ask(path: string): Promise<VolumeStatus> {
-    const asked = this.#disk.volume(path).finally(() => this.#asked.delete(path))
-    this.#asked.set(path, asked)
-    return asked
+  #startQuery(path: string): Promise<VolumeStatus> {
+    const query = this.#disk.volume(path).finally(() => this.#inFlight.delete(path))
+    this.#inFlight.set(path, query)
+    return query
   }
 }

@@ -7,7 +7,7 @@ import { endTransactionMarkerOf } from '../producer/control-marker.ts'
  * Derives the aborted transactions of a log from its batches alone, which must be supplied in order from the log
  * start.
  */
-export class AbortsSeen {
+export class AbortedTransactionScanner {
   /** First offsets of the open transactions, oldest first. */
   readonly #open: Map<ProducerId, Offset>
 
@@ -19,7 +19,7 @@ export class AbortsSeen {
    * Returns the transaction that `batch` aborts, if any of its batches remain in the log. Throws
    * `InvalidRecordError`.
    */
-  see(batch: BatchView): AbortedTransaction | undefined {
+  scan(batch: BatchView): AbortedTransaction | undefined {
     if (!batch.isTransactional) return undefined
     const { baseOffset, producerId } = batch
     const firstOffset = this.#open.get(producerId)

@@ -2,11 +2,11 @@ import { NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { type BatchView, BatchWalker } from '@samsa/protocol'
 import { CleanedSegment } from '../clean/cleaned-segment.ts'
 import { CleaningStopped, type StopSignal } from '../clean/stop-signal.ts'
-import { LogMendError } from '../errors.ts'
+import { LogRepairError } from '../errors.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import type { Segment } from '../segment/segment.ts'
-import type { SoundCopy } from '../types.ts'
-import { AbortsSeen } from './aborts-seen.ts'
+import type { ReplicaBatchSource } from '../types.ts'
+import { AbortedTransactionScanner } from './aborts-seen.ts'
 
 /** An index stores positions in 31 bits. */
 const SEGMENT_BYTES_MAX = 0x7fffffff
@@ -15,7 +15,7 @@ const SEGMENT_BYTES_MAX = 0x7fffffff
 const CLEANING_MS_MAX = 3_600_000
 
 /** What a repair needs from the log. */
-export interface MendedLog {
+export interface RepairableLog {
   readonly core: LogCore
   replaceSegments(cleaned: readonly Segment[], replaced: readonly Segment[]): Promise<boolean>
   setFirstDirtyOffset(at: Offset): Promise<void>
@@ -30,32 +30,32 @@ export interface MendedLog {
  * The other replica keeps compacting meanwhile. A copy that takes longer than `delete.retention.ms` may get a value
  * and miss its later tombstone, so it is used only if a second read finds that nothing was removed.
  */
-export class LogMending {
-  readonly #log: MendedLog
+export class LogRepair {
+  readonly #log: RepairableLog
   readonly #signal: StopSignal
   readonly #old: readonly Segment[]
   readonly #endOffset: Offset
   /** The replacement for each segment in `#old` that the copy has reached. */
   readonly #new: CleanedSegment[]
-  readonly #aborts: AbortsSeen
+  readonly #aborts: AbortedTransactionScanner
   #recordCount: number
   /** The lowest `delete.retention.ms` since the copy started. */
   #deleteRetentionMs: number
 
-  constructor(log: MendedLog, signal: StopSignal) {
+  constructor(log: RepairableLog, signal: StopSignal) {
     const { segments } = log.core
     this.#log = log
     this.#signal = signal
     this.#old = segments.all.slice(0, -1)
     this.#endOffset = segments.active.baseOffset
     this.#new = []
-    this.#aborts = new AbortsSeen()
+    this.#aborts = new AbortedTransactionScanner()
     this.#recordCount = 0
     this.#deleteRetentionMs = log.core.config.deleteRetentionMs
   }
 
   /** Rejects with the errors of `copy`, or with `LogRepairError`, `CleaningStopped` or `DiskError`. */
-  async run(copy: SoundCopy): Promise<void> {
+  async run(copy: ReplicaBatchSource): Promise<void> {
     try {
       const { clock } = this.#log.core.environment
       const startMs = clock.monotonicMs()
@@ -80,7 +80,7 @@ export class LogMending {
 
   /** Reads the whole range from the other replica. `take` returns the offset after the batches passed to it. */
   async #readAll(
-    copy: SoundCopy,
+    copy: ReplicaBatchSource,
     take: (bytes: Uint8Array) => Promise<Offset> | Offset,
   ): Promise<void> {
     const { core } = this.#log
@@ -101,7 +101,7 @@ export class LogMending {
    * Rereads the other replica and compares record counts. Compaction only removes records, so an equal count means
    * that the copy is a consistent snapshot.
    */
-  async #verify(copy: SoundCopy): Promise<void> {
+  async #verify(copy: ReplicaBatchSource): Promise<void> {
     let recordCount = 0
     await this.#readAll(copy, (bytes) => {
       let reached = NO_OFFSET
@@ -130,13 +130,13 @@ export class LogMending {
         await this.#append(bytes.subarray(written, batch.position))
         return this.#endOffset
       }
-      const index = this.#placeOf(batch, segments.floorIndex(batch.baseOffset))
+      const index = this.#checkSegmentIndex(batch, segments.floorIndex(batch.baseOffset))
       if (index >= this.#new.length) {
         await this.#append(bytes.subarray(written, batch.position))
         written = batch.position
       }
       const { segment } = await this.#segmentOf(index)
-      const aborted = this.#aborts.see(batch)
+      const aborted = this.#aborts.scan(batch)
       if (aborted !== undefined) segment.transactionIndex.append(aborted)
       this.#recordCount += batch.recordsCount
       reached = batch.nextOffset
@@ -149,7 +149,7 @@ export class LogMending {
    * Checks that a batch fits within one existing segment, as it must because replicas have the same batch
    * boundaries.
    */
-  #placeOf({ baseOffset, nextOffset }: BatchView, index: number): number {
+  #checkSegmentIndex({ baseOffset, nextOffset }: BatchView, index: number): number {
     const { segments } = this.#log.core
     const isFitting = index >= 0 && nextOffset <= segments.at(index + 1)!.baseOffset
     if (isFitting && segments.at(index) === this.#old[index]) return index
@@ -176,7 +176,7 @@ export class LogMending {
     return this.#new[index]!
   }
 
-  #failed(why: string): LogMendError {
-    return new LogMendError(this.#log.core.identity.name, why)
+  #failed(why: string): LogRepairError {
+    return new LogRepairError(this.#log.core.identity.name, why)
   }
 }

@@ -54,7 +54,7 @@ export class LogCopier {
       read.release()
     }
     const isAtEnd = this.#copy.logEndOffset >= logEndOffset
-    const isAtHole = read.sizeBytes === 0 && this.#isBehindAll
+    const isAtHole = read.sizeBytes === 0 && this.#areLaterSegmentsEmpty
     this.#completeEnd = isAtEnd || isAtHole ? logEndOffset : -1
     return read.sizeBytes
   }
@@ -63,7 +63,7 @@ export class LogCopier {
    * Whether all later source segments are empty. If compaction removed the last batches, a complete copy ends
    * before the source does.
    */
-  get #isBehindAll(): boolean {
+  get #areLaterSegmentsEmpty(): boolean {
     const { segments } = this.#source.core
     const later = segments.all.slice(segments.floorIndex(this.#copy.logEndOffset) + 1)
     return later.every(({ sizeBytes }) => sizeBytes === 0)
@@ -73,7 +73,7 @@ export class LogCopier {
    * Whether the next step can run without an index lookup. During the swap, a lookup would deadlock with the work
    * that is waiting for this step.
    */
-  get canGoOn(): boolean {
+  get canStepWithoutLookup(): boolean {
     const { core, logEndOffset } = this.#source
     const from = this.#copy.logEndOffset
     if (from === logEndOffset || core.tailChunks.indexOf(from) >= 0) return true

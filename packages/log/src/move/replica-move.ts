@@ -46,9 +46,9 @@ export class ReplicaMove implements Pausable {
   readonly #swap: CopySwap
   readonly #end: (end: MoveEnd) => void
   #hasBegun: boolean
-  #isCalledOff: boolean
+  #isCancelled: boolean
   /** Whether the copy matches the log's compaction state and can be continued. See `#followCleaning`. */
-  #isAsClean: boolean
+  #matchesCleaning: boolean
   #hasRequestedAssignment: boolean
 
   constructor(
@@ -68,29 +68,29 @@ export class ReplicaMove implements Pausable {
     this.ended = promise
     this.#end = resolve
     this.#hasBegun = false
-    this.#isCalledOff = false
-    this.#isAsClean = false
+    this.#isCancelled = false
+    this.#matchesCleaning = false
     this.#hasRequestedAssignment = false
   }
 
   /** Copies until the move has ended. */
   async run(): Promise<void> {
-    if (this.#isCalledOff) return
+    if (this.#isCancelled) return
     this.#hasBegun = true
     if (await this.#copyUntilSwapped()) this.#end('swapped')
-    else this.#end(this.#isCalledOff ? 'stopped' : 'lost')
+    else this.#end(this.#isCancelled ? 'stopped' : 'lost')
   }
 
   /** Stops the move soon, and returns `ended`. */
   stop(): Promise<MoveEnd> {
-    this.#isCalledOff = true
+    this.#isCancelled = true
     if (!this.#hasBegun) this.#end('stopped')
     return this.ended
   }
 
   /** Whether the move must end because it was cancelled or one of the directories is offline. */
   get isStopped(): boolean {
-    return this.#isCalledOff || this.log.isOffline || this.copy.isOffline
+    return this.#isCancelled || this.log.isOffline || this.copy.isOffline
   }
 
   async #copyUntilSwapped(): Promise<boolean> {
@@ -126,11 +126,11 @@ export class ReplicaMove implements Pausable {
       if (copy.sizeBytes > 0) await copy.truncateFullyAndStartAt(log.logStartOffset)
       await copy.setFirstDirtyOffset(firstDirtyOffset)
     }
-    this.#isAsClean = true
+    this.#matchesCleaning = true
   }
 
   async #copyAndSwap(): Promise<boolean> {
-    if (!this.#isAsClean) await this.#followCleaning()
+    if (!this.#matchesCleaning) await this.#followCleaning()
     const copiedBytes = await this.#copier.step()
     await this.#throttle.spend(copiedBytes, this)
     if (!this.#copier.isComplete) return false
@@ -152,7 +152,7 @@ export class ReplicaMove implements Pausable {
   /** Completes the copy while appends are paused. */
   async #finish(): Promise<boolean> {
     while (!this.#copier.isComplete) {
-      if (!this.#copier.canGoOn) return false
+      if (!this.#copier.canStepWithoutLookup) return false
       await this.#copier.step()
     }
     await this.#copier.followStart()

@@ -21,7 +21,7 @@ export function abortedTransactions(
   const search = searchIn(segments, from, upTo)
   try {
     const first = search.next()
-    return first.done === true ? first.value : goOn(core, search, first.value)
+    return first.done === true ? first.value : continueSearch(core, search, first.value)
   } catch (error) {
     return failed(core, error)
   }
@@ -85,7 +85,7 @@ function* opened(segment: Segment): Search<boolean> {
   return !segment.isDeleted
 }
 
-async function goOn(
+async function continueSearch(
   core: LogCore,
   search: Search<readonly AbortedTransaction[]>,
   first: Segment | undefined,

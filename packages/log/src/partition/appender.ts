@@ -8,7 +8,7 @@ import type { AppendPlan } from './append-state.ts'
 import { commitAppend } from './commit-append.ts'
 import { GroupWrite } from './group-write.ts'
 import type { LogCore } from './log-core.ts'
-import { refused } from './outcomes.ts'
+import { rejected } from './outcomes.ts'
 import { planAppend } from './plan-append.ts'
 import { isAppendable, makeAppendable } from './segment-readiness.ts'
 import { stampBatches } from './stamp-batches.ts'
@@ -118,20 +118,20 @@ export class Appender implements TurnJob {
   #onBug(error: unknown): void {
     this.#core.fail('append', error)
     this.#isBusy = false
-    this.#refuseAll()
+    this.#rejectAll()
   }
 
   /** Blocks the queue until `work` is done. `work` must handle its own errors. */
   #wait(work: Promise<void>): void {
     this.#isBusy = true
     work
-      .then(() => this.#goOn())
+      .then(() => this.#resume())
       .catch((error: unknown) => {
         this.#onBug(error)
       })
   }
 
-  #goOn(): void {
+  #resume(): void {
     this.#isBusy = false
     this.#run()
   }
@@ -139,7 +139,7 @@ export class Appender implements TurnJob {
   #appendGroup(): void {
     const core = this.#core
     const queue = this.#queue
-    if (core.isOffline) return this.#refuseAll()
+    if (core.isOffline) return this.#rejectAll()
     if (!isAppendable(core.segment)) return this.#wait(this.#open())
     const nowMs = core.environment.clock.wallMs()
     const plan = planAppend(core, queue.entries, queue.head, queue.tail, nowMs, this.#batch)
@@ -157,7 +157,7 @@ export class Appender implements TurnJob {
       await makeAppendable(environment, segment, config)
     } catch (error) {
       const failure = this.#core.failOrPostpone('opening of the active segment', error)
-      this.#refuseForNow('failed to open the active segment', failure)
+      this.#rejectQueued('failed to open the active segment', failure)
     }
   }
 
@@ -166,12 +166,12 @@ export class Appender implements TurnJob {
     try {
       await this.#host.rollNow()
     } catch (error) {
-      this.#refuseForNow('failed to roll the log', error)
+      this.#rejectQueued('failed to roll the log', error)
     }
   }
 
   /** Rejects the queued appends. Later appends try again. */
-  #refuseForNow(what: string, error: unknown): void {
+  #rejectQueued(what: string, error: unknown): void {
     const { environment, identity } = this.#core
     const isFull = isFullDisk(error) || error instanceof LogDiskFullError
     if (isFull) environment.fullDisks.refused(identity.name, identity.directory.path)
@@ -179,7 +179,7 @@ export class Appender implements TurnJob {
     else if (!(error instanceof LogTooManyFilesError)) {
       environment.logger.log('warn', what, { partition: identity.name, error })
     }
-    this.#refuseAll()
+    this.#rejectAll()
   }
 
   #onWritten(error: DiskError | null): void {
@@ -198,7 +198,7 @@ export class Appender implements TurnJob {
     if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(plan))
     this.#host.onAppended()
     this.#settle(plan.outcomes)
-    this.#goOn()
+    this.#resume()
   }
 
   #mustFlush(): boolean {
@@ -229,7 +229,9 @@ export class Appender implements TurnJob {
     if (isFullDisk(cause)) environment.fullDisks.refused(identity.name, identity.directory.path)
     else environment.logger.log('warn', 'append failed', { partition: identity.name, error: cause })
     try {
-      const descriptor = await this.#core.insist(() => environment.files.open(segment.log, 'write'))
+      const descriptor = await this.#core.withRetries(() =>
+        environment.files.open(segment.log, 'write'),
+      )
       await environment.disk.truncate(descriptor, segment.sizeBytes)
     } catch (error) {
       this.#core.fail('truncation after a failed append', error)
@@ -239,7 +241,7 @@ export class Appender implements TurnJob {
   }
 
   #failed(plan: AppendPlan): AppendOutcome[] {
-    const outcome = refused(ErrorCode.KAFKA_STORAGE_ERROR, this.#core.logStartOffset)
+    const outcome = rejected(ErrorCode.KAFKA_STORAGE_ERROR, this.#core.logStartOffset)
     return plan.outcomes.map(() => outcome)
   }
 
@@ -251,12 +253,12 @@ export class Appender implements TurnJob {
     for (const outcome of outcomes) {
       const entry = this.#queue.shift()
       this.#queueBytes -= entry.bytes.length
-      this.#answer(entry, outcome)
+      this.#complete(entry, outcome)
     }
   }
 
   /** Calls an append's callback. An exception in it must not affect the log or other callers. */
-  #answer(entry: QueuedAppend, outcome: AppendOutcome): void {
+  #complete(entry: QueuedAppend, outcome: AppendOutcome): void {
     try {
       entry.done(outcome)
     } catch (error) {
@@ -266,8 +268,8 @@ export class Appender implements TurnJob {
     }
   }
 
-  #refuseAll(): void {
-    const outcome = refused(ErrorCode.KAFKA_STORAGE_ERROR, this.#core.logStartOffset)
+  #rejectAll(): void {
+    const outcome = rejected(ErrorCode.KAFKA_STORAGE_ERROR, this.#core.logStartOffset)
     const count = this.#queue.length
     this.#settle(Array.from({ length: count }, () => outcome))
   }

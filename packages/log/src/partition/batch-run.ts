@@ -20,7 +20,7 @@ export interface BatchRun {
  * Finds the longest run of whole batches in `bytes[from, to)` that starts with the batch containing `startOffset`,
  * stays below `upTo`, and fits in `maxBytes`. With `minOneBatch`, the first batch may exceed `maxBytes`.
  */
-export function runOfBatches(
+export function findBatchRun(
   bytes: Uint8Array,
   from: number,
   to: number,

@@ -11,7 +11,11 @@ import { failedRead } from './log-read.ts'
  * the records read, so if the log was truncated or segments were deleted since the read started, no records are
  * returned and the reader retries.
  */
-export function committedRead(core: LogCore, startOffset: Offset, done: ReadDone): ReadDone {
+export function withAbortedTransactions(
+  core: LogCore,
+  startOffset: Offset,
+  done: ReadDone,
+): ReadDone {
   const before = core.truncations + core.deletions
   const give = (read: LogRead, aborted: readonly AbortedTransaction[]): void => {
     if (core.truncations + core.deletions === before) {

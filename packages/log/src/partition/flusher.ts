@@ -2,8 +2,8 @@ import { offset, type Offset, type SyncClass } from '@samsa/base'
 import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
-import type { Serial } from './serial.ts'
-import { orUndo, syncEntries, syncIndexes, syncLogFile } from './sync-files.ts'
+import type { SerialExecutor } from './serial.ts'
+import { undoOnFailure, syncEntries, syncIndexes, syncLogFile } from './sync-files.ts'
 
 /**
  * Flushes a log to disk and advances its recovery point. These must be durable before the recovery point passes
@@ -17,12 +17,12 @@ import { orUndo, syncEntries, syncIndexes, syncLogFile } from './sync-files.ts'
  */
 export class Flusher {
   readonly #core: LogCore
-  readonly #serial: Serial
+  readonly #serial: SerialExecutor
   /** A queued flush that has not started. Later callers share it. */
   #waiting: Promise<Offset> | undefined
   #waitingClass: SyncClass
 
-  constructor(core: LogCore, serial: Serial) {
+  constructor(core: LogCore, serial: SerialExecutor) {
     this.#core = core
     this.#serial = serial
     this.#waiting = undefined
@@ -55,7 +55,7 @@ export class Flusher {
       await this.#writeSnapshots()
       await this.#syncSegments(target, syncClass)
       if (core.epochs.needsWrite(target)) await this.#writeEpochs()
-      await this.#syncNames()
+      await this.#syncDirectories()
     } catch (error) {
       throw core.failOrPostpone('flush', error)
     }
@@ -70,7 +70,7 @@ export class Flusher {
     return (
       recoveryPoint < target ||
       isDirectoryDirty ||
-      this.#closedWithoutIndexes().length > 0 ||
+      this.#closedWithUnsyncedIndexes().length > 0 ||
       pendingSnapshots.length > 0 ||
       epochs.needsWrite(target)
     )
@@ -98,10 +98,10 @@ export class Flusher {
     const { environment, segments, recoveryPoint } = this.#core
     const first = Math.max(0, segments.floorIndex(recoveryPoint))
     const dirty = segments.all.slice(first).filter((segment) => segment.baseOffset < target)
-    for (const segment of new Set([...this.#closedWithoutIndexes(), ...dirty])) {
+    for (const segment of new Set([...this.#closedWithUnsyncedIndexes(), ...dirty])) {
       await this.#syncTransactions(segment)
     }
-    for (const segment of this.#closedWithoutIndexes()) await syncIndexes(environment, segment)
+    for (const segment of this.#closedWithUnsyncedIndexes()) await syncIndexes(environment, segment)
     for (const segment of dirty) await syncLogFile(environment, segment.log, syncClass)
   }
 
@@ -116,23 +116,29 @@ export class Flusher {
    * Returns the closed segments whose indexes are not synced, including those below the recovery point. If all
    * batches were synced when a segment was closed, the recovery point is already at the next segment.
    */
-  #closedWithoutIndexes(): readonly Segment[] {
+  #closedWithUnsyncedIndexes(): readonly Segment[] {
     const { segments } = this.#core
     const { active } = segments
     return segments.all.filter((segment) => segment !== active && segment.needsIndexSync)
   }
 
-  async #syncNames(): Promise<void> {
+  async #syncDirectories(): Promise<void> {
     const core = this.#core
     const { environment, identity } = core
     const { directory, path } = identity
     if (core.isDirectoryDirty) {
       core.isDirectoryDirty = false
-      await orUndo(environment.disk.syncDirectory(path), () => (core.isDirectoryDirty = true))
+      await undoOnFailure(
+        environment.disk.syncDirectory(path),
+        () => (core.isDirectoryDirty = true),
+      )
     }
     if (directory.isDirty) {
       directory.isDirty = false
-      await orUndo(environment.disk.syncDirectory(directory.path), () => (directory.isDirty = true))
+      await undoOnFailure(
+        environment.disk.syncDirectory(directory.path),
+        () => (directory.isDirty = true),
+      )
     }
   }
 }

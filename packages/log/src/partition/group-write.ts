@@ -10,7 +10,7 @@ import type { LogCore } from './log-core.ts'
 export class GroupWrite {
   readonly #core: LogCore
   readonly #done: (error: DiskError | null) => void
-  readonly #onMoved: (error: DiskError | null, bytes: number) => void
+  readonly #onWritten: (error: DiskError | null, bytes: number) => void
   #pieces: readonly Uint8Array[]
   #position: number
   #left: number
@@ -18,7 +18,7 @@ export class GroupWrite {
   constructor(core: LogCore, done: (error: DiskError | null) => void) {
     this.#core = core
     this.#done = done
-    this.#onMoved = (error, bytes) => this.#moved(error, bytes)
+    this.#onWritten = (error, bytes) => this.#handleWritten(error, bytes)
     this.#pieces = []
     this.#position = 0
     this.#left = 0
@@ -30,10 +30,10 @@ export class GroupWrite {
     this.#pieces = plan.pieces
     this.#position = segment.sizeBytes
     this.#left = plan.sizeBytes
-    const { appendLoad, limits, writePace } = environment
+    const { appendLoad, limits, inlineWrites } = environment
     appendLoad.count(this, plan.sizeBytes)
     const isSmall = plan.sizeBytes <= limits.writeNowBytesMax
-    if (isSmall && !appendLoad.isHeavy && writePace.begin()) this.#writeNow()
+    if (isSmall && !appendLoad.isHeavy && inlineWrites.begin()) this.#writeNow()
     else this.#write()
   }
 
@@ -48,17 +48,17 @@ export class GroupWrite {
       if (error instanceof DiskError) return this.#finish(error)
       throw error
     }
-    environment.writePace.end()
+    environment.inlineWrites.end()
     this.#finish(null)
   }
 
   #write(): void {
     const { environment, segment } = this.#core
     const descriptor = environment.files.use(segment.log)
-    environment.disk.writev(descriptor, this.#pieces, this.#position, this.#onMoved)
+    environment.disk.writev(descriptor, this.#pieces, this.#position, this.#onWritten)
   }
 
-  #moved(error: DiskError | null, bytes: number): void {
+  #handleWritten(error: DiskError | null, bytes: number): void {
     if (error !== null) return this.#finish(error)
     try {
       this.#advance(bytes)

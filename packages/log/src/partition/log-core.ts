@@ -13,7 +13,7 @@ import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { LeaderEpochCache } from '../epoch/leader-epoch-cache.ts'
 import { LogCorruptBatchError, LogOfflineError, LogPostponedError } from '../errors.ts'
-import { offlineError, postponementOf } from '../files/disk-faults.ts'
+import { offlineError, toPostponedError } from '../files/disk-faults.ts'
 import type { ProducerEntry } from '../producer/producer-entry.ts'
 import type { ProducerState } from '../producer/producer-state.ts'
 import type { ProducerSnapshots } from '../producer/snapshots.ts'
@@ -190,7 +190,7 @@ export class LogCore implements AppendState {
     const { logger, metrics } = this.environment
     segment.isDamaged = true
     if (!this.corruptBatches.add({ offset: at, path, position })) return
-    segment.distrust()
+    segment.markUnchecked()
     metrics.corruptBatches.add(1)
     const error = new LogCorruptBatchError(path, position, 'wrong CRC or size')
     logger.log('error', 'found a corrupt batch', {
@@ -205,7 +205,7 @@ export class LogCore implements AppendState {
    * retriable error instead.
    */
   failOrPostpone(what: string, cause: unknown): BrokerError {
-    return postponementOf(`the ${what} of ${this.identity.name}`, cause) ?? this.fail(what, cause)
+    return toPostponedError(`the ${what} of ${this.identity.name}`, cause) ?? this.fail(what, cause)
   }
 
   /**
@@ -220,8 +220,8 @@ export class LogCore implements AppendState {
   }
 
   /** Runs work that must not be left half done. If too many files are open, it waits instead of failing. */
-  insist<Value>(work: () => Promise<Value>): Promise<Value> {
-    return this.environment.shortage.insist(`${this.identity.path}/`, work)
+  withRetries<Value>(work: () => Promise<Value>): Promise<Value> {
+    return this.environment.shortage.withRetries(`${this.identity.path}/`, work)
   }
 
   /** Throws `LogOfflineError` if the log is closed or its directory is offline. */

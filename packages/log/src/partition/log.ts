@@ -12,7 +12,7 @@ import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
-import { LogMending } from '../mend/log-mending.ts'
+import { LogRepair } from '../mend/log-mending.ts'
 import { writePartitionMetadata } from '../meta/partition-metadata.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { ExclusiveCleaning } from '../clean/exclusive-cleaning.ts'
@@ -27,13 +27,13 @@ import type {
   PartitionLog,
   ReadDone,
   ReadOptions,
-  SoundCopy,
+  ReplicaBatchSource,
   TimestampOffset,
 } from '../types.ts'
 import { abortedTransactions } from './aborted-transactions.ts'
 import { adoptFiles } from './adopt-files.ts'
 import { Appender, type AppendHost } from './appender.ts'
-import { committedRead } from './committed-read.ts'
+import { withAbortedTransactions } from './committed-read.ts'
 import type { DirectoryMember } from './directory-state.ts'
 import { Flusher } from './flusher.ts'
 import { type LoadedLog, LogCore, type LogIdentity } from './log-core.ts'
@@ -44,7 +44,7 @@ import { countDeletable, dropFirstSegments, STEP_SEGMENTS } from './retention.ts
 import { rollSegment } from './roll.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
 import type { Segment } from '../segment/segment.ts'
-import { Serial } from './serial.ts'
+import { SerialExecutor } from './serial.ts'
 import { syncIndexes } from './sync-files.ts'
 import { restartLog, truncateLog } from './truncate.ts'
 
@@ -84,7 +84,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   readonly #owner: LogOwner
   readonly #appender: Appender
   readonly #reader: Reader
-  readonly #serial: Serial
+  readonly #serial: SerialExecutor
   readonly #flusher: Flusher
   #listener: LogListener | undefined
   #isFlushScheduled: boolean
@@ -99,15 +99,15 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   ) {
     this.core = new LogCore(environment, identity, config, loaded)
     this.#owner = owner
-    this.#serial = new Serial()
+    this.#serial = new SerialExecutor()
     this.#flusher = new Flusher(this.core, this.#serial)
     this.#appender = new Appender(this)
     this.#reader = new Reader(this.core)
     this.#listener = undefined
     this.#isFlushScheduled = false
     this.#cleaning = new ExclusiveCleaning()
-    this.core.verifier = (segment) => this.#alone(segment, verifyTimeIndex)
-    this.core.rebuilder = (segment) => this.#alone(segment, rebuildIndexes)
+    this.core.verifier = (segment) => this.#runExclusively(segment, verifyTimeIndex)
+    this.core.rebuilder = (segment) => this.#runExclusively(segment, rebuildIndexes)
     identity.directory.join(this)
   }
 
@@ -189,7 +189,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
 
   read(startOffset: Offset, options: ReadOptions, done: ReadDone): void {
     const isCommitted = options.isCommitted === true
-    const taken = isCommitted ? committedRead(this.core, startOffset, done) : done
+    const taken = isCommitted ? withAbortedTransactions(this.core, startOffset, done) : done
     this.#reader.read(startOffset, options, taken)
   }
 
@@ -197,28 +197,28 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     timestamp: number | bigint,
     upTo: Offset,
   ): Promise<TimestampOffset | null> {
-    return this.#steady(() => findOffsetForTimestamp(this.core, timestamp, upTo))
+    return this.#retryIfTruncated(() => findOffsetForTimestamp(this.core, timestamp, upTo))
   }
 
   async maxTimestampOffset(): Promise<TimestampOffset | null> {
-    return this.#steady(() => findMaxTimestamp(this.core))
+    return this.#retryIfTruncated(() => findMaxTimestamp(this.core))
   }
 
   /**
    * Runs a lookup, and repeats it if segments were truncated or replaced meanwhile, because it may have missed
    * their records.
    */
-  async #steady<Found>(look: () => Promise<Found>): Promise<Found> {
+  async #retryIfTruncated<Found>(lookup: () => Promise<Found>): Promise<Found> {
     for (;;) {
       this.core.ensureOnline()
       const { truncations } = this.core
-      const found = await look()
+      const found = await lookup()
       if (this.core.truncations === truncations) return found
     }
   }
 
   /** Runs work on a segment's indexes with exclusive access to the segment. */
-  #alone(
+  #runExclusively(
     segment: Segment,
     work: (environment: LogEnvironment, segment: Segment, config: LogConfig) => Promise<void>,
   ): Promise<void> {
@@ -285,7 +285,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         const { recoveryPoint, logStartOffset, firstDirtyOffset } = this.core
         try {
           await this.#lowerCheckpoints(lowestEnd)
-          await this.core.insist(work)
+          await this.core.withRetries(work)
           // Increment again, because a read that started during the truncation may have seen records that are now
           // gone.
           this.core.truncations += 1
@@ -346,7 +346,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   get isBeingCleaned(): boolean {
-    return this.#cleaning.isUnderWay
+    return this.#cleaning.isRunning
   }
 
   /** Aborts the running cleaning, if any, and resolves once it has stopped. */
@@ -362,18 +362,18 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.#cleaning.run(this.core.environment.clock, work)
   }
 
-  canBeMended(highWatermark: Offset): boolean {
+  canBeRepaired(highWatermark: Offset): boolean {
     const { config, isOffline, segment: active } = this.core
     if (!config.isCompacted || isOffline || highWatermark < active.baseOffset) return false
     const isDamaged = (this.core.firstDamaged ?? active) !== active
     return isDamaged && this.mayBeginCleaning && this.#owner.isMoving?.(this) !== true
   }
 
-  mend(copy: SoundCopy): Promise<void> {
+  repair(copy: ReplicaBatchSource): Promise<void> {
     return this.clean(async (signal) => {
-      const mending = new LogMending(this, signal)
+      const repair = new LogRepair(this, signal)
       await this.checkpointFlushedUpTo(this.core.segments.active.baseOffset)
-      await mending.run(copy)
+      await repair.run(copy)
     })
   }
 
@@ -404,14 +404,14 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
 
   /** Rolls the log. The caller must hold the append queue. */
   rollNow(): Promise<void> {
-    return this.#rolled()
+    return this.#rollSegment()
   }
 
   roll(): Promise<void> {
-    return this.#appender.exclusive(() => this.#rolled())
+    return this.#appender.exclusive(() => this.#rollSegment())
   }
 
-  async #rolled(): Promise<void> {
+  async #rollSegment(): Promise<void> {
     this.core.ensureOnline()
     // A metadata log replica reports its progress by its log end offset, so a power failure must not leave a gap
     // before data that survived in a newer segment.
@@ -547,7 +547,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
           pendingSnapshots.push({ at: endOffset, bytes })
           producerState.snapshotOffset = endOffset
         }
-        await core.insist(async () => {
+        await core.withRetries(async () => {
           await this.#flusher.flushNow('flush')
           await this.#closeActive()
         })
@@ -561,7 +561,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     const { segment } = this.core
     if (!segment.isIndexLoaded) return
     try {
-      await segment.giveRoomBack()
+      await segment.trimPreallocation()
       segment.completeTimeIndex()
       await syncIndexes(this.core.environment, segment)
     } catch (error) {
@@ -579,7 +579,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.#appender.exclusive(async () => {
       const { logEndOffset } = this.core
       this.core.logEndOffset = endOffset
-      await this.#rolled().catch((error: unknown) => {
+      await this.#rollSegment().catch((error: unknown) => {
         this.core.logEndOffset = logEndOffset
         throw error
       })

@@ -3,7 +3,7 @@ import { ErrorCode } from '@samsa/protocol'
 import type { ProducerBatch } from '../producer/producer-entry.ts'
 import type { AppendOutcome } from '../types.ts'
 
-export function refused(errorCode: number, logStartOffset: Offset): AppendOutcome {
+export function rejected(errorCode: number, logStartOffset: Offset): AppendOutcome {
   return {
     errorCode,
     baseOffset: NO_OFFSET,

@@ -6,7 +6,7 @@ import { ProducerUpdate } from '../producer/producer-update.ts'
 import type { TransactionStep } from '../producer/transactions.ts'
 import type { AppendEntry, AppendOutcome } from '../types.ts'
 import type { AppendPlan, AppendState, PlannedIndexEntry } from './append-state.ts'
-import { appended, duplicateOf, refused } from './outcomes.ts'
+import { appended, duplicateOf, rejected } from './outcomes.ts'
 
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 
@@ -123,24 +123,24 @@ class AppendPlanner implements AppendPlan {
     const { bounds, logStartOffset } = this.#state
     // Accept whatever the leader accepted, because the size limit may have been higher then.
     if (entry.bytes.length > bounds.segmentBytes && entry.origin !== 'replication') {
-      return refused(ErrorCode.RECORD_LIST_TOO_LARGE, logStartOffset)
+      return rejected(ErrorCode.RECORD_LIST_TOO_LARGE, logStartOffset)
     }
     let nextOffset = this.endOffset
     this.#entryMaxTimestamp = -1
     for (let position = 0; position < entry.bytes.length;) {
-      const batch = this.#look(entry, position)
+      const batch = this.#batchAt(entry, position)
       if (entry.origin === 'replication') {
         if (batch.baseOffset < nextOffset) {
-          return refused(ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset)
+          return rejected(ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset)
         }
         nextOffset = batch.nextOffset
       } else {
         // The Raft layer assigned this base offset in advance, and later batches depend on it.
         if (entry.origin === 'raft' && batch.baseOffset !== nextOffset) {
-          return refused(ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset)
+          return rejected(ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset)
         }
         if (batch.hasProducerId) {
-          const outcome = this.#producerVerdict(entry, batch)
+          const outcome = this.#checkProducer(entry, batch)
           if (outcome !== undefined) return outcome
         }
         nextOffset = (nextOffset + batch.lastOffsetDelta + 1) as Offset
@@ -153,24 +153,24 @@ class AppendPlanner implements AppendPlan {
     return undefined
   }
 
-  #producerVerdict(entry: AppendEntry, batch: BatchView): AppendOutcome | undefined {
+  #checkProducer(entry: AppendEntry, batch: BatchView): AppendOutcome | undefined {
     const { logStartOffset } = this.#state
     const update = this.#updateOf(batch.producerId)
     if (batch.isControl) {
       const marker = endTransactionMarkerOf(batch)
       const code = marker === undefined ? ErrorCode.NONE : update.checkMarker(batch, marker, entry)
-      return code === ErrorCode.NONE ? undefined : refused(code, logStartOffset)
+      return code === ErrorCode.NONE ? undefined : rejected(code, logStartOffset)
     }
     if (entry.origin === 'client') {
       const duplicate = update.findDuplicate(batch)
       if (duplicate !== undefined) return duplicateOf(duplicate, logStartOffset)
     }
     const code = update.check(batch, entry)
-    return code === ErrorCode.NONE ? undefined : refused(code, logStartOffset)
+    return code === ErrorCode.NONE ? undefined : rejected(code, logStartOffset)
   }
 
   /** Returns the batch at `position` in the entry, asserting that the entry contains all of it. */
-  #look(entry: AppendEntry, position: number): BatchView {
+  #batchAt(entry: AppendEntry, position: number): BatchView {
     const batch = this.#batch.reset(entry.bytes, position)
     const { sizeBytes } = batch
     assert(
@@ -200,7 +200,7 @@ class AppendPlanner implements AppendPlan {
     const isReplicated = entry.origin === 'replication'
     let baseOffset = NO_OFFSET
     for (let position = 0; position < entry.bytes.length;) {
-      const batch = this.#look(entry, position)
+      const batch = this.#batchAt(entry, position)
       const batchOffset = isReplicated ? batch.baseOffset : this.endOffset
       if (baseOffset === NO_OFFSET) baseOffset = batchOffset
       this.#takeBatch(batch, batchOffset, isReplicated ? batch.leaderEpoch : entry.leaderEpoch)

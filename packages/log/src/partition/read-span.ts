@@ -53,13 +53,13 @@ export function readSpan(
   }
 }
 
-interface BatchPlace {
+interface BatchBoundary {
   readonly position: number
   /** Offset of the first record at `position`. */
   readonly nextOffset: Offset
 }
 
-function endOf(core: LogCore, segment: Segment): BatchPlace {
+function endOf(core: LogCore, segment: Segment): BatchBoundary {
   const { segments } = core
   const next = segments.at(segments.indexOf(segment) + 1)
   return {
@@ -74,7 +74,7 @@ function batchBelow(
   segment: Segment,
   position: number,
   limit: number,
-): BatchPlace | undefined {
+): BatchBoundary | undefined {
   const { offsetIndex } = segment
   const entry = offsetIndex.floorOfPosition(limit)
   if (entry < 0) return undefined

@@ -1,12 +1,12 @@
 import { type DiskError, type Lease, NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { readTail } from '../cache/read-tail.ts'
-import { endOf, offsetBehind, soundRun } from '../check/sound-run.ts'
+import { declaredNextOffset, offsetAfterCorruptBatch, verifyBatchRun } from '../check/sound-run.ts'
 import { CLOSED } from '../files/file-table.ts'
 import { positionOf } from '../segment/locate.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { ReadDone, ReadOptions } from '../types.ts'
-import { type BatchRun, runOfBatches } from './batch-run.ts'
+import { type BatchRun, findBatchRun } from './batch-run.ts'
 import type { LogCore } from './log-core.ts'
 import { emptyRead, failedRead, LogReadResult } from './log-read.ts'
 import { readSpan } from './read-span.ts'
@@ -175,8 +175,8 @@ class FileRead {
     const into = lease.bytes.length === sizeBytes ? lease.bytes : lease.bytes.subarray(0, sizeBytes)
     const descriptor = environment.files.use(this.#segment.log)
     this.#lease = lease
-    const { readPace, limits } = environment
-    if (sizeBytes > limits.readNowBytesMax || !readPace.begin()) {
+    const { inlineReads, limits } = environment
+    if (sizeBytes > limits.readNowBytesMax || !inlineReads.begin()) {
       environment.disk.read(descriptor, into, this.#position, (error, count) =>
         error === null ? this.#found(into, count) : this.#fail(error),
       )
@@ -188,7 +188,7 @@ class FileRead {
     } catch (error) {
       return this.#fail(error as DiskError)
     }
-    readPace.end()
+    inlineReads.end()
     this.#found(into, count)
   }
 
@@ -200,27 +200,33 @@ class FileRead {
     }
     const { maxBytes, minOneBatch, upTo } = this.#options
     const limit = offset(Math.min(upTo, this.#core.logEndOffset))
-    const run = runOfBatches(bytes, 0, count, this.#startOffset, limit, maxBytes, minOneBatch)
+    const run = findBatchRun(bytes, 0, count, this.#startOffset, limit, maxBytes, minOneBatch)
     if (run.missingBytes > count && minOneBatch) return this.#readLarger(run.missingBytes)
-    const sound = soundRun(this.#core.environment, this.#segment, this.#position, bytes, run)
-    if (sound.isCorrupt) this.#noteCorrupt(sound.end, sound.nextOffset)
-    if (sound.end === sound.start) {
-      return this.#nothing(bytes.subarray(sound.end, count), sound)
+    const verified = verifyBatchRun(
+      this.#core.environment,
+      this.#segment,
+      this.#position,
+      bytes,
+      run,
+    )
+    if (verified.isCorrupt) this.#noteCorrupt(verified.end, verified.nextOffset)
+    if (verified.end === verified.start) {
+      return this.#finishEmpty(bytes.subarray(verified.end, count), verified)
     }
-    this.#finish(bytes, sound.start, sound.end, sound.baseOffset, sound.nextOffset)
+    this.#finish(bytes, verified.start, verified.end, verified.baseOffset, verified.nextOffset)
   }
 
   /** Completes a read that yields no batch. `left` starts with the batch that should have been returned. */
-  #nothing(left: Uint8Array, { isCorrupt, end }: BatchRun): void {
+  #finishEmpty(left: Uint8Array, { isCorrupt, end }: BatchRun): void {
     const { logEndOffset } = this.#core
     // A batch that claims to end beyond the log end is corrupt. Readers would otherwise wait for it forever.
-    const isBeyondLog = !isCorrupt && endOf(left) > logEndOffset
+    const isBeyondLog = !isCorrupt && declaredNextOffset(left) > logEndOffset
     if (isBeyondLog) this.#noteCorrupt(end, NO_OFFSET)
     const isBad = isCorrupt || isBeyondLog
-    const behind = isBad ? offsetBehind(left, logEndOffset) : NO_OFFSET
+    const resumeOffset = isBad ? offsetAfterCorruptBatch(left, logEndOffset) : NO_OFFSET
     this.#drop()
     const code = isBad ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.NONE
-    this.#done(failedRead(this.#core, code, offset(Math.max(behind, this.#startOffset))))
+    this.#done(failedRead(this.#core, code, offset(Math.max(resumeOffset, this.#startOffset))))
   }
 
   #noteCorrupt(at: number, nextOffset: Offset): void {

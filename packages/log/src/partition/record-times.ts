@@ -11,7 +11,7 @@ export interface RecordTime {
 }
 
 /** A batch's file and byte position, for error messages. */
-export interface BatchPlace {
+export interface BatchLocation {
   readonly path: string
   readonly position: number
 }
@@ -25,7 +25,7 @@ export function recordWithTimestamp(
   batch: BatchView,
   timestamp: number | bigint,
   from: number,
-  place: BatchPlace,
+  location: BatchLocation,
 ): RecordTime | null {
   try {
     const record = openRecords(batch, core.environment.compression)
@@ -37,6 +37,8 @@ export function recordWithTimestamp(
     return null
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error
-    throw new LogCorruptBatchError(place.path, place.position, error.message, { cause: error })
+    throw new LogCorruptBatchError(location.path, location.position, error.message, {
+      cause: error,
+    })
   }
 }

@@ -15,7 +15,7 @@ export async function rollSegment(core: LogCore): Promise<void> {
   if (old.sizeBytes === 0 && old.baseOffset === core.logEndOffset) return
   const next = new Segment(environment, core.identity.path, core.logEndOffset, core.config, 0)
   await createSegmentFiles(core, next)
-  await old.giveRoomBack()
+  await old.trimPreallocation()
 
   old.completeTimeIndex()
   if (producerState.needsSnapshot) {
@@ -32,8 +32,8 @@ export async function rollSegment(core: LogCore): Promise<void> {
 export async function createSegmentFiles(core: LogCore, segment: Segment): Promise<void> {
   const { files } = core.environment
   try {
-    for (const file of segment.firstFiles) await openEmpty(core, file)
-    await segment.takeRoom(core.config)
+    for (const file of segment.initialFiles) await openEmpty(core, file)
+    await segment.preallocate(core.config)
   } catch (error) {
     for (const file of segment.files) await files.close(file)
     throw error

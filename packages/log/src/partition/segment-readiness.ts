@@ -16,7 +16,7 @@ export async function loadIndexes(
   config: LogConfig,
 ): Promise<void> {
   if (segment.isIndexLoaded) return
-  segment.indexLoading ??= environment.files.keep(segment.files, () =>
+  segment.indexLoading ??= environment.files.pin(segment.files, () =>
     loadIndexesOnce(environment, segment, config),
   )
   try {
@@ -34,13 +34,13 @@ async function loadIndexesOnce(
   const { offsetIndex, timeIndex } = segment
   const offsets = await offsetIndex.entries.adopt()
   const times = await timeIndex.entries.adopt()
-  const isTrue =
-    !offsets.hasRest &&
-    !times.hasRest &&
+  const isValid =
+    !offsets.hasPartialEntry &&
+    !times.hasPartialEntry &&
     offsetIndex.isPlausible(segment.sizeBytes) &&
     timeIndex.isPlausible() &&
     !(await isMissingEntries(environment, segment, config))
-  if (!isTrue) {
+  if (!isValid) {
     environment.logger.log('warn', 'rebuilding index from its log', {
       path: offsetIndex.entries.file.path,
     })
@@ -90,8 +90,8 @@ export async function verifyTimeIndex(
   if (segment.isTimeIndexVerified) return
   segment.isTimeIndexVerified = true
   if (
-    isLastTimeTrue(environment, segment, config) &&
-    !hasYoungerTail(environment, segment, config)
+    isLastTimeEntryValid(environment, segment, config) &&
+    !hasNewerTail(environment, segment, config)
   ) {
     return
   }
@@ -106,7 +106,11 @@ export async function verifyTimeIndex(
   }
 }
 
-function isLastTimeTrue(environment: LogEnvironment, segment: Segment, config: LogConfig): boolean {
+function isLastTimeEntryValid(
+  environment: LogEnvironment,
+  segment: Segment,
+  config: LogConfig,
+): boolean {
   const { lastTimestamp, lastOffset, entries } = segment.timeIndex
   if (entries.count === 0) return true
   const cursor = cursorAt(environment, segment, lastOffset, config.indexIntervalBytes)
@@ -119,7 +123,7 @@ function isLastTimeTrue(environment: LogEnvironment, segment: Segment, config: L
  * Whether any batch after the last offset index entry is newer than the segment's max timestamp. This scans one
  * index interval if no entries are missing.
  */
-function hasYoungerTail(environment: LogEnvironment, segment: Segment, config: LogConfig): boolean {
+function hasNewerTail(environment: LogEnvironment, segment: Segment, config: LogConfig): boolean {
   const { offsetIndex, maxTimestamp } = segment
   const last = offsetIndex.entries.count - 1
   const position = last < 0 ? 0 : offsetIndex.positionAt(last)
@@ -135,7 +139,7 @@ export async function makeReadable(
   config: LogConfig,
 ): Promise<void> {
   const { files } = environment
-  await files.keep(segment.firstFiles, async () => {
+  await files.pin(segment.initialFiles, async () => {
     await loadIndexes(environment, segment, config)
     await files.open(segment.log, 'write')
     if (!segment.offsetIndex.entries.isReadable) await segment.offsetIndex.entries.open()
@@ -149,7 +153,7 @@ export async function makeSearchable(
   config: LogConfig,
 ): Promise<void> {
   const { entries } = segment.timeIndex
-  await environment.files.keep(segment.firstFiles, async () => {
+  await environment.files.pin(segment.initialFiles, async () => {
     await makeReadable(environment, segment, config)
     if (!entries.isReadable) await entries.open()
   })

@@ -32,8 +32,8 @@ export class SegmentSpan implements FileSpan {
     const wanted = Math.min(into.length, this.byteLength - at)
     const bytes = into.length === wanted ? into : into.subarray(0, wanted)
     const position = this.#position + at
-    const { readPace } = this.#core.environment
-    if (!readPace.begin()) {
+    const { inlineReads } = this.#core.environment
+    if (!inlineReads.begin()) {
       this.#file.read(bytes, position, (error, count) => this.#done(error, count, done))
       return
     }
@@ -43,16 +43,16 @@ export class SegmentSpan implements FileSpan {
     } catch (error) {
       return this.#done(error as DiskError, 0, done)
     }
-    readPace.end()
+    inlineReads.end()
     done(null, count)
   }
 
   offer(at: number, send: FileSend): number {
-    const { sendPace } = this.#core.environment
-    if (!sendPace.begin()) return -1
+    const { inlineSends } = this.#core.environment
+    if (!inlineSends.begin()) return -1
     const sizeBytes = Math.min(SEND_BYTES_MAX, this.byteLength - at)
     const count = send(this.#file.file, this.#position + at, sizeBytes)
-    sendPace.end()
+    inlineSends.end()
     return count
   }
 

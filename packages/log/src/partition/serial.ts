@@ -1,5 +1,5 @@
 /** Runs asynchronous tasks one at a time, in call order. */
-export class Serial {
+export class SerialExecutor {
   #last: Promise<unknown>
 
   constructor() {

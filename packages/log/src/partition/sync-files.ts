@@ -27,14 +27,17 @@ export async function syncEntries(environment: LogEnvironment, entries: EntryFil
   if (entries.hasPending) await entries.flush()
   if (!entries.needsSync) return
   entries.needsSync = false
-  await orUndo(syncLogFile(environment, entries.file, 'flush'), () => (entries.needsSync = true))
+  await undoOnFailure(
+    syncLogFile(environment, entries.file, 'flush'),
+    () => (entries.needsSync = true),
+  )
 }
 
 /**
  * Calls `undo` if `sync` fails. Dirty flags are cleared before a sync starts, so that concurrent changes set them
  * again; a failed sync must restore them so that it can be retried.
  */
-export async function orUndo(sync: Promise<void>, undo: () => void): Promise<void> {
+export async function undoOnFailure(sync: Promise<void>, undo: () => void): Promise<void> {
   try {
     await sync
   } catch (error) {

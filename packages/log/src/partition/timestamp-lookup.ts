@@ -46,8 +46,8 @@ function scanForTimestamp(
     if (batch.baseOffset >= upTo) return null
     if (batch.maxTimestamp < rounded || batch.lastOffset < core.logStartOffset) continue
     const whole = readBatch(core, segment, cursor)
-    const place = { path: segment.log.path, position: cursor.position }
-    const found = recordWithTimestamp(core, whole, timestamp, core.logStartOffset, place)
+    const location = { path: segment.log.path, position: cursor.position }
+    const found = recordWithTimestamp(core, whole, timestamp, core.logStartOffset, location)
     if (found === null) continue
     return found.offset < upTo ? withEpoch(whole, found) : null
   }
@@ -81,9 +81,9 @@ export async function findMaxTimestamp(core: LogCore): Promise<TimestampOffset |
   while (cursor.next()) {
     if (cursor.batch.lastOffset < maxTimestampOffset) continue
     const whole = readBatch(core, best, cursor)
-    const place = { path: best.log.path, position: cursor.position }
+    const location = { path: best.log.path, position: cursor.position }
     const largest = Number.isSafeInteger(maxTimestamp) ? maxTimestamp : whole.maxTimestampWide
-    const found = recordWithTimestamp(core, whole, largest, best.baseOffset, place)
+    const found = recordWithTimestamp(core, whole, largest, best.baseOffset, location)
     return found === null ? null : withEpoch(whole, found)
   }
   return null

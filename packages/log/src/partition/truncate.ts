@@ -26,10 +26,10 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   // Otherwise a crash could keep the truncation but bring back the later segments.
   await environment.disk.syncDirectory(core.identity.path)
   const active = segments.active
-  await environment.files.keep(active.files, async () => {
+  await environment.files.pin(active.files, async () => {
     await makeSearchable(environment, active, config)
     await makeAppendable(environment, active, config)
-    await cutSegment(core, active, to)
+    await truncateSegment(core, active, to)
   })
   core.sizeBytes = segments.sizeBytes
   core.logEndOffset = to
@@ -39,7 +39,7 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   await rewindProducers(core, to)
 }
 
-async function cutSegment(core: LogCore, segment: Segment, to: Offset): Promise<void> {
+async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Promise<void> {
   const { environment, config } = core
   let found = positionOf(environment, segment, to, config.indexIntervalBytes)
   if (found < 0) {

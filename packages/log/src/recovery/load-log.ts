@@ -14,7 +14,7 @@ import {
   offsetOfFileName,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
-import type { Slots } from '../job/slots.ts'
+import type { ConcurrencyLimiter } from '../job/slots.ts'
 import type { LoadedLog, PendingSnapshot } from '../partition/log-core.ts'
 import { makeReadable } from '../partition/segment-readiness.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
@@ -24,11 +24,11 @@ import type { HeaderCursor } from '../segment/header-cursor.ts'
 import { SegmentList } from '../segment/list.ts'
 import { cursorFrom } from '../segment/locate.ts'
 import { Segment } from '../segment/segment.ts'
-import { CUT_SHORT, rebuildIndexes, recoverSegment } from './recover-segment.ts'
+import { INCOMPLETE_BATCH, rebuildIndexes, recoverSegment } from './recover-segment.ts'
 import { replayProducers } from './replay-producers.ts'
 import { tidyDirectory } from './tidy-directory.ts'
 import { TransactionIndexes } from './transaction-indexes.ts'
-import { type BadBatch, hasLostWrite, wholeBatchBehind } from './whole-batch-behind.ts'
+import { type BadBatch, hasLostWrite, findValidBatchAfter } from './whole-batch-behind.ts'
 
 /** What is known about a partition before it is loaded, mostly from the checkpoints. */
 export interface LoadHints {
@@ -48,7 +48,7 @@ export interface LoadHints {
   /** 0 if unknown. */
   readonly logStartOffset: Offset
   /** Limits concurrent recoveries in the log directory. If absent, recovery starts immediately. */
-  readonly slots?: Slots
+  readonly slots?: ConcurrencyLimiter
 }
 
 /**
@@ -196,8 +196,8 @@ class LogLoader {
 
   async #begin(at: number): Promise<Segment> {
     const segment = new Segment(this.#environment, this.#path, offset(at), this.#config, 0)
-    for (const file of segment.firstFiles) await this.#environment.files.open(file, 'create')
-    await segment.takeRoom(this.#config)
+    for (const file of segment.initialFiles) await this.#environment.files.open(file, 'create')
+    await segment.preallocate(this.#config)
     segment.initialise()
     this.#segments.add(segment)
     return segment
@@ -282,8 +282,8 @@ class LogLoader {
       nextOffset = batch.nextOffset
       active.noteTimestamp(batch.maxTimestamp, batch.lastOffset)
     }
-    const isSound = cursor.stopped === 'end' && this.#isLastBatchValid(active, cursor.position)
-    return isSound ? nextOffset : -1
+    const isValid = cursor.stopped === 'end' && this.#isLastBatchValid(active, cursor.position)
+    return isValid ? nextOffset : -1
   }
 
   /**
@@ -351,11 +351,11 @@ class LogLoader {
           if (aborted !== undefined) segment.transactionIndex.append(aborted)
         },
         isContiguous: this.#hints.isContiguous,
-        beforeCut: (bad, why) => this.#refuseToLose(index, bad, why),
+        beforeTruncate: (bad, why) => this.#guardCommittedMetadata(index, bad, why),
       })
       logEndOffset = recovered.nextOffset
-      const reason = recovered.reason || this.#faultBehind(index, logEndOffset)
-      if (reason !== '') await this.#cutBehind(index, reason, recovered.truncatedBytes)
+      const reason = recovered.reason || this.#gapAfter(index, logEndOffset)
+      if (reason !== '') await this.#removeSegmentsAfter(index, reason, recovered.truncatedBytes)
     }
     producers.endOffset = offset(Math.max(producers.endOffset, logEndOffset))
     return logEndOffset
@@ -366,7 +366,7 @@ class LogLoader {
    * compaction, or from a crash that lost a segment's last batches but not the next segment. In the latter case the
    * replica would wrongly appear complete.
    */
-  #faultBehind(index: number, nextOffset: number): string {
+  #gapAfter(index: number, nextOffset: number): string {
     const next = this.#segments.at(index + 1)
     const { contiguousFrom = Infinity, isContiguous } = this.#hints
     if (next === undefined || next.baseOffset === nextOffset) return ''
@@ -379,23 +379,27 @@ class LogLoader {
    * committed and synced. An invalid batch followed by valid ones is therefore damage and not a torn tail, unless
    * its own write never reached the disk.
    */
-  async #refuseToLose(index: number, bad: BadBatch, reason: string): Promise<void> {
+  async #guardCommittedMetadata(index: number, bad: BadBatch, reason: string): Promise<void> {
     if (!this.#hints.isContiguous) return
     const segment = this.#segments.at(index)!
-    const behind = await wholeBatchBehind(this.#environment, segment, bad)
+    const nextValid = await findValidBatchAfter(this.#environment, segment, bad)
     // A segment that ends in an incomplete batch lost its end in the crash, just as with a gap before the next
     // segment.
-    if (behind < 0 && (reason === CUT_SHORT || !(await this.#isWholeAfter(index, bad)))) return
-    const end = behind < 0 ? segment.sizeBytes : behind
+    if (
+      nextValid < 0 &&
+      (reason === INCOMPLETE_BATCH || !(await this.#hasValidBatchAfter(index, bad)))
+    )
+      return
+    const end = nextValid < 0 ? segment.sizeBytes : nextValid
     if (await hasLostWrite(this.#environment, segment, bad.position, end)) return
     throw new MetadataLogDamagedError(segment.log.path, bad.position, reason)
   }
 
   /** Whether any later segment contains a valid batch. */
-  async #isWholeAfter(index: number, { nextOffset }: BadBatch): Promise<boolean> {
+  async #hasValidBatchAfter(index: number, { nextOffset }: BadBatch): Promise<boolean> {
     for (let later = index + 1; later < this.#segments.length; later += 1) {
       const from = { position: -1, nextOffset }
-      if ((await wholeBatchBehind(this.#environment, this.#segments.at(later)!, from)) >= 0)
+      if ((await findValidBatchAfter(this.#environment, this.#segments.at(later)!, from)) >= 0)
         return true
     }
     return false
@@ -418,7 +422,7 @@ class LogLoader {
   }
 
   /** Removes all segments after the one with an invalid batch, last segment first. */
-  async #cutBehind(index: number, reason: string, truncatedBytes: number): Promise<void> {
+  async #removeSegmentsAfter(index: number, reason: string, truncatedBytes: number): Promise<void> {
     const { logger } = this.#environment
     const later = this.#segments.remove(index + 1, this.#segments.length)
     logger.log('warn', 'log truncated at its first invalid batch', {

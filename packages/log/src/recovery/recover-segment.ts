@@ -23,7 +23,7 @@ const READ_NOW_BYTES_MAX = 65_536
 const PAIRED_BYTES_MAX = 4_194_304
 
 /** The truncation reason for a file that ends in the middle of a batch. */
-export const CUT_SHORT = 'the last batch is incomplete'
+export const INCOMPLETE_BATCH = 'the last batch is incomplete'
 
 export interface RecoveryVisitor {
   /** Whether a batch that skips offsets is invalid. The CRC does not cover the base offset. */
@@ -31,7 +31,7 @@ export interface RecoveryVisitor {
   /** Called for every valid batch, in order. The view is valid only during the call. */
   onBatch(batch: BatchView): void
   /** Called before the log is truncated at an invalid batch. Rejects to prevent the truncation. */
-  beforeCut?(bad: BadBatch, reason: string): Promise<void>
+  beforeTruncate?(bad: BadBatch, reason: string): Promise<void>
 }
 
 /** The result of recovering a segment. */
@@ -69,7 +69,7 @@ export async function recoverSegment(
   const truncatedBytes = sizeBytes - scan.validBytes
   if (truncatedBytes > 0) {
     const bad = { position: scan.validBytes, nextOffset: scan.nextOffset }
-    await visitor.beforeCut?.(bad, scan.reason)
+    await visitor.beforeTruncate?.(bad, scan.reason)
     await disk.truncate(await files.open(segment.log, 'write'), scan.validBytes)
   }
   segment.sizeBytes = scan.validBytes
@@ -180,7 +180,7 @@ class SegmentScan {
         piece = await this.#read(this.#buffers[0], this.validBytes)
       } else if (ahead === undefined) {
         // The batch would have fit in the buffer, so the file is shorter than its reported size.
-        this.reason = CUT_SHORT
+        this.reason = INCOMPLETE_BATCH
         return
       } else {
         this.#buffers = [spare, current]
@@ -222,14 +222,14 @@ class SegmentScan {
       const at = this.validBytes - start
       const left = this.#sizeBytes - this.validBytes
       if (left === 0) return 0
-      if (left < RECORD_BATCH_OVERHEAD) return this.#stop(CUT_SHORT)
+      if (left < RECORD_BATCH_OVERHEAD) return this.#stop(INCOMPLETE_BATCH)
       if (bytes.length - at < RECORD_BATCH_OVERHEAD) return RECORD_BATCH_OVERHEAD
       const batch = this.#batch.reset(bytes, at)
       const { sizeBytes, magic } = batch
-      if (magic < MAGIC_V2) this.#refuseOldFormat(bytes, at)
+      if (magic < MAGIC_V2) this.#rejectOldFormat(bytes, at)
       if (magic !== MAGIC_V2) return this.#stop(`unknown magic ${magic}`)
       if (sizeBytes < RECORD_BATCH_OVERHEAD) return this.#stop(`invalid batch size ${sizeBytes}`)
-      if (sizeBytes > left) return this.#stop(CUT_SHORT)
+      if (sizeBytes > left) return this.#stop(INCOMPLETE_BATCH)
       if (sizeBytes > bytes.length - at) return sizeBytes
       const fault = this.#faultOf(batch)
       if (fault !== '') return this.#stop(fault)
@@ -243,7 +243,7 @@ class SegmentScan {
   }
 
   /** Throws for a valid message in an old format. It is not damage, and truncating it would lose data. */
-  #refuseOldFormat(bytes: Uint8Array, at: number): void {
+  #rejectOldFormat(bytes: Uint8Array, at: number): void {
     const old = new LegacyBatchView(bytes, at)
     if (batchSizeAt(bytes, at, bytes.length) < 0) return
     try {

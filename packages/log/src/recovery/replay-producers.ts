@@ -33,7 +33,7 @@ export async function replayProducers(
   for (const segment of segments.all.slice(first)) {
     if (segment.baseOffset >= upTo || state.endOffset >= upTo) break
     // Pin the file, because the replay takes many event loop turns in which it could be evicted.
-    await environment.files.keep([segment.log], async () => {
+    await environment.files.pin([segment.log], async () => {
       await makeReadable(environment, segment, config)
       const { position } = cursorAt(
         environment,

@@ -48,7 +48,7 @@ export class TransactionIndexes {
     const { all } = this.#segments
     for (const [at, segment] of all.entries()) {
       const end = offset(all[at + 1]?.baseOffset ?? logEndOffset)
-      if (!this.#found.has(segment) || (await this.#isTrue(segment, end))) continue
+      if (!this.#found.has(segment) || (await this.#isValid(segment, end))) continue
       await this.#rebuild(segment, await producersAt(segment.baseOffset), end)
     }
   }
@@ -66,10 +66,10 @@ export class TransactionIndexes {
     await environment.files.close(entries.file)
   }
 
-  async #isTrue({ transactionIndex }: Segment, end: Offset): Promise<boolean> {
+  async #isValid({ transactionIndex }: Segment, end: Offset): Promise<boolean> {
     const { clock, files } = this.#environment
     const { entries } = transactionIndex
-    const { hasRest } = await entries.adopt()
+    const { hasPartialEntry } = await entries.adopt()
     const check = transactionIndex.check(end)
     let step = check.next()
     while (step.done !== true) {
@@ -78,6 +78,6 @@ export class TransactionIndexes {
       step = check.next()
     }
     await files.close(entries.file)
-    return step.value && !hasRest
+    return step.value && !hasPartialEntry
   }
 }

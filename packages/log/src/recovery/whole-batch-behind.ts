@@ -23,7 +23,7 @@ export interface BadBatch {
  * Returns the position of the next complete batch after `bad` with a valid CRC and plausible offsets, or −1 if
  * there is none.
  */
-export async function wholeBatchBehind(
+export async function findValidBatchAfter(
   environment: LogEnvironment,
   segment: Segment,
   bad: BadBatch,
@@ -61,7 +61,7 @@ export async function wholeBatchBehind(
     }
   }
 
-  await files.keep([segment.log], () => jobs.run(search()))
+  await files.pin([segment.log], () => jobs.run(search()))
   return found
 }
 

@@ -34,7 +34,7 @@ export class Segment {
   /** File position up to which write-back has been requested. See `WriteBackSegment`. */
   writtenBackTo: number
   /** Whether the `.log` file has preallocated space after its batches. */
-  hasSpareRoom: boolean
+  isPreallocated: boolean
   /** Whether the offset and time indexes have been loaded from their files. */
   isIndexLoaded: boolean
   indexLoading: Promise<void> | undefined
@@ -94,7 +94,7 @@ export class Segment {
     )
     this.sizeBytes = sizeBytes
     this.writtenBackTo = sizeBytes
-    this.hasSpareRoom = false
+    this.isPreallocated = false
     this.isIndexLoaded = false
     this.indexLoading = undefined
     this.isIndexRebuilt = false
@@ -118,7 +118,7 @@ export class Segment {
   }
 
   /** Marks all bytes as unchecked, after corruption was found in the segment. */
-  distrust(): void {
+  markUnchecked(): void {
     this.writtenFrom = Number.POSITIVE_INFINITY
     this.#checked = undefined
   }
@@ -152,18 +152,18 @@ export class Segment {
   }
 
   /** With `preallocate`, extends the open, empty `.log` file to its full size. Rejects with `DiskError`. */
-  async takeRoom({ preallocate, segmentBytes }: LogConfig): Promise<void> {
+  async preallocate({ preallocate, segmentBytes }: LogConfig): Promise<void> {
     if (!preallocate) return
-    this.hasSpareRoom = true
+    this.isPreallocated = true
     await this.#environment.disk.truncate(this.log.descriptor, segmentBytes)
   }
 
   /** Truncates the `.log` file after its last batch, as is required of a closed segment. Rejects with `DiskError`. */
-  async giveRoomBack(): Promise<void> {
-    if (!this.hasSpareRoom) return
+  async trimPreallocation(): Promise<void> {
+    if (!this.isPreallocated) return
     const descriptor = await this.#environment.files.open(this.log, 'write')
     await this.#environment.disk.truncate(descriptor, this.sizeBytes)
-    this.hasSpareRoom = false
+    this.isPreallocated = false
   }
 
   /** Tracks the largest timestamp, from which the time index entries are built. */
@@ -195,11 +195,11 @@ export class Segment {
 
   /** All files that the segment can have, whether or not they exist or are open. */
   get files(): readonly LogFile[] {
-    return [...this.firstFiles, this.transactionIndex.entries.file]
+    return [...this.initialFiles, this.transactionIndex.entries.file]
   }
 
   /** The files that a new segment is created with. */
-  get firstFiles(): readonly LogFile[] {
+  get initialFiles(): readonly LogFile[] {
     return [this.log, this.offsetIndex.entries.file, this.timeIndex.entries.file]
   }
 

@@ -5,7 +5,7 @@ import type { BatchesInput } from '../../src/clean/cleaner-tasks.ts'
 import type { Log } from '../../src/partition/log.ts'
 import { compactedConfig, logOf, write } from '../support/compacted.ts'
 import { formatted } from '../support/formatted.ts'
-import type { Workshop } from '../support/workshop.ts'
+import type { LogFixture } from '../support/workshop.ts'
 
 /** Records the inputs of the cleaner's tasks, and can hold the tasks back. */
 class WatchedCompute implements Compute {
@@ -45,11 +45,11 @@ interface Watched {
   readonly set: (change: Partial<CleanerConfig>) => void
 }
 
-async function watched(workshop: Workshop, first: Partial<CleanerConfig> = {}): Promise<Watched> {
-  const { doors } = workshop.dependencies
+async function watched(fixture: LogFixture, first: Partial<CleanerConfig> = {}): Promise<Watched> {
+  const { doors } = fixture.dependencies
   const compute = new WatchedCompute(doors.compute)
   let config = { ...defaultCleanerConfig, backoffMs: 3_600_000, ...first }
-  const manager = await workshop.openManager({
+  const manager = await fixture.openManager({
     doors: { ...doors, compute },
     cleaner: () => config,
   })
@@ -74,25 +74,25 @@ async function dirty(manager: LogManager, count: number, partition: number = 0):
 }
 
 test.for([true, false])('log.cleaner.enable=%s', async (isEnabled) => {
-  await using workshop = await formatted()
-  const { manager, compute } = await watched(workshop, { isEnabled, backoffMs: 1 })
+  await using fixture = await formatted()
+  const { manager, compute } = await watched(fixture, { isEnabled, backoffMs: 1 })
   await dirty(manager, 50)
   // A disabled cleaner produces no event to wait for, so give it 200 backoff periods in which to misbehave.
   for (let turn = 0; !isEnabled && turn < 200; turn += 1) {
-    await new Promise<void>((resolve) => workshop.clock.setTimer(1, resolve))
+    await new Promise<void>((resolve) => fixture.clock.setTimer(1, resolve))
   }
   await expect.poll(() => compute.tasks.length > 0).toBe(isEnabled)
 })
 
 test('log.cleaner.dedupe.buffer.size limits the offset map, and so the range of one cleaning', async () => {
-  await using workshop = await formatted()
-  const { manager, compute, set } = await watched(workshop)
+  await using fixture = await formatted()
+  const { manager, compute, set } = await watched(fixture)
   set({ dedupeBufferBytes: 3200 })
   await dirty(manager, 400)
   await manager.runCleaner()
   expect(Math.max(...compute.tasks.map(({ mapBytes }) => mapBytes))).toBeLessThanOrEqual(3200)
   const cleanings = (): number =>
-    workshop.logger.lines.filter((line) => line.endsWith('log cleaned')).length
+    fixture.logger.lines.filter((line) => line.endsWith('log cleaned')).length
   expect(cleanings()).toBe(3)
   set({ dedupeBufferBytes: 32_000 })
   await dirty(manager, 400)
@@ -101,22 +101,22 @@ test('log.cleaner.dedupe.buffer.size limits the offset map, and so the range of 
 })
 
 test('log.cleaner.io.buffer.load.factor sets how full the offset map may get', async () => {
-  await using workshop = await formatted()
-  const { manager, set } = await watched(workshop)
+  await using fixture = await formatted()
+  const { manager, set } = await watched(fixture)
   const partsOf = async (loadFactor: number): Promise<number> => {
     set({ dedupeBufferBytes: 64 + 16 * 400, loadFactor })
-    workshop.logger.lines.length = 0
+    fixture.logger.lines.length = 0
     await dirty(manager, 300)
     await manager.runCleaner()
-    return workshop.logger.lines.filter((line) => line.endsWith('log cleaned')).length
+    return fixture.logger.lines.filter((line) => line.endsWith('log cleaned')).length
   }
   expect(await partsOf(0.25)).toBe(3)
   expect(await partsOf(0.75)).toBe(1)
 })
 
 test('log.cleaner.io.buffer.size limits the read size, shared by all log.cleaner.threads', async () => {
-  await using workshop = await formatted()
-  const { manager, compute, set } = await watched(workshop)
+  await using fixture = await formatted()
+  const { manager, compute, set } = await watched(fixture)
   const largestOf = async (change: Partial<CleanerConfig>): Promise<number> => {
     set(change)
     compute.tasks.length = 0
@@ -130,8 +130,8 @@ test('log.cleaner.io.buffer.size limits the read size, shared by all log.cleaner
 })
 
 test('log.cleaner.threads sets how many logs are cleaned at once, and a change applies immediately', async () => {
-  await using workshop = await formatted()
-  const { manager, compute, set } = await watched(workshop)
+  await using fixture = await formatted()
+  const { manager, compute, set } = await watched(fixture)
   for (let partition = 0; partition < 3; partition += 1) await dirty(manager, 50, partition)
   const logs = [...manager.all()] as Log[]
   const becomes = async (count: number, isCounted: (log: Log) => boolean): Promise<void> => {

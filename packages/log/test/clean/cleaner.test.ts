@@ -6,19 +6,19 @@ import { expect, test } from 'vitest'
 import { compactedConfig, contentOf, logOf, openCompacted, write } from '../support/compacted.ts'
 import { Directories } from '../support/directories.ts'
 import { formatted } from '../support/formatted.ts'
-import { tools, type Workshop } from '../support/workshop.ts'
+import { tools, type LogFixture } from '../support/workshop.ts'
 
 const abc = ['a', 'b', 'c']
 
 /** Returns the content of the cleaner checkpoint file. */
-function checkpointOf(workshop: Workshop): string {
-  return readFileSync(join(workshop.directory, 'cleaner-offset-checkpoint'), 'utf8')
+function checkpointOf(fixture: LogFixture): string {
+  return readFileSync(join(fixture.directory, 'cleaner-offset-checkpoint'), 'utf8')
 }
 
 test('only closed segments below the last stable offset are cleaned', async () => {
-  await using workshop = await formatted()
+  await using fixture = await formatted()
   let highWatermark = 5
-  const manager = await openCompacted(workshop, { highWatermark: () => highWatermark })
+  const manager = await openCompacted(fixture, { highWatermark: () => highWatermark })
   const log = await logOf(manager)
   for (let round = 0; round < 3; round += 1) {
     await write(log, abc)
@@ -28,17 +28,17 @@ test('only closed segments below the last stable offset are cleaned', async () =
   await manager.runCleaner()
   // The second segment ends at offset 6, above the high watermark.
   expect(await contentOf(log)).toHaveLength(4)
-  expect(checkpointOf(workshop)).toBe('0\n1\nt 0 3\n')
+  expect(checkpointOf(fixture)).toBe('0\n1\nt 0 3\n')
   highWatermark = 9
   await manager.runCleaner()
   expect(await contentOf(log)).toEqual([['6 a', '7 b', '8 c'], ['9 a']])
-  expect(checkpointOf(workshop)).toBe('0\n1\nt 0 9\n')
+  expect(checkpointOf(fixture)).toBe('0\n1\nt 0 9\n')
 })
 
 test('a log is cleaned once it is dirty enough, dirtiest first', async () => {
-  await using workshop = await formatted()
+  await using fixture = await formatted()
   const config = { minCleanableDirtyRatio: 0.5 }
-  const manager = await openCompacted(workshop)
+  const manager = await openCompacted(fixture)
   const half = await logOf(manager, config)
   const full = await logOf(manager, config, 1)
   for (const log of [half, full]) {
@@ -46,20 +46,20 @@ test('a log is cleaned once it is dirty enough, dirtiest first', async () => {
     await log.roll()
   }
   await manager.runCleaner()
-  workshop.logger.lines.length = 0
+  fixture.logger.lines.length = 0
   await write(half, ['x'])
   await half.roll()
   for (let round = 0; round < 7; round += 1) await write(full, ['y'])
   await full.roll()
   await manager.runCleaner()
-  expect(workshop.logger.lines.filter((line) => line.endsWith('log cleaned'))).toHaveLength(1)
+  expect(fixture.logger.lines.filter((line) => line.endsWith('log cleaned'))).toHaveLength(1)
   expect([half.core.firstDirtyOffset, full.core.firstDirtyOffset]).toEqual([4, 11])
 })
 
 test('records stay for min.compaction.lag.ms, and are cleaned after max.compaction.lag.ms', async () => {
-  await using workshop = await formatted()
-  workshop.clock.setWallMs(10_000)
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  fixture.clock.setWallMs(10_000)
+  const manager = await openCompacted(fixture)
   const young = await logOf(manager, { minCompactionLagMs: 1000 })
   const old = await logOf(manager, { minCleanableDirtyRatio: 0.99, maxCompactionLagMs: 5000 }, 1)
   await write(old, ['stays'], { timestamp: 10_000 })
@@ -73,15 +73,15 @@ test('records stay for min.compaction.lag.ms, and are cleaned after max.compacti
   }
   await manager.runCleaner()
   expect([young.core.firstDirtyOffset, old.core.firstDirtyOffset]).toEqual([3, 1])
-  workshop.clock.setWallMs(14_001)
+  fixture.clock.setWallMs(14_001)
   await manager.runCleaner()
   expect([young.core.firstDirtyOffset, old.core.firstDirtyOffset]).toEqual([6, 7])
   expect(await contentOf(old)).toEqual([['0 stays'], ['4 a', '5 b', '6 c']])
 })
 
 test('a compacted log rolls within max.compaction.lag.ms', async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager, { maxCompactionLagMs: 500, segmentBytes: 100_000 })
   await write(log, ['a'], { timestamp: 1000 })
   await write(log, ['a'], { timestamp: 1400 })
@@ -91,12 +91,12 @@ test('a compacted log rolls within max.compaction.lag.ms', async () => {
 })
 
 test('tombstones stay for delete.retention.ms after the older values are removed', async () => {
-  await using workshop = await formatted()
-  workshop.clock.setWallMs(5000)
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  fixture.clock.setWallMs(5000)
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager, { deleteRetentionMs: 100 })
   const cleanAt = async (nowMs: number): Promise<string[][]> => {
-    workshop.clock.setWallMs(nowMs)
+    fixture.clock.setWallMs(nowMs)
     await write(log, ['dirt'])
     await log.roll()
     await manager.runCleaner()
@@ -110,9 +110,9 @@ test('tombstones stay for delete.retention.ms after the older values are removed
 })
 
 test("a producer's last batch is kept, empty, until the producer expires", async () => {
-  await using workshop = await formatted()
-  workshop.clock.setWallMs(2000)
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  fixture.clock.setWallMs(2000)
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager)
   await write(log, abc, { producerId: 7, producerEpoch: 0, baseSequence: 0 })
   await write(log, abc, { producerId: 8, producerEpoch: 0, baseSequence: 0 })
@@ -121,7 +121,7 @@ test("a producer's last batch is kept, empty, until the producer expires", async
   expect(await contentOf(log)).toEqual([[], ['3 a', '4 b', '5 c']])
   await manager.abandon()
 
-  const again = await openCompacted(workshop)
+  const again = await openCompacted(fixture)
   const found = await logOf(again)
   const lastSequences = found.activeProducers().map(({ lastSequence }) => lastSequence)
   expect(lastSequences).toEqual([2, 2])
@@ -133,8 +133,8 @@ test("a producer's last batch is kept, empty, until the producer expires", async
 })
 
 test('segments that have shrunk are merged', async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager)
   for (let round = 0; round < 40; round += 1) await write(log, abc)
   await log.roll()
@@ -152,9 +152,9 @@ test('segments that have shrunk are merged', async () => {
 })
 
 test('with cleanup.policy=compact,delete, expired segments are deleted whatever compaction left before them', async () => {
-  await using workshop = await formatted()
-  workshop.clock.setWallMs(10_000)
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  fixture.clock.setWallMs(10_000)
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager, { isDeleted: true, retentionMs: 5000, segmentBytes: 100 })
   await write(log, ['a'], { timestamp: 4000 })
   await log.roll()
@@ -169,8 +169,8 @@ test('with cleanup.policy=compact,delete, expired segments are deleted whatever 
 })
 
 test('a read that is in flight during a cleaning returns its original records', async () => {
-  await using workshop = await formatted({ limits: { spanBytesMin: 1, tailCacheBytesMax: 0 } })
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted({ limits: { spanBytesMin: 1, tailCacheBytesMax: 0 } })
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager)
   for (let round = 0; round < 4; round += 1) await write(log, abc)
   await log.roll()
@@ -179,7 +179,7 @@ test('a read that is in flight during a cleaning returns its original records', 
   expect(got.span).toBeDefined()
   await manager.runCleaner()
   const leftovers = (): string[] =>
-    readdirSync(workshop.path('.')).filter((name) => /deleted|swap|cleaned/.test(name))
+    readdirSync(fixture.path('.')).filter((name) => /deleted|swap|cleaned/.test(name))
   await expect.poll(leftovers).toEqual([])
   const bytes = new Uint8Array(got.span!.byteLength)
   const count = await new Promise<number>((resolve, reject) => {
@@ -195,9 +195,9 @@ test('a read that is in flight during a cleaning returns its original records', 
 })
 
 test('a log with unreadable records and a valid CRC is reported and skipped, and other logs are still cleaned', async () => {
-  await using workshop = await formatted()
+  await using fixture = await formatted()
   const metrics = createMetrics()
-  const manager = await workshop.openManager({ metrics })
+  const manager = await fixture.openManager({ metrics })
   await manager.load(() => compactedConfig)
   manager.start({ brokerEpoch: () => 1, highWatermark: (log) => log.logEndOffset })
   const bad = await logOf(manager)
@@ -207,7 +207,7 @@ test('a log with unreadable records and a valid CRC is reported and skipped, and
     await write(log, abc)
     await log.roll()
   }
-  const path = workshop.path(`${'0'.repeat(20)}.log`)
+  const path = fixture.path(`${'0'.repeat(20)}.log`)
   const bytes = readFileSync(path)
   // Corrupt the first record's length and recompute the batch's CRC.
   bytes[61] = 0x7e
@@ -217,8 +217,8 @@ test('a log with unreadable records and a valid CRC is reported and skipped, and
   await manager.runCleaner()
   expect(await contentOf(good)).toEqual([['3 a', '4 b', '5 c']])
   expect(readFileSync(path)).toEqual(bytes)
-  const told = workshop.logger.lines.filter((line) => line.startsWith('error'))
-  expect(told).toEqual([
+  const errors = fixture.logger.lines.filter((line) => line.startsWith('error'))
+  expect(errors).toEqual([
     'error log cleaning failed; the log is marked uncleanable until the next restart',
   ])
   const values = new Map<string, unknown>()
@@ -232,64 +232,64 @@ test('a log with unreadable records and a valid CRC is reported and skipped, and
 })
 
 test('records appended after a truncation are dirty, also after a restart', async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager)
   await write(log, abc)
   await write(log, abc)
   await log.roll()
   await manager.runCleaner()
-  expect(checkpointOf(workshop)).toBe('0\n1\nt 0 6\n')
+  expect(checkpointOf(fixture)).toBe('0\n1\nt 0 6\n')
   await log.truncateTo(offset(3))
-  expect(checkpointOf(workshop)).toBe('0\n1\nt 0 3\n')
+  expect(checkpointOf(fixture)).toBe('0\n1\nt 0 3\n')
   await write(log, ['d'])
   await write(log, ['d', 'e', 'f', 'g'])
   await log.roll()
   await manager.abandon()
-  const again = await openCompacted(workshop)
+  const again = await openCompacted(fixture)
   const found = await logOf(again)
   await again.runCleaner()
   expect(await contentOf(found)).toEqual([['4 d', '5 e', '6 f', '7 g']])
 })
 
 test("a recreated topic does not inherit the old topic's cleaner checkpoint", async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager)
   await write(log, abc)
   await log.roll()
   await manager.runCleaner()
   await manager.delete('t', 0)
-  expect(checkpointOf(workshop)).toBe('0\n0\n')
+  expect(checkpointOf(fixture)).toBe('0\n0\n')
   expect((await logOf(manager)).core.firstDirtyOffset).toBe(-1)
 })
 
 test('cleaning I/O is throttled, and stops immediately when the log closes', async () => {
-  await using workshop = await formatted()
+  await using fixture = await formatted()
   const cleaner = { ioBytesPerSecondMax: 1000, ioBufferBytes: 8192 }
-  const manager = await openCompacted(workshop, { cleaner })
+  const manager = await openCompacted(fixture, { cleaner })
   const log = await logOf(manager, { segmentBytes: 100_000 })
   for (let round = 0; round < 5; round += 1) await write(log, abc)
   await log.roll()
-  const startMs = workshop.clock.monotonicMs()
+  const startMs = fixture.clock.monotonicMs()
   await manager.runCleaner()
   // 485 bytes are read twice, and 97 are written.
-  expect(workshop.clock.monotonicMs() - startMs).toBeGreaterThan(900)
+  expect(fixture.clock.monotonicMs() - startMs).toBeGreaterThan(900)
   for (let round = 0; round < 500; round += 1) await write(log, abc)
   await log.roll()
   const cleaning = manager.runCleaner()
   await expect.poll(() => log.isBeingCleaned).toBe(true)
-  const closeMs = workshop.clock.monotonicMs()
+  const closeMs = fixture.clock.monotonicMs()
   await manager.close()
   // At the throttled rate, the cleaning would take over 90 s.
-  expect(workshop.clock.monotonicMs() - closeMs).toBeLessThan(30_000)
+  expect(fixture.clock.monotonicMs() - closeMs).toBeLessThan(30_000)
   await cleaning
-  expect(readdirSync(workshop.path('.')).filter((name) => name.includes('cleaned'))).toEqual([])
+  expect(readdirSync(fixture.path('.')).filter((name) => name.includes('cleaned'))).toEqual([])
 })
 
 test('no cleaning starts while a log is being truncated', async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager)
   for (let round = 0; round < 2; round += 1) {
     await write(log, abc)
@@ -297,7 +297,7 @@ test('no cleaning starts while a log is being truncated', async () => {
   }
   await Promise.all([log.truncateTo(offset(3)), manager.runCleaner()])
   expect((await contentOf(log)).flat()).toEqual(['0 a', '1 b', '2 c'])
-  expect(workshop.logger.lines.filter((line) => line.includes('clean'))).toEqual([])
+  expect(fixture.logger.lines.filter((line) => line.includes('clean'))).toEqual([])
   await write(log, abc)
   await log.roll()
   await manager.runCleaner()
@@ -306,7 +306,7 @@ test('no cleaning starts while a log is being truncated', async () => {
 
 test('a cleaning whose flush hits a full disk is retried', async () => {
   await using directories = await Directories.make()
-  const manager = await openCompacted(directories.workshop, { directories: directories.paths })
+  const manager = await openCompacted(directories.fixture, { directories: directories.paths })
   const log = await logOf(manager)
   const free = directories.failing.fail(['writev'], /leader-epoch/, 'DISK_FULL')
   for (const keys of [abc, abc]) await write(log, keys)
@@ -318,11 +318,11 @@ test('a cleaning whose flush hits a full disk is retried', async () => {
 })
 
 test('a cleaner checkpoint past the end of a log is reset at load, before the log grows past it', async () => {
-  await using workshop = await formatted()
-  const first = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const first = await openCompacted(fixture)
   await write(await logOf(first), abc)
   await first.close()
-  writeFileSync(join(workshop.directory, 'cleaner-offset-checkpoint'), '0\n1\nt 0 5\n')
-  await openCompacted(workshop)
-  expect(checkpointOf(workshop)).toBe('0\n1\nt 0 0\n')
+  writeFileSync(join(fixture.directory, 'cleaner-offset-checkpoint'), '0\n1\nt 0 5\n')
+  await openCompacted(fixture)
+  expect(checkpointOf(fixture)).toBe('0\n1\nt 0 0\n')
 })

@@ -5,7 +5,7 @@ import type { Log } from '../../src/partition/log.ts'
 import { CompactionModel, type Step } from '../support/compaction-model.ts'
 import { findingsIn } from '../support/findings.ts'
 import { formatted } from '../support/formatted.ts'
-import { TOPIC_ID, type Workshop } from '../support/workshop.ts'
+import { TOPIC_ID, type LogFixture } from '../support/workshop.ts'
 
 const config: LogConfig = {
   ...defaultLogConfig,
@@ -48,7 +48,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 )
 
-async function open(workshop: Workshop, dedupeBufferBytes: number): Promise<LogManager> {
+async function open(fixture: LogFixture, dedupeBufferBytes: number): Promise<LogManager> {
   const cleaner = {
     isEnabled: true,
     threads: 1,
@@ -58,17 +58,17 @@ async function open(workshop: Workshop, dedupeBufferBytes: number): Promise<LogM
     ioBytesPerSecondMax: Infinity,
     backoffMs: 3_600_000,
   }
-  const manager = await workshop.openManager({ cleaner: () => cleaner })
+  const manager = await fixture.openManager({ cleaner: () => cleaner })
   await manager.load(() => config)
   manager.start({ brokerEpoch: () => 1, highWatermark: (log) => log.logEndOffset })
   return manager
 }
 
 async function play(steps: readonly Step[], dedupeBufferBytes: number): Promise<void> {
-  await using workshop = await formatted()
+  await using fixture = await formatted()
   const model = new CompactionModel(START_MS)
-  workshop.clock.setWallMs(model.nowMs)
-  let manager = await open(workshop, dedupeBufferBytes)
+  fixture.clock.setWallMs(model.nowMs)
+  let manager = await open(fixture, dedupeBufferBytes)
   let log = (await manager.getOrCreate('t', TOPIC_ID, 0, config)) as Log
   for (const next of steps) {
     if (next.kind === 'append') await model.append(log, next)
@@ -76,17 +76,17 @@ async function play(steps: readonly Step[], dedupeBufferBytes: number): Promise<
     else if (next.kind === 'roll') await log.roll()
     else if (next.kind === 'clean') {
       model.nowMs += next.afterMs
-      workshop.clock.setWallMs(model.nowMs)
+      fixture.clock.setWallMs(model.nowMs)
       await model.clean(manager, log, () => Math.max(0, log.core.firstDirtyOffset))
     } else {
       await (next.isClean ? manager.close() : manager.abandon())
-      manager = await open(workshop, dedupeBufferBytes)
+      manager = await open(fixture, dedupeBufferBytes)
       log = manager.get('t', 0) as Log
     }
     await model.check(log)
   }
   await manager.close()
-  expect(await findingsIn(workshop)).toEqual([])
+  expect(await findingsIn(fixture)).toEqual([])
 }
 
 test.each([

@@ -38,17 +38,17 @@ async function keysOf(log: Log): Promise<string[]> {
 }
 
 test('compaction skips a corrupt batch, and no deleted key reappears once the batch is readable again', async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager, config)
   await segments(log, ['a', 'b', 'c'], ['b!', 'd', 'e'], ['a', 'd!'], ['a'])
   flip(log, 3)
   await cleanThrice(manager, log)
-  expect(workshop.logger.lines.join()).toContain('samsa log repair')
+  expect(fixture.logger.lines.join()).toContain('samsa log repair')
   flip(log, 3)
   expect(await keysOf(log)).toEqual(['b', 'c', 'b!', 'd', 'e', 'd!', 'a', 'z'])
   await manager.abandon()
-  const again = await openCompacted(workshop, { config })
+  const again = await openCompacted(fixture, { config })
   const found = await logOf(again, config)
   await cleanThrice(again, found)
   expect(await keysOf(found)).toEqual(['c', 'e', 'a', 'z'])
@@ -79,8 +79,8 @@ async function transactions(log: Log): Promise<void> {
 }
 
 test('transactions that overlap a damaged segment keep their outcomes', async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager, config)
   await transactions(log)
   flip(log, 1)
@@ -92,32 +92,32 @@ test('transactions that overlap a damaged segment keep their outcomes', async ()
   ])
 })
 
-async function mend(log: Log, from: Log): Promise<void> {
-  expect(log.canBeMended(log.logEndOffset)).toBe(true)
-  await log.mend(async (at) => (await read(from, at, { maxBytes: 200 })).bytes)
-  expect([log.canBeMended(log.logEndOffset), log.corruptBatches]).toEqual([false, []])
+async function repair(log: Log, from: Log): Promise<void> {
+  expect(log.canBeRepaired(log.logEndOffset)).toBe(true)
+  await log.repair(async (at) => (await read(from, at, { maxBytes: 200 })).bytes)
+  expect([log.canBeRepaired(log.logEndOffset), log.corruptBatches]).toEqual([false, []])
 }
 
 test('a repaired log has no value whose tombstone the other replica has already dropped', async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const [log, other] = [await logOf(manager, config), await logOf(manager, config, 1)]
   for (const one of [log, other]) await segments(one, ['a', 'b'], ['a!', 'c'])
   flip(log, 2)
   for (const one of [log, other]) await cleanThrice(manager, one)
-  await mend(log, other)
+  await repair(log, other)
   expect(await keysOf(log)).toEqual(['b', 'c', 'z'])
 })
 
 test('a log repaired from a replica that was never cleaned has the right aborted transactions', async () => {
-  await using workshop = await formatted()
-  const manager = await openCompacted(workshop)
+  await using fixture = await formatted()
+  const manager = await openCompacted(fixture)
   const log = await logOf(manager, config)
   const other = await logOf(manager, { ...config, isCompacted: false }, 1)
   for (const one of [log, other]) await transactions(one)
   flip(log, 1)
   for (const one of [log, other]) await cleanThrice(manager, one)
-  await mend(log, other)
+  await repair(log, other)
   expect(await contentOf(log)).toEqual(await contentOf(other))
   expect(await readCommitted(log, 0, log.logEndOffset)).toEqual([3, 4, 8, 9, 10])
 })

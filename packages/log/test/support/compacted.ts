@@ -4,7 +4,7 @@ import type { LogConfig, LogManager } from '@samsa/log'
 import { BatchBuilder, type BatchFields, BatchWalker, records } from '@samsa/protocol'
 import type { Log } from '../../src/partition/log.ts'
 import { append, readAll } from './log-calls.ts'
-import { TOPIC_ID, tools, type Workshop } from './workshop.ts'
+import { TOPIC_ID, tools, type LogFixture } from './workshop.ts'
 
 /** A segment holds about three batches of a few small records. */
 export const compactedConfig: LogConfig = {
@@ -28,12 +28,12 @@ export interface CompactedOptions {
 
 /** Opens a log manager that cleans only on request. */
 export async function openCompacted(
-  workshop: Workshop,
+  fixture: LogFixture,
   options: CompactedOptions = {},
 ): Promise<LogManager> {
   const { highWatermark = (end) => end, directories } = options
   const cleaner = { ...defaultCleanerConfig, isEnabled: false, ...options.cleaner }
-  const manager = await workshop.openManager({
+  const manager = await fixture.openManager({
     cleaner: () => cleaner,
     ...(directories && { directories }),
   })

@@ -7,12 +7,12 @@ import type {
   LogManager,
   LogSources,
   PartitionLog,
-  PartitionPlaces,
-  PlacedPartition,
+  PartitionAssignments,
+  AssignedPartition,
 } from '@samsa/log'
 import { FailingDisk } from '@samsa/testkit/failing-disk'
 import { countingDisk } from './counting-disk.ts'
-import { CLUSTER_ID, TOPIC_ID, Workshop } from './workshop.ts'
+import { CLUSTER_ID, TOPIC_ID, LogFixture } from './workshop.ts'
 
 export const config: LogConfig = {
   ...defaultLogConfig,
@@ -22,7 +22,7 @@ export const config: LogConfig = {
 
 type ManagerOptions = Partial<Parameters<typeof openLogManager>[0]>
 
-interface Metadata extends Partial<PlacedPartition> {
+interface Metadata extends Partial<AssignedPartition> {
   /** If false, `t-0` is not assigned to this broker. */
   readonly isAssigned?: boolean
   readonly knowsDirectories?: boolean
@@ -34,7 +34,7 @@ interface Metadata extends Partial<PlacedPartition> {
  * Builds metadata with the single partition `t-0`. By default its only replica is on this broker, with no assigned
  * directory.
  */
-export function placesOf(metadata: Metadata = {}): PartitionPlaces {
+export function assignmentsOf(metadata: Metadata = {}): PartitionAssignments {
   const { isAssigned = true, knowsDirectories = true, missing = [], dropped = [] } = metadata
   const placed = { topic: 't', topicId: TOPIC_ID, partition: 0, directoryId: ZERO_UUID }
   const all = isAssigned
@@ -51,26 +51,28 @@ export function placesOf(metadata: Metadata = {}): PartitionPlaces {
 
 /** Three formatted log directories on a disk with injectable failures. */
 export class Directories implements AsyncDisposable {
-  readonly workshop: Workshop
+  readonly fixture: LogFixture
   readonly paths: readonly string[]
   /** The directory failures that the log manager reported. */
   readonly lost: string[]
   #failing: FailingDisk | undefined
 
-  private constructor(options: ConstructorParameters<typeof Workshop>[0]) {
+  private constructor(options: ConstructorParameters<typeof LogFixture>[0]) {
     const diskOn = (below: Disk) => {
       this.#failing = new FailingDisk(below)
       return countingDisk(this.#failing.disk)
     }
-    this.workshop = new Workshop({ diskOn, ...options })
-    this.workshop.clock.setWallMs(2000)
-    this.paths = ['a', 'b', 'c'].map((name) => join(this.workshop.directory, name))
+    this.fixture = new LogFixture({ diskOn, ...options })
+    this.fixture.clock.setWallMs(2000)
+    this.paths = ['a', 'b', 'c'].map((name) => join(this.fixture.directory, name))
     this.lost = []
   }
 
-  static async make(options: ConstructorParameters<typeof Workshop>[0] = {}): Promise<Directories> {
+  static async make(
+    options: ConstructorParameters<typeof LogFixture>[0] = {},
+  ): Promise<Directories> {
     const made = new Directories(options)
-    const { disk, dependencies } = made.workshop
+    const { disk, dependencies } = made.fixture
     for (const path of made.paths) {
       mkdirSync(path)
       const directoryId = dependencies.doors.random.uuid()
@@ -91,9 +93,9 @@ export class Directories implements AsyncDisposable {
   async open(
     options: ManagerOptions = {},
     sources: Partial<LogSources> = {},
-    places?: PartitionPlaces,
+    places?: PartitionAssignments,
   ): Promise<LogManager> {
-    const manager = await this.workshop.openManager({
+    const manager = await this.fixture.openManager({
       directories: this.paths,
       onDirectoryLost: ({ path }, error: BrokerError) => {
         this.lost.push(`${path.at(-1)} ${error.code}`)
@@ -122,6 +124,6 @@ export class Directories implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.workshop[Symbol.asyncDispose]()
+    return this.fixture[Symbol.asyncDispose]()
   }
 }

@@ -1,11 +1,11 @@
 import { type Finding, partitionsIn, verifyDirectory } from '@samsa/log/inspect'
-import { tools, type Workshop } from './workshop.ts'
+import { tools, type LogFixture } from './workshop.ts'
 
 /** Returns what `samsa log verify` would report for the directory. */
 export async function findingsIn({
   disk,
   directory,
-}: Pick<Workshop, 'disk' | 'directory'>): Promise<readonly Finding[]> {
+}: Pick<LogFixture, 'disk' | 'directory'>): Promise<readonly Finding[]> {
   const found: Finding[] = []
   const partitions = await partitionsIn(disk, directory)
   await verifyDirectory(disk, tools, partitions!, (finding) => found.push(finding))

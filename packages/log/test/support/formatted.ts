@@ -1,10 +1,10 @@
 import { writeMetaProperties } from '@samsa/log'
-import { CLUSTER_ID, DIRECTORY_ID, Workshop, type WorkshopOptions } from './workshop.ts'
+import { CLUSTER_ID, DIRECTORY_ID, LogFixture, type LogFixtureOptions } from './workshop.ts'
 
 /** Creates a fixture with a formatted directory, which a log manager can open. */
-export async function formatted(options: WorkshopOptions = {}): Promise<Workshop> {
-  const workshop = new Workshop(options)
+export async function formatted(options: LogFixtureOptions = {}): Promise<LogFixture> {
+  const fixture = new LogFixture(options)
   const meta = { clusterId: CLUSTER_ID, nodeId: 1, directoryId: DIRECTORY_ID }
-  await writeMetaProperties(workshop.disk, workshop.directory, meta)
-  return workshop
+  await writeMetaProperties(fixture.disk, fixture.directory, meta)
+  return fixture
 }

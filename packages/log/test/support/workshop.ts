@@ -27,7 +27,7 @@ export const tools: { readonly checksum: Checksum; readonly compression: Compres
 }
 
 /** A logger that records its lines. */
-export class HeardLogger implements Logger {
+export class RecordingLogger implements Logger {
   readonly lines: string[] = []
 
   isEnabled(): boolean {
@@ -47,7 +47,7 @@ export class HeardLogger implements Logger {
   }
 }
 
-export interface WorkshopOptions {
+export interface LogFixtureOptions {
   /** Wraps the real disk in a custom counting disk. */
   readonly diskOn?: (below: Disk) => CountingDisk
   readonly config?: Partial<LogConfig>
@@ -58,25 +58,25 @@ export interface WorkshopOptions {
  * Test fixture: a temporary directory on the real disk, with its doors. Disposing it closes what was opened,
  * removes the directory and checks that no memory lease is left.
  */
-export class Workshop implements AsyncDisposable {
+export class LogFixture implements AsyncDisposable {
   readonly directory: string
   readonly clock: SettableClock
   readonly disk: CountingDisk
   readonly memory: PooledMemory
-  readonly logger: HeardLogger
+  readonly logger: RecordingLogger
   readonly config: LogConfig
   readonly #doors: NodeDoors
   readonly #limits: Partial<LogLimits>
   readonly #logs: OwnedPartitionLog[]
   readonly #managers: LogManager[]
 
-  constructor(options: WorkshopOptions = {}) {
+  constructor(options: LogFixtureOptions = {}) {
     this.directory = mkdtempSync(join(tmpdir(), 'samsa-log-'))
     this.#doors = createNodeDoors()
     this.clock = new SettableClock()
     this.disk = (options.diskOn ?? countingDisk)(this.#doors.disk)
     this.memory = createMemoryPool({ poison: true })
-    this.logger = new HeardLogger()
+    this.logger = new RecordingLogger()
     this.config = { ...defaultLogConfig, ...options.config }
     this.#limits = options.limits ?? {}
     this.#logs = []

@@ -1,5 +1,5 @@
 import type { NodeId, Uuid } from '@samsa/base'
-import type { PartitionPlaces, PlacedPartition } from '@samsa/log'
+import type { PartitionAssignments, AssignedPartition } from '@samsa/log'
 import type { MetadataImage, PartitionImage, TopicImage } from './image.ts'
 
 /** A node's partitions, grouped by the log directory that the metadata assigns them to. */
@@ -12,7 +12,7 @@ export function partitionsByDirectory(image: MetadataImage, nodeId: NodeId): Par
   return Map.groupBy(placedOn(image, nodeId), ({ directoryId }) => directoryId)
 }
 
-function* placedOn({ topics }: MetadataImage, nodeId: NodeId): Generator<PlacedPartition> {
+function* placedOn({ topics }: MetadataImage, nodeId: NodeId): Generator<AssignedPartition> {
   for (const topic of topics.ascending('')) {
     for (const partition of topic.partitions.keys()) {
       const placed = placeOf(topic, partition, nodeId)
@@ -22,7 +22,7 @@ function* placedOn({ topics }: MetadataImage, nodeId: NodeId): Generator<PlacedP
 }
 
 /** The directory assignments of a node's partitions according to one metadata image. */
-export class PlacedPartitions implements PartitionPlaces {
+export class PlacedPartitions implements PartitionAssignments {
   readonly missing: ReadonlyMap<Uuid, string>
   readonly dropped: ReadonlyMap<Uuid, string>
   readonly #image: MetadataImage
@@ -34,7 +34,7 @@ export class PlacedPartitions implements PartitionPlaces {
     image: MetadataImage,
     nodeId: NodeId,
     known: Iterable<Uuid>,
-    { missing, dropped }: Pick<PartitionPlaces, 'missing' | 'dropped'>,
+    { missing, dropped }: Pick<PartitionAssignments, 'missing' | 'dropped'>,
   ) {
     this.#image = image
     this.#nodeId = nodeId
@@ -43,11 +43,11 @@ export class PlacedPartitions implements PartitionPlaces {
     this.dropped = dropped
   }
 
-  all(): Iterable<PlacedPartition> {
+  all(): Iterable<AssignedPartition> {
     return placedOn(this.#image, this.#nodeId)
   }
 
-  byName(name: string, partition: number): PlacedPartition | undefined {
+  byName(name: string, partition: number): AssignedPartition | undefined {
     return placeOf(this.#image.topics.byName(name), partition, this.#nodeId)
   }
 
@@ -74,7 +74,7 @@ function placeOf(
   topic: TopicImage | undefined,
   index: number,
   nodeId: NodeId,
-): PlacedPartition | undefined {
+): AssignedPartition | undefined {
   const partition = topic?.partitions[index]
   const directoryId = partition?.directories[partition.replicas.indexOf(nodeId)]
   if (topic === undefined || directoryId === undefined) return undefined

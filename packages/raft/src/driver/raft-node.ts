@@ -130,7 +130,7 @@ export class RaftNode implements RaftClient, RaftService {
     this.#shortage = new FileShortage(clock, options.logger)
     this.#options = {
       ...options,
-      disk: this.#shortage.patientDisk(options.disk),
+      disk: this.#shortage.retryingDisk(options.disk),
       transport: new RelocatingTransport(options),
     }
     this.#config = config
@@ -501,7 +501,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   #end(): void {
     this.#isOver = true
-    this.#shortage.giveUp()
+    this.#shortage.stopRetrying()
     this.#timer.cancel()
     this.#feed.stop()
     this.#runner?.stop()

@@ -1,6 +1,6 @@
 import type { Offset, Timer } from '@samsa/base'
 import type { ClientConnection } from '@samsa/client/connection'
-import { LogMendError } from '@samsa/log'
+import { LogRepairError } from '@samsa/log'
 import {
   type Checksum,
   ErrorCode,
@@ -75,7 +75,7 @@ export class Mender {
    */
   #isDue(replication: Replication): boolean {
     const { isOver, lag, partition } = replication
-    if (isOver || lag < 0 || !partition.log.canBeMended(partition.highWatermark)) return false
+    if (isOver || lag < 0 || !partition.log.canBeRepaired(partition.highWatermark)) return false
     return this.#options.clock.monotonicMs() >= (this.#retryAtMs.get(replication) ?? 0)
   }
 
@@ -86,10 +86,10 @@ export class Mender {
     this.#underWay = { replication, line }
     const fields = { partition: name, leader }
     try {
-      await partition.log.mend(async (from) => {
+      await partition.log.repair(async (from) => {
         let attempts = 0
         const connection = await line.connect(() => !replication.isOver && attempts++ < 2)
-        if (connection === undefined) throw new LogMendError(name, 'the leader is unreachable')
+        if (connection === undefined) throw new LogRepairError(name, 'the leader is unreachable')
         return this.#fetch(line, connection, replication, from)
       })
       logger.log('info', 'repaired a corrupt batch by copying the log from the leader', fields)
@@ -126,13 +126,13 @@ export class Mender {
     }
     if (answer?.errorCode !== ErrorCode.NONE) {
       const error = errorName(answer?.errorCode ?? response.errorCode)
-      throw new LogMendError(name, `the leader returned ${error} at offset ${from}`)
+      throw new LogRepairError(name, `the leader returned ${error} at offset ${from}`)
     }
     // Validate as for an empty log, because the first batch may start before the requested offset.
     const place = { logStartOffset: from, logEndOffset: from }
     const records = answer.records?.pieces[0] ?? new Uint8Array(0)
     const { bytes, fault } = checkFetched(records, place, leaderEpoch, this.#checksum)
-    if (fault !== '') throw new LogMendError(name, fault)
+    if (fault !== '') throw new LogRepairError(name, fault)
     return bytes
   }
 }

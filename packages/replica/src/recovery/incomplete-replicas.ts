@@ -1,5 +1,11 @@
 import { type Disk, DiskError, type Logger, type NodeId, type Uuid } from '@samsa/base'
-import { type LogManager, readTextFile, replaceFile, Serial, unlinkIfThere } from '@samsa/log'
+import {
+  type LogManager,
+  readTextFile,
+  replaceFile,
+  SerialExecutor,
+  unlinkIfThere,
+} from '@samsa/log'
 import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from '@samsa/metadata'
 import { parseUuid } from '@samsa/protocol'
 
@@ -52,7 +58,7 @@ export class IncompleteReplicas implements MetadataPublisher {
   readonly name = 'incomplete replicas'
   readonly #options: IncompleteReplicasOptions
   readonly #replicas: Map<string, IncompleteReplica>
-  readonly #writes: Serial
+  readonly #writes: SerialExecutor
   /** A queued write that has not started. Later changes share it. */
   #nextWrite: Promise<void> | undefined
   #isClosed: boolean
@@ -60,7 +66,7 @@ export class IncompleteReplicas implements MetadataPublisher {
   constructor(options: IncompleteReplicasOptions) {
     this.#options = options
     this.#replicas = new Map()
-    this.#writes = new Serial()
+    this.#writes = new SerialExecutor()
     this.#nextWrite = undefined
     this.#isClosed = false
   }

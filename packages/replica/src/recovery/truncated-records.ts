@@ -15,7 +15,7 @@ import {
   type LogRead,
   parseTruncatedFileName,
   type PartitionLog,
-  Serial,
+  SerialExecutor,
   syncFile,
   truncatedFileName,
   unlinkIfThere,
@@ -59,7 +59,7 @@ export class TruncatedRecords {
   /** Truncations whose file could not be written; they are listed until the broker stops. */
   readonly #withoutFile: Map<string, KeptTruncation>
   /** Runs one operation at a time, so that the size limit holds. */
-  readonly #work: Serial
+  readonly #work: SerialExecutor
   #timer: Timer | undefined
   #isClosed: boolean
 
@@ -67,7 +67,7 @@ export class TruncatedRecords {
     this.#options = options
     this.#files = new Map()
     this.#withoutFile = new Map()
-    this.#work = new Serial()
+    this.#work = new SerialExecutor()
     this.#timer = undefined
     this.#isClosed = false
   }

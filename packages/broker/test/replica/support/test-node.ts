@@ -22,7 +22,7 @@ import {
   writeMetaProperties,
   type LogLimits,
   type LogManager,
-  type PartitionPlaces,
+  type PartitionAssignments,
 } from '@samsa/log'
 import { LayeredTopicConfigs } from '@samsa/config'
 import type { AnyHandler, Authorizer } from '@samsa/network'
@@ -85,7 +85,7 @@ export interface TestNodeOptions {
   /** The directory of an earlier node to restart on. */
   readonly directory?: string
   /** The partitions' directory assignments in the metadata at startup. */
-  readonly places?: PartitionPlaces
+  readonly places?: PartitionAssignments
 }
 
 /** A topic to create. */
