@@ -40,8 +40,8 @@ describe("every version's response matches Apache Kafka's, including error codes
 })
 
 describe('a request with too many elements is rejected with an error response in its own version', () => {
-  test.for(served)('%s', async ([name, { versions, mayWantNoAnswer }]) => {
-    const expected = mayWantNoAnswer === true ? CLOSED : 'INVALID_REQUEST'
+  test.for(served)('%s', async ([name, { versions, mayExpectNoResponse }]) => {
+    const expected = mayExpectNoResponse === true ? CLOSED : 'INVALID_REQUEST'
     for (let version = versions[0]; version <= versions[1]; version++) {
       const request = tooManyTags(name, version)
       if (request === undefined) continue

@@ -48,7 +48,7 @@ export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
   versions: [3, 13],
   advertised: [0, 13],
   keepsOwnOrder: true,
-  mayWantNoAnswer: true,
+  mayExpectNoResponse: true,
 
   admit(request, context) {
     const refused = refusalOf(request)

@@ -55,7 +55,7 @@ async function sendAndReceive(
     socket.start({ onData: () => {}, onEnd: () => {}, onClose: () => {} })
     const host = {
       onSpanLost: (reason: string) => lost.push(reason),
-      standsBack: (job: TurnJob) => clock.endOfTurn(() => job.runTurn()),
+      yieldTurn: (job: TurnJob) => clock.endOfTurn(() => job.runTurn()),
     }
     const sender = new PieceSender(socket, new ChunkBuffers(), host)
     sender.send(piecesOf(held), () => socket.end())

@@ -46,22 +46,22 @@ export class Acceptor {
     const closeAfterMs = quotas.admitAddress(socket.remote.host, clock.monotonicMs())
     if (closeAfterMs > 0) return this.#rejected.closeAfter(socket, closeAfterMs)
     if (this.#waiting.length >= this.#options.waitingMax) {
-      this.#tellFull()
+      this.#logFull()
       socket.destroy()
       return
     }
     this.#waiting.push(socket)
-    if (this.#waiting.length === 1) this.letIn()
+    if (this.#waiting.length === 1) this.acceptQueued()
   }
 
   /** Accepts as many queued connections as the limits allow. Call when a slot is freed or the limits change. */
-  letIn(): void {
+  acceptQueued(): void {
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
-      if (!this.#isTurnOfFirst()) return
+      if (!this.#canAcceptFirst()) return
       this.#waiting.shift()
       this.#firstUntilMs = -1
       this.#isFull = false
-      this.#let(first)
+      this.#admit(first)
     }
   }
 
@@ -72,20 +72,20 @@ export class Acceptor {
     for (const socket of this.#waiting.splice(0)) socket.destroy()
   }
 
-  #isTurnOfFirst(): boolean {
+  #canAcceptFirst(): boolean {
     const { clock, quotas, listenerName } = this.#options
     const nowMs = clock.monotonicMs()
     if (this.#firstUntilMs < 0) this.#firstUntilMs = nowMs + quotas.delayMs(listenerName, nowMs)
     const delayMs = this.#firstUntilMs - nowMs
-    if (delayMs <= 0) return quotas.hasPlace(listenerName)
+    if (delayMs <= 0) return quotas.hasFreeSlot(listenerName)
     this.#timer ??= clock.setTimer(delayMs, () => {
       this.#timer = undefined
-      this.letIn()
+      this.acceptQueued()
     })
     return false
   }
 
-  #let(socket: Socket): void {
+  #admit(socket: Socket): void {
     const { logger, quotas, listenerName, serve } = this.#options
     const { host } = socket.remote
     if (quotas.enter(listenerName, host)) return serve(socket)
@@ -94,7 +94,7 @@ export class Acceptor {
   }
 
   /** Logs that the queue is full, once until a connection is accepted again. */
-  #tellFull(): void {
+  #logFull(): void {
     if (this.#isFull) return
     this.#isFull = true
     const { logger, listenerName: listener, waitingMax } = this.#options

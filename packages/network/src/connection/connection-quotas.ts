@@ -79,7 +79,7 @@ export class ConnectionQuotas {
     return Math.max(ownMs, this.#rate.boundedDelayMs(this.#limits.newPerSecondMax, nowMs))
   }
 
-  hasPlace(listenerName: string): boolean {
+  hasFreeSlot(listenerName: string): boolean {
     const { count } = this.#listener(listenerName)
     if (count >= this.#boundsOf(listenerName).connectionsMax) return false
     return this.isProtected(listenerName) || this.#count < this.#limits.connectionsMax

@@ -86,7 +86,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   #arrivedMs: number
   #wasHeld: boolean
   /** True while stashed bytes, which arrived earlier, are being parsed. */
-  #isBehind: boolean
+  #isDrainingStash: boolean
   /** Bytes that arrived after the connection stopped being read. */
   #stash: Uint8Array[]
   #holdsCount: number
@@ -96,7 +96,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   #awaitsTurn: boolean
   #isPaused: boolean
   /** Whether a Kafka request has arrived, which rules out a foreign protocol. */
-  #hasAsked: boolean
+  #hasKafkaRequest: boolean
   /** Bytes received in consecutive full reads. */
   #fullReadBytes: number
   #isReading: boolean
@@ -116,7 +116,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#socket = socket
     this.#sender = new PieceSender(socket, host.chunks, {
       onSpanLost: (reason) => this.close(`failed to read records for a response: ${reason}`),
-      standsBack: (job) => this.#sendOn(job),
+      yieldTurn: (job) => this.#scheduleSend(job),
     })
     this.#reader = new FrameReader(host.memory, host.limits.frameBytesMax)
     this.#order = new ResponseOrder()
@@ -127,14 +127,14 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#heldSinceMs = -1
     this.#arrivedMs = -1
     this.#wasHeld = false
-    this.#isBehind = false
+    this.#isDrainingStash = false
     this.#stash = []
     this.#holdsCount = 0
     this.#awaitsHangUp = false
     this.#isThrottled = false
     this.#awaitsTurn = false
     this.#isPaused = false
-    this.#hasAsked = false
+    this.#hasKafkaRequest = false
     this.#fullReadBytes = 0
     this.#isReading = false
     this.#isFlushDue = false
@@ -311,7 +311,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   #settled(apiKey: number, rule: OrderRule): void {
-    this.#gate.answered(apiKey, rule)
+    this.#gate.responded(apiKey, rule)
     this.#flushLater()
   }
 
@@ -341,7 +341,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     const isFull = bytes.length >= FULL_READ_BYTES && this.#isReadingLarge
     this.#fullReadBytes = isFull ? this.#fullReadBytes + bytes.length : 0
     if (!isFull) return
-    if (this.#fullReadBytes >= TURN_READ_BYTES_MAX || !this.#host.turns.hasTime()) this.#standBack()
+    if (this.#fullReadBytes >= TURN_READ_BYTES_MAX || !this.#host.turns.hasTime()) this.#yieldTurn()
   }
 
   get #isReadingLarge(): boolean {
@@ -352,14 +352,14 @@ export class Connection implements ConnectionInfo, TurnJob {
    * Schedules the next piece of a file: at the end of this event loop turn if it has time left, otherwise in a
    * later one.
    */
-  #sendOn(job: TurnJob): void {
+  #scheduleSend(job: TurnJob): void {
     const { clock, turns } = this.#host
     if (turns.hasTime()) clock.endOfTurn(() => job.runTurn())
     else turns.add(job)
   }
 
   /** Pauses reading until other connections have been served. */
-  #standBack(): void {
+  #yieldTurn(): void {
     this.#fullReadBytes = 0
     if (this.#state !== 'open' || this.#isPaused || this.#awaitsTurn) return
     this.#awaitsTurn = true
@@ -376,7 +376,7 @@ export class Connection implements ConnectionInfo, TurnJob {
       const before = at
       at = this.#reader.read(bytes, at)
       if (this.#reader.fault !== undefined) {
-        this.#refuseFrame()
+        this.#rejectFrame()
         break
       }
       if (this.#reader.isComplete) {
@@ -388,10 +388,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     return at
   }
 
-  #refuseFrame(): void {
+  #rejectFrame(): void {
     const fault = this.#reader.fault
-    const foreign = this.#hasAsked ? undefined : this.#reader.foreignProtocol()
-    if (foreign !== undefined) this.#tellForeign(foreign)
+    const foreign = this.#hasKafkaRequest ? undefined : this.#reader.foreignProtocol()
+    if (foreign !== undefined) this.#logForeign(foreign)
     const reason =
       fault?.kind === 'tooLarge'
         ? `request of ${fault.sizeBytes} bytes exceeds the limit of ${fault.sizeBytesMax}`
@@ -400,9 +400,9 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.closeInOrder(reason, undefined)
   }
 
-  #tellForeign(protocol: ForeignProtocol): void {
+  #logForeign(protocol: ForeignProtocol): void {
     const { host, port } = this.remote
-    this.#host.foreignProtocols.met(protocol, this.listenerName, `${host}:${port}`)
+    this.#host.foreignProtocols.report(protocol, this.listenerName, `${host}:${port}`)
   }
 
   #mayRead(): boolean {
@@ -448,10 +448,10 @@ export class Connection implements ConnectionInfo, TurnJob {
       this.#host.turns.add(this)
       return
     }
-    this.#hasAsked = true
-    if (apiKey === SASL_HANDSHAKE_KEY && authenticator === undefined) this.#tellForeign('SASL')
-    this.#gate.asked(apiKey, rule)
-    this.#wasHeld = this.#isBehind || this.#heldSinceMs >= 0
+    this.#hasKafkaRequest = true
+    if (apiKey === SASL_HANDSHAKE_KEY && authenticator === undefined) this.#logForeign('SASL')
+    this.#gate.requestStarted(apiKey, rule)
+    this.#wasHeld = this.#isDrainingStash || this.#heldSinceMs >= 0
     this.#arrivedMs = this.#heldSinceMs < 0 ? this.#lastActiveMs : this.#heldSinceMs
     this.#heldSinceMs = -1
     if (isLogin) authenticator.take(frame, this.#order.push())
@@ -494,7 +494,7 @@ export class Connection implements ConnectionInfo, TurnJob {
       this.#isReading = false
     }
     while (this.#stash.length > 0 && this.#mayRead()) {
-      this.#isBehind = true
+      this.#isDrainingStash = true
       const bytes = this.#stash[0] as Uint8Array
       const at = this.#consume(bytes, false)
       if (at === bytes.length) this.#stash.shift()
@@ -503,7 +503,7 @@ export class Connection implements ConnectionInfo, TurnJob {
         break
       }
     }
-    this.#isBehind = false
+    this.#isDrainingStash = false
     this.#afterRead()
     if (this.#isPaused && this.#state === 'open' && this.#stash.length === 0 && this.#hasRoom()) {
       this.#isPaused = false

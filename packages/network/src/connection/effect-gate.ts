@@ -19,16 +19,16 @@ export class EffectGate {
   /** API key of the pending effects if that API keeps its own order, otherwise −1. */
   #pendingApiKey: number
   /** One-at-a-time APIs with a request in flight; almost always none or one. */
-  #unanswered: readonly number[]
+  #inFlight: readonly number[]
 
   constructor() {
     this.#pendingEffects = 0
     this.#pendingApiKey = -1
-    this.#unanswered = NOTHING
+    this.#inFlight = NOTHING
   }
 
   mayStart(apiKey: number, rule: OrderRule): boolean {
-    if (rule.isOneAtATime && this.#unanswered.includes(apiKey)) return false
+    if (rule.isOneAtATime && this.#inFlight.includes(apiKey)) return false
     if (this.#pendingEffects === 0) return true
     return rule.keepsOwnOrder && this.#pendingApiKey === apiKey
   }
@@ -42,15 +42,15 @@ export class EffectGate {
     this.#pendingEffects--
   }
 
-  asked(apiKey: number, rule: OrderRule): void {
+  requestStarted(apiKey: number, rule: OrderRule): void {
     if (!rule.isOneAtATime) return
-    this.#unanswered = this.#unanswered.length === 0 ? [apiKey] : [...this.#unanswered, apiKey]
+    this.#inFlight = this.#inFlight.length === 0 ? [apiKey] : [...this.#inFlight, apiKey]
   }
 
-  answered(apiKey: number, rule: OrderRule): void {
+  responded(apiKey: number, rule: OrderRule): void {
     if (!rule.isOneAtATime) return
-    const isOnlyOne = this.#unanswered.length === 1
-    this.#unanswered = isOnlyOne ? NOTHING : this.#unanswered.filter((other) => other !== apiKey)
+    const isOnlyOne = this.#inFlight.length === 1
+    this.#inFlight = isOnlyOne ? NOTHING : this.#inFlight.filter((other) => other !== apiKey)
   }
 }
 

@@ -39,7 +39,7 @@ export class ForeignProtocolLog {
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
   }
 
-  met(protocol: ForeignProtocol, listener: string, client: string): void {
+  report(protocol: ForeignProtocol, listener: string, client: string): void {
     if (!this.#throttle.take(protocol)) return
     this.#logger.log('info', advice[protocol], { listener, client })
   }

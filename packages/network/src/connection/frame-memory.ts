@@ -67,8 +67,8 @@ export class BudgetedFrameMemory implements FrameMemory {
     lane.usedBytes += addedBytes
     if (lease.capacityBytes < wantedBytes) {
       // A full-size buffer costs nothing up front, because the OS allocates pages only when they are written.
-      const placeBytes = sizeBytes >= WHOLE_BYTES_MIN ? sizeBytes : wantedBytes
-      lease.moveTo(this.#pool.lease(placeBytes))
+      const bufferBytes = sizeBytes >= WHOLE_BYTES_MIN ? sizeBytes : wantedBytes
+      lease.moveTo(this.#pool.lease(bufferBytes))
     }
     lease.widen(wantedBytes)
     return true

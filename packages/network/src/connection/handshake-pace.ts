@@ -14,14 +14,14 @@ const TURN_SHARE = 0.25
 /** The node counts as serving requests for this long after the last one. */
 const SERVING_MS = 1000
 
-export interface HandshakePaceOptions {
+export interface HandshakeThrottleOptions {
   readonly clock: Clock
   /** Fraction of event loop time that handshakes may use, above 0 and up to 1. */
   readonly share: number
   /** Monotonic time of the latest request. */
   readonly lastRequestMs: () => number
   /** Responds to one queued ClientHello. Returns false if there is none. */
-  readonly answerNext: () => boolean
+  readonly respondToNext: () => boolean
 }
 
 /**
@@ -29,8 +29,8 @@ export interface HandshakePaceOptions {
  * signing, so requests are read in between, and a sustained burst gets only a share of the time while requests are
  * arriving.
  */
-export class HandshakePace {
-  readonly #options: HandshakePaceOptions
+export class HandshakeThrottle {
+  readonly #options: HandshakeThrottleOptions
   readonly #openedAtMs: number
   #creditMs: number
   #creditedAtMs: number
@@ -39,7 +39,7 @@ export class HandshakePace {
   #isDue: boolean
   #timer: Timer | undefined
 
-  constructor(options: HandshakePaceOptions) {
+  constructor(options: HandshakeThrottleOptions) {
     this.#options = options
     this.#openedAtMs = options.clock.monotonicMs()
     this.#creditMs = OPENING_BURST_MS
@@ -71,13 +71,13 @@ export class HandshakePace {
   }
 
   #run(sliceMs: number): void {
-    const { answerNext } = this.#options
+    const { respondToNext } = this.#options
     this.#isDue = false
     let nowMs = this.#earn()
     const untilMs = nowMs + sliceMs
     do {
       const beganMs = nowMs
-      if (!answerNext()) return
+      if (!respondToNext()) return
       nowMs = this.#earn()
       const costMs = nowMs - beganMs + UNTIMED_MS
       this.#costMs += (costMs - this.#costMs) / 16

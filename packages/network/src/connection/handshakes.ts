@@ -2,7 +2,7 @@ import { addressText, LogThrottle } from '@samsa/base'
 import type { Address, Clock, HandshakeFailure, Logger, Socket, Timer } from '@samsa/base'
 import type { TlsHandshake, TlsServing } from '@samsa/base'
 import type { ForeignProtocolLog } from './foreign-protocol.ts'
-import { HandshakePace } from './handshake-pace.ts'
+import { HandshakeThrottle } from './handshake-pace.ts'
 import type { ListenerTls } from './listener-definition.ts'
 import { ANONYMOUS, type Principal } from './principal.ts'
 
@@ -66,16 +66,21 @@ export class Handshakes {
   /** Handshakes waiting for their client, and those queued for a response; both oldest first. */
   readonly #awaited: Set<Pending>
   readonly #queued: Pending[]
-  readonly #pace: HandshakePace
+  readonly #scheduler: HandshakeThrottle
   readonly #throttle: LogThrottle
 
   constructor(options: HandshakesOptions) {
     const { clock, lastRequestMs, tls } = options
-    const answerNext = (): boolean => this.#answerNext()
+    const respondToNext = (): boolean => this.#respondToNext()
     this.#options = options
     this.#awaited = new Set()
     this.#queued = []
-    this.#pace = new HandshakePace({ clock, share: tls.handshakeShare, lastRequestMs, answerNext })
+    this.#scheduler = new HandshakeThrottle({
+      clock,
+      share: tls.handshakeShare,
+      lastRequestMs,
+      respondToNext,
+    })
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
   }
 
@@ -83,7 +88,7 @@ export class Handshakes {
     const { clock, door, tls } = this.#options
     const { remote } = socket
     // Rejecting a connection is cheapest before its ClientHello is read.
-    if (this.#queued.length >= Math.min(QUEUED_MAX, this.#pace.capacity())) {
+    if (this.#queued.length >= Math.min(QUEUED_MAX, this.#scheduler.capacity())) {
       socket.destroy()
       return this.#report(remote, tooMany)
     }
@@ -101,7 +106,7 @@ export class Handshakes {
   }
 
   close(): void {
-    this.#pace.close()
+    this.#scheduler.close()
     for (const pending of [...this.#awaited, ...this.#queued])
       this.#fail(pending, { kind: 'silent' })
   }
@@ -117,14 +122,14 @@ export class Handshakes {
     if (this.#queued.length >= QUEUED_MAX) return this.#fail(pending, tooMany)
     this.#awaited.delete(pending)
     this.#queued.push(pending)
-    this.#pace.wake()
+    this.#scheduler.wake()
   }
 
-  #answerNext(): boolean {
+  #respondToNext(): boolean {
     const [first] = this.#queued
     if (first === undefined) return false
-    const isBehind = this.#options.clock.monotonicMs() - first.beganMs > IN_ORDER_MS_MAX
-    const next = isBehind ? this.#queued.pop()! : this.#queued.shift()!
+    const isOverloaded = this.#options.clock.monotonicMs() - first.beganMs > IN_ORDER_MS_MAX
+    const next = isOverloaded ? this.#queued.pop()! : this.#queued.shift()!
     this.#await(next)
     next.handshake.proceed()
     return true
@@ -155,8 +160,8 @@ export class Handshakes {
   #report(remote: Address, failure: HandshakeFailure): void {
     const { foreignProtocols, listenerName: listener, logger, onClosed } = this.#options
     const client = addressText(remote)
-    if (failure.kind === 'plainText') foreignProtocols.met('PLAINTEXT', listener, client)
-    else if (failure.kind === 'http') foreignProtocols.met('HTTP', listener, client)
+    if (failure.kind === 'plainText') foreignProtocols.report('PLAINTEXT', listener, client)
+    else if (failure.kind === 'http') foreignProtocols.report('HTTP', listener, client)
     else if (failure.kind === 'failed' && this.#throttle.take(failure.reason)) {
       logger.log('info', 'TLS handshake failed', { listener, client, reason: failure.reason })
     }

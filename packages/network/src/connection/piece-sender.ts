@@ -29,7 +29,7 @@ export interface PieceSenderHost {
   /** A span's bytes could not be read, so the partly sent response cannot be completed. */
   onSpanLost(reason: string): void
   /** Schedules `job` to continue sending after other connections have been served. */
-  standsBack(job: TurnJob): void
+  yieldTurn(job: TurnJob): void
 }
 
 /**
@@ -52,7 +52,7 @@ export class PieceSender implements TurnJob {
   /** Size of the chunk read in progress. */
   #readBytes: number
   /** Whether sendfile has worked on this connection. */
-  #systemSends: boolean
+  #usesSendFile: boolean
   /** Whether the last sendfile call found the socket full, as opposed to being unavailable. */
   #isFull: boolean
   /** Bytes collected for the next write. */
@@ -72,7 +72,7 @@ export class PieceSender implements TurnJob {
     this.#at = 0
     this.#chunk = undefined
     this.#readBytes = 0
-    this.#systemSends = false
+    this.#usesSendFile = false
     this.#isFull = false
     this.#group = []
     this.#unsentBytes = 0
@@ -115,7 +115,7 @@ export class PieceSender implements TurnJob {
       }
       // Bytes before a span are written with its first chunk, or on their own if sendfile is in use.
       if (this.#group.length > 0) {
-        if (this.#systemSends) return this.#write()
+        if (this.#usesSendFile) return this.#write()
         return this.#readChunk(piece)
       }
       const count = piece.offer(this.#at, this.#sendFile)
@@ -123,11 +123,11 @@ export class PieceSender implements TurnJob {
         this.#isFull = count === 0
         return this.#readChunk(piece)
       }
-      this.#systemSends = true
+      this.#usesSendFile = true
       this.#unsentBytes -= count
       this.#advance(piece, count)
       // Alternate with other connections, so that each peer reads while the next one is being sent to.
-      if (this.#at > 0) return this.#host.standsBack(this)
+      if (this.#at > 0) return this.#host.yieldTurn(this)
     }
     if (this.#group.length === 0) this.#finish()
     else this.#write()
@@ -142,7 +142,7 @@ export class PieceSender implements TurnJob {
 
   #readChunk(span: FileSpan): void {
     this.#chunk ??= this.#buffers.take()
-    const sizeBytes = this.#systemSends && this.#isFull ? PROBE_BYTES : CHUNK_BYTES
+    const sizeBytes = this.#usesSendFile && this.#isFull ? PROBE_BYTES : CHUNK_BYTES
     this.#readBytes = Math.min(sizeBytes, span.byteLength - this.#at)
     span.read(this.#chunk.subarray(0, this.#readBytes), this.#at, this.#onRead)
   }

@@ -48,7 +48,7 @@ export interface ConnectionTally {
 }
 
 /** The components that accept connections for one open listener. */
-interface OpenDoor {
+interface OpenListener {
   readonly quotas: ConnectionQuotas
   readonly acceptor: Acceptor
   readonly handshakes: Handshakes | undefined
@@ -63,7 +63,7 @@ export class Server {
   readonly #turns: RequestTurns
   readonly #foreignProtocols: ForeignProtocolLog
   readonly #rejectedRequests: RejectedRequestLog
-  readonly #doors: OpenDoor[]
+  readonly #openListeners: OpenListener[]
   readonly #tallies: readonly ConnectionTally[]
   #lastConnectionId: number
   #lastRequestMs: number
@@ -76,7 +76,7 @@ export class Server {
     this.#turns = new RequestTurns(options.clock, options.limits.turnMsMax)
     this.#foreignProtocols = new ForeignProtocolLog(options.clock, options.logger)
     this.#rejectedRequests = new RejectedRequestLog(options.clock, options.logger)
-    this.#doors = []
+    this.#openListeners = []
     this.#tallies = options.listeners.map(({ definition }) => ({
       listenerName: definition.name,
       openedCount: 0,
@@ -119,7 +119,7 @@ export class Server {
     try {
       for (const served of this.#options.listeners) {
         const { definition } = served
-        const acceptor = this.#openDoor(served)
+        const acceptor = this.#createAcceptor(served)
         const { host, port } = definition
         const { backlogMax: backlog, sendBufferBytes } = limits
         const listener = await net.listen({ host, port, backlog, sendBufferBytes }, (socket) =>
@@ -138,7 +138,7 @@ export class Server {
     const listeners = [...this.#listeners.values()]
     this.#listeners.clear()
     await Promise.all(listeners.map((listener) => listener.close()))
-    for (const { acceptor, handshakes } of this.#doors.splice(0)) {
+    for (const { acceptor, handshakes } of this.#openListeners.splice(0)) {
       acceptor.close()
       handshakes?.close()
     }
@@ -147,14 +147,14 @@ export class Server {
 
   /** Applies new limits immediately: closes excess connections and accepts queued ones. */
   limitConnections(limits: ConnectionLimits): void {
-    for (const quotas of new Set(this.#doors.map((door) => door.quotas))) {
+    for (const quotas of new Set(this.#openListeners.map((door) => door.quotas))) {
       quotas.limit(limits)
       this.#closeExcess(quotas)
-      this.#letIn(quotas)
+      this.#acceptQueued(quotas)
     }
   }
 
-  #openDoor(served: ServedListener): Acceptor {
+  #createAcceptor(served: ServedListener): Acceptor {
     const { clock, logger, limits } = this.#options
     const { definition, quotas } = served
     const tally = this.#tallies.find(({ listenerName }) => listenerName === definition.name)!
@@ -179,7 +179,7 @@ export class Server {
         else handshakes.begin(socket)
       },
     })
-    this.#doors.push({ quotas, acceptor, handshakes })
+    this.#openListeners.push({ quotas, acceptor, handshakes })
     return acceptor
   }
 
@@ -208,7 +208,7 @@ export class Server {
         tally.closedCount++
         quotas.leave(name, remote.host)
         // Deferred, because this callback can run inside the acceptor.
-        queueMicrotask(() => this.#letIn(quotas))
+        queueMicrotask(() => this.#acceptQueued(quotas))
       },
     })
   }
@@ -238,13 +238,13 @@ export class Server {
         this.#table.delete(connection)
         tally.closedCount++
         quotas.leave(definition.name, connection.remote.host)
-        this.#letIn(quotas)
+        this.#acceptQueued(quotas)
       },
     }
   }
 
-  #letIn(quotas: ConnectionQuotas): void {
-    for (const door of this.#doors) if (door.quotas === quotas) door.acceptor.letIn()
+  #acceptQueued(quotas: ConnectionQuotas): void {
+    for (const door of this.#openListeners) if (door.quotas === quotas) door.acceptor.acceptQueued()
   }
 
   /**

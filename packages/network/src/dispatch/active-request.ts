@@ -21,7 +21,7 @@ export class ActiveRequest<Services> {
   /** The request's frame; undefined once released. */
   #frame: Lease | undefined
   #effectIsPending: boolean
-  #isAnswered: boolean
+  #hasResponded: boolean
 
   constructor(
     connection: Connection,
@@ -46,7 +46,7 @@ export class ActiveRequest<Services> {
     this.#slot = slot
     this.#frame = frame
     this.#effectIsPending = false
-    this.#isAnswered = false
+    this.#hasResponded = false
   }
 
   /** The request's header and body. Valid until the frame is released. */
@@ -69,13 +69,13 @@ export class ActiveRequest<Services> {
   }
 
   /** Records that the response is pending, although the request may already have taken effect. */
-  answerLater(): void {
-    if (!this.#effectIsPending && !this.#isAnswered) this.times?.waits()
+  respondLater(): void {
+    if (!this.#effectIsPending && !this.#hasResponded) this.times?.waits()
   }
 
   effectSettled(): void {
     this.#effectIsPending = false
-    if (this.#isAnswered) this.releaseFrame()
+    if (this.#hasResponded) this.releaseFrame()
     else this.times?.waits()
     this.connection.effectSettled()
   }
@@ -91,9 +91,9 @@ export class ActiveRequest<Services> {
   }
 
   respond(pieces: readonly Piece[], sizeBytes: number): void {
-    if (!this.#answered()) return
+    if (!this.#markResponded()) return
     const { context } = this
-    this.times?.answered()
+    this.times?.responded()
     this.connection.respond(this.#slot, context.apiKey, this.served.order, pieces, sizeBytes, () =>
       this.#sent(),
     )
@@ -107,21 +107,21 @@ export class ActiveRequest<Services> {
   }
 
   skip(): void {
-    if (!this.#answered()) return
+    if (!this.#markResponded()) return
     this.context.sent()
     this.times?.skipped()
     this.connection.skip(this.#slot, this.context.apiKey, this.served.order)
   }
 
   close(reason: string): void {
-    if (this.#answered()) this.context.sent()
+    if (this.#markResponded()) this.context.sent()
     this.connection.closeInOrder(reason, this.#slot)
   }
 
   /** Marks the request as completed. Returns false if it already was, as when an effect fails after the response. */
-  #answered(): boolean {
-    if (this.#isAnswered) return false
-    this.#isAnswered = true
+  #markResponded(): boolean {
+    if (this.#hasResponded) return false
+    this.#hasResponded = true
     const { charge } = this.context
     if (charge !== undefined) this.times?.throttled(charge.throttleMs)
     if (!this.#effectIsPending) this.releaseFrame()

@@ -96,7 +96,7 @@ export class Dispatcher<Services extends DispatcherServices> {
       // Respond in v0 format, which every client can parse.
       const oldest = { ...header, requestApiVersion: 0 }
       const active = this.#begin(connection, frame, slot, served, oldest)
-      return this.#refuseUnread(active, negotiated.response, this.#quotas?.nowMs() ?? 0)
+      return this.#rejectUndecoded(active, negotiated.response, this.#quotas?.nowMs() ?? 0)
     }
     this.#serve(this.#begin(connection, frame, slot, served, header), negotiated.reader)
   }
@@ -123,12 +123,12 @@ export class Dispatcher<Services extends DispatcherServices> {
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
       const isTooMuch = error.code === 'PROTOCOL_TOO_MANY_ELEMENTS'
-      if (!isTooMuch || handler.mayWantNoAnswer === true) {
+      if (!isTooMuch || handler.mayExpectNoResponse === true) {
         active.connection.warnRejected(error.message, active.frameBytes)
         return active.close(error.message)
       }
-      const refusal = handler.api.refusal(ErrorCode.INVALID_REQUEST, version)
-      return this.#refuseUnread(active, refusal, startedMs)
+      const errorResponse = handler.api.refusal(ErrorCode.INVALID_REQUEST, version)
+      return this.#rejectUndecoded(active, errorResponse, startedMs)
     }
     if (quotas === undefined) return this.#route(active, request)
     const { connection, context } = active
@@ -141,12 +141,16 @@ export class Dispatcher<Services extends DispatcherServices> {
    * Rejects an undecoded request. Its time is charged to the quota, because the connection stays open and decoding
    * may have been expensive.
    */
-  #refuseUnread(active: ActiveRequest<Services>, refusal: unknown, startedMs: number): void {
+  #rejectUndecoded(
+    active: ActiveRequest<Services>,
+    errorResponse: unknown,
+    startedMs: number,
+  ): void {
     const { connection, context } = active
     if (this.#quotas?.isActive === true) {
       context.charge = this.#quotas.charge(context, undefined, startedMs, connection)
     }
-    this.#answer(active, refusal)
+    this.#respond(active, errorResponse)
   }
 
   #route(active: ActiveRequest<Services>, request: unknown): void {
@@ -168,12 +172,12 @@ export class Dispatcher<Services extends DispatcherServices> {
     active.releaseFrame()
     // As for a local request, the connection's next request waits for this one.
     active.effectBegins()
-    active.answerLater()
+    active.respondLater()
     forwarded.whenSettled(
-      (answer) => {
-        if (answer !== undefined) this.#relay(active, answer)
+      (result) => {
+        if (result !== undefined) this.#relay(active, result)
         active.effectSettled()
-        if (answer === undefined) this.#run(active, request)
+        if (result === undefined) this.#run(active, request)
       },
       (error) => {
         active.effectSettled()
@@ -183,20 +187,20 @@ export class Dispatcher<Services extends DispatcherServices> {
     return true
   }
 
-  #relay(active: ActiveRequest<Services>, answer: Uint8Array): void {
-    if (active.context.charge !== undefined) return this.#relayCharged(active, answer)
+  #relay(active: ActiveRequest<Services>, result: Uint8Array): void {
+    if (active.context.charge !== undefined) return this.#relayCharged(active, result)
     const writer = this.#writer
     writer.beginFrame()
-    writer.encoded(answer)
+    writer.encoded(result)
     const { sizeBytes } = writer
     if (this.#requestLogger.isEnabled('debug')) this.#logRequest(active, sizeBytes)
     active.respond(writer.finishPieces(), sizeBytes)
   }
 
   /** Decodes and re-encodes a forwarded response, to combine the controller's throttle time with this node's. */
-  #relayCharged(active: ActiveRequest<Services>, answer: Uint8Array): void {
+  #relayCharged(active: ActiveRequest<Services>, result: Uint8Array): void {
     try {
-      this.#answer(active, readResponse(active.served.handler.api, active.context.version, answer))
+      this.#respond(active, readResponse(active.served.handler.api, active.context.version, result))
     } catch (error) {
       this.#failed(active, error as Error)
     }
@@ -217,12 +221,12 @@ export class Dispatcher<Services extends DispatcherServices> {
       }
       if (readAfter !== undefined) active.holdReading(readAfter)
       if (response instanceof Completion) {
-        active.answerLater()
+        active.respondLater()
         response.whenSettled(
-          (answer) => this.#answer(active, answer),
+          (result) => this.#respond(active, result),
           (error) => this.#failed(active, error),
         )
-      } else this.#answer(active, response)
+      } else this.#respond(active, response)
     } catch (error) {
       this.#failed(active, error as Error)
     }
@@ -244,21 +248,21 @@ export class Dispatcher<Services extends DispatcherServices> {
     })
   }
 
-  #answer(active: ActiveRequest<Services>, answer: RequestOutcome<unknown>): void {
-    if (answer === NO_RESPONSE) return active.skip()
-    if (answer === CLOSE_CONNECTION)
+  #respond(active: ActiveRequest<Services>, result: RequestOutcome<unknown>): void {
+    if (result === NO_RESPONSE) return active.skip()
+    if (result === CLOSE_CONNECTION)
       return active.close('the handler closed the connection instead of responding')
     const writer = this.#writer
     const { api } = active.served.handler
     const { charge, version, correlationId } = active.context
     try {
       writer.beginFrame()
-      writeResponse(writer, api, version, correlationId, charge?.withThrottleTime(answer) ?? answer)
+      writeResponse(writer, api, version, correlationId, charge?.withThrottleTime(result) ?? result)
     } catch (error) {
       writer.reset()
       return this.#failed(active, error as Error)
     }
-    active.times?.countErrors(answer)
+    active.times?.countErrors(result)
     const { sizeBytes } = writer
     charge?.encoded(sizeBytes)
     if (this.#requestLogger.isEnabled('debug')) this.#logRequest(active, sizeBytes)

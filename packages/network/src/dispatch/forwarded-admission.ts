@@ -8,13 +8,13 @@ import { readResponse } from './read-response.ts'
  * or with undefined, in which case this node handles the request.
  */
 export function forwardedAdmission(
-  answered: Completion<Uint8Array | undefined>,
+  forwarded: Completion<Uint8Array | undefined>,
   { api, version }: { readonly api: AnyApi; readonly version: number },
   decideHere: () => Admission<unknown>,
 ): Admission<unknown> {
-  return laterAdmission(answered, (answer) =>
-    answer === undefined
+  return laterAdmission(forwarded, (responseBytes) =>
+    responseBytes === undefined
       ? decideHere()
-      : { effect: undefined, response: readResponse(api, version, answer) },
+      : { effect: undefined, response: readResponse(api, version, responseBytes) },
   )
 }

@@ -26,7 +26,7 @@ export interface Handler<Request, Response, in Services> {
    * True if the client may not expect a response (Produce with acks=0). A request too large to decode then closes
    * the connection instead of getting INVALID_REQUEST.
    */
-  readonly mayWantNoAnswer?: boolean
+  readonly mayExpectNoResponse?: boolean
   /**
    * Whether the active controller must handle the request. If that is another node, the request is forwarded. If
    * forwarding times out, `admit` is still called and must return the API's timeout error.

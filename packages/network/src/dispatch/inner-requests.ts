@@ -19,14 +19,14 @@ import {
   Writer,
 } from '@samsa/protocol'
 import type { ConnectionInfo } from '../connection/connection-info.ts'
-import { tellsError } from '../metrics/error-counts.ts'
+import { containsError } from '../metrics/error-counts.ts'
 import type { RequestQuotas } from '../throttling/request-quotas.ts'
 import { RequestContext } from './context.ts'
 import type { HandlerTable } from './handler-table.ts'
 import { writeResponse } from './write-response.ts'
 
 /** The encoded response to a forwarded request, or the error code for its Envelope. */
-export type PassedOn = Result<Uint8Array, number>
+export type ForwardedResult = Result<Uint8Array, number>
 
 /**
  * Runs requests that have no connection of their own: a node's requests to itself, and client requests forwarded by
@@ -62,9 +62,9 @@ export class InnerRequests<Services> {
     }
     const context = new RequestContext(this.#services, from, header, 0)
     const { response } = served.handler.admit(request, context)
-    return later(response).map((answer) => {
+    return toCompletion(response).map((result) => {
       context.sent()
-      return isAnswer(answer) ? (answer as Response) : undefined
+      return isResponse(result) ? (result as Response) : undefined
     })
   }
 
@@ -72,19 +72,20 @@ export class InnerRequests<Services> {
    * Runs a forwarded request frame (header and body). A NOT_CONTROLLER response becomes an Envelope error, so that
    * the broker retries with the new controller.
    */
-  pass(frame: Uint8Array, from: ConnectionInfo): Completion<PassedOn> {
+  pass(frame: Uint8Array, from: ConnectionInfo): Completion<ForwardedResult> {
     const negotiated = negotiate(frame, this.#versionsOf)
-    if (negotiated.kind !== 'serve') return refused(ErrorCode.UNSUPPORTED_VERSION)
+    if (negotiated.kind !== 'serve') return envelopeError(ErrorCode.UNSUPPORTED_VERSION)
     const { api, header, reader } = negotiated
     const { correlationId, requestApiVersion: version } = header
     const served = this.#table.get(api.key)!
     // Only client APIs can be forwarded. Votes, heartbeats and Envelopes are tied to their own connection.
-    if (served.handler.isForController === undefined) return refused(ErrorCode.INVALID_REQUEST)
+    if (served.handler.isForController === undefined)
+      return envelopeError(ErrorCode.INVALID_REQUEST)
     let request: unknown
     try {
       request = api.request.decode(reader, version)
     } catch (error) {
-      if (error instanceof DecodeError) return refused(ErrorCode.INVALID_REQUEST)
+      if (error instanceof DecodeError) return envelopeError(ErrorCode.INVALID_REQUEST)
       throw error
     }
     const context = new RequestContext(this.#services, from, header, frame.length)
@@ -92,9 +93,9 @@ export class InnerRequests<Services> {
     if (quotas?.isActive === true) context.charge = quotas.charge(context, request, quotas.nowMs())
     const { response } = served.handler.admit(request, context)
     context.charge?.admitted()
-    return later(response).map((answer): PassedOn => {
-      if (!isAnswer(answer)) return failure(ErrorCode.UNKNOWN_SERVER_ERROR)
-      if (tellsError(api.name, answer, version, standbyErrorOf(api.key))) {
+    return toCompletion(response).map((result): ForwardedResult => {
+      if (!isResponse(result)) return failure(ErrorCode.UNKNOWN_SERVER_ERROR)
+      if (containsError(api.name, result, version, standbyErrorOf(api.key))) {
         return failure(ErrorCode.NOT_CONTROLLER)
       }
       const writer = new Writer()
@@ -105,7 +106,7 @@ export class InnerRequests<Services> {
           api,
           version,
           correlationId,
-          charge?.withThrottleTime(answer) ?? answer,
+          charge?.withThrottleTime(result) ?? result,
         )
       } catch (error) {
         if (!(error instanceof EncodeError)) throw error
@@ -121,13 +122,13 @@ export class InnerRequests<Services> {
   }
 }
 
-const isAnswer = (answer: RequestOutcome<unknown>): boolean =>
-  answer !== NO_RESPONSE && answer !== CLOSE_CONNECTION
+const isResponse = (result: RequestOutcome<unknown>): boolean =>
+  result !== NO_RESPONSE && result !== CLOSE_CONNECTION
 
-const refused = (errorCode: number): Completion<PassedOn> =>
-  Completion.of<PassedOn>(failure(errorCode))
+const envelopeError = (errorCode: number): Completion<ForwardedResult> =>
+  Completion.of<ForwardedResult>(failure(errorCode))
 
-const later = <Value>(value: Value | Completion<Value>): Completion<Value> =>
+const toCompletion = <Value>(value: Value | Completion<Value>): Completion<Value> =>
   value instanceof Completion ? value : Completion.of(value)
 
 /**

@@ -4,9 +4,9 @@ import { type Api, Reader } from '@samsa/protocol'
 export function readResponse<Request, Response>(
   api: Api<Request, Response>,
   version: number,
-  answer: Uint8Array,
+  bytes: Uint8Array,
 ): Response {
-  const reader = new Reader(Buffer.from(answer))
+  const reader = new Reader(Buffer.from(bytes))
   reader.int32()
   if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
   return api.response.decode(reader, version)

@@ -6,9 +6,9 @@ export function writeResponse(
   api: AnyApi,
   version: number,
   correlationId: number,
-  answer: unknown,
+  response: unknown,
 ): void {
   writer.int32(correlationId)
   if (api.responseHeaderVersion(version) === 1) writer.onlyUnknownTags(null)
-  api.response.encode(writer, answer, version)
+  api.response.encode(writer, response, version)
 }

@@ -1,11 +1,11 @@
 import type { FetchResponse, ProduceResponse } from '@samsa/protocol'
-import { errorPlaceRows } from './error-places.table.ts'
+import { errorPathRows } from './error-places.table.ts'
 
 /** The lowest error code is UNKNOWN_SERVER_ERROR (−1). All codes come from this node, so they are in range. */
 const LOWEST_CODE = -1
 const CODES_MAX = 160
 
-interface ErrorPlace {
+interface ErrorCodePath {
   readonly path: readonly string[]
   readonly versionMin: number
   readonly versionMax: number
@@ -15,11 +15,11 @@ type Fields = Readonly<Record<string, unknown>>
 
 /** Counts the error codes in an API's responses, including NONE. Each partition's code counts separately. */
 export class ErrorCounts {
-  readonly #places: readonly ErrorPlace[]
+  readonly #paths: readonly ErrorCodePath[]
   readonly #counts: Float64Array
 
   constructor(apiName: string) {
-    this.#places = placesOf(apiName)
+    this.#paths = errorPathsOf(apiName)
     this.#counts = new Float64Array(CODES_MAX)
   }
 
@@ -51,7 +51,7 @@ export class ErrorCounts {
 
   /** Counts the error codes of any other API, using the table of error code paths. */
   count(response: unknown, version: number): void {
-    for (const { path, versionMin, versionMax } of this.#places) {
+    for (const { path, versionMin, versionMax } of this.#paths) {
       if (version >= versionMin && version <= versionMax) this.#countIn(response as Fields, path, 0)
     }
   }
@@ -70,7 +70,7 @@ export class ErrorCounts {
 }
 
 /** Whether a response contains this error code at any level. */
-export function tellsError(
+export function containsError(
   apiName: string,
   response: unknown,
   version: number,
@@ -81,15 +81,15 @@ export function tellsError(
   return [...counts.entries()].some(([code]) => code === errorCode)
 }
 
-const PLACE = /^([^@]+)(?:@(\d+)(?:\+|-(\d+)))?$/
+const PATH_SYNTAX = /^([^@]+)(?:@(\d+)(?:\+|-(\d+)))?$/
 
-function placesOf(apiName: string): readonly ErrorPlace[] {
+function errorPathsOf(apiName: string): readonly ErrorCodePath[] {
   const start = `\n${apiName} | `
-  const at = errorPlaceRows.indexOf(start)
+  const at = errorPathRows.indexOf(start)
   if (at < 0) return []
-  const row = errorPlaceRows.slice(at + start.length, errorPlaceRows.indexOf('\n', at + 1))
-  return row.split(' ').map((place) => {
-    const [, path = '', min = 0, max = Infinity] = PLACE.exec(place) ?? []
+  const row = errorPathRows.slice(at + start.length, errorPathRows.indexOf('\n', at + 1))
+  return row.split(' ').map((entry) => {
+    const [, path = '', min = 0, max = Infinity] = PATH_SYNTAX.exec(entry) ?? []
     return {
       path: path === '.' ? [] : path.split('.'),
       versionMin: Number(min),

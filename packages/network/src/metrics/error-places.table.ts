@@ -2,7 +2,7 @@
  * The locations of error codes in each API's response. Row format: API | paths. A path leads to an object with an
  * `errorCode`, `.` is the response itself, and `@` limits it to some versions.
  */
-export const errorPlaceRows: string = `
+export const errorPathRows: string = `
 Produce | responses.partitionResponses
 Fetch | .@7+ responses.partitions
 ListOffsets | topics.partitions

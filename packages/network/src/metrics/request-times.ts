@@ -16,7 +16,7 @@ export class RequestTimes {
   readonly #startedMs: number
   /** Start of the remote wait and time of the response; −1 until reached. */
   #waitsFromMs: number
-  #answeredMs: number
+  #respondedMs: number
 
   /** `wasHeld` is true if the request had to wait after `arrivedMs`. */
   constructor(
@@ -32,7 +32,7 @@ export class RequestTimes {
     this.#startedMs = wasHeld ? metrics.nowMs() : arrivedMs
     this.#queueMs = wasHeld ? this.#startedMs - arrivedMs : 0
     this.#waitsFromMs = -1
-    this.#answeredMs = -1
+    this.#respondedMs = -1
   }
 
   /** Records that the request has taken effect and now waits for replicas, members or records. */
@@ -40,40 +40,40 @@ export class RequestTimes {
     if (this.#waitsFromMs < 0) this.#waitsFromMs = this.#metrics.nowMs()
   }
 
-  answered(): void {
-    this.#answeredMs = this.#metrics.nowMs()
+  responded(): void {
+    this.#respondedMs = this.#metrics.nowMs()
   }
 
   /** Completes a request that gets no response. */
   skipped(): void {
-    this.answered()
-    this.sent(-1, this.#answeredMs)
+    this.responded()
+    this.sent(-1, this.#respondedMs)
   }
 
   throttled(throttleMs: number): void {
     if (throttleMs > 0) this.#api.waits.throttle.record(throttleMs)
   }
 
-  countErrors(answer: unknown): void {
+  countErrors(response: unknown): void {
     const { errors, key } = this.#api
-    if (key === PRODUCE) errors.countProduce(answer as ProduceResponse)
-    else if (key === FETCH) errors.countFetch(answer as FetchResponse)
-    else errors.count(answer, this.#version)
+    if (key === PRODUCE) errors.countProduce(response as ProduceResponse)
+    else if (key === FETCH) errors.countFetch(response as FetchResponse)
+    else errors.count(response, this.#version)
   }
 
   /** Records a sent response. It was queued until `sentFromMs` (−1 if not at all) and sent at `endMs`. */
   sent(sentFromMs: number, endMs: number): void {
     const api = this.#api
     const queueMs = this.#queueMs
-    const answeredMs = this.#answeredMs
-    const waitsFromMs = this.#waitsFromMs < 0 ? answeredMs : this.#waitsFromMs
-    const sendsFromMs = sentFromMs < 0 ? answeredMs : sentFromMs
+    const respondedMs = this.#respondedMs
+    const waitsFromMs = this.#waitsFromMs < 0 ? respondedMs : this.#waitsFromMs
+    const sendsFromMs = sentFromMs < 0 ? respondedMs : sentFromMs
     api.count(this.#version)
     api.total.record(queueMs + endMs - this.#startedMs)
     api.local.record(waitsFromMs - this.#startedMs)
     api.send.record(endMs - sendsFromMs)
     if (queueMs > 0) api.waits.requestQueue.record(queueMs)
-    if (answeredMs > waitsFromMs) api.waits.remote.record(answeredMs - waitsFromMs)
-    if (sendsFromMs > answeredMs) api.waits.responseQueue.record(sendsFromMs - answeredMs)
+    if (respondedMs > waitsFromMs) api.waits.remote.record(respondedMs - waitsFromMs)
+    if (sendsFromMs > respondedMs) api.waits.responseQueue.record(sendsFromMs - respondedMs)
   }
 }

@@ -13,7 +13,7 @@ import {
 import { writeResponse } from '../dispatch/write-response.ts'
 
 /** The request header fields needed to encode a response. */
-export interface Asked {
+export interface LoginRequestHeader {
   readonly api: AnyApi
   readonly version: number
   readonly correlationId: number
@@ -21,10 +21,14 @@ export interface Asked {
 
 export type LoginRequest =
   /** `isRejected`: the response will be an error, after which the client may send ApiVersions again. */
-  | { readonly kind: 'versions'; readonly asked: Asked; readonly isRefused: boolean }
-  | { readonly kind: 'handshake'; readonly asked: Asked; readonly mechanism: string }
-  | { readonly kind: 'authenticate'; readonly asked: Asked; readonly token: Uint8Array }
-  | { readonly kind: 'other'; readonly asked: Asked }
+  | { readonly kind: 'versions'; readonly header: LoginRequestHeader; readonly isRejected: boolean }
+  | { readonly kind: 'handshake'; readonly header: LoginRequestHeader; readonly mechanism: string }
+  | {
+      readonly kind: 'authenticate'
+      readonly header: LoginRequestHeader
+      readonly token: Uint8Array
+    }
+  | { readonly kind: 'other'; readonly header: LoginRequestHeader }
 
 function versionsOf(apiKey: number): ServedVersions | undefined {
   const api = apisByKey[apiKey]
@@ -42,24 +46,24 @@ export function readLoginRequest(frame: Uint8Array): LoginRequest | undefined {
   if (negotiated.kind === 'answer') {
     return {
       kind: 'versions',
-      asked: { api: apiVersionsApi, version: 0, correlationId },
-      isRefused: true,
+      header: { api: apiVersionsApi, version: 0, correlationId },
+      isRejected: true,
     }
   }
   const { api, reader } = negotiated
-  const asked = { api, version, correlationId }
+  const header = { api, version, correlationId }
   try {
     switch (api.key) {
       case saslHandshakeApi.key:
         return {
           kind: 'handshake',
-          asked,
+          header,
           mechanism: saslHandshakeApi.request.decode(reader, version).mechanism,
         }
       case saslAuthenticateApi.key:
         return {
           kind: 'authenticate',
-          asked,
+          header,
           token: saslAuthenticateApi.request.decode(reader, version).authBytes,
         }
       case apiVersionsApi.key: {
@@ -67,12 +71,12 @@ export function readLoginRequest(frame: Uint8Array): LoginRequest | undefined {
         const software = [body.clientSoftwareName, body.clientSoftwareVersion]
         return {
           kind: 'versions',
-          asked,
-          isRefused: version >= 3 && !software.every(isClientSoftwareLegal),
+          header,
+          isRejected: version >= 3 && !software.every(isClientSoftwareLegal),
         }
       }
       default:
-        return { kind: 'other', asked }
+        return { kind: 'other', header }
     }
   } catch (error) {
     if (error instanceof DecodeError) return undefined
@@ -83,6 +87,9 @@ export function readLoginRequest(frame: Uint8Array): LoginRequest | undefined {
 /** Writes the content of a frame. */
 export type Reply = (writer: Writer) => void
 
-export function responseTo({ api, correlationId, version }: Asked, response: unknown): Reply {
+export function responseTo(
+  { api, correlationId, version }: LoginRequestHeader,
+  response: unknown,
+): Reply {
   return (writer) => writeResponse(writer, api, version, correlationId, response)
 }

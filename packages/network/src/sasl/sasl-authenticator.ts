@@ -11,7 +11,7 @@ import { type Authenticator, LOGIN_ORDER } from '../connection/authenticator.ts'
 import type { Connection, ConnectionHost } from '../connection/connection.ts'
 import type { ResponseSlot } from '../connection/response-order.ts'
 import {
-  type Asked,
+  type LoginRequestHeader,
   type LoginRequest,
   readLoginRequest,
   type Reply,
@@ -38,7 +38,7 @@ interface Round {
   readonly exchange: Exchange
   readonly slot: ResponseSlot
   /** The request header; undefined for a bare token. */
-  readonly asked: Asked | undefined
+  readonly header: LoginRequestHeader | undefined
 }
 
 /** As in Kafka, a re-authentication sooner than this after the previous one gets ILLEGAL_SASL_STATE. */
@@ -117,12 +117,12 @@ class SaslAuthenticator implements Authenticator {
     const exchange = this.#exchange
     const request = exchange?.isBare === true ? undefined : readLoginRequest(frame.bytes)
     if (request?.kind === 'versions' && !this.#knowsVersions) {
-      this.#knowsVersions = !request.isRefused
+      this.#knowsVersions = !request.isRejected
       return this.#host.admit(this.#connection, frame, slot)
     }
     try {
       if (exchange === undefined) this.#expectHandshake(request, slot)
-      else if (exchange.isBare) this.#evaluate({ exchange, slot, asked: undefined }, frame.bytes)
+      else if (exchange.isBare) this.#evaluate({ exchange, slot, header: undefined }, frame.bytes)
       else this.#expectToken(exchange, request, slot)
     } catch (error) {
       this.#crashed(error as Error)
@@ -141,10 +141,10 @@ class SaslAuthenticator implements Authenticator {
 
   #expectHandshake(request: LoginRequest | undefined, slot: ResponseSlot): void {
     if (request?.kind === 'handshake' && this.#mayRenew(this.#takenMs)) {
-      return this.#handshake(request.mechanism, request.asked, slot)
+      return this.#handshake(request.mechanism, request.header, slot)
     }
     if (this.#session === undefined) {
-      const what = request?.asked.api.name ?? 'a malformed request'
+      const what = request?.header.api.name ?? 'a malformed request'
       this.#report(
         `received ${what} before SASL authentication: check the client's security.protocol`,
       )
@@ -152,10 +152,10 @@ class SaslAuthenticator implements Authenticator {
     this.#connection.closeInOrder('request without a valid SASL session', slot)
   }
 
-  #handshake(mechanism: string, asked: Asked, slot: ResponseSlot): void {
+  #handshake(mechanism: string, header: LoginRequestHeader, slot: ResponseSlot): void {
     const offers = this.#listener.offers()
     const reply = (errorCode: number): Reply =>
-      responseTo(asked, saslHandshakeResponse({ errorCode, mechanisms: [...offers.keys()] }))
+      responseTo(header, saslHandshakeResponse({ errorCode, mechanisms: [...offers.keys()] }))
     const offer = offers.get(mechanism)
     if (offer === undefined) {
       return this.#fail(
@@ -165,7 +165,7 @@ class SaslAuthenticator implements Authenticator {
       )
     }
     const { begin, sessionMsMax } = offer
-    const exchange = { mechanism, server: begin(), sessionMsMax, isBare: asked.version === 0 }
+    const exchange = { mechanism, server: begin(), sessionMsMax, isBare: header.version === 0 }
     this.#exchange = exchange
     this.#knowsVersions = true
     if (this.#session === undefined) return this.#send(slot, reply(ErrorCode.NONE))
@@ -180,19 +180,19 @@ class SaslAuthenticator implements Authenticator {
 
   #expectToken(exchange: Exchange, request: LoginRequest | undefined, slot: ResponseSlot): void {
     if (request === undefined) return this.#fail('a malformed request', slot, undefined)
-    const { asked } = request
+    const { header } = request
     if (request.kind === 'authenticate')
-      return this.#evaluate({ exchange, slot, asked }, request.token)
-    const refusal = asked.api.refusal(ErrorCode.ILLEGAL_SASL_STATE, asked.version)
+      return this.#evaluate({ exchange, slot, header }, request.token)
+    const errorResponse = header.api.refusal(ErrorCode.ILLEGAL_SASL_STATE, header.version)
     const reason =
-      exchange.server.pendingFailure?.() ?? `received ${asked.api.name} during SASL authentication`
-    this.#fail(reason, slot, responseTo(asked, refusal))
+      exchange.server.pendingFailure?.() ?? `received ${header.api.name} during SASL authentication`
+    this.#fail(reason, slot, responseTo(header, errorResponse))
   }
 
   #evaluate(round: Round, token: Uint8Array): void {
     const { mechanism, server } = round.exchange
     if (this.#session !== undefined && this.#session.mechanism !== mechanism) {
-      return this.#refuse(
+      return this.#reject(
         round,
         `cannot change mechanism: the session was authenticated with ${this.#session.mechanism}`,
       )
@@ -210,7 +210,7 @@ class SaslAuthenticator implements Authenticator {
   }
 
   #proceed(round: Round, step: SaslStep): void {
-    if (step.kind === 'failed') this.#refuse(round, step.reason)
+    if (step.kind === 'failed') this.#reject(round, step.reason)
     else if (step.kind === 'challenge') this.#sendToken(round, step.message, 0)
     else this.#complete(round, step.identity, step.message)
   }
@@ -224,16 +224,16 @@ class SaslAuthenticator implements Authenticator {
       Math.floor(expiresAtMs - clock.wallMs()),
       sessionMsMax > 0 ? sessionMsMax : Infinity,
     )
-    if (lifetimeMs <= 0) return this.#refuse(round, `the credential of ${name} has expired`)
+    if (lifetimeMs <= 0) return this.#reject(round, `the credential of ${name} has expired`)
     if (this.#session !== undefined && name !== connection.principal.name) {
-      return this.#refuse(
+      return this.#reject(
         round,
         `${name} cannot re-authenticate a session of ${connection.principal.name}`,
       )
     }
     const { observer } = this.#listener
     const nowMs = clock.monotonicMs()
-    if (this.#session === undefined) observer.authenticated((round.asked?.version ?? 0) > 0)
+    if (this.#session === undefined) observer.authenticated((round.header?.version ?? 0) > 0)
     else observer.reauthenticated(nowMs - this.#renewedMs)
     this.#timer?.cancel()
     this.#exchange = undefined
@@ -243,13 +243,13 @@ class SaslAuthenticator implements Authenticator {
     this.#sendToken(round, message, Number.isSafeInteger(lifetimeMs) ? lifetimeMs : 0)
   }
 
-  #sendToken({ asked, slot }: Round, authBytes: Uint8Array, sessionLifetimeMs: number): void {
-    if (asked === undefined) return this.#send(slot, (writer) => writer.encoded(authBytes))
-    this.#send(slot, responseTo(asked, saslAuthenticateResponse({ authBytes, sessionLifetimeMs })))
+  #sendToken({ header, slot }: Round, authBytes: Uint8Array, sessionLifetimeMs: number): void {
+    if (header === undefined) return this.#send(slot, (writer) => writer.encoded(authBytes))
+    this.#send(slot, responseTo(header, saslAuthenticateResponse({ authBytes, sessionLifetimeMs })))
   }
 
   /** Fails the login. The client gets the same message whatever the reason. */
-  #refuse({ asked, exchange: { mechanism, server }, slot }: Round, reason: string): void {
+  #reject({ header, exchange: { mechanism, server }, slot }: Round, reason: string): void {
     const during = this.#session === undefined ? 'authentication' : 're-authentication'
     const response = saslAuthenticateResponse({
       errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
@@ -257,7 +257,7 @@ class SaslAuthenticator implements Authenticator {
         server.failureText ??
         `Authentication failed during ${during} due to invalid credentials with SASL mechanism ${mechanism}`,
     })
-    this.#fail(`${mechanism}: ${reason}`, slot, asked && responseTo(asked, response))
+    this.#fail(`${mechanism}: ${reason}`, slot, header && responseTo(header, response))
   }
 
   /**

@@ -5,7 +5,7 @@ export interface Charge {
   /** Called by the dispatcher once the request has been passed to its handler or forwarded. */
   admitted(): void
   /** Called by the dispatcher to set the throttle time. Responses can be shared, so it modifies a copy. */
-  withThrottleTime(answer: unknown): unknown
+  withThrottleTime(response: unknown): unknown
   /** Called by the dispatcher after the response is encoded. */
   encoded(sizeBytes: number): void
   /** The most record bytes that a fetch should read. */

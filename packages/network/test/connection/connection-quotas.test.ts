@@ -54,18 +54,18 @@ describe('connection count limits', () => {
     const listeners = new Map([['BROKERS', { connectionsMax: 2, newPerSecondMax: 9 }]])
     const quotas = quotasOf({ connectionsMax: 1, listeners })
     quotas.enter('CLIENTS', 'a')
-    expect(quotas.hasPlace('CLIENTS')).toBe(false)
-    expect(quotas.hasPlace('BROKERS')).toBe(true)
+    expect(quotas.hasFreeSlot('CLIENTS')).toBe(false)
+    expect(quotas.hasFreeSlot('BROKERS')).toBe(true)
     quotas.enter('BROKERS', 'a')
     expect(quotas.excessCount).toBe(1)
     quotas.enter('BROKERS', 'a')
-    expect(quotas.hasPlace('BROKERS')).toBe(false)
+    expect(quotas.hasFreeSlot('BROKERS')).toBe(false)
   })
 
   test('a single listener is not protected', () => {
     const quotas = quotasOf({ connectionsMax: 1 }, ['BROKERS'])
     quotas.enter('BROKERS', 'a')
-    expect(quotas.hasPlace('BROKERS')).toBe(false)
+    expect(quotas.hasFreeSlot('BROKERS')).toBe(false)
     expect(quotas.isProtected('BROKERS')).toBe(false)
   })
 
@@ -102,7 +102,7 @@ class HandClock implements Clock {
   }
 }
 
-function doorOf(limits: Partial<ConnectionLimits>, waitingMax: number = 50) {
+function acceptorWith(limits: Partial<ConnectionLimits>, waitingMax: number = 50) {
   const clock = new HandClock()
   const quotas = quotasOf(limits)
   const served: unknown[] = []
@@ -124,17 +124,17 @@ function doorOf(limits: Partial<ConnectionLimits>, waitingMax: number = 50) {
 
 describe('the acceptor of a listener', () => {
   test('queued connections are accepted in arrival order', () => {
-    const { quotas, acceptor, served, come } = doorOf({ connectionsMax: 1 })
+    const { quotas, acceptor, served, come } = acceptorWith({ connectionsMax: 1 })
     const sockets = [come(), come(), come()]
     expect(served).toEqual([sockets[0]])
     quotas.leave('CLIENTS', '127.0.0.1')
-    acceptor.letIn()
+    acceptor.acceptQueued()
     expect(served).toEqual([sockets[0], sockets[1]])
     expect(acceptor.waitingCount).toBe(1)
   })
 
   test('the queue is limited to socket.listen.backlog.size', () => {
-    const { acceptor, come } = doorOf({ connectionsMax: 1 }, 2)
+    const { acceptor, come } = acceptorWith({ connectionsMax: 1 }, 2)
     const sockets = [come(), come(), come(), come()]
     expect(sockets.map(({ isDestroyed }) => isDestroyed)).toEqual([false, false, false, true])
     acceptor.close()
@@ -142,7 +142,7 @@ describe('the acceptor of a listener', () => {
   })
 
   test('a connection over the rate waits for its delay and then for a free slot', () => {
-    const { clock, quotas, acceptor, served, come } = doorOf({
+    const { clock, quotas, acceptor, served, come } = acceptorWith({
       connectionsMax: 1,
       newPerSecondMax: 0,
     })
@@ -156,7 +156,7 @@ describe('the acceptor of a listener', () => {
     clock.advance(1000)
     expect(served).toHaveLength(1)
     quotas.leave('CLIENTS', '127.0.0.1')
-    acceptor.letIn()
+    acceptor.acceptQueued()
     expect(served).toHaveLength(2)
   })
 })

@@ -40,7 +40,7 @@ function connect(options: ConnectOptions = {}) {
   const socket = new FakeSocket({ drainsItself: options.drainsItself ?? true })
   const memory = memoryOf()
   const admitted: Admitted[] = []
-  const told: string[] = []
+  const logged: string[] = []
   let closedCount = 0
   const host: ConnectionHost = {
     clock,
@@ -50,7 +50,7 @@ function connect(options: ConnectOptions = {}) {
     chunks: new ChunkBuffers(),
     turns: options.turns ?? new RequestTurns(clock, 1),
     foreignProtocols: new ForeignProtocolLog(clock, {
-      log: (_level, message) => void told.push(message),
+      log: (_level, message) => void logged.push(message),
     }),
     rejectedRequests: new RejectedRequestLog(clock, silentLogger),
     orderRule: (apiKey) => (apiKey === 999 || apiKey < 0 ? undefined : plain),
@@ -61,12 +61,12 @@ function connect(options: ConnectOptions = {}) {
   }
   const connection = new Connection(1, 'PLAINTEXT', socket, host)
   connection.start()
-  const answer = (index: number, text: string): void => {
+  const respond = (index: number, text: string): void => {
     const { frame, slot, apiKey } = admitted[index] as Admitted
     frame.release()
     connection.respond(slot, apiKey, plain, [Buffer.from(text)], text.length, () => {})
   }
-  return { socket, memory, admitted, told, connection, answer, closedCount: () => closedCount }
+  return { socket, memory, admitted, logged, connection, respond, closedCount: () => closedCount }
 }
 
 function frame(apiKey: number, size = 8): Buffer {
@@ -79,37 +79,37 @@ function frame(apiKey: number, size = 8): Buffer {
 const sent = (socket: FakeSocket): string => Buffer.concat(socket.writes).toString()
 
 test('responses are sent in request order, regardless of completion order', async () => {
-  const { socket, answer } = connect()
+  const { socket, respond } = connect()
   socket.receive(Buffer.concat([frame(3), frame(3), frame(3)]))
-  answer(2, 'c')
+  respond(2, 'c')
   await settled()
   expect(sent(socket)).toBe('')
-  answer(0, 'a')
+  respond(0, 'a')
   await settled()
   expect(sent(socket)).toBe('a')
-  answer(1, 'b')
+  respond(1, 'b')
   await settled()
   expect(sent(socket)).toBe('abc')
 })
 
 test('responses that complete together are sent in one write', async () => {
-  const { socket, answer } = connect()
+  const { socket, respond } = connect()
   socket.receive(Buffer.concat([frame(3), frame(3), frame(3)]))
-  answer(1, 'b')
-  answer(0, 'a')
-  answer(2, 'c')
+  respond(1, 'b')
+  respond(0, 'a')
+  respond(2, 'c')
   await settled()
   expect(socket.writes.map((bytes) => Buffer.from(bytes).toString())).toEqual(['abc'])
 })
 
 test('of 1,000 requests in one write only the allowed number is in flight, and none is lost', async () => {
-  const { socket, admitted, answer, connection } = connect()
+  const { socket, admitted, respond, connection } = connect()
   socket.receive(Buffer.concat(Array.from({ length: 1_000 }, () => frame(3))))
   expect(admitted.length).toBe(8)
   expect(socket.isPaused).toBe(true)
   for (let index = 0; index < 1_000; index++) {
     expect(connection.inFlight).toBeLessThanOrEqual(8)
-    answer(index, 'x')
+    respond(index, 'x')
     await settled()
   }
   expect(admitted.length).toBe(1_000)
@@ -118,12 +118,12 @@ test('of 1,000 requests in one write only the allowed number is in flight, and n
 })
 
 test('a peer that does not read is paused once its unsent bytes exceed the limit', () => {
-  const { socket, admitted, answer } = connect({
+  const { socket, admitted, respond } = connect({
     drainsItself: false,
     limits: { connectionUnsentBytesMax: 100 },
   })
   socket.receive(frame(3))
-  answer(0, 'x'.repeat(150))
+  respond(0, 'x'.repeat(150))
   socket.receive(frame(3))
   expect(admitted.length).toBe(1)
   expect(socket.isPaused).toBe(true)
@@ -162,14 +162,14 @@ describe('bad frames', () => {
     ['a size that none has', Buffer.from([0xff, 0xff, 0xff, 0xff])],
     ['an API that is not served', frame(999)],
   ])('%s closes the connection after earlier responses are sent', async (_name, bytes) => {
-    const { socket, admitted, answer, memory, closedCount } = connect()
+    const { socket, admitted, respond, memory, closedCount } = connect()
     socket.receive(Buffer.concat([frame(3), frame(3), bytes, frame(3)]))
     expect(admitted).toHaveLength(2)
-    answer(1, 'b')
+    respond(1, 'b')
     await settled()
     socket.receive(frame(3))
     expect([socket.isDestroyed, socket.isPaused]).toEqual([false, true])
-    answer(0, 'a')
+    respond(0, 'a')
     await settled()
     expect(sent(socket)).toBe('ab')
     expect(socket.isDestroyed).toBe(true)
@@ -177,13 +177,13 @@ describe('bad frames', () => {
   })
 
   test('an invalid request closes the connection at its position in the response order', async () => {
-    const { socket, admitted, connection, answer, memory } = connect()
+    const { socket, admitted, connection, respond, memory } = connect()
     socket.receive(Buffer.concat([frame(3), frame(3), frame(3)]))
-    answer(2, 'never')
+    respond(2, 'never')
     admitted[1]!.frame.release()
     connection.closeInOrder('it makes no sense', admitted[1]!.slot)
     expect(socket.isDestroyed).toBe(false)
-    answer(0, 'a')
+    respond(0, 'a')
     await settled()
     expect(sent(socket)).toBe('a')
     expect(socket.isDestroyed).toBe(true)
@@ -194,18 +194,18 @@ describe('bad frames', () => {
     const hello = Buffer.from('16030100f5010000f10303', 'hex')
     const first = connect()
     first.socket.receive(hello)
-    expect(first.told).toEqual([expect.stringContaining('closed a TLS connection')])
+    expect(first.logged).toEqual([expect.stringContaining('closed a TLS connection')])
     for (const line of ['GET /metrics HTTP/1.1', 'POST / HTTP/1.1', 'PRI * HTTP/2.0']) {
-      const { socket, told } = connect()
+      const { socket, logged } = connect()
       socket.receive(Buffer.from(`${line}\r\n\r\n`))
-      expect(told).toEqual([expect.stringContaining('closed an HTTP connection')])
+      expect(logged).toEqual([expect.stringContaining('closed an HTTP connection')])
     }
     const login = connect()
     login.socket.receive(Buffer.concat([frame(18), frame(17)]))
-    expect(login.told).toEqual([expect.stringContaining('SASL')])
-    const { socket, told } = connect()
+    expect(login.logged).toEqual([expect.stringContaining('SASL')])
+    const { socket, logged } = connect()
     socket.receive(Buffer.concat([frame(3), hello]))
-    expect(told).toEqual([])
+    expect(logged).toEqual([])
   })
 
   test('a client that keeps using the wrong protocol is logged once a minute', () => {
@@ -215,7 +215,7 @@ describe('bad frames', () => {
       { ...clock, monotonicMs: () => nowMs },
       { log: (_level, message) => void lines.push(message) },
     )
-    for (; nowMs < 120_000; nowMs += 1000) log.met('TLS', 'PLAINTEXT', '127.0.0.1:50000')
+    for (; nowMs < 120_000; nowMs += 1000) log.report('TLS', 'PLAINTEXT', '127.0.0.1:50000')
     expect(lines).toHaveLength(2)
   })
 
@@ -230,11 +230,11 @@ describe('bad frames', () => {
 })
 
 test('after FIN, pending responses are sent before the connection closes', async () => {
-  const { socket, answer, connection } = connect()
+  const { socket, respond, connection } = connect()
   socket.receive(frame(3))
   socket.receiveEnd()
   expect(socket.isEnded).toBe(false)
-  answer(0, 'late')
+  respond(0, 'late')
   await settled()
   expect(sent(socket)).toBe('late')
   expect(socket.isEnded).toBe(true)
@@ -243,13 +243,13 @@ test('after FIN, pending responses are sent before the connection closes', async
 
 test('a close callback runs once, unless it was unregistered', () => {
   const { socket, connection } = connect()
-  let toldCount = 0
-  const takeBack = connection.onClose(() => toldCount++)
-  connection.onClose(() => toldCount++)
+  let callCount = 0
+  const takeBack = connection.onClose(() => callCount++)
+  connection.onClose(() => callCount++)
   takeBack()
   socket.receiveEnd()
   socket.receiveClose()
-  expect(toldCount).toBe(1)
+  expect(callCount).toBe(1)
 })
 
 test('a response for a closed connection is dropped and its memory released', () => {
@@ -273,11 +273,11 @@ test('pipelined requests yield to other connections when the time slice ends', a
     endOfTurn: (callback) => void atEnd.push(callback),
     afterIo: (callback) => void atEnd.push(callback),
   }
-  const { socket, admitted, answer } = connect({ turns: new RequestTurns(slowClock, 2) })
+  const { socket, admitted, respond } = connect({ turns: new RequestTurns(slowClock, 2) })
   socket.receive(Buffer.concat([frame(3), frame(3), frame(3), frame(3), frame(3)]))
   expect(admitted).toHaveLength(3)
   expect(socket.isPaused).toBe(true)
-  for (const index of [0, 1, 2]) answer(index, 'x')
+  for (const index of [0, 1, 2]) respond(index, 'x')
   await settled()
   expect(admitted).toHaveLength(3)
   while (atEnd.length > 0) for (const callback of atEnd.splice(0)) callback()

@@ -33,9 +33,9 @@ test('a Produce after another effect waits', () => {
 
 test('a second Fetch waits for the first response, while other APIs proceed', () => {
   const gate = new EffectGate()
-  gate.asked(1, oneAtATime)
+  gate.requestStarted(1, oneAtATime)
   expect(gate.mayStart(1, oneAtATime)).toBe(false)
   expect(gate.mayStart(12, plain)).toBe(true)
-  gate.answered(1, oneAtATime)
+  gate.responded(1, oneAtATime)
   expect(gate.mayStart(1, oneAtATime)).toBe(true)
 })

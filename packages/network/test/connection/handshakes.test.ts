@@ -8,7 +8,7 @@ import {
 } from '@samsa/base'
 import { FakeSocket, ManualClock, turn, until } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import { HandshakePace } from '../../src/connection/handshake-pace.ts'
+import { HandshakeThrottle } from '../../src/connection/handshake-pace.ts'
 import { AWAITED_MAX, HANDSHAKE_MS_MAX, QUEUED_MAX } from '../../src/connection/handshakes.ts'
 import {
   ANONYMOUS,
@@ -136,11 +136,11 @@ test.each([
     clock.standStill(costMs)
     return timesMs.push(clock.monotonicMs()) <= 300
   }
-  new HandshakePace({
+  new HandshakeThrottle({
     clock,
     share: 0.2,
     lastRequestMs: () => clock.monotonicMs() - requestAgeMs,
-    answerNext,
+    respondToNext: answerNext,
   }).wake()
   while (timesMs.length <= 300) await (clock.timerCount > 0 ? clock.advance(100) : turn())
   const shareFrom = (index: number): number =>
@@ -156,11 +156,11 @@ test('a listener past its startup burst queues only what it can handle within se
     clock.standStill(1.5)
     return leftCount-- > 0
   }
-  const pace = new HandshakePace({
+  const pace = new HandshakeThrottle({
     clock,
     share: 0.2,
     lastRequestMs: () => clock.monotonicMs(),
-    answerNext,
+    respondToNext: answerNext,
   })
   pace.wake()
   await until(() => leftCount < 0, 'all are answered')

@@ -32,7 +32,7 @@ function senderOn(socket: FakeSocket): { sender: PieceSender; lost: string[] } {
   const lost: string[] = []
   const host = {
     onSpanLost: (reason: string) => lost.push(reason),
-    standsBack: (job: TurnJob) => job.runTurn(),
+    yieldTurn: (job: TurnJob) => job.runTurn(),
   }
   return { sender: new PieceSender(socket, new ChunkBuffers(), host), lost }
 }
@@ -102,7 +102,7 @@ test('with sendfile, connections alternate', () => {
       order.push(name)
       return Math.min(sizeBytes, 100)
     }
-    const host = { onSpanLost: () => {}, standsBack: (job: TurnJob) => turns.push(job) }
+    const host = { onSpanLost: () => {}, yieldTurn: (job: TurnJob) => turns.push(job) }
     new PieceSender(socket, new ChunkBuffers(), host).send([spanOf(250)], () => order.push('done'))
     return socket
   }

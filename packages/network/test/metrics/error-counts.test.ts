@@ -1,11 +1,11 @@
 import { findCoordinatorResponse, findCoordinatorResponseCoordinator } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { ErrorCounts } from '../../src/metrics/error-counts.ts'
-import { errorPlaceRows } from '../../src/metrics/error-places.table.ts'
+import { errorPathRows } from '../../src/metrics/error-places.table.ts'
 import { schemaErrorPlaces } from '../support/schema-error-places.ts'
 
 test('the table of error code paths matches the response schemas', () => {
-  expect(errorPlaceRows).toBe(schemaErrorPlaces())
+  expect(errorPathRows).toBe(schemaErrorPlaces())
 })
 
 test('every error code that a response version has is counted', () => {

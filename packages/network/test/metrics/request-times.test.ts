@@ -28,7 +28,7 @@ test("a request's time is split into its wait and processing phases", () => {
   times.waits()
   pass(40)
   times.waits()
-  times.answered()
+  times.responded()
   pass(8)
   const sentFromMs = now.ms
   pass(16)
@@ -52,7 +52,7 @@ test('requests that did not wait count as zeros in the wait quantiles', () => {
     pass(1)
     if (waitMs > 0) times.waits()
     pass(waitMs)
-    times.answered()
+    times.responded()
     times.sent(-1, now.ms)
   }
   const api = metrics.of(fetchApi)
