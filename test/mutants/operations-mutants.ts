@@ -106,14 +106,14 @@ export const operationsMutants: readonly Mutant[] = [
   {
     name: 'added-voter-is-not-written',
     file: changeVoters,
-    find: 'voters: withVoter(turn.voters, added)',
-    replace: 'voters: turn.voters',
+    find: 'voters: withVoter(context.voters, added)',
+    replace: 'voters: context.voters',
   },
   {
     name: 'added-voter-has-the-leaders-directory',
     file: changeVoters,
     find: 'const added: Voter = { ...voter,',
-    replace: 'const added: Voter = { ...voter, directoryId: turn.config.self.directoryId,',
+    replace: 'const added: Voter = { ...voter, directoryId: context.config.self.directoryId,',
   },
   {
     name: 'leader-removes-itself-instead',
@@ -124,14 +124,14 @@ export const operationsMutants: readonly Mutant[] = [
   {
     name: 'committed-voter-change-blocks-the-next',
     file: changeVoters,
-    find: 'return endChange(turn, accepted)',
-    replace: 'return answerChange(turn, accepted)',
+    find: 'return endChange(context, accepted)',
+    replace: 'return respondToChange(context, accepted)',
   },
   {
     name: 'unreachable-new-voter-blocks-changes',
     file: changeVoters,
     find: 'its supported kraft.version range.`\n    return endChange(',
     replace:
-      "its supported kraft.version range.`\n    setChange(turn, { ...change, stage: 'appending' })\n    return answerChange(",
+      "its supported kraft.version range.`\n    setChange(context, { ...change, stage: 'appending' })\n    return respondToChange(",
   },
 ]

@@ -70,14 +70,14 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'stopping-leader-does-not-hand-over',
     file: `${core}/proceed.ts`,
-    find: 'if (turn.state.isStopping || silenceEndsMs(',
-    replace: 'if (silenceEndsMs(',
+    find: 'if (context.state.isStopping || checkQuorumDeadlineMs(',
+    replace: 'if (checkQuorumDeadlineMs(',
   },
   {
     name: 'voter-change-is-acknowledged-uncommitted',
     file: `${core}/change-voters.ts`,
-    find: 'if (!role.change.isAnsweredWhenCommitted) answerChange(turn, accepted)',
-    replace: 'answerChange(turn, accepted)',
+    find: 'if (!role.change.ackWhenCommitted) respondToChange(context, accepted)',
+    replace: 'respondToChange(context, accepted)',
   },
   {
     name: 'voter-that-never-caught-up',
@@ -88,8 +88,8 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'fetch-is-never-parked',
     file: `${core}/lead.ts`,
-    find: 'if (hasNews(turn, fetch) || waitMsMax === 0) return answerFetch(turn, fetch)',
-    replace: 'if (waitMsMax >= 0) return answerFetch(turn, fetch)',
+    find: 'if (hasNewData(context, fetch) || waitMsMax === 0) return respondToFetch(context, fetch)',
+    replace: 'if (waitMsMax >= 0) return respondToFetch(context, fetch)',
   },
   {
     name: 'two-votes-in-an-epoch',
@@ -124,7 +124,7 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'vote-without-comparing-logs',
     file: `${core}/vote.ts`,
-    find: 'const isUpToDate = isAtLeast(logEnd, endOf(turn.state.log))',
+    find: 'const isUpToDate = isAtLeast(logEnd, endOf(context.state.log))',
     replace: 'const isUpToDate = true',
   },
   {
@@ -142,15 +142,15 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'leader-counts-what-it-has-not-flushed',
     file: `${core}/step.ts`,
-    find: 'turn.update({ log: { ...log, endOffset } })',
+    find: 'context.update({ log: { ...log, endOffset } })',
     replace:
-      'turn.update({ log: { ...log, endOffset }, role: noteFlush(role, turn.config.self, endOffset) })',
+      'context.update({ log: { ...log, endOffset }, role: recordFlush(role, context.config.self, endOffset) })',
   },
   {
     name: 'leader-counts-what-it-has-sent',
     file: `${core}/lead.ts`,
-    find: 'noteFetch(turn, role, replica, logEnd.offset, ',
-    replace: 'noteFetch(turn, role, replica, turn.state.log.endOffset, ',
+    find: 'recordFetch(context, role, replica, logEnd.offset, ',
+    replace: 'recordFetch(context, role, replica, context.state.log.endOffset, ',
   },
   {
     name: 'observers-count',
@@ -173,13 +173,13 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'voters-written-while-stepping-down-are-forgotten',
     file: `${core}/step.ts`,
-    find: 'if (last !== undefined) turn.update(',
-    replace: "if (last !== undefined && role.name === 'leader') turn.update(",
+    find: 'if (last !== undefined) context.update(',
+    replace: "if (last !== undefined && role.name === 'leader') context.update(",
   },
   {
     name: 'lone-voter-leads-beside-its-leader',
     file: `${core}/proceed.ts`,
-    find: "|| (role.name === 'follower' && role.isLeaderHeard)",
+    find: "|| (role.name === 'follower' && role.hasFetchedFromLeader)",
     replace: '',
   },
   {
@@ -198,15 +198,14 @@ export const raftMutants: readonly Mutant[] = [
     name: 'divergence-is-ignored',
     file: `${core}/lead.ts`,
     find: "if (position.kind === 'diverging') {",
-    replace: 'if (turn.nowMs < 0) {',
+    replace: 'if (context.nowMs < 0) {',
   },
   {
     name: 'high-watermark-before-the-logs-agree',
     file: `${core}/follow.ts`,
-    find: 'if (response.diverging !== null) return truncate(turn, response.diverging)',
+    find: 'if (response.diverging !== null) return truncate(context, response.diverging)',
     replace:
-      'raiseLeaderHighWatermark(turn, response.highWatermark)\n' +
-      '  if (response.diverging !== null) return truncate(turn, response.diverging)',
+      'raiseLeaderHighWatermark(context, response.highWatermark)\n  if (response.diverging !== null) return truncate(context, response.diverging)',
   },
   {
     name: 'high-watermark-beyond-the-log',
@@ -229,9 +228,9 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'leader-ignores-votes-of-later-epochs',
     file: `${core}/vote.ts`,
-    find: 'if (epoch > turn.state.epoch) toUnattached(turn, epoch)',
+    find: 'if (epoch > context.state.epoch) toUnattached(context, epoch)',
     replace:
-      "if (epoch > turn.state.epoch && turn.state.role.name !== 'leader') toUnattached(turn, epoch)",
+      "if (epoch > context.state.epoch && context.state.role.name !== 'leader') toUnattached(context, epoch)",
   },
   {
     name: 'leader-ignores-later-leaders',
@@ -242,25 +241,25 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'leader-without-a-majority-stays',
     file: `${core}/proceed.ts`,
-    find: 'silenceEndsMs(turn.config, turn.state, role) <= turn.nowMs',
-    replace: 'turn.nowMs < 0',
+    find: 'checkQuorumDeadlineMs(context.config, context.state, role) <= context.nowMs',
+    replace: 'context.nowMs < 0',
   },
   {
     name: 'pre-vote-granted-despite-a-live-leader',
     file: `${core}/vote.ts`,
-    find: 'return !role.isLeaderHeard || role.fetchDeadlineMs <= nowMs',
+    find: 'return !role.hasFetchedFromLeader || role.fetchDeadlineMs <= nowMs',
     replace: 'return nowMs >= 0',
   },
   {
     name: 'pre-vote-never-by-an-observer',
     file: `${core}/vote.ts`,
-    find: 'return !role.isLeaderHeard || role.fetchDeadlineMs <= nowMs',
-    replace: 'return !role.isLeaderHeard && nowMs >= 0',
+    find: 'return !role.hasFetchedFromLeader || role.fetchDeadlineMs <= nowMs',
+    replace: 'return !role.hasFetchedFromLeader && nowMs >= 0',
   },
   {
     name: 'own-stall-counts-toward-timeouts',
     file: `${core}/step.ts`,
-    find: 'return onStalled(turn, event.forMs)',
+    find: 'return onStalled(context, event.forMs)',
     replace: 'return',
   },
   {
@@ -278,13 +277,13 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'old-voters-still-count',
     file: `${core}/step.ts`,
-    find: 'turn.update({ role: withVoters(role, turn.voters) })',
+    find: 'context.update({ role: withVoters(role, context.voters) })',
     replace: '',
   },
   {
     name: 'removed-leader-stays',
     file: `${core}/proceed.ts`,
-    find: 'if (isOut(turn)) return toResigned(turn)',
+    find: 'if (isRemovalCommitted(context)) return toResigned(context)',
     replace: '',
   },
   {
@@ -308,8 +307,8 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'new-disk-votes-after-a-restart',
     file: `${core}/start.ts`,
-    find: 'newLog: found.isNew ? unheardOthers : null',
-    replace: 'newLog: found.isNew && log.endOffset === 0 ? unheardOthers : null',
+    find: 'newLog: storedState.isNew ? initialNewLog : null',
+    replace: 'newLog: storedState.isNew && log.endOffset === 0 ? initialNewLog : null',
   },
   {
     name: 'new-disk-votes-for-a-shorter-log',

@@ -4,10 +4,15 @@ export type {
   RaftClient,
   RaftListener,
   ReplicaState,
-  Standing,
+  ElectionStatus,
 } from './raft-client.ts'
 export type { Peer, VoterEndpoint } from './core/index.ts'
-export { type RaftOutcome, type RaftService, type RaftTransport, unconnected } from './transport.ts'
+export {
+  type RaftOutcome,
+  type RaftService,
+  type RaftTransport,
+  unconnectedTransport,
+} from './transport.ts'
 export {
   decodeMetadataRecord,
   encodeMetadataRecord,
@@ -17,7 +22,7 @@ export {
 export type { MetadataRecord } from './record/metadata-record.ts'
 export type { ControlRecord } from './record/control-record.ts'
 export {
-  type BatchPlace,
+  type BatchPosition,
   buildControlRecordBatch,
   buildRecordBatch,
   decodeBatch,

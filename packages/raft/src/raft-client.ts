@@ -61,7 +61,7 @@ export interface RaftListener {
 }
 
 /** A replica's role and vote in the quorum. */
-export interface Standing {
+export interface ElectionStatus {
   readonly role: 'candidate' | 'follower' | 'leader' | 'prospective' | 'resigned' | 'unattached'
   /** The candidate that the replica voted for in this epoch; −1 if none. */
   readonly votedId: NodeId
@@ -76,7 +76,7 @@ export interface RaftClient {
   leaderAndEpoch(): LeaderAndEpoch
   /** Returns the leader's address; undefined while it is unknown. */
   leaderAddress(): Address | undefined
-  standing(): Standing
+  electionStatus(): ElectionStatus
   /** All records below this offset are committed, that is, on disk on a majority of voters. */
   highWatermark(): Offset
   /** The offset that the next appended record will get, counting queued appends. */

@@ -18,12 +18,12 @@ export async function inTurns<Result>(clock: Clock, steps: Steps<Result>): Promi
   for (;;) {
     const { done, value } = steps.next()
     if (done === true) return value
-    await turn(clock)
+    await nextTurn(clock)
   }
 }
 
 /** Yields to the event loop. */
-export function turn(clock: Clock): Promise<void> {
+export function nextTurn(clock: Clock): Promise<void> {
   return new Promise((resolve) => {
     clock.afterIo(resolve)
   })

@@ -18,11 +18,11 @@ export interface RaftTransport {
 
 /** Handles requests from other replicas. `respond` is called at most once, possibly much later. */
 export interface RaftService {
-  handle(request: RaftRequest, answer: (response: RaftResponse) => void): void
+  handle(request: RaftRequest, respond: (response: RaftResponse) => void): void
 }
 
 /** A transport for a single-node quorum. Every request fails as unreachable. */
-export function unconnected(clock: Clock): RaftTransport {
+export function unconnectedTransport(clock: Clock): RaftTransport {
   return {
     send: (_to, _request, done) => clock.afterIo(() => done({ failure: 'unreachable' })),
     close: () => {},

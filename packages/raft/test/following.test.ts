@@ -34,11 +34,11 @@ const topic = (name: string): MetadataRecord =>
 /** A fake leader that responds with the callback's result, or not at all if that is undefined. */
 function leading(
   clock: Clock,
-  answer: (request: RaftRequest) => RaftResponse | undefined,
+  respond: (request: RaftRequest) => RaftResponse | undefined,
 ): RaftTransport {
   return {
     send(_to, request, done: (outcome: RaftOutcome) => void) {
-      const response = answer(request)
+      const response = respond(request)
       if (response !== undefined) clock.afterIo(() => done({ response }))
     },
     close() {},
@@ -117,11 +117,11 @@ test('if a snapshot replaces the log during delivery, listeners continue from th
   void started.raft.start()
   const begun = { api: 'BeginQuorumEpoch', ...leader, voter: null } as const
   started.raft.handle(begun, () => {})
-  const isTold = (): void => {
+  const expectNotified = (): void => {
     turns.pass()
     expect(started.listener.snapshots).toHaveLength(1)
   }
-  await vi.waitFor(isTold, { timeout: 60_000, interval: 20 })
+  await vi.waitFor(expectNotified, { timeout: 60_000, interval: 20 })
   expect(started.failures).toEqual([])
   expect(started.listener.snapshots[0]!.records).toEqual([topic('kept')])
   // Make sure that delivery really was in progress.
@@ -190,7 +190,7 @@ const threeVoters = [1, 2, 3].map((id) => ({
 }))
 
 /** Makes the other voters report empty logs, so that a replica with a new log may vote. */
-function hearOthers(raft: RaftNode): void {
+function reportEmptyLogs(raft: RaftNode): void {
   for (const { id } of threeVoters) {
     if (id === SELF) continue
     const logEnd = { offset: offset(0), epoch: leaderEpoch(0) }
@@ -212,7 +212,7 @@ test('a replica that loses leadership while its election is being persisted does
     transport,
   })
   raft.start().catch(() => undefined)
-  hearOthers(raft)
+  reportEmptyLogs(raft)
   await expect.poll(() => raft.state.role.name).toBe('leader')
   const later = leaderEpoch(raft.state.epoch + 1)
   raft.handle({ api: 'BeginQuorumEpoch', ...leader, epoch: later, voter: null }, () => {})
@@ -279,7 +279,7 @@ test('a restarted voter keeps its vote, although static voters have no directory
   for (let life = 1; life <= 2; life++) {
     const started = await workshop.load(workshop.doors.disk, options)
     started.raft.start().catch(() => undefined)
-    hearOthers(started.raft)
+    reportEmptyLogs(started.raft)
     expect(await grants(started.raft, 2)).toBe(true)
     expect(await grants(started.raft, 3)).toBe(false)
     await workshop.stop(started)

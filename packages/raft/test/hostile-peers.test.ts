@@ -13,7 +13,7 @@ import {
   type RaftState,
   step,
 } from '../src/core/index.ts'
-import { afterAnswer } from './core/support/after-answer.ts'
+import { afterResponse } from './core/support/after-answer.ts'
 import { configOf, formattedFor } from './core/support/memory-config.ts'
 
 const config = configOf(1)
@@ -46,7 +46,7 @@ class LoneLeader {
 }
 
 /** Returns the state of one of three replicas after it receives the request. */
-function asked(request: RaftRequest): RaftState {
+function stateAfter(request: RaftRequest): RaftState {
   const { kraftVersion, voters } = formattedFor([1, 2, 3], 0)
   const history = initialVoters(voters, kraftVersion)
   const found = { election: undefined, log: emptyLog, isNew: false, voters: history }
@@ -64,7 +64,7 @@ test('an epoch that would leave none for later elections is rejected', () => {
     { api: 'BeginQuorumEpoch', ...leader, voter: null },
     { api: 'EndQuorumEpoch', ...leader, successors: [] },
   ]
-  for (const request of requests) expect(asked(request).epoch).toBe(0)
+  for (const request of requests) expect(stateAfter(request).epoch).toBe(0)
 })
 
 test('endpoints too large for a log record are rejected', () => {
@@ -75,8 +75,8 @@ test('endpoints too large for a log record are rejected', () => {
   ]
   for (const leaderEndpoints of unsayable) {
     const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2), leaderEndpoints }
-    expect(asked({ api: 'BeginQuorumEpoch', ...leader, voter: null }).epoch).toBe(0)
-    expect(asked({ api: 'EndQuorumEpoch', ...leader, successors: [] }).epoch).toBe(0)
+    expect(stateAfter({ api: 'BeginQuorumEpoch', ...leader, voter: null }).epoch).toBe(0)
+    expect(stateAfter({ api: 'EndQuorumEpoch', ...leader, successors: [] }).epoch).toBe(0)
   }
 })
 
@@ -103,9 +103,9 @@ test('a list of over a thousand successors does not stop a replica from starting
   const others = Array.from({ length: 1100 }, (_, index) => nodeId(index + 2))
   const successors = [...others, nodeId(1)].map((id) => ({ id, directoryId: ZERO_UUID }))
   const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2), leaderEndpoints: [] }
-  const told = asked({ api: 'EndQuorumEpoch', ...leader, successors })
-  expect(told.role.name).toBe('follower')
-  const later = step(config, told, { kind: 'tick' }, config.electionBackoffMsMax)
+  const state = stateAfter({ api: 'EndQuorumEpoch', ...leader, successors })
+  expect(state.role.name).toBe('follower')
+  const later = step(config, state, { kind: 'tick' }, config.electionBackoffMsMax)
   expect(later.state.role.name).toBe('prospective')
 })
 
@@ -142,7 +142,7 @@ test.each([
 ])(
   'a restarted replica fails instead of following a leader that lost committed records: %s',
   (_, log, answer) => {
-    expect(afterAnswer(log, answer)[0]).toMatchObject({ kind: 'fail' })
+    expect(afterResponse(log, answer)[0]).toMatchObject({ kind: 'fail' })
   },
 )
 
@@ -151,7 +151,7 @@ test.each([
   ['more is shared than there is', { diverging: place(200, 4) }],
   ['it begins with what is there', { snapshot: place(120, 3) }],
 ])('a nonsensical fetch response causes a backoff: %s', (_, answer) => {
-  expect(afterAnswer(keptLog, answer)).toEqual([])
+  expect(afterResponse(keptLog, answer)).toEqual([])
 })
 
 /** No other replica has the records of epoch 4. */
@@ -171,13 +171,13 @@ test.each([
 ])(
   'a replica truncates what no other replica has, so that it can follow: %s',
   (_, log, answer, end) => {
-    expect(afterAnswer(log, answer)).toEqual([{ kind: 'truncate', endOffset: end }])
+    expect(afterResponse(log, answer)).toEqual([{ kind: 'truncate', endOffset: end }])
   },
 )
 
 test('AddRaftVoter requests for any number of unreachable replicas do not accumulate state', () => {
   const quorum = new LoneLeader()
-  const terms = { timeoutMs: 1000, isAnsweredWhenCommitted: true }
+  const terms = { timeoutMs: 1000, ackWhenCommitted: true }
   for (let id = 2; id < 1000; id++) {
     quorum.nowMs += 1000
     const { endpoints, self } = configOf(id)

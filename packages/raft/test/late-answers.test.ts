@@ -42,7 +42,7 @@ test('a late diverging response does not truncate an already truncated log again
       if (effect.kind !== 'truncate' && effect.kind !== 'appendFetched') continue
       const endOffset = effect.kind === 'truncate' ? effect.endOffset : offset(45)
       const changed = { ...truncatedLog(state.log, endOffset), endOffset }
-      const settled = { voters: [], isReplaced: false, isRefused: false }
+      const settled = { voters: [], isReplaced: false, isRejected: false }
       happens({ kind: 'settled', log: changed, ...settled }, nowMs)
     }
   }

@@ -15,7 +15,7 @@ const staticVoters = [1, 2, 3].map((id) => ({
 const leader = { epoch, leaderId: nodeId(2), leaderEndpoints: staticVoters[1]!.endpoints }
 
 /** Sends a vote request from another voter whose log ends at `end`, in epoch 5 unless it is empty. */
-async function asks(
+async function requestVote(
   raft: RaftNode,
   id: number,
   end: number,
@@ -62,9 +62,9 @@ test('a first start needs all voters, and the node reports which are missing', a
   raft.start().catch(() => undefined)
   expect(raft.awaitedVoters).toEqual([2, 3])
   const first = { epoch: leaderEpoch(0), isPreVote: true }
-  expect(await asks(raft, 3, 0, first)).toBe(false)
+  expect(await requestVote(raft, 3, 0, first)).toBe(false)
   expect(raft.awaitedVoters).toEqual([2])
-  expect(await asks(raft, 2, 0, first)).toBe(true)
+  expect(await requestVote(raft, 2, 0, first)).toBe(true)
   expect(raft.awaitedVoters).toEqual([])
   await expect.poll(() => existsSync(mark)).toBe(false)
   await raft.close()
@@ -74,7 +74,7 @@ test('a voter with a new disk that restarts while catching up does not vote unti
   await using workshop = new Workshop()
   const mark = `${workshop.logDirectory}/new-log`
   const isVoting = (raft: RaftNode): Promise<boolean> =>
-    asks(raft, 3, 9, { epoch: leaderEpoch(raft.state.epoch + 1), isPreVote: false })
+    requestVote(raft, 3, 9, { epoch: leaderEpoch(raft.state.epoch + 1), isPreVote: false })
 
   const half = { staticVoters, transport: leadingUpTo(workshop, 2) }
   const first = await workshop.load(workshop.doors.disk, half)

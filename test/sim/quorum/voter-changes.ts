@@ -13,7 +13,7 @@ export function addVoter(world: QuorumWorld, node: QuorumNode): void {
     voter: { id: nodeId(node.id), directoryId: node.directoryId },
     endpoints: [{ name: LISTENER, host: node.name, port: node.port }],
     timeoutMs: 5000,
-    isAnsweredWhenCommitted: true,
+    ackWhenCommitted: true,
   })
 }
 

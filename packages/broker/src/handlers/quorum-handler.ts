@@ -1,7 +1,7 @@
 import { respondWith, type RequestOutcome, Completion } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { RaftRequest, RaftResponse } from '@samsa/raft/core'
-import type { Received, WireApi } from '@samsa/raft/wire'
+import type { DecodedRequest, WireApi } from '@samsa/raft/wire'
 import type { AclOperation, Handler } from '@samsa/network'
 import { CLUSTER } from '../security/authorizer.ts'
 import type { ControllerServices } from './services.ts'
@@ -48,8 +48,8 @@ export function quorumHandler<Request extends RaftRequest, Response extends Raft
       const { listenerName, local } = connection
       const self = { id: services.nodeId, ...services.advertised(listenerName, local) }
       const terms = { clusterId: services.clusterId, listenerName, self }
-      const received: Received<RaftRequest, Out> = wire.readRequest(message, terms)
-      if (received.request === undefined) return respondWith(received.refusal)
+      const received: DecodedRequest<RaftRequest, Out> = wire.readRequest(message, terms)
+      if (received.request === undefined) return respondWith(received.errorResponse)
       const answered = new Completion<RequestOutcome<Out>>()
       services.raft.handle(received.request, (response) => {
         answered.resolve(wire.writeResponse(response as Response, terms, version))

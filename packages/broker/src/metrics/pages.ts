@@ -59,7 +59,7 @@ function clusterFacts({ metadata, totals }: WatchedNode): ClusterFacts | undefin
   if (metadata === undefined) return undefined
   const { leaderEpoch: epoch, liveLeaderId: leader = null } = metadata
   return {
-    quorum: { state: metadata.raft.standing().role, leader, epoch },
+    quorum: { state: metadata.raft.electionStatus().role, leader, epoch },
     offlinePartitions: totals.offlinePartitions,
     underReplicatedPartitions: totals.underReplicatedPartitions,
   }

@@ -7,7 +7,7 @@ import {
 import { ErrorCode, errorName } from '@samsa/protocol'
 import type { Peer, RaftOutcome, RaftTransport } from '@samsa/raft'
 import type { RaftRequest, SendFailure } from '@samsa/raft/core'
-import { askedApis, type WireTerms } from '@samsa/raft/wire'
+import { outboundApis, type WireContext } from '@samsa/raft/wire'
 import type { ClientSecurity } from '@samsa/security'
 import { LACKS_CLUSTER_ACTION } from '../security/authorizer.ts'
 
@@ -18,7 +18,7 @@ export interface NetRaftTransportOptions {
   readonly wheel: Wheel
   readonly logger: Logger
   readonly nodeId: NodeId
-  readonly terms: WireTerms
+  readonly terms: WireContext
   /** `controller.quorum.request.timeout.ms`, including the time to connect. */
   readonly requestTimeoutMs: number
 }
@@ -88,7 +88,7 @@ export class NetRaftTransport implements RaftTransport {
     const timer = wheel.scheduleLiveness(deadlineMs, () => connection.close())
     try {
       await connection.ready
-      const wire = askedApis[request.api]
+      const wire = outboundApis[request.api]
       const version = connection.versionOf(wire.api)
       if (version < wire.versionMin(request)) return { failure: 'unsupported' }
       const message = wire.writeRequest(request, terms, version)

@@ -16,7 +16,7 @@ import type {
   RaftClient,
   RaftListener,
   ReplicaState,
-  Standing,
+  ElectionStatus,
   VoterEndpoint,
 } from '@samsa/raft'
 
@@ -39,7 +39,7 @@ export class MemoryRaft implements RaftClient {
     return undefined
   }
 
-  standing(): Standing {
+  electionStatus(): ElectionStatus {
     return { role: 'leader', votedId: this.nodeId }
   }
 

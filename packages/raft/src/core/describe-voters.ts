@@ -1,12 +1,12 @@
 import { ZERO_UUID } from '@samsa/base'
-import { beginUnawaited, changeRefusal } from './change-voters.ts'
+import { beginInternalChange, validateVoterChange } from './change-voters.ts'
 import type { InboundId } from './events.ts'
 import { leaderError } from './lead.ts'
-import { send } from './links.ts'
+import { trySend } from './links.ts'
 import type { RaftError, UpdateRaftVoterRequest } from './messages.ts'
 import { leaderPeer } from './peers.ts'
 import type { Follower, RaftState } from './state.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 import { latestVoters } from './voter-history.ts'
 import {
   isReachableAt,
@@ -21,39 +21,39 @@ import type { RaftConfig } from './config.ts'
 /** Handles UpdateRaftVoter, with which a voter reports its endpoints and supported `kraft.version` range. */
 
 export function onUpdateRaftVoter(
-  turn: Turn,
+  context: StepContext,
   from: InboundId,
   request: UpdateRaftVoterRequest,
 ): void {
-  const error = update(turn, request)
-  turn.reply(from, { api: 'UpdateRaftVoter', ...turn.answer(error) })
+  const error = update(context, request)
+  context.reply(from, { api: 'UpdateRaftVoter', ...context.leaderInfo(error) })
 }
 
-function update(turn: Turn, request: UpdateRaftVoterRequest): RaftError {
+function update(context: StepContext, request: UpdateRaftVoterRequest): RaftError {
   const { endpoints, kraftVersionMax, kraftVersionMin, voter: key } = request
-  const notLeading = leaderError(turn.state, request.epoch)
+  const notLeading = leaderError(context.state, request.epoch)
   if (notLeading !== 'NONE') return notLeading
   const isNamed = key.id >= 0 && key.directoryId !== ZERO_UUID
-  const isReachable = isReachableAt(endpoints, turn.config.listenerName)
+  const isReachable = isReachableAt(endpoints, context.config.listenerName)
   const isRange = kraftVersionMin >= 0 && kraftVersionMax >= kraftVersionMin
   if (!isNamed || !isReachable || !isRange) return 'INVALID_REQUEST'
 
-  const { kraftVersion } = latestVoters(turn.state.voters)
+  const { kraftVersion } = latestVoters(context.state.voters)
   const described: Voter = { ...key, endpoints, kraftVersionMin, kraftVersionMax }
-  const known = voterOf(turn.voters, key.id)
+  const known = voterOf(context.voters, key.id)
   if (kraftVersion === 0) {
     if (known === undefined) return 'VOTER_NOT_FOUND'
-    keepDescription(turn, described)
+    keepDescription(context, described)
     return 'NONE'
   }
-  const refusal = changeRefusal(turn, key)
+  const refusal = validateVoterChange(context, key)
   if (refusal !== undefined) return refusal.error
   if (known === undefined || known.directoryId !== key.directoryId) return 'VOTER_NOT_FOUND'
   if (kraftVersion < kraftVersionMin || kraftVersion > kraftVersionMax) return 'INVALID_REQUEST'
   if (isAsDescribed(known, described)) return 'NONE'
-  beginUnawaited(turn, described)
-  const voters = withVoter(turn.voters, described)
-  turn.emit({ kind: 'appendVoters', voters, kraftVersion: null })
+  beginInternalChange(context, described)
+  const voters = withVoter(context.voters, described)
+  context.emit({ kind: 'appendVoters', voters, kraftVersion: null })
   return 'NONE'
 }
 
@@ -65,10 +65,10 @@ function isAsDescribed(known: Voter, described: Voter): boolean {
   )
 }
 
-function keepDescription(turn: Turn, voter: Voter): void {
-  const { role } = turn.state
+function keepDescription(context: StepContext, voter: Voter): void {
+  const { role } = context.state
   if (role.name !== 'leader') return
-  turn.update({ role: { ...role, described: withVoter(role.described, voter) } })
+  context.update({ role: { ...role, described: withVoter(role.described, voter) } })
 }
 
 /**
@@ -86,11 +86,11 @@ export function finalizableVoters(config: RaftConfig, state: RaftState): VoterSe
   return areAble && all.length === voters.length ? all : undefined
 }
 
-export function onFinalizeVoters(turn: Turn): void {
-  const voters = finalizableVoters(turn.config, turn.state)
+export function onFinalizeVoters(context: StepContext): void {
+  const voters = finalizableVoters(context.config, context.state)
   if (voters === undefined) return
-  beginUnawaited(turn, selfOf(turn.config))
-  turn.emit({ kind: 'appendVoters', voters, kraftVersion: 1 })
+  beginInternalChange(context, selfOf(context.config))
+  context.emit({ kind: 'appendVoters', voters, kraftVersion: 1 })
 }
 
 function selfOf({ endpoints, kraftVersionMax, self }: RaftConfig): Voter {
@@ -104,17 +104,17 @@ const PERIOD_FETCH_TIMEOUTS = 3
  * Sends this replica's details to the leader if they are outdated, or requests to join the voters. Returns false if
  * nothing was sent.
  */
-export function describeSelf(turn: Turn, role: Follower): boolean {
-  const { config, nowMs } = turn
-  if (role.updateDeadlineMs > nowMs || isToCatchUp(turn)) return false
-  const request = descriptionDue(turn)
+export function describeSelf(context: StepContext, role: Follower): boolean {
+  const { config, nowMs } = context
+  if (role.updateDeadlineMs > nowMs || mustCatchUpFirst(context)) return false
+  const request = descriptionDue(context)
   if (request !== undefined) {
-    const peer = leaderPeer(turn)
+    const peer = leaderPeer(context)
     // A fetch is almost always in flight, so this request has to wait for its response.
-    if (peer === undefined || !send(turn, peer, request)) return false
+    if (peer === undefined || !trySend(context, peer, request)) return false
   }
   const updateDeadlineMs = nowMs + PERIOD_FETCH_TIMEOUTS * config.fetchTimeoutMs
-  turn.update({ role: { ...role, updateDeadlineMs } })
+  context.update({ role: { ...role, updateDeadlineMs } })
   return request !== undefined
 }
 
@@ -122,16 +122,16 @@ export function describeSelf(turn: Turn, role: Follower): boolean {
  * An observer with a new log must catch up before joining. It cannot vote yet, and the quorum may need its vote
  * immediately.
  */
-function isToCatchUp({ isVoter, state }: Turn): boolean {
+function mustCatchUpFirst({ isVoter, state }: StepContext): boolean {
   return state.newLog !== null && !isVoter
 }
 
-function descriptionDue(turn: Turn) {
-  const { config, state } = turn
+function descriptionDue(context: StepContext) {
+  const { config, state } = context
   const { endpoints, kraftVersionMax, requestTimeoutMs, self } = config
   const { kraftVersion, voters } = latestVoters(state.voters)
   const known = voterOf(voters, self.id)
-  if (turn.isVoter && known !== undefined) {
+  if (context.isVoter && known !== undefined) {
     if (kraftVersion > 0 && isAsDescribed(known, selfOf(config))) return undefined
     const range = { kraftVersionMin: 0, kraftVersionMax }
     const { epoch } = state
@@ -141,16 +141,16 @@ function descriptionDue(turn: Turn) {
   // The voter set has this node with an old directory id. That entry must be removed before the new directory can
   // join.
   if (known !== undefined) return { api: 'RemoveRaftVoter', voter: known } as const
-  const terms = { timeoutMs: requestTimeoutMs, isAnsweredWhenCommitted: false }
-  return { api: 'AddRaftVoter', voter: self, endpoints, ...terms } as const
+  const params = { timeoutMs: requestTimeoutMs, ackWhenCommitted: false }
+  return { api: 'AddRaftVoter', voter: self, endpoints, ...params } as const
 }
 
 /**
  * After fetching a voter set change, checks this replica's own entry immediately, unless the replica is still
  * catching up.
  */
-export function onVotersFetched(turn: Turn): void {
-  const { log, role } = turn.state
+export function onVotersFetched(context: StepContext): void {
+  const { log, role } = context.state
   if (role.name !== 'follower' || log.endOffset < role.leaderHighWatermark) return
-  turn.update({ role: { ...role, updateDeadlineMs: turn.nowMs } })
+  context.update({ role: { ...role, updateDeadlineMs: context.nowMs } })
 }

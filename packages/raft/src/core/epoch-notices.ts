@@ -1,7 +1,7 @@
 import type { NodeId } from '@samsa/base'
-import { hear, isBelievable, learn } from './hear.ts'
+import { handleLeaderInfo, isPlausibleEpoch, updateLeader } from './hear.ts'
 import type { InboundId } from './events.ts'
-import { send } from './links.ts'
+import { trySend } from './links.ts'
 import type {
   BeginQuorumEpochRequest,
   EndQuorumEpochRequest,
@@ -11,36 +11,36 @@ import type {
 import { voterPeer } from './peers.ts'
 import { isReplica, type ReplicaKey } from './replica-key.ts'
 import type { Leader, Resigned } from './state.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 import { toFollower } from './transitions.ts'
-import { areSayable, sameEndpoints } from './voter-set.ts'
+import { areValidEndpoints, sameEndpoints } from './voter-set.ts'
 
 /** Handles BeginQuorumEpoch, with which a leader announces itself to voters that are not fetching. */
 
 export function onBeginQuorumEpoch(
-  turn: Turn,
+  context: StepContext,
   from: InboundId,
   request: BeginQuorumEpochRequest,
 ): void {
-  const answer = (error: RaftError): void =>
-    turn.reply(from, { api: 'BeginQuorumEpoch', ...turn.answer(error) })
-  const error = noticeError(turn, request)
-  if (error !== 'NONE') return answer(error)
-  learn(turn, request)
-  followElsewhere(turn, request)
-  const isMeant = request.voter === null || isReplica(request.voter, turn.config.self)
-  answer(isMeant ? 'NONE' : 'INVALID_VOTER_KEY')
+  const respond = (error: RaftError): void =>
+    context.reply(from, { api: 'BeginQuorumEpoch', ...context.leaderInfo(error) })
+  const error = noticeError(context, request)
+  if (error !== 'NONE') return respond(error)
+  updateLeader(context, request)
+  updateLeaderEndpoints(context, request)
+  const isMeant = request.voter === null || isReplica(request.voter, context.config.self)
+  respond(isMeant ? 'NONE' : 'INVALID_VOTER_KEY')
 }
 
 /** Adopts the leader's own endpoints if they differ from those learned from other replicas. */
-function followElsewhere(
-  turn: Turn,
+function updateLeaderEndpoints(
+  context: StepContext,
   { epoch, leaderEndpoints, leaderId }: BeginQuorumEpochRequest,
 ): void {
-  const { state } = turn
+  const { state } = context
   if (leaderEndpoints.length === 0 || state.leaderId !== leaderId) return
   if (sameEndpoints(state.leaderEndpoints, leaderEndpoints)) return
-  toFollower(turn, epoch, leaderId, leaderEndpoints)
+  toFollower(context, epoch, leaderId, leaderEndpoints)
 }
 
 /**
@@ -48,30 +48,30 @@ function followElsewhere(
  * waiting for the fetch timeout.
  */
 export function onEndQuorumEpoch(
-  turn: Turn,
+  context: StepContext,
   from: InboundId,
   request: EndQuorumEpochRequest,
 ): void {
-  const error = noticeError(turn, request)
+  const error = noticeError(context, request)
   if (error === 'NONE') {
-    learn(turn, request)
-    const { role, leaderId } = turn.state
+    updateLeader(context, request)
+    const { role, leaderId } = context.state
     if (role.name === 'follower' && leaderId === request.leaderId) {
-      const fetchDeadlineMs = turn.nowMs + turnToStandMs(turn, request.successors)
-      turn.update({ role: { ...role, fetchDeadlineMs, isLeaderHeard: false } })
+      const fetchDeadlineMs = context.nowMs + successorDelayMs(context, request.successors)
+      context.update({ role: { ...role, fetchDeadlineMs, hasFetchedFromLeader: false } })
     }
   }
-  turn.reply(from, { api: 'EndQuorumEpoch', ...turn.answer(error) })
+  context.reply(from, { api: 'EndQuorumEpoch', ...context.leaderInfo(error) })
 }
 
 function noticeError(
-  turn: Turn,
+  context: StepContext,
   { epoch, leaderEndpoints, leaderId }: BeginQuorumEpochRequest | EndQuorumEpochRequest,
 ): RaftError {
-  const { epoch: own, leaderId: known } = turn.state
+  const { epoch: own, leaderId: known } = context.state
   if (epoch < own) return 'FENCED_LEADER_EPOCH'
-  if (leaderId < 0 || leaderId === turn.config.self.id) return 'INVALID_REQUEST'
-  if (!isBelievable(own, epoch) || !areSayable(leaderEndpoints)) return 'INVALID_REQUEST'
+  if (leaderId < 0 || leaderId === context.config.self.id) return 'INVALID_REQUEST'
+  if (!isPlausibleEpoch(own, epoch) || !areValidEndpoints(leaderEndpoints)) return 'INVALID_REQUEST'
   // An epoch has only one leader, so reject a conflicting claim.
   if (epoch === own && known >= 0 && known !== leaderId) return 'INVALID_REQUEST'
   return 'NONE'
@@ -81,8 +81,8 @@ function noticeError(
  * Returns the delay before this replica starts an election. The first successor starts immediately, the delay
  * doubles for each later one, and unlisted replicas wait longest.
  */
-function turnToStandMs(turn: Turn, successors: readonly ReplicaKey[]): number {
-  const { electionBackoffMsMax, self } = turn.config
+function successorDelayMs(context: StepContext, successors: readonly ReplicaKey[]): number {
+  const { electionBackoffMsMax, self } = context.config
   const position = successors.findIndex((successor) => isReplica(successor, self))
   if (position === 0) return 0
   if (position < 0) return electionBackoffMsMax
@@ -90,12 +90,12 @@ function turnToStandMs(turn: Turn, successors: readonly ReplicaKey[]): number {
 }
 
 /** Sends BeginQuorumEpoch to voters that have neither fetched nor been notified for half a fetch timeout. */
-export function tellVoters(turn: Turn, role: Leader): void {
-  const { config, nowMs, state } = turn
-  const told = role.voters.map((voter) => {
+export function sendBeginQuorumEpoch(context: StepContext, role: Leader): void {
+  const { config, nowMs, state } = context
+  const updated = role.voters.map((voter) => {
     const { key } = voter
-    if (key.id === config.self.id || nextNoticeMs(turn.config, voter) > nowMs) return voter
-    const peer = voterPeer(turn, key.id)
+    if (key.id === config.self.id || nextNoticeMs(context.config, voter) > nowMs) return voter
+    const peer = voterPeer(context, key.id)
     const request = {
       api: 'BeginQuorumEpoch',
       epoch: state.epoch,
@@ -103,26 +103,28 @@ export function tellVoters(turn: Turn, role: Leader): void {
       leaderEndpoints: config.endpoints,
       voter: key,
     } as const
-    return peer !== undefined && send(turn, peer, request) ? { ...voter, toldMs: nowMs } : voter
+    return peer !== undefined && trySend(context, peer, request)
+      ? { ...voter, notifiedMs: nowMs }
+      : voter
   })
-  if (told.some((voter, index) => voter !== role.voters[index])) {
-    turn.update({ role: { ...role, voters: told } })
+  if (updated.some((voter, index) => voter !== role.voters[index])) {
+    context.update({ role: { ...role, voters: updated } })
   }
 }
 
 export function nextNoticeMs(
-  { fetchTimeoutMs }: Turn['config'],
-  { fetchedMs, toldMs }: Leader['voters'][number],
+  { fetchTimeoutMs }: StepContext['config'],
+  { fetchedMs, notifiedMs }: Leader['voters'][number],
 ): number {
-  return Math.max(fetchedMs, toldMs) + fetchTimeoutMs / 2
+  return Math.max(fetchedMs, notifiedMs) + fetchTimeoutMs / 2
 }
 
-export function takeLeave(turn: Turn, role: Resigned): void {
-  const { config, state } = turn
+export function sendEndQuorumEpoch(context: StepContext, role: Resigned): void {
+  const { config, state } = context
   for (const id of role.unacknowledged) {
-    const peer = voterPeer(turn, id)
+    const peer = voterPeer(context, id)
     if (peer === undefined) continue
-    send(turn, peer, {
+    trySend(context, peer, {
       api: 'EndQuorumEpoch',
       epoch: state.epoch,
       leaderId: config.self.id,
@@ -133,21 +135,21 @@ export function takeLeave(turn: Turn, role: Resigned): void {
 }
 
 export function onEndQuorumEpochResponse(
-  turn: Turn,
+  context: StepContext,
   voterId: NodeId,
   response: EndQuorumEpochResponse,
 ): void {
-  if (hear(turn, response) || response.error !== 'NONE') return
-  onToldOfEnd(turn, voterId)
+  if (handleLeaderInfo(context, response) || response.error !== 'NONE') return
+  onResignationAcknowledged(context, voterId)
 }
 
 /**
  * Stops sending EndQuorumEpoch to a voter that has acknowledged it or is not running. A restarted voter looks for
  * the leader anyway.
  */
-export function onToldOfEnd(turn: Turn, voterId: NodeId): void {
-  const { role } = turn.state
+export function onResignationAcknowledged(context: StepContext, voterId: NodeId): void {
+  const { role } = context.state
   if (role.name !== 'resigned') return
   const unacknowledged = role.unacknowledged.filter((id) => id !== voterId)
-  turn.update({ role: { ...role, unacknowledged } })
+  context.update({ role: { ...role, unacknowledged } })
 }

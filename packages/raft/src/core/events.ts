@@ -43,7 +43,7 @@ export type RaftEvent =
       /** True if a snapshot replaced the log, and with it the voter history. */
       readonly isReplaced: boolean
       /** True if the data from the leader was rejected as corrupt or as not continuing the log. */
-      readonly isRefused: boolean
+      readonly isRejected: boolean
     }
   /**
    * A local snapshot was written or deleted, which may move the log start. A change to the log end may still be in

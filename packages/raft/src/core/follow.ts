@@ -1,7 +1,7 @@
 import { type NodeId, type Offset, offset } from '@samsa/base'
 import { FETCH_BYTES_MAX, FETCH_WAIT_MS_MAX, type Peer } from './config.ts'
-import { hear } from './hear.ts'
-import { forgotten, holdBack, send } from './links.ts'
+import { handleLeaderInfo } from './hear.ts'
+import { abandonRequests, backOff, trySend } from './links.ts'
 import {
   endOf,
   isAtLeast,
@@ -14,7 +14,7 @@ import type { FetchResponse, FetchSnapshotResponse } from './messages.ts'
 import type { Follower } from './state.ts'
 import { peerAt } from './peers.ts'
 import { toFollower } from './transitions.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 import { truncatedVoters } from './voter-history.ts'
 
 /**
@@ -23,8 +23,8 @@ import { truncatedVoters } from './voter-history.ts'
  */
 
 /** Fetches the next records or snapshot chunk. Waits while earlier records are still being written to disk. */
-export function fetchFrom(turn: Turn, peer: Peer): boolean {
-  const { config, state } = turn
+export function fetchFrom(context: StepContext, peer: Peer): boolean {
+  const { config, state } = context
   const { epoch, highWatermark, isLogBusy, log, role } = state
   if (isLogBusy) return false
   if (role.name === 'follower' && role.snapshot !== null && peer.id === state.leaderId) {
@@ -32,9 +32,9 @@ export function fetchFrom(turn: Turn, peer: Peer): boolean {
     const bytesMax = FETCH_BYTES_MAX
     const replica = config.self
     const request = { epoch, replica, snapshot, position, bytesMax }
-    return send(turn, peer, { api: 'FetchSnapshot', ...request })
+    return trySend(context, peer, { api: 'FetchSnapshot', ...request })
   }
-  return send(turn, peer, {
+  return trySend(context, peer, {
     api: 'Fetch',
     epoch,
     replica: config.self,
@@ -49,83 +49,90 @@ export function fetchFrom(turn: Turn, peer: Peer): boolean {
  * Handles a fetch response. A replica that responds without an error is the epoch's leader, whichever address
  * reached it.
  */
-export function onFetchResponse(turn: Turn, peerId: NodeId, response: FetchResponse): void {
-  if (hear(turn, response) || response.error !== 'NONE') return
-  followWhereFound(turn, response)
-  const { role, isLogBusy } = turn.state
+export function onFetchResponse(
+  context: StepContext,
+  peerId: NodeId,
+  response: FetchResponse,
+): void {
+  if (handleLeaderInfo(context, response) || response.error !== 'NONE') return
+  adoptLeaderEndpoints(context, response)
+  const { role, isLogBusy } = context.state
   // Back off, or the unusable response would be requested again immediately.
-  if (role.name !== 'follower') return holdBack(turn, peerId)
+  if (role.name !== 'follower') return backOff(context, peerId)
   if (isLogBusy) return
-  heardLeader(turn, role)
-  if (response.diverging !== null) return truncate(turn, response.diverging)
-  if (response.snapshot !== null) return beginSnapshot(turn, response.snapshot)
+  recordLeaderContact(context, role)
+  if (response.diverging !== null) return truncate(context, response.diverging)
+  if (response.snapshot !== null) return beginSnapshot(context, response.snapshot)
   const { records, highWatermark } = response
-  raiseLeaderHighWatermark(turn, highWatermark)
+  raiseLeaderHighWatermark(context, highWatermark)
   if (records.length === 0) return
-  occupyLog(turn)
-  turn.emit({ kind: 'appendFetched', epoch: turn.state.epoch, records })
+  occupyLog(context)
+  context.emit({ kind: 'appendFetched', epoch: context.state.epoch, records })
 }
 
 /** Adopts the endpoints in the leader's own response, because those learned from other replicas may be outdated. */
-function followWhereFound(turn: Turn, { epoch, leaderEndpoints, leaderId }: FetchResponse): void {
-  const { config, state } = turn
+function adoptLeaderEndpoints(
+  context: StepContext,
+  { epoch, leaderEndpoints, leaderId }: FetchResponse,
+): void {
+  const { config, state } = context
   const isKnown = leaderId === state.leaderId && leaderId !== config.self.id
-  const told = peerAt(config, leaderId, leaderEndpoints)
-  if (!isKnown || told === undefined) return
+  const reported = peerAt(config, leaderId, leaderEndpoints)
+  if (!isKnown || reported === undefined) return
   if (state.role.name === 'prospective') {
-    return toFollower(turn, epoch, leaderId, leaderEndpoints)
+    return toFollower(context, epoch, leaderId, leaderEndpoints)
   }
   // A response names only one endpoint. If it matches, keep the leader's other known endpoints.
   const known = peerAt(config, leaderId, state.leaderEndpoints)
-  if (known?.host === told.host && known.port === told.port) return
-  if (state.role.name === 'follower') turn.update({ leaderEndpoints })
+  if (known?.host === reported.host && known.port === reported.port) return
+  if (state.role.name === 'follower') context.update({ leaderEndpoints })
 }
 
 /**
  * Marks the log busy and abandons requests in flight. An observer may also have fetched from another address, and
  * that response would no longer continue the log.
  */
-function occupyLog(turn: Turn): void {
-  turn.update({ isLogBusy: true, links: forgotten(turn.state.links) })
+function occupyLog(context: StepContext): void {
+  context.update({ isLogBusy: true, links: abandonRequests(context.state.links) })
 }
 
-function heardLeader(turn: Turn, role: Follower): void {
-  const fetchDeadlineMs = turn.nowMs + turn.config.fetchTimeoutMs
-  turn.update({ role: { ...role, fetchDeadlineMs, isLeaderHeard: true } })
+function recordLeaderContact(context: StepContext, role: Follower): void {
+  const fetchDeadlineMs = context.nowMs + context.config.fetchTimeoutMs
+  context.update({ role: { ...role, fetchDeadlineMs, hasFetchedFromLeader: true } })
 }
 
-function raiseLeaderHighWatermark(turn: Turn, highWatermark: Offset): void {
-  const { role } = turn.state
+function raiseLeaderHighWatermark(context: StepContext, highWatermark: Offset): void {
+  const { role } = context.state
   if (role.name !== 'follower' || highWatermark <= role.leaderHighWatermark) return
-  turn.update({ role: { ...role, leaderHighWatermark: highWatermark } })
+  context.update({ role: { ...role, leaderHighWatermark: highWatermark } })
 }
 
 /**
  * Advances the follower's high watermark to the leader's, capped at the local log end. Up to there, the two logs
  * are identical.
  */
-export function followHighWatermark(turn: Turn): void {
-  const { role, log, highWatermark, isLogBusy } = turn.state
+export function followHighWatermark(context: StepContext): void {
+  const { role, log, highWatermark, isLogBusy } = context.state
   if (role.name !== 'follower' || isLogBusy) return
   const known = Math.min(role.leaderHighWatermark, log.endOffset)
-  if (known > highWatermark) turn.update({ highWatermark: offset(known) })
+  if (known > highWatermark) context.update({ highWatermark: offset(known) })
 }
 
-function truncate(turn: Turn, end: OffsetAndEpoch): void {
-  const { highWatermark, leaderId, log, voters } = turn.state
+function truncate(context: StepContext, end: OffsetAndEpoch): void {
+  const { highWatermark, leaderId, log, voters } = context.state
   const endOffset = truncationOffset(log, end)
   if (endOffset < highWatermark || isBefore(end, log.newestSnapshot)) {
     const what = `the leader shares the metadata log only up to offset ${end.offset}`
-    return loseNothing(turn, `${what} of epoch ${end.epoch}`)
+    return failOnDataLoss(context, `${what} of epoch ${end.epoch}`)
   }
-  const cut = truncatedLog(log, endOffset)
+  const truncated = truncatedLog(log, endOffset)
   // Truncation may remove only an epoch of this replica that never got a record.
-  const isCut = endOffset < log.endOffset || cut.epochs.length < log.epochs.length
+  const isTruncated = endOffset < log.endOffset || truncated.epochs.length < log.epochs.length
   // Nothing to truncate. Back off, because an immediate retry would get the same response.
-  if (!isCut) return holdBack(turn, leaderId)
-  occupyLog(turn)
-  turn.update({ log: cut, voters: truncatedVoters(voters, endOffset) })
-  turn.emit({ kind: 'truncate', endOffset })
+  if (!isTruncated) return backOff(context, leaderId)
+  occupyLog(context)
+  context.update({ log: truncated, voters: truncatedVoters(voters, endOffset) })
+  context.emit({ kind: 'truncate', endOffset })
 }
 
 /**
@@ -137,32 +144,35 @@ function isBefore(end: OffsetAndEpoch, snapshot: OffsetAndEpoch | null): boolean
 }
 
 /** Stops this replica instead of following the leader, because it may hold the last copy of committed records. */
-function loseNothing(turn: Turn, why: string): void {
-  const committed = `what is below ${turn.state.highWatermark} is committed`
+function failOnDataLoss(context: StepContext, why: string): void {
+  const committed = `what is below ${context.state.highWatermark} is committed`
   const reason = `${why}, and ${committed}: a majority of the voters has lost it`
-  turn.emit({ kind: 'fail', reason })
+  context.emit({ kind: 'fail', reason })
 }
 
 /**
  * Starts fetching a snapshot (KIP-630), because the leader's log starts after this log's end or with a different
  * epoch.
  */
-function beginSnapshot(turn: Turn, id: OffsetAndEpoch): void {
-  const { highWatermark, leaderId, log, role } = turn.state
+function beginSnapshot(context: StepContext, id: OffsetAndEpoch): void {
+  const { highWatermark, leaderId, log, role } = context.state
   if (role.name !== 'follower') return
   if (id.offset <= log.endOffset && isAtLeast(endOf(log), id)) {
     // An Apache Kafka leader sends a snapshot id to a follower whose log ends at the leader's log start with
     // divergent records.
-    if (id.offset === log.endOffset && id.epoch !== lastEpochOf(log)) return truncate(turn, id)
+    if (id.offset === log.endOffset && id.epoch !== lastEpochOf(log)) return truncate(context, id)
     // Loading this snapshot would move the log backward. Retry later, when the leader may respond differently.
-    return holdBack(turn, leaderId)
+    return backOff(context, leaderId)
   }
   const isCommittedShared = truncationOffset(log, id) >= highWatermark && id.offset > highWatermark
   if (!isCommittedShared || isBefore(id, log.newestSnapshot)) {
-    return loseNothing(turn, `the leader begins at snapshot ${id.offset} of epoch ${id.epoch}`)
+    return failOnDataLoss(
+      context,
+      `the leader begins at snapshot ${id.offset} of epoch ${id.epoch}`,
+    )
   }
   if (role.snapshot !== null && isSame(role.snapshot.id, id)) return
-  turn.update({ role: { ...role, snapshot: { id, positionBytes: 0 } } })
+  context.update({ role: { ...role, snapshot: { id, positionBytes: 0 } } })
 }
 
 function isSame(one: OffsetAndEpoch, other: OffsetAndEpoch): boolean {
@@ -170,12 +180,12 @@ function isSame(one: OffsetAndEpoch, other: OffsetAndEpoch): boolean {
 }
 
 export function onFetchSnapshotResponse(
-  turn: Turn,
+  context: StepContext,
   peerId: number,
   response: FetchSnapshotResponse,
 ): void {
-  if (hear(turn, response)) return
-  const { role, isLogBusy, leaderId } = turn.state
+  if (handleLeaderInfo(context, response)) return
+  const { role, isLogBusy, leaderId } = context.state
   if (role.name !== 'follower' || isLogBusy || leaderId !== peerId || role.snapshot === null) return
   const { id, positionBytes } = role.snapshot
   const { bytes, error, position, sizeBytes, snapshot } = response
@@ -186,16 +196,16 @@ export function onFetchSnapshotResponse(
     bytes.length === 0
   ) {
     // The leader has probably deleted this snapshot. Its next fetch response names a newer one.
-    turn.update({ role: { ...role, snapshot: null } })
-    if (error === 'NONE') holdBack(turn, leaderId)
+    context.update({ role: { ...role, snapshot: null } })
+    if (error === 'NONE') backOff(context, leaderId)
     return
   }
-  heardLeader(turn, role)
+  recordLeaderContact(context, role)
   const end = position + bytes.length
   const isLast = end >= sizeBytes
   const progress = isLast ? null : { id, positionBytes: end }
-  const following = turn.state.role as Follower
-  occupyLog(turn)
-  turn.update({ role: { ...following, snapshot: progress } })
-  turn.emit({ kind: 'storeSnapshot', snapshot: id, position, bytes, isLast })
+  const following = context.state.role as Follower
+  occupyLog(context)
+  context.update({ role: { ...following, snapshot: progress } })
+  context.emit({ kind: 'storeSnapshot', snapshot: id, position, bytes, isLast })
 }

@@ -1,11 +1,11 @@
 import { type LeaderEpoch, NO_NODE_ID, type NodeId } from '@samsa/base'
-import type { LeaderAnswer, RaftResponse } from './messages.ts'
+import type { LeaderInfo, RaftResponse } from './messages.ts'
 import { toFollower, toUnattached } from './transitions.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 import { voterOf } from './voter-set.ts'
 
 /** An epoch that real elections never reach: it would take one per second for 34 years. */
-const EPOCH_BELIEVED_MAX = 2 ** 30
+const PLAUSIBLE_EPOCH_MAX = 2 ** 30
 /** How far another replica's epoch may be ahead once the quorum is above that limit. */
 const EPOCHS_AHEAD_MAX = 1000
 
@@ -13,20 +13,20 @@ const EPOCHS_AHEAD_MAX = 1000
  * Whether another replica's epoch is plausible. Epochs never decrease and are limited to 32 bits, so one request
  * with the maximum epoch could otherwise prevent all future elections.
  */
-export function isBelievable(own: LeaderEpoch, epoch: LeaderEpoch): boolean {
-  return epoch <= Math.max(EPOCH_BELIEVED_MAX, own + EPOCHS_AHEAD_MAX)
+export function isPlausibleEpoch(own: LeaderEpoch, epoch: LeaderEpoch): boolean {
+  return epoch <= Math.max(PLAUSIBLE_EPOCH_MAX, own + EPOCHS_AHEAD_MAX)
 }
 
 /**
  * Applies the epoch and leader from another replica's response. Returns true if the response needs no more
  * handling, because it is from another epoch or has a leadership error.
  */
-export function hear(turn: Turn, answer: LeaderAnswer): boolean {
-  const { epoch, error } = answer
-  if (epoch < turn.state.epoch || error === 'UNKNOWN_LEADER_EPOCH') return true
-  if (!isBelievable(turn.state.epoch, epoch)) return true
-  const isOtherEpoch = epoch > turn.state.epoch
-  learn(turn, answer)
+export function handleLeaderInfo(context: StepContext, info: LeaderInfo): boolean {
+  const { epoch, error } = info
+  if (epoch < context.state.epoch || error === 'UNKNOWN_LEADER_EPOCH') return true
+  if (!isPlausibleEpoch(context.state.epoch, epoch)) return true
+  const isOtherEpoch = epoch > context.state.epoch
+  updateLeader(context, info)
   if (isOtherEpoch) return true
   return error === 'FENCED_LEADER_EPOCH' || error === 'NOT_LEADER_OR_FOLLOWER'
 }
@@ -37,7 +37,7 @@ export function hear(turn: Turn, answer: LeaderAnswer): boolean {
  * running majority continues.
  */
 export function conflictingLeader(
-  { nowMs, state }: Turn,
+  { nowMs, state }: StepContext,
   peerId: NodeId,
   response: RaftResponse,
 ): string | undefined {
@@ -45,7 +45,7 @@ export function conflictingLeader(
   if (!('leaderId' in response) || response.epoch !== epoch) return undefined
   const { leaderId } = response
   if (known < 0 || leaderId < 0 || leaderId === known || role.name === 'leader') return undefined
-  if (role.name === 'follower' && role.isLeaderHeard && role.fetchDeadlineMs > nowMs)
+  if (role.name === 'follower' && role.hasFetchedFromLeader && role.fetchDeadlineMs > nowMs)
     return undefined
   // A bootstrap server has no id, but only a leader responds to a fetch without an error.
   const isFromLeader =
@@ -55,24 +55,24 @@ export function conflictingLeader(
 }
 
 /** Follows the leader named in `info` if it is from a later epoch, or if no leader is known in the current one. */
-export function learn(turn: Turn, answer: Omit<LeaderAnswer, 'error'>): void {
-  const { epoch, leaderId } = answer
-  const { state, config } = turn
+export function updateLeader(context: StepContext, info: Omit<LeaderInfo, 'error'>): void {
+  const { epoch, leaderId } = info
+  const { state, config } = context
   if (epoch < state.epoch) return
   const isNamed = leaderId !== NO_NODE_ID && leaderId !== config.self.id
   const endpoints =
-    answer.leaderEndpoints.length > 0
-      ? answer.leaderEndpoints
-      : (voterOf(turn.voters, leaderId)?.endpoints ?? [])
-  if (isNamed && endpoints.length > 0 && (epoch > state.epoch || isLeaderless(turn))) {
-    return toFollower(turn, epoch, leaderId, endpoints)
+    info.leaderEndpoints.length > 0
+      ? info.leaderEndpoints
+      : (voterOf(context.voters, leaderId)?.endpoints ?? [])
+  if (isNamed && endpoints.length > 0 && (epoch > state.epoch || isLeaderless(context))) {
+    return toFollower(context, epoch, leaderId, endpoints)
   }
   // Enter a later epoch even without a usable leader. If this replica is named, it led that epoch and has lost its
   // state.
-  if (epoch > state.epoch) toUnattached(turn, epoch, leaderId)
+  if (epoch > state.epoch) toUnattached(context, epoch, leaderId)
 }
 
-function isLeaderless(turn: Turn): boolean {
-  const { leaderId, leaderEndpoints } = turn.state
+function isLeaderless(context: StepContext): boolean {
+  const { leaderId, leaderEndpoints } = context.state
   return leaderId === NO_NODE_ID || leaderEndpoints.length === 0
 }

@@ -16,11 +16,11 @@ export {
 export type * from './messages.ts'
 export { awaitedVoters, isKnownOnlyVoter, isEmptyLog } from './new-log.ts'
 export { finalizableVoters } from './describe-voters.ts'
-export { isActive } from './leadership.ts'
+export { isActiveObserver } from './leadership.ts'
 export { nextDeadlineMs } from './proceed.ts'
 export { isReplica, type ReplicaKey } from './replica-key.ts'
-export { type Found, initialState } from './start.ts'
-export type { Leader, RaftState, ReplicaProgress, Role } from './state.ts'
+export { type StoredReplicaState, initialState } from './start.ts'
+export type { Leader, RaftState, ReplicaProgress, RaftRole } from './state.ts'
 export { step } from './step.ts'
 export { leaderOf, type Step } from './turn.ts'
 export {
@@ -33,7 +33,7 @@ export {
   withChanges,
 } from './voter-history.ts'
 export {
-  areSayable,
+  areValidEndpoints,
   isOnlyVoter,
   type Voter,
   type VoterEndpoint,

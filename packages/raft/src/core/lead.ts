@@ -1,12 +1,12 @@
 import { NO_OFFSET, type Offset } from '@samsa/base'
 import { FETCH_WAIT_MS_MAX } from './config.ts'
 import type { InboundId } from './events.ts'
-import { advanceHighWatermark, hasCommitted, noteFetch } from './leadership.ts'
+import { advanceHighWatermark, hasCommitted, recordFetch } from './leadership.ts'
 import { positionOf } from './log-view.ts'
 import type { FetchRequest, FetchResponse, FetchSnapshotRequest, RaftError } from './messages.ts'
 import { isReplica } from './replica-key.ts'
 import type { Leader, ParkedFetch, RaftState } from './state.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 
 /** The leader side of Raft replication: responding to fetches and tracking each replica's progress. */
 
@@ -18,54 +18,60 @@ export function leaderError({ epoch: own, isStopping, role }: RaftState, epoch: 
   return isStopping ? 'BROKER_NOT_AVAILABLE' : 'NONE'
 }
 
-export function onFetch(turn: Turn, from: InboundId, request: FetchRequest): void {
+export function onFetch(context: StepContext, from: InboundId, request: FetchRequest): void {
   const { epoch, logEnd, replica, waitMsMax } = request
-  const { self } = turn.config
+  const { self } = context.config
   const isOwnId = replica.id === self.id
   const isPossible = logEnd.offset >= 0 && logEnd.epoch >= 0 && logEnd.epoch <= epoch
-  if (!isPossible || waitMsMax < 0 || isOwnId) return refuseFetch(turn, from, 'INVALID_REQUEST')
-  const error = leaderError(turn.state, epoch)
-  if (error !== 'NONE') return refuseFetch(turn, from, error)
+  if (!isPossible || waitMsMax < 0 || isOwnId) return rejectFetch(context, from, 'INVALID_REQUEST')
+  const error = leaderError(context.state, epoch)
+  if (error !== 'NONE') return rejectFetch(context, from, error)
 
-  const position = positionOf(turn.state.log, logEnd)
+  const position = positionOf(context.state.log, logEnd)
   if (position.kind === 'diverging') {
-    return turn.reply(from, { ...emptyAnswer(turn), diverging: position.end })
+    return context.reply(from, { ...emptyResponse(context), diverging: position.end })
   }
   if (position.kind === 'snapshot') {
-    return turn.reply(from, { ...emptyAnswer(turn), snapshot: position.id })
+    return context.reply(from, { ...emptyResponse(context), snapshot: position.id })
   }
-  const role = turn.state.role as Leader
+  const role = context.state.role as Leader
   // Clients that are not replicas may read the log, but their progress is not tracked.
   if (replica.id >= 0) {
-    turn.update({ role: noteFetch(turn, role, replica, logEnd.offset, request.highWatermark) })
-    advanceHighWatermark(turn)
+    context.update({
+      role: recordFetch(context, role, replica, logEnd.offset, request.highWatermark),
+    })
+    advanceHighWatermark(context)
   }
-  const deadlineMs = turn.nowMs + Math.min(waitMsMax, FETCH_WAIT_MS_MAX)
+  const deadlineMs = context.nowMs + Math.min(waitMsMax, FETCH_WAIT_MS_MAX)
   const fetch: ParkedFetch = { from, request, deadlineMs }
-  if (hasNews(turn, fetch) || waitMsMax === 0) return answerFetch(turn, fetch)
-  const leader = turn.state.role as Leader
-  turn.update({ role: { ...leader, parked: [...leader.parked, fetch] } })
+  if (hasNewData(context, fetch) || waitMsMax === 0) return respondToFetch(context, fetch)
+  const leader = context.state.role as Leader
+  context.update({ role: { ...leader, parked: [...leader.parked, fetch] } })
 }
 
-function refuseFetch(turn: Turn, from: InboundId, error: RaftError): void {
-  turn.reply(from, { ...emptyAnswer(turn), ...turn.answer(error), highWatermark: NO_OFFSET })
+function rejectFetch(context: StepContext, from: InboundId, error: RaftError): void {
+  context.reply(from, {
+    ...emptyResponse(context),
+    ...context.leaderInfo(error),
+    highWatermark: NO_OFFSET,
+  })
 }
 
 /**
  * Returns the high watermark to send to followers. A new leader's may be lower than theirs and look like a
  * regression, so it sends none until it has committed in its own epoch.
  */
-function toldHighWatermark({ state }: Turn): Offset {
+function reportedHighWatermark({ state }: StepContext): Offset {
   const { highWatermark, role } = state
   return role.name === 'leader' && hasCommitted(role, highWatermark) ? highWatermark : NO_OFFSET
 }
 
-function emptyAnswer(turn: Turn): FetchResponse {
-  const { log } = turn.state
+function emptyResponse(context: StepContext): FetchResponse {
+  const { log } = context.state
   return {
     api: 'Fetch',
-    ...turn.answer(),
-    highWatermark: toldHighWatermark(turn),
+    ...context.leaderInfo(),
+    highWatermark: reportedHighWatermark(context),
     logStartOffset: log.startOffset,
     diverging: null,
     snapshot: null,
@@ -74,52 +80,56 @@ function emptyAnswer(turn: Turn): FetchResponse {
 }
 
 /** Whether there are new records, or a high watermark that the follower does not have yet (KIP-1166). */
-function hasNews(turn: Turn, { request }: ParkedFetch): boolean {
-  const { endOffset } = turn.state.log
-  return request.logEnd.offset < endOffset || request.highWatermark < toldHighWatermark(turn)
+function hasNewData(context: StepContext, { request }: ParkedFetch): boolean {
+  const { endOffset } = context.state.log
+  return request.logEnd.offset < endOffset || request.highWatermark < reportedHighWatermark(context)
 }
 
-function answerFetch(turn: Turn, { from, request }: ParkedFetch): void {
-  const response = emptyAnswer(turn)
-  const { endOffset: upTo } = turn.state.log
+function respondToFetch(context: StepContext, { from, request }: ParkedFetch): void {
+  const response = emptyResponse(context)
+  const { endOffset: upTo } = context.state.log
   const start: Offset = request.logEnd.offset
-  if (start === upTo) return turn.reply(from, response)
+  if (start === upTo) return context.reply(from, response)
   const { bytesMax } = request
-  turn.emit({ kind: 'replyRecords', to: from, response, from: start, upTo, bytesMax })
+  context.emit({ kind: 'replyRecords', to: from, response, from: start, upTo, bytesMax })
 }
 
 /** Responds to parked fetches that have new data since this step began, or have timed out. */
-export function wakeFetches(turn: Turn, role: Leader): void {
+export function wakeFetches(context: StepContext, role: Leader): void {
   if (role.parked.length === 0) return
-  const { before, nowMs, state } = turn
-  const isNews =
+  const { before, nowMs, state } = context
+  const hasLogChanged =
     state.highWatermark !== before.highWatermark || state.log.endOffset !== before.log.endOffset
   const isWoken = (fetch: ParkedFetch): boolean =>
-    fetch.deadlineMs <= nowMs || (isNews && hasNews(turn, fetch))
+    fetch.deadlineMs <= nowMs || (hasLogChanged && hasNewData(context, fetch))
   const woken = role.parked.filter(isWoken)
   if (woken.length === 0) return
   const parked = role.parked.filter((fetch) => !isWoken(fetch))
-  turn.update({ role: { ...role, parked } })
-  for (const fetch of woken) answerFetch(turn, fetch)
+  context.update({ role: { ...role, parked } })
+  for (const fetch of woken) respondToFetch(context, fetch)
 }
 
-export function onFetchSnapshot(turn: Turn, from: InboundId, request: FetchSnapshotRequest): void {
+export function onFetchSnapshot(
+  context: StepContext,
+  from: InboundId,
+  request: FetchSnapshotRequest,
+): void {
   const { bytesMax, epoch, position, replica, snapshot } = request
-  const error = leaderError(turn.state, epoch)
+  const error = leaderError(context.state, epoch)
   const response = {
     api: 'FetchSnapshot' as const,
-    ...turn.answer(error),
+    ...context.leaderInfo(error),
     snapshot,
     sizeBytes: 0,
     position,
     bytes: new Uint8Array(0),
   }
-  if (error !== 'NONE') return turn.reply(from, response)
+  if (error !== 'NONE') return context.reply(from, response)
   // A snapshot request counts as contact, so that a long download does not cause a fetch timeout.
-  const role = turn.state.role as Leader
+  const role = context.state.role as Leader
   const voters = role.voters.map((voter) =>
-    isReplica(voter.key, replica) ? { ...voter, fetchedMs: turn.nowMs } : voter,
+    isReplica(voter.key, replica) ? { ...voter, fetchedMs: context.nowMs } : voter,
   )
-  turn.update({ role: { ...role, voters } })
-  turn.emit({ kind: 'replySnapshot', to: from, response, bytesMax })
+  context.update({ role: { ...role, voters } })
+  context.emit({ kind: 'replySnapshot', to: from, response, bytesMax })
 }

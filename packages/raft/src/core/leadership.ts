@@ -1,49 +1,49 @@
 import { NO_OFFSET, type Offset, offset } from '@samsa/base'
 import { isReplica, type ReplicaKey } from './replica-key.ts'
 import type { Leader, ReplicaProgress } from './state.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 import { majorityOf, type VoterSet } from './voter-set.ts'
 
 /** Creates the leader's state, which tracks replica progress and determines what can be committed. */
 
-export function newLeader(turn: Turn, epochStartOffset: Offset): Leader {
-  const { config, nowMs, voters } = turn
-  const { flushedOffset } = turn.state.log
+export function newLeader(context: StepContext, epochStartOffset: Offset): Leader {
+  const { config, nowMs, voters } = context
+  const { flushedOffset } = context.state.log
   return {
     name: 'leader',
     epochStartOffset,
     voters: voters.map((voter) =>
       voter.id === config.self.id
-        ? { ...unheard(voter), endOffset: flushedOffset }
-        : unheard(voter),
+        ? { ...initialProgress(voter), endOffset: flushedOffset }
+        : initialProgress(voter),
     ),
     observers: [],
     parked: [],
-    silenceSinceMs: nowMs,
+    checkQuorumSinceMs: nowMs,
     change: null,
     described: [],
   }
 }
 
-function unheard({ id, directoryId }: ReplicaKey): ReplicaProgress {
+function initialProgress({ id, directoryId }: ReplicaKey): ReplicaProgress {
   return {
     key: { id, directoryId },
     endOffset: NO_OFFSET,
     fetchedMs: -Infinity,
     caughtUpMs: -Infinity,
     leaderEndOffset: NO_OFFSET,
-    toldMs: -Infinity,
+    notifiedMs: -Infinity,
   }
 }
 
 /** Ends leadership. Fails parked fetches and any pending voter change, and lets writes in flight finish. */
-export function abandonLeadership(turn: Turn, left: Leader): void {
-  turn.update({ isLogBusy: true })
-  turn.emit({ kind: 'stepDown' })
+export function abandonLeadership(context: StepContext, left: Leader): void {
+  context.update({ isLogBusy: true })
+  context.emit({ kind: 'stepDown' })
   for (const { from } of left.parked) {
-    turn.reply(from, {
+    context.reply(from, {
       api: 'Fetch',
-      ...turn.answer('NOT_LEADER_OR_FOLLOWER'),
+      ...context.leaderInfo('NOT_LEADER_OR_FOLLOWER'),
       highWatermark: NO_OFFSET,
       logStartOffset: NO_OFFSET,
       diverging: null,
@@ -55,7 +55,7 @@ export function abandonLeadership(turn: Turn, left: Leader): void {
   if (change === null || change.from === null || change.api === 'UpdateRaftVoter') return
   const { api, from } = change
   const message = 'The quorum leader changed before the voter change was committed. Try again.'
-  turn.reply(from, { api, error: 'NOT_LEADER_OR_FOLLOWER', message })
+  context.reply(from, { api, error: 'NOT_LEADER_OR_FOLLOWER', message })
 }
 
 /** Returns the other voters by log end offset, highest first. */
@@ -70,23 +70,25 @@ export function successorsOf(role: Leader, self: ReplicaKey): readonly ReplicaKe
  * Records a replica's fetch, which shows that it has all records below `endOffset`. A replica that has not received
  * a high watermark yet does not count as caught up, because it would not vote yet.
  */
-export function noteFetch(
-  turn: Turn,
+export function recordFetch(
+  context: StepContext,
   role: Leader,
   replica: ReplicaKey,
   endOffset: Offset,
   highWatermark: number,
 ): Leader {
-  const { endOffset: leaderEndOffset } = turn.state.log
+  const { endOffset: leaderEndOffset } = context.state.log
   const caughtUp = (known: ReplicaProgress): number =>
-    highWatermark < 0 ? known.caughtUpMs : caughtUpMs(known, endOffset, leaderEndOffset, turn.nowMs)
+    highWatermark < 0
+      ? known.caughtUpMs
+      : caughtUpMs(known, endOffset, leaderEndOffset, context.nowMs)
   const progressed = (known: ReplicaProgress): ReplicaProgress => ({
     key: known.key,
     endOffset,
-    fetchedMs: turn.nowMs,
+    fetchedMs: context.nowMs,
     caughtUpMs: caughtUp(known),
     leaderEndOffset,
-    toldMs: known.toldMs,
+    notifiedMs: known.notifiedMs,
   })
   const voter = role.voters.findIndex(({ key }) => isReplica(key, replica))
   if (voter >= 0) {
@@ -97,7 +99,7 @@ export function noteFetch(
   )
   const observers =
     known < 0
-      ? [...remembered(role.observers, turn.nowMs), progressed(unheard(replica))]
+      ? [...evictObservers(role.observers, context.nowMs), progressed(initialProgress(replica))]
       : role.observers.with(known, progressed(role.observers[known]!))
   return { ...role, observers }
 }
@@ -106,14 +108,14 @@ export function noteFetch(
 const OBSERVERS_MAX = 1000
 
 /** Returns the active observers with room for one more, evicting the one with the oldest fetch if needed. */
-function remembered(
+function evictObservers(
   observers: readonly ReplicaProgress[],
   nowMs: number,
 ): readonly ReplicaProgress[] {
-  const active = observers.filter(isActive(nowMs))
+  const active = observers.filter(isActiveObserver(nowMs))
   if (active.length < OBSERVERS_MAX) return active
-  const silent = active.reduce((one, other) => (other.fetchedMs < one.fetchedMs ? other : one))
-  return active.filter((observer) => observer !== silent)
+  const oldest = active.reduce((one, other) => (other.fetchedMs < one.fetchedMs ? other : one))
+  return active.filter((observer) => observer !== oldest)
 }
 
 function caughtUpMs(
@@ -131,12 +133,12 @@ function caughtUpMs(
 const OBSERVER_SESSION_MS = 300_000
 
 /** Matches observers that have fetched within five minutes. Like Kafka, the leader forgets the others. */
-export function isActive(nowMs: number): (observer: ReplicaProgress) => boolean {
+export function isActiveObserver(nowMs: number): (observer: ReplicaProgress) => boolean {
   return ({ fetchedMs }) => nowMs - fetchedMs < OBSERVER_SESSION_MS
 }
 
 /** Records that the leader's log is synced up to `endOffset`. Only synced records count toward a majority. */
-export function noteFlush(role: Leader, self: ReplicaKey, endOffset: Offset): Leader {
+export function recordFlush(role: Leader, self: ReplicaKey, endOffset: Offset): Leader {
   const own = role.voters.findIndex(({ key }) => key.id === self.id)
   if (own < 0) return role
   return { ...role, voters: role.voters.with(own, { ...role.voters[own]!, endOffset }) }
@@ -150,8 +152,8 @@ export function withVoters(role: Leader, voters: VoterSet): Leader {
     isReplica(one, other) || isReplica(other, one)
   const next = voters.map((voter) => {
     const { id, directoryId } = voter
-    const its = known.find(({ key }) => isSame(voter, key))
-    return { ...(its ?? unheard(voter)), key: { id, directoryId } }
+    const progress = known.find(({ key }) => isSame(voter, key))
+    return { ...(progress ?? initialProgress(voter)), key: { id, directoryId } }
   })
   const others = known.filter(
     ({ key }) => key.id >= 0 && !voters.some((voter) => isSame(voter, key)),
@@ -163,13 +165,13 @@ export function withVoters(role: Leader, voters: VoterSet): Leader {
  * Commits the records that a majority has synced, but only once they include a record of the leader's epoch.
  * Records of older epochs can still be overwritten, however many replicas have them.
  */
-export function advanceHighWatermark(turn: Turn): void {
-  const { role, highWatermark } = turn.state
+export function advanceHighWatermark(context: StepContext): void {
+  const { role, highWatermark } = context.state
   if (role.name !== 'leader') return
   const ends = role.voters.map(({ endOffset }) => endOffset).sort((a, b) => b - a)
-  const shared = ends[majorityOf(turn.voters) - 1]!
+  const shared = ends[majorityOf(context.voters) - 1]!
   if (shared > role.epochStartOffset && shared > highWatermark) {
-    turn.update({ highWatermark: offset(shared) })
+    context.update({ highWatermark: offset(shared) })
   }
 }
 
@@ -182,10 +184,10 @@ export function hasCommitted(role: Leader, highWatermark: Offset): boolean {
 }
 
 /** Returns the last time at which a majority had fetched. Infinite if the leader alone is a majority. */
-export function silentSinceMs(role: Leader, self: ReplicaKey, voters: VoterSet): number {
+export function lastMajorityContactMs(role: Leader, self: ReplicaKey, voters: VoterSet): number {
   const others = role.voters.filter(({ key }) => key.id !== self.id)
   const needed = majorityOf(voters) - (others.length < role.voters.length ? 1 : 0)
   if (needed === 0) return Infinity
-  const heard = others.map(({ fetchedMs }) => fetchedMs).sort((a, b) => b - a)
-  return Math.max(role.silenceSinceMs, heard[needed - 1] ?? -Infinity)
+  const fetchTimes = others.map(({ fetchedMs }) => fetchedMs).sort((a, b) => b - a)
+  return Math.max(role.checkQuorumSinceMs, fetchTimes[needed - 1] ?? -Infinity)
 }

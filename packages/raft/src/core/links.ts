@@ -2,74 +2,77 @@ import type { NodeId } from '@samsa/base'
 import { type Peer, RETRY_BACKOFF_MS_MAX } from './config.ts'
 import type { OutboundId } from './events.ts'
 import type { RaftRequest } from './messages.ts'
-import type { Link } from './state.ts'
-import type { Turn } from './turn.ts'
+import type { PeerLink } from './state.ts'
+import type { StepContext } from './turn.ts'
 
 /** Each replica has at most one request in flight, with a backoff after a failure. */
 
 /** Sends a request. Returns false if one is already in flight to that replica or it is in backoff. */
-export function send(turn: Turn, to: Peer, request: RaftRequest): boolean {
-  const { links, nextRequestId } = turn.state
+export function trySend(context: StepContext, to: Peer, request: RaftRequest): boolean {
+  const { links, nextRequestId } = context.state
   const link = links.find(({ peerId }) => peerId === to.id)
-  if (link !== undefined && !isFree(link, turn.nowMs)) return false
+  if (link !== undefined && !isFree(link, context.nowMs)) return false
   const used = { peerId: to.id, requestId: nextRequestId, failures: 0, retryMs: 0, ...link }
-  turn.update({
+  context.update({
     links: replaced(links, { ...used, requestId: nextRequestId }),
     nextRequestId: nextRequestId + 1,
   })
-  turn.emit({ kind: 'send', id: nextRequestId, to, request })
+  context.emit({ kind: 'send', id: nextRequestId, to, request })
   return true
 }
 
-export function isFree(link: Link, nowMs: number): boolean {
+export function isFree(link: PeerLink, nowMs: number): boolean {
   return link.requestId === 0 && link.retryMs <= nowMs
 }
 
 /** Returns the link of an outbound request; undefined if the request was abandoned. */
-export function linkOf(turn: Turn, requestId: OutboundId): Link | undefined {
-  return turn.state.links.find((link) => link.requestId === requestId)
+export function linkOf(context: StepContext, requestId: OutboundId): PeerLink | undefined {
+  return context.state.links.find((link) => link.requestId === requestId)
 }
 
 /** Clears a replica's link after a successful response, so that the next request can be sent immediately. */
-export function answered(turn: Turn, { peerId }: Link): void {
-  dropLink(turn, peerId)
+export function onResponded(context: StepContext, { peerId }: PeerLink): void {
+  dropLink(context, peerId)
 }
 
 /** Forgets a replica's failures and abandons its request in flight. */
-export function dropLink(turn: Turn, peerId: NodeId): void {
-  turn.update({ links: turn.state.links.filter((link) => link.peerId !== peerId) })
+export function dropLink(context: StepContext, peerId: NodeId): void {
+  context.update({ links: context.state.links.filter((link) => link.peerId !== peerId) })
 }
 
 /** Failures older than this are forgotten. */
 const FAILURES_MS_MAX = 60_000
 
 /** Starts a backoff for a replica. It grows with each consecutive failure and lasts at least `waitMsMin`. */
-export function holdBack(turn: Turn, peerId: NodeId, waitMsMin = 0): void {
-  const { links } = turn.state
+export function backOff(context: StepContext, peerId: NodeId, waitMsMin = 0): void {
+  const { links } = context.state
   const link = links.find((known) => known.peerId === peerId)
   const failures = (link?.failures ?? 0) + 1
-  const growingMs = turn.config.retryBackoffMs * 2 ** Math.min(failures - 1, 10)
+  const growingMs = context.config.retryBackoffMs * 2 ** Math.min(failures - 1, 10)
   const waitMs = Math.max(Math.min(growingMs, RETRY_BACKOFF_MS_MAX), waitMsMin)
-  const held = { peerId, requestId: 0, failures, retryMs: turn.nowMs + waitMs }
+  const held = { peerId, requestId: 0, failures, retryMs: context.nowMs + waitMs }
   // Drop old links, because AddRaftVoter requests can name any number of replicas.
   const recent = links.filter(
-    ({ requestId, retryMs }) => requestId !== 0 || turn.nowMs - retryMs < FAILURES_MS_MAX,
+    ({ requestId, retryMs }) => requestId !== 0 || context.nowMs - retryMs < FAILURES_MS_MAX,
   )
-  turn.update({ links: replaced(recent, held) })
+  context.update({ links: replaced(recent, held) })
 }
 
 /**
  * Abandons requests in flight, because their responses mean nothing in a new role. Also clears the backoff of
  * `newLeaderId`, which may stem from a vote that it just rejected.
  */
-export function forgotten(links: readonly Link[], newLeaderId?: NodeId): readonly Link[] {
+export function abandonRequests(
+  links: readonly PeerLink[],
+  newLeaderId?: NodeId,
+): readonly PeerLink[] {
   return links.flatMap((link) => {
     if (link.peerId === newLeaderId) return []
     return link.requestId === 0 ? link : { ...link, requestId: 0 }
   })
 }
 
-function replaced(links: readonly Link[], link: Link): readonly Link[] {
+function replaced(links: readonly PeerLink[], link: PeerLink): readonly PeerLink[] {
   const at = links.findIndex(({ peerId }) => peerId === link.peerId)
   return at < 0 ? [...links, link] : links.with(at, link)
 }

@@ -65,7 +65,7 @@ export function endOfEpoch(log: LogView, epoch: LeaderEpoch): OffsetAndEpoch {
 }
 
 /** How a follower's fetch position relates to the leader's log. */
-export type Position =
+export type FetchPositionResult =
   | { readonly kind: 'valid' }
   /** The logs match at most up to `end`, so the follower must truncate. */
   | { readonly kind: 'diverging'; readonly end: OffsetAndEpoch }
@@ -75,10 +75,10 @@ export type Position =
    */
   | { readonly kind: 'snapshot'; readonly id: OffsetAndEpoch }
 
-const VALID: Position = { kind: 'valid' }
+const VALID: FetchPositionResult = { kind: 'valid' }
 
 /** Validates a follower's fetch offset and last epoch against the leader's log. */
-export function positionOf(log: LogView, from: OffsetAndEpoch): Position {
+export function positionOf(log: LogView, from: OffsetAndEpoch): FetchPositionResult {
   const { oldestSnapshot, newestSnapshot, startOffset } = log
   if (newestSnapshot !== null && oldestSnapshot !== null) {
     const isBefore = from.offset < startOffset || from.epoch < oldestSnapshot.epoch

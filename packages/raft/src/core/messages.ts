@@ -87,7 +87,7 @@ export interface AddRaftVoterRequest {
   readonly endpoints: readonly VoterEndpoint[]
   readonly timeoutMs: number
   /** If false, the leader responds as soon as the change is in its log (KIP-1186). */
-  readonly isAnsweredWhenCommitted: boolean
+  readonly ackWhenCommitted: boolean
 }
 
 export interface RemoveRaftVoterRequest {
@@ -121,7 +121,7 @@ export type RaftRequest =
   | VoteRequest
 
 /** The responding replica's current epoch and the leader that it knows. */
-export interface LeaderAnswer {
+export interface LeaderInfo {
   readonly error: RaftError
   readonly epoch: LeaderEpoch
   /** −1 if the leader is unknown. */
@@ -129,20 +129,20 @@ export interface LeaderAnswer {
   readonly leaderEndpoints: readonly VoterEndpoint[]
 }
 
-export interface VoteResponse extends LeaderAnswer {
+export interface VoteResponse extends LeaderInfo {
   readonly api: 'Vote'
   readonly isGranted: boolean
 }
 
-export interface BeginQuorumEpochResponse extends LeaderAnswer {
+export interface BeginQuorumEpochResponse extends LeaderInfo {
   readonly api: 'BeginQuorumEpoch'
 }
 
-export interface EndQuorumEpochResponse extends LeaderAnswer {
+export interface EndQuorumEpochResponse extends LeaderInfo {
   readonly api: 'EndQuorumEpoch'
 }
 
-export interface FetchResponse extends LeaderAnswer {
+export interface FetchResponse extends LeaderInfo {
   readonly api: 'Fetch'
   /** −1 if the high watermark is unknown. */
   readonly highWatermark: Offset
@@ -155,7 +155,7 @@ export interface FetchResponse extends LeaderAnswer {
   readonly records: Uint8Array
 }
 
-export interface FetchSnapshotResponse extends LeaderAnswer {
+export interface FetchSnapshotResponse extends LeaderInfo {
   readonly api: 'FetchSnapshot'
   readonly snapshot: OffsetAndEpoch
   /** Size of the whole snapshot file. */
@@ -171,7 +171,7 @@ export interface ChangeVotersResponse {
   readonly message: string | null
 }
 
-export interface UpdateRaftVoterResponse extends LeaderAnswer {
+export interface UpdateRaftVoterResponse extends LeaderInfo {
   readonly api: 'UpdateRaftVoter'
 }
 

@@ -3,7 +3,7 @@ import type { RaftConfig } from './config.ts'
 import { endOf, isAtLeast, type LogView, type OffsetAndEpoch } from './log-view.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { NewLog, RaftState } from './state.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 import { latestVoters, type VoterHistory } from './voter-history.ts'
 import { isOnlyVoter, isVoter } from './voter-set.ts'
 
@@ -21,7 +21,7 @@ export function isEmptyLog({ endOffset, newestSnapshot }: LogView): boolean {
 }
 
 /** Initial `NewLog` state: no other voter has reported its log end. */
-export const unheardOthers: NewLog = { epoch: leaderEpoch(0), ends: [], furthest: null }
+export const initialNewLog: NewLog = { epoch: leaderEpoch(0), ends: [], furthest: null }
 
 /**
  * Whether `self` is certainly the only voter. A partly fetched new log may end at a point before other voters were
@@ -33,7 +33,7 @@ export function isKnownOnlyVoter(history: VoterHistory, self: ReplicaKey, isNew:
 }
 
 /** Whether the new-log rule lets this replica vote for a log that ends at `end`. Also applies to voting for itself. */
-export function mayVoteForLog({ config, state }: Turn, end: OffsetAndEpoch): boolean {
+export function mayVoteForLog({ config, state }: StepContext, end: OffsetAndEpoch): boolean {
   const { newLog, voters } = state
   if (config.hasLostLog === true && end.offset === 0) return false
   if (newLog === null || isKnownOnlyVoter(voters, config.self, true)) return true
@@ -44,34 +44,38 @@ export function mayVoteForLog({ config, state }: Turn, end: OffsetAndEpoch): boo
  * Records another voter's log end from its pre-vote request. Returns true if that was the last report that this
  * replica was waiting for.
  */
-export function noteLogEnd(turn: Turn, candidate: ReplicaKey, end: OffsetAndEpoch): boolean {
-  const { config, state, voters } = turn
+export function recordLogEnd(
+  context: StepContext,
+  candidate: ReplicaKey,
+  end: OffsetAndEpoch,
+): boolean {
+  const { config, state, voters } = context
   const { epoch, links, log, newLog } = state
-  if (newLog === null || !turn.isVoter || !isVoter(voters, candidate)) return false
+  if (newLog === null || !context.isVoter || !isVoter(voters, candidate)) return false
   const { id } = candidate
-  const told = newLog.epoch === epoch ? newLog.ends : []
-  const known = told.find((one) => one.id === id)?.end
+  const reported = newLog.epoch === epoch ? newLog.ends : []
+  const known = reported.find((one) => one.id === id)?.end
   if (known?.offset === end.offset && known.epoch === end.epoch) return false
-  const ends = [...told.filter((one) => one.id !== id), { id, end }]
-  turn.update({
+  const ends = [...reported.filter((one) => one.id !== id), { id, end }]
+  context.update({
     newLog: { ...newLog, epoch, ends },
     // Clear the voter's backoff. It is running and may be waiting for this replica's log end.
     links: links.filter(({ peerId, requestId }) => peerId !== id || requestId !== 0),
   })
-  if (unheardVoters(config, turn.state).length > 0) return false
+  if (unreportedVoters(config, context.state).length > 0) return false
   const furthest = ends.map((one) => one.end).reduce((a, b) => (isAtLeast(a, b) ? a : b))
   // If no voter has a longer log, there is nothing to catch up with. This is how a new cluster starts.
   const hasAll = isAtLeast(endOf(log), furthest)
-  turn.update({ newLog: hasAll ? null : { epoch, ends, furthest } })
+  context.update({ newLog: hasAll ? null : { epoch, ends, furthest } })
   return newLog.furthest === null
 }
 
 /** Returns the other voters that have not reported their log ends in this epoch. */
-function unheardVoters({ self }: RaftConfig, { epoch, newLog, voters }: RaftState): NodeId[] {
-  const told = newLog?.epoch === epoch ? newLog.ends : []
+function unreportedVoters({ self }: RaftConfig, { epoch, newLog, voters }: RaftState): NodeId[] {
+  const reported = newLog?.epoch === epoch ? newLog.ends : []
   return latestVoters(voters)
     .voters.map(({ id }) => id)
-    .filter((id) => id !== self.id && !told.some((one) => one.id === id))
+    .filter((id) => id !== self.id && !reported.some((one) => one.id === id))
 }
 
 /**
@@ -82,5 +86,5 @@ export function awaitedVoters(config: RaftConfig, state: RaftState): readonly No
   const { newLog, role, voters } = state
   const isWaiting = newLog !== null && newLog.furthest === null && role.name !== 'follower'
   if (!isWaiting || !isVoter(latestVoters(voters).voters, config.self)) return []
-  return unheardVoters(config, state)
+  return unreportedVoters(config, state)
 }

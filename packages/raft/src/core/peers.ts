@@ -1,6 +1,6 @@
 import { type NodeId, nodeId } from '@samsa/base'
 import type { Peer, RaftConfig } from './config.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 import type { RaftState } from './state.ts'
 import { latestVoters } from './voter-history.ts'
 import { type VoterEndpoint, voterOf } from './voter-set.ts'
@@ -15,12 +15,12 @@ export function peerAt(
   return endpoint === undefined ? undefined : { id, host: endpoint.host, port: endpoint.port }
 }
 
-export function voterPeer(turn: Turn, id: NodeId): Peer | undefined {
-  const voter = voterOf(turn.voters, id)
-  return voter === undefined ? undefined : peerAt(turn.config, id, voter.endpoints)
+export function voterPeer(context: StepContext, id: NodeId): Peer | undefined {
+  const voter = voterOf(context.voters, id)
+  return voter === undefined ? undefined : peerAt(context.config, id, voter.endpoints)
 }
 
-export function leaderPeer({ config, state }: Turn): Peer | undefined {
+export function leaderPeer({ config, state }: StepContext): Peer | undefined {
   return leaderAddressOf(config, state)
 }
 
@@ -39,34 +39,34 @@ export function leaderAddressOf(
  * Returns the peers that may know the leader, starting at a random one: bootstrap servers, voters and the last
  * leader. The last leader may be neither of the others if this replica's voter set is outdated.
  */
-export function knownPeers(turn: Turn): readonly Peer[] {
-  const { bootstrap, endpoints } = turn.config
-  const voters = otherVoters(turn)
+export function knownPeers(context: StepContext): readonly Peer[] {
+  const { bootstrap, endpoints } = context.config
+  const voters = otherVoters(context)
   // All nodes often share one config, so the list may include this node.
   const isOther = (peer: Peer): boolean => !isAmong(endpoints, peer)
-  const leader = leaderPeer(turn)
+  const leader = leaderPeer(context)
   const isVoter = voters.some(({ id }) => id === leader?.id)
   const all = [
-    ...(bootstrap.length > 0 ? bootstrap : bootstrapBesideVoters(turn)),
+    ...(bootstrap.length > 0 ? bootstrap : bootstrapBesideVoters(context)),
     ...voters,
     ...(leader === undefined || isVoter ? [] : [leader]),
   ].filter(isOther)
-  const first = turn.random(all.length)
+  const first = context.random(all.length)
   return [...all.slice(first), ...all.slice(0, first)]
 }
 
 /** Returns the configured addresses that belong neither to this replica nor to a known voter. */
-export function bootstrapBesideVoters(turn: Turn): readonly Peer[] {
-  const { bootstrap, endpoints, staticPeers = bootstrap } = turn.config
+export function bootstrapBesideVoters(context: StepContext): readonly Peer[] {
+  const { bootstrap, endpoints, staticPeers = bootstrap } = context.config
   const configured = bootstrap.length > 0 ? bootstrap : staticPeers
   if (configured.length === 0) return configured
-  const known = [...endpoints, ...otherVoters(turn)]
+  const known = [...endpoints, ...otherVoters(context)]
   return configured.filter((peer) => !isAmong(known, peer))
 }
 
-function otherVoters(turn: Turn): readonly Peer[] {
-  const { self } = turn.config
-  return turn.voters.flatMap(({ id }) => (id === self.id ? [] : (voterPeer(turn, id) ?? [])))
+function otherVoters(context: StepContext): readonly Peer[] {
+  const { self } = context.config
+  return context.voters.flatMap(({ id }) => (id === self.id ? [] : (voterPeer(context, id) ?? [])))
 }
 
 type Address = Pick<Peer, 'host' | 'port'>

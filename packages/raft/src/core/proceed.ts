@@ -3,56 +3,60 @@ import { isCaughtUp } from './caught-up.ts'
 import { proceedWithChange } from './change-voters.ts'
 import type { RaftConfig } from './config.ts'
 import { describeSelf } from './describe-voters.ts'
-import { nextNoticeMs, takeLeave, tellVoters } from './epoch-notices.ts'
+import { nextNoticeMs, sendEndQuorumEpoch, sendBeginQuorumEpoch } from './epoch-notices.ts'
 import { fetchFrom, followHighWatermark } from './follow.ts'
 import { wakeFetches } from './lead.ts'
-import { hasCommitted, silentSinceMs } from './leadership.ts'
+import { hasCommitted, lastMajorityContactMs } from './leadership.ts'
 import { endOf } from './log-view.ts'
 import { mayVoteForLog } from './new-log.ts'
 import { bootstrapBesideVoters, knownPeers, leaderPeer } from './peers.ts'
-import { askForVotes, giveUp } from './stand.ts'
+import { requestVotes, abandonElection } from './stand.ts'
 import type { Follower, Leader, RaftState } from './state.ts'
 import { toCandidate, toProspective, toResigned, toUnattached } from './transitions.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 import { isElectable, latestVoters } from './voter-history.ts'
 import { isOnlyVoter } from './voter-set.ts'
 
 /** A leader resigns if a majority has not fetched for this many fetch timeouts (KIP-595). */
-const SILENCE_FETCH_TIMEOUTS = 1.5
+const CHECK_QUORUM_FETCH_TIMEOUTS = 1.5
 
 /** Performs all due actions, repeating as long as they change the role. */
-export function proceed(turn: Turn): void {
+export function proceed(context: StepContext): void {
   let name: string
   do {
-    ;({ name } = turn.state.role)
-    proceedInRole(turn)
-  } while (turn.state.role.name !== name)
+    ;({ name } = context.state.role)
+    proceedInRole(context)
+  } while (context.state.role.name !== name)
 }
 
-function proceedInRole(turn: Turn): void {
-  const { nowMs, state } = turn
+function proceedInRole(context: StepContext): void {
+  const { nowMs, state } = context
   const { role } = state
-  if (needsNobody(turn)) return toCandidate(turn)
+  if (canElectSelf(context)) return toCandidate(context)
   switch (role.name) {
     case 'unattached':
-      if ((role.electionDeadlineMs <= nowMs || hasToAsk(state)) && mayStand(turn.config, state)) {
-        return toProspective(turn)
+      if (
+        (role.electionDeadlineMs <= nowMs || mustReportLogEnd(state)) &&
+        mayStartElection(context.config, state)
+      ) {
+        return toProspective(context)
       }
-      if (!turn.isVoter) lookForLeader(turn)
+      if (!context.isVoter) discoverLeader(context)
       return
     case 'prospective':
     case 'candidate':
-      if (role.electionDeadlineMs <= nowMs) return giveUp(turn)
-      askForVotes(turn, role)
-      return askElsewhere(turn)
+      if (role.electionDeadlineMs <= nowMs) return abandonElection(context)
+      requestVotes(context, role)
+      return fetchFromBootstrapServers(context)
     case 'follower':
-      return proceedAsFollower(turn, role)
+      return proceedAsFollower(context, role)
     case 'leader':
-      return proceedAsLeader(turn, role)
+      return proceedAsLeader(context, role)
     case 'resigned':
-      if (role.electionDeadlineMs > nowMs || state.isStopping) return takeLeave(turn, role)
+      if (role.electionDeadlineMs > nowMs || state.isStopping)
+        return sendEndQuorumEpoch(context, role)
       // A resigned leader can neither lead nor vote again in the same epoch.
-      return toUnattached(turn, leaderEpoch(state.epoch + 1))
+      return toUnattached(context, leaderEpoch(state.epoch + 1))
   }
 }
 
@@ -60,14 +64,15 @@ function proceedInRole(turn: Turn): void {
  * Whether this replica is the only voter and can elect itself now. It waits while it has a live leader, which leads
  * until the removal of the other voters is committed and may have more records.
  */
-function needsNobody(turn: Turn): boolean {
-  const { config, state, voters } = turn
+function canElectSelf(context: StepContext): boolean {
+  const { config, state, voters } = context
   const { role } = state
-  if (role.name === 'leader' || (role.name === 'follower' && role.isLeaderHeard)) return false
+  if (role.name === 'leader' || (role.name === 'follower' && role.hasFetchedFromLeader))
+    return false
   return (
-    mayStand(config, state) &&
+    mayStartElection(config, state) &&
     isOnlyVoter(voters, config.self) &&
-    mayVoteForLog(turn, endOf(state.log))
+    mayVoteForLog(context, endOf(state.log))
   )
 }
 
@@ -75,7 +80,7 @@ function needsNobody(turn: Turn): boolean {
  * A voter with a new log requests pre-votes immediately, because other new voters cannot vote until they know its
  * log end.
  */
-function hasToAsk({ newLog }: RaftState): boolean {
+function mustReportLogEnd({ newLog }: RaftState): boolean {
   return newLog !== null && newLog.furthest === null
 }
 
@@ -83,53 +88,56 @@ function hasToAsk({ newLog }: RaftState): boolean {
  * Clears the new-log state once the replica has caught up, because it then has everything it may have acknowledged
  * earlier.
  */
-function noteCaughtUp(turn: Turn): void {
-  if (turn.state.newLog !== null && isCaughtUp(turn.state)) turn.update({ newLog: null })
+function clearNewLogIfCaughtUp(context: StepContext): void {
+  if (context.state.newLog !== null && isCaughtUp(context.state)) context.update({ newLog: null })
 }
 
-function proceedAsFollower(turn: Turn, role: Follower): void {
-  followHighWatermark(turn)
-  noteCaughtUp(turn)
-  const isSilent = role.fetchDeadlineMs <= turn.nowMs
-  if (isSilent && mayStand(turn.config, turn.state)) return toProspective(turn)
-  if (isSilent && !turn.isVoter) return lookForLeader(turn)
-  if (describeSelf(turn, turn.state.role as Follower)) return
-  const leader = leaderPeer(turn)
-  if (leader !== undefined) fetchFrom(turn, leader)
+function proceedAsFollower(context: StepContext, role: Follower): void {
+  followHighWatermark(context)
+  clearNewLogIfCaughtUp(context)
+  const isTimedOut = role.fetchDeadlineMs <= context.nowMs
+  if (isTimedOut && mayStartElection(context.config, context.state)) return toProspective(context)
+  if (isTimedOut && !context.isVoter) return discoverLeader(context)
+  if (describeSelf(context, context.state.role as Follower)) return
+  const leader = leaderPeer(context)
+  if (leader !== undefined) fetchFrom(context, leader)
 }
 
 /** Also fetches from the bootstrap servers, because all voters may have changed address since the log was written. */
-function askElsewhere(turn: Turn): void {
-  for (const peer of bootstrapBesideVoters(turn)) fetchFrom(turn, peer)
+function fetchFromBootstrapServers(context: StepContext): void {
+  for (const peer of bootstrapBesideVoters(context)) fetchFrom(context, peer)
 }
 
 /** An observer searches for the leader by fetching from one known peer at a time. */
-function lookForLeader(turn: Turn): void {
-  if (turn.state.links.some(({ requestId }) => requestId !== 0)) return
-  knownPeers(turn).some((peer) => fetchFrom(turn, peer))
+function discoverLeader(context: StepContext): void {
+  if (context.state.links.some(({ requestId }) => requestId !== 0)) return
+  knownPeers(context).some((peer) => fetchFrom(context, peer))
 }
 
-function proceedAsLeader(turn: Turn, role: Leader): void {
-  if (turn.state.isStopping || silenceEndsMs(turn.config, turn.state, role) <= turn.nowMs) {
-    return toResigned(turn)
+function proceedAsLeader(context: StepContext, role: Leader): void {
+  if (
+    context.state.isStopping ||
+    checkQuorumDeadlineMs(context.config, context.state, role) <= context.nowMs
+  ) {
+    return toResigned(context)
   }
-  noteCaughtUp(turn)
-  wakeFetches(turn, role)
-  proceedWithChange(turn, turn.state.role as Leader)
-  if (isOut(turn)) return toResigned(turn)
-  tellVoters(turn, turn.state.role as Leader)
+  clearNewLogIfCaughtUp(context)
+  wakeFetches(context, role)
+  proceedWithChange(context, context.state.role as Leader)
+  if (isRemovalCommitted(context)) return toResigned(context)
+  sendBeginQuorumEpoch(context, context.state.role as Leader)
 }
 
 /** Whether this leader's removal from the voter set is committed. Until then it keeps leading. */
-function isOut({ isVoter: hasVote, state }: Turn): boolean {
+function isRemovalCommitted({ isVoter: hasVote, state }: StepContext): boolean {
   const { highWatermark, role, voters } = state
   if (hasVote || role.name !== 'leader') return false
   return latestVoters(voters).offset < highWatermark && hasCommitted(role, highWatermark)
 }
 
-function silenceEndsMs(config: RaftConfig, { voters }: RaftState, role: Leader): number {
-  const sinceMs = silentSinceMs(role, config.self, latestVoters(voters).voters)
-  return sinceMs + SILENCE_FETCH_TIMEOUTS * config.fetchTimeoutMs
+function checkQuorumDeadlineMs(config: RaftConfig, { voters }: RaftState, role: Leader): number {
+  const sinceMs = lastMajorityContactMs(role, config.self, latestVoters(voters).voters)
+  return sinceMs + CHECK_QUORUM_FETCH_TIMEOUTS * config.fetchTimeoutMs
 }
 
 /** Returns the time of the next deadline; infinite if there is none. */
@@ -148,7 +156,7 @@ function dueInRole(config: RaftConfig, state: RaftState, due: (ms: number) => vo
   const { role } = state
   switch (role.name) {
     case 'unattached':
-      if (mayStand(config, state)) due(role.electionDeadlineMs)
+      if (mayStartElection(config, state)) due(role.electionDeadlineMs)
       return
     case 'prospective':
     case 'candidate':
@@ -156,10 +164,10 @@ function dueInRole(config: RaftConfig, state: RaftState, due: (ms: number) => vo
       return due(role.electionDeadlineMs)
     case 'follower':
       due(role.updateDeadlineMs)
-      if (mayStand(config, state) || !isCandidate(config, state)) due(role.fetchDeadlineMs)
+      if (mayStartElection(config, state) || !isCandidate(config, state)) due(role.fetchDeadlineMs)
       return
     case 'leader':
-      due(silenceEndsMs(config, state, role))
+      due(checkQuorumDeadlineMs(config, state, role))
       if (role.change !== null) due(role.change.deadlineMs)
       for (const { deadlineMs } of role.parked) due(deadlineMs)
       for (const voter of role.voters) {
@@ -173,6 +181,6 @@ function isCandidate({ self }: RaftConfig, { highWatermark, voters }: RaftState)
 }
 
 /** A replica does not start an election while its log is being changed or it is shutting down. */
-function mayStand(config: RaftConfig, state: RaftState): boolean {
+function mayStartElection(config: RaftConfig, state: RaftState): boolean {
   return !state.isLogBusy && !state.isStopping && isCandidate(config, state)
 }

@@ -2,13 +2,13 @@ import { type LeaderEpoch, leaderEpoch, NO_NODE_ID, NO_OFFSET } from '@samsa/bas
 import type { RaftConfig } from './config.ts'
 import type { Election } from './effects.ts'
 import { lastEpochOf, type LogView } from './log-view.ts'
-import { unheardOthers } from './new-log.ts'
-import type { RaftState, Role } from './state.ts'
+import { initialNewLog } from './new-log.ts'
+import type { RaftState, RaftRole } from './state.ts'
 import { latestVoters, type VoterHistory } from './voter-history.ts'
 import { voterOf } from './voter-set.ts'
 
 /** The persistent state that a replica loads at startup. */
-export interface Found {
+export interface StoredReplicaState {
   /** Read from `quorum-state`; undefined if the file does not exist. */
   readonly election: Election | undefined
   /** The log, fully synced to disk. */
@@ -24,15 +24,15 @@ export interface Found {
  */
 export function initialState(
   config: RaftConfig,
-  found: Found,
+  storedState: StoredReplicaState,
   nowMs: number,
   seed: number,
 ): RaftState {
-  const { log, voters } = found
+  const { log, voters } = storedState
   const logEpoch = lastEpochOf(log)
   // Ignore a stored election from an epoch older than the log's last epoch.
-  const stored = found.election?.epoch ?? leaderEpoch(0)
-  const election = stored >= logEpoch ? found.election : undefined
+  const stored = storedState.election?.epoch ?? leaderEpoch(0)
+  const election = stored >= logEpoch ? storedState.election : undefined
   const epoch: LeaderEpoch = leaderEpoch(Math.max(stored, logEpoch))
   const leaderId = election?.leaderId ?? NO_NODE_ID
   const { votedDirectoryId: directoryId, votedId } = election ?? { votedId: NO_NODE_ID }
@@ -44,9 +44,9 @@ export function initialState(
     leaderId,
     leaderEndpoints: isOwn ? config.endpoints : (leader?.endpoints ?? []),
     voted,
-    role: initialRole(config, found, isOwn, (leader?.endpoints.length ?? 0) > 0, nowMs),
+    role: initialRole(config, storedState, isOwn, (leader?.endpoints.length ?? 0) > 0, nowMs),
     log,
-    newLog: found.isNew ? unheardOthers : null,
+    newLog: storedState.isNew ? initialNewLog : null,
     isLogBusy: false,
     voters,
     // A snapshot contains only committed records, so the high watermark starts at its end offset.
@@ -60,11 +60,11 @@ export function initialState(
 
 function initialRole(
   config: RaftConfig,
-  { voters }: Found,
+  { voters }: StoredReplicaState,
   wasLeader: boolean,
   isLeaderKnown: boolean,
   nowMs: number,
-): Role {
+): RaftRole {
   const electionDeadlineMs = nowMs + config.electionTimeoutMs
   if (wasLeader) {
     const successors = latestVoters(voters).voters.flatMap(({ id, directoryId }) =>
@@ -77,7 +77,7 @@ function initialRole(
   return {
     name: 'follower',
     fetchDeadlineMs: nowMs + config.fetchTimeoutMs,
-    isLeaderHeard: false,
+    hasFetchedFromLeader: false,
     leaderHighWatermark: NO_OFFSET,
     snapshot: null,
     updateDeadlineMs: nowMs + config.fetchTimeoutMs,

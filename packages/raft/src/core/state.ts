@@ -30,7 +30,7 @@ import type { Voter, VoterEndpoint } from './voter-set.ts'
  * removal is not committed yet may still be elected. An only voter elects itself immediately unless it has a live
  * leader.
  */
-export type Role = Candidate | Follower | Leader | Prospective | Resigned | Unattached
+export type RaftRole = Candidate | Follower | Leader | Prospective | Resigned | Unattached
 
 export interface Unattached {
   readonly name: 'unattached'
@@ -60,7 +60,7 @@ export interface Follower {
    * True if the follower has fetched from the leader in this epoch and has not learned since that the leader is
    * gone.
    */
-  readonly isLeaderHeard: boolean
+  readonly hasFetchedFromLeader: boolean
   /** The highest high watermark received from the leader; −1 before the first. Local records below it are committed. */
   readonly leaderHighWatermark: Offset
   /** Progress of the snapshot being fetched; null while fetching records. */
@@ -83,8 +83,8 @@ export interface Leader {
   /** Parked fetches waiting for new data, in arrival order. */
   readonly parked: readonly ParkedFetch[]
   /** The earliest time from which the check-quorum timeout is measured. */
-  readonly silenceSinceMs: number
-  readonly change: VotersChangeUnderWay | null
+  readonly checkQuorumSinceMs: number
+  readonly change: PendingVoterChange | null
   /** The details that static voters have reported, needed to upgrade `kraft.version`. */
   readonly described: readonly Voter[]
 }
@@ -100,7 +100,7 @@ export interface ReplicaProgress {
   /** The leader's log end offset at the replica's last fetch. */
   readonly leaderEndOffset: Offset
   /** When BeginQuorumEpoch was last sent to the replica. */
-  readonly toldMs: number
+  readonly notifiedMs: number
 }
 
 export interface ParkedFetch {
@@ -110,7 +110,7 @@ export interface ParkedFetch {
 }
 
 /** A voter change in progress. Only one is allowed at a time, so that consecutive majorities always overlap. */
-export interface VotersChangeUnderWay {
+export interface PendingVoterChange {
   readonly api: 'AddRaftVoter' | 'RemoveRaftVoter' | 'UpdateRaftVoter'
   /** The request to respond to; null once the response is sent. */
   readonly from: InboundId | null
@@ -123,7 +123,7 @@ export interface VotersChangeUnderWay {
   /** Offset of the voters record; −1 until it is in the log. */
   readonly offset: Offset
   readonly deadlineMs: number
-  readonly isAnsweredWhenCommitted: boolean
+  readonly ackWhenCommitted: boolean
 }
 
 export interface Resigned {
@@ -146,7 +146,7 @@ export interface NewLog {
 }
 
 /** The request in flight to another replica, and its retry backoff. */
-export interface Link {
+export interface PeerLink {
   readonly peerId: NodeId
   /** 0 if no request is in flight. */
   readonly requestId: OutboundId
@@ -163,7 +163,7 @@ export interface RaftState {
   readonly leaderEndpoints: readonly VoterEndpoint[]
   /** The candidate that this replica voted for in `epoch`. */
   readonly voted: ReplicaKey | null
-  readonly role: Role
+  readonly role: RaftRole
   readonly log: LogView
   /** Null once this replica has caught up and therefore has everything it may have acknowledged. */
   readonly newLog: NewLog | null
@@ -172,7 +172,7 @@ export interface RaftState {
   readonly voters: VoterHistory
   /** All records below this offset are committed; −1 until a high watermark is known. */
   readonly highWatermark: Offset
-  readonly links: readonly Link[]
+  readonly links: readonly PeerLink[]
   readonly isStopping: boolean
   readonly nextRequestId: OutboundId
   /** State of the random number generator. */

@@ -11,21 +11,26 @@ import {
   onBeginQuorumEpoch,
   onEndQuorumEpoch,
   onEndQuorumEpochResponse,
-  onToldOfEnd,
+  onResignationAcknowledged,
 } from './epoch-notices.ts'
 import type { InboundId, OutboundId, RaftEvent, SendFailure } from './events.ts'
 import { onFetchResponse, onFetchSnapshotResponse } from './follow.ts'
-import { conflictingLeader, hear } from './hear.ts'
+import { conflictingLeader, handleLeaderInfo } from './hear.ts'
 import { onFetch, onFetchSnapshot } from './lead.ts'
-import { advanceHighWatermark, noteFlush, silentSinceMs, withVoters } from './leadership.ts'
-import { answered, holdBack, linkOf } from './links.ts'
+import {
+  advanceHighWatermark,
+  recordFlush,
+  lastMajorityContactMs,
+  withVoters,
+} from './leadership.ts'
+import { onResponded, backOff, linkOf } from './links.ts'
 import { trimmedLog } from './log-view.ts'
 import type { RaftRequest, RaftResponse } from './messages.ts'
 import { proceed } from './proceed.ts'
 import { onPreVoteUnsupported, onVoterGone, onVoteResponse } from './stand.ts'
 import type { RaftState } from './state.ts'
 import { toProspective, toResigned } from './transitions.ts'
-import { type Step, Turn } from './turn.ts'
+import { type Step, StepContext } from './turn.ts'
 import { truncatedVoters, trimmedVoters, withChanges } from './voter-history.ts'
 import { onVote } from './vote.ts'
 
@@ -34,95 +39,95 @@ import { onVote } from './vote.ts'
  * must be monotonic across steps.
  */
 export function step(config: RaftConfig, state: RaftState, event: RaftEvent, nowMs: number): Step {
-  const turn = new Turn(config, state, nowMs)
-  handle(turn, event)
-  proceed(turn)
-  return turn.finish()
+  const context = new StepContext(config, state, nowMs)
+  handle(context, event)
+  proceed(context)
+  return context.finish()
 }
 
-function handle(turn: Turn, event: RaftEvent): void {
+function handle(context: StepContext, event: RaftEvent): void {
   switch (event.kind) {
     case 'tick':
       return
     case 'stalled':
-      return onStalled(turn, event.forMs)
+      return onStalled(context, event.forMs)
     case 'request':
-      return onRequest(turn, event.from, event.request)
+      return onRequest(context, event.from, event.request)
     case 'response':
-      return onResponse(turn, event.to, event.response)
+      return onResponse(context, event.to, event.response)
     case 'failed':
-      return onFailed(turn, event.to, event.failure)
+      return onFailed(context, event.to, event.failure)
     case 'written':
-      return onWritten(turn, event)
+      return onWritten(context, event)
     case 'flushed':
-      return onFlushed(turn, event.offset)
+      return onFlushed(context, event.offset)
     case 'settled':
-      return onSettled(turn, event)
+      return onSettled(context, event)
     case 'trimmed':
-      return turn.update({
-        log: trimmedLog(turn.state.log, event.log),
-        voters: trimmedVoters(turn.state.voters, event.log.startOffset),
+      return context.update({
+        log: trimmedLog(context.state.log, event.log),
+        voters: trimmedVoters(context.state.voters, event.log.startOffset),
       })
     case 'resign':
-      if (turn.state.role.name === 'leader') toResigned(turn)
+      if (context.state.role.name === 'leader') toResigned(context)
       return
     case 'stop':
-      return turn.update({ isStopping: true })
+      return context.update({ isStopping: true })
     case 'finalizeVoters':
-      return onFinalizeVoters(turn)
+      return onFinalizeVoters(context)
   }
 }
 
-function onRequest(turn: Turn, from: InboundId, request: RaftRequest): void {
+function onRequest(context: StepContext, from: InboundId, request: RaftRequest): void {
   switch (request.api) {
     case 'Vote':
-      return onVote(turn, from, request)
+      return onVote(context, from, request)
     case 'BeginQuorumEpoch':
-      return onBeginQuorumEpoch(turn, from, request)
+      return onBeginQuorumEpoch(context, from, request)
     case 'EndQuorumEpoch':
-      return onEndQuorumEpoch(turn, from, request)
+      return onEndQuorumEpoch(context, from, request)
     case 'Fetch':
-      return onFetch(turn, from, request)
+      return onFetch(context, from, request)
     case 'FetchSnapshot':
-      return onFetchSnapshot(turn, from, request)
+      return onFetchSnapshot(context, from, request)
     case 'AddRaftVoter':
-      return onAddRaftVoter(turn, from, request)
+      return onAddRaftVoter(context, from, request)
     case 'RemoveRaftVoter':
-      return onRemoveRaftVoter(turn, from, request)
+      return onRemoveRaftVoter(context, from, request)
     case 'UpdateRaftVoter':
-      return onUpdateRaftVoter(turn, from, request)
+      return onUpdateRaftVoter(context, from, request)
     case 'ApiVersions': {
-      const { kraftVersionMax } = turn.config
+      const { kraftVersionMax } = context.config
       const range = { kraftVersionMin: 0, kraftVersionMax }
-      return turn.reply(from, { api: 'ApiVersions', error: 'NONE', ...range })
+      return context.reply(from, { api: 'ApiVersions', error: 'NONE', ...range })
     }
   }
 }
 
-function onResponse(turn: Turn, to: OutboundId, response: RaftResponse): void {
-  const link = linkOf(turn, to)
+function onResponse(context: StepContext, to: OutboundId, response: RaftResponse): void {
+  const link = linkOf(context, to)
   if (link === undefined) return
   const { peerId } = link
-  const isRefusal = response.api === 'Vote' && !response.isGranted
-  if (response.error === 'NONE' && !isRefusal) answered(turn, link)
-  else holdBack(turn, peerId)
-  const reason = conflictingLeader(turn, peerId, response)
-  if (reason !== undefined) return turn.emit({ kind: 'fail', reason })
+  const isVoteRejected = response.api === 'Vote' && !response.isGranted
+  if (response.error === 'NONE' && !isVoteRejected) onResponded(context, link)
+  else backOff(context, peerId)
+  const reason = conflictingLeader(context, peerId, response)
+  if (reason !== undefined) return context.emit({ kind: 'fail', reason })
   switch (response.api) {
     case 'Vote':
-      return onVoteResponse(turn, peerId, response)
+      return onVoteResponse(context, peerId, response)
     case 'Fetch':
-      return onFetchResponse(turn, peerId, response)
+      return onFetchResponse(context, peerId, response)
     case 'FetchSnapshot':
-      return onFetchSnapshotResponse(turn, peerId, response)
+      return onFetchSnapshotResponse(context, peerId, response)
     case 'EndQuorumEpoch':
-      return onEndQuorumEpochResponse(turn, peerId, response)
+      return onEndQuorumEpochResponse(context, peerId, response)
     case 'BeginQuorumEpoch':
     case 'UpdateRaftVoter':
-      hear(turn, response)
+      handleLeaderInfo(context, response)
       return
     case 'ApiVersions':
-      return onApiVersionsResponse(turn, peerId, response)
+      return onApiVersionsResponse(context, peerId, response)
     case 'AddRaftVoter':
     case 'RemoveRaftVoter':
       // The outcome of a voter change arrives through the log.
@@ -130,25 +135,27 @@ function onResponse(turn: Turn, to: OutboundId, response: RaftResponse): void {
   }
 }
 
-function onFailed(turn: Turn, to: OutboundId, failure: SendFailure): void {
-  const link = linkOf(turn, to)
+function onFailed(context: StepContext, to: OutboundId, failure: SendFailure): void {
+  const link = linkOf(context, to)
   if (link === undefined) return
-  holdBack(turn, link.peerId)
-  const { isLogBusy, isStopping, leaderId, role } = turn.state
-  if (failure === 'unsupported') onPreVoteUnsupported(turn)
+  backOff(context, link.peerId)
+  const { isLogBusy, isStopping, leaderId, role } = context.state
+  if (failure === 'unsupported') onPreVoteUnsupported(context)
   if (failure === 'refused') {
-    onVoterGone(turn, link.peerId)
-    onToldOfEnd(turn, link.peerId)
+    onVoterGone(context, link.peerId)
+    onResignationAcknowledged(context, link.peerId)
   }
-  onApiVersionsResponse(turn, link.peerId, undefined)
+  onApiVersionsResponse(context, link.peerId, undefined)
   // The leader refused the connection, so its process is down and there is no need to wait for the fetch timeout.
   // If only this replica cannot connect, the other voters reject its pre-vote.
   const isLeaderGone = role.name === 'follower' && failure === 'refused' && link.peerId === leaderId
   if (!isLeaderGone) return
-  if (turn.isElectable && !isLogBusy && !isStopping) return toProspective(turn)
+  if (context.isElectable && !isLogBusy && !isStopping) return toProspective(context)
   // Expire the fetch timeout: an observer starts leader discovery, and a voter that cannot start an election now
   // grants pre-votes.
-  turn.update({ role: { ...role, fetchDeadlineMs: Math.min(role.fetchDeadlineMs, turn.nowMs) } })
+  context.update({
+    role: { ...role, fetchDeadlineMs: Math.min(role.fetchDeadlineMs, context.nowMs) },
+  })
 }
 
 /**
@@ -156,67 +163,67 @@ function onFailed(turn: Turn, to: OutboundId, failure: SendFailure): void {
  * reset, or a process that stalls repeatedly would never time out. Nothing expires in this step, so that buffered
  * socket data is read first.
  */
-function onStalled(turn: Turn, forMs: number): void {
-  const { config, nowMs, voters } = turn
-  const { role } = turn.state
+function onStalled(context: StepContext, forMs: number): void {
+  const { config, nowMs, voters } = context
+  const { role } = context.state
   if (role.name === 'follower') {
     const latestMs = nowMs + config.fetchTimeoutMs
     const fetchDeadlineMs = Math.min(Math.max(role.fetchDeadlineMs + forMs, nowMs + 1), latestMs)
-    turn.update({ role: { ...role, fetchDeadlineMs } })
+    context.update({ role: { ...role, fetchDeadlineMs } })
   } else if (role.name === 'leader') {
-    const sinceMs = silentSinceMs(role, config.self, voters)
-    turn.update({ role: { ...role, silenceSinceMs: Math.min(sinceMs + forMs, nowMs) } })
+    const sinceMs = lastMajorityContactMs(role, config.self, voters)
+    context.update({ role: { ...role, checkQuorumSinceMs: Math.min(sinceMs + forMs, nowMs) } })
   } else if (role.name === 'unattached') {
     const soonestMs = Math.max(role.electionDeadlineMs + forMs, nowMs + 1)
-    const electionDeadlineMs = Math.min(soonestMs, turn.electionDeadline())
-    turn.update({ role: { ...role, electionDeadlineMs } })
+    const electionDeadlineMs = Math.min(soonestMs, context.electionDeadline())
+    context.update({ role: { ...role, electionDeadlineMs } })
   }
 }
 
 type EventOf<Kind extends RaftEvent['kind']> = Extract<RaftEvent, { readonly kind: Kind }>
 
-function onWritten(turn: Turn, { endOffset, voters }: EventOf<'written'>): void {
-  const { log, role, voters: history } = turn.state
+function onWritten(context: StepContext, { endOffset, voters }: EventOf<'written'>): void {
+  const { log, role, voters: history } = context.state
   const last = voters.at(-1)
   // Voters records take effect once they are in the log, even if this replica no longer leads.
-  if (last !== undefined) turn.update({ voters: withChanges(history, voters) })
+  if (last !== undefined) context.update({ voters: withChanges(history, voters) })
   // A replica that has stepped down gets its log end from the `settled` event.
   if (role.name !== 'leader') return
-  turn.update({ log: { ...log, endOffset } })
+  context.update({ log: { ...log, endOffset } })
   if (last === undefined) return
-  turn.update({ role: withVoters(role, turn.voters) })
+  context.update({ role: withVoters(role, context.voters) })
   // A smaller voter set may turn existing acknowledgments into a majority.
-  advanceHighWatermark(turn)
-  onVotersAppended(turn, last.offset)
+  advanceHighWatermark(context)
+  onVotersAppended(context, last.offset)
 }
 
-function onFlushed(turn: Turn, flushedOffset: Offset): void {
-  const { log, role } = turn.state
+function onFlushed(context: StepContext, flushedOffset: Offset): void {
+  const { log, role } = context.state
   if (role.name !== 'leader' || flushedOffset <= log.flushedOffset) return
-  turn.update({
+  context.update({
     log: { ...log, flushedOffset },
-    role: noteFlush(role, turn.config.self, flushedOffset),
+    role: recordFlush(role, context.config.self, flushedOffset),
   })
-  advanceHighWatermark(turn)
+  advanceHighWatermark(context)
 }
 
-function onSettled(turn: Turn, event: EventOf<'settled'>): void {
-  const { highWatermark, leaderId, voters } = turn.state
-  const { isRefused, isReplaced, log } = event
+function onSettled(context: StepContext, event: EventOf<'settled'>): void {
+  const { highWatermark, leaderId, voters } = context.state
+  const { isRejected, isReplaced, log } = event
   const kept = truncatedVoters(voters, isReplaced ? offset(0) : log.endOffset)
-  turn.update({
+  context.update({
     log,
     isLogBusy: false,
     voters: trimmedVoters(withChanges(kept, event.voters), log.startOffset),
     // A snapshot contains only committed records.
     highWatermark: offset(Math.max(highWatermark, isReplaced ? log.startOffset : NO_OFFSET)),
   })
-  if (event.voters.length > 0) onVotersFetched(turn)
-  if (!isRefused) return
+  if (event.voters.length > 0) onVotersFetched(context)
+  if (!isRejected) return
   // Use the maximum backoff. The response reset the failure count, but the next one may be just as large and
   // unusable.
-  holdBack(turn, leaderId, RETRY_BACKOFF_MS_MAX)
-  const { role } = turn.state
+  backOff(context, leaderId, RETRY_BACKOFF_MS_MAX)
+  const { role } = context.state
   // Discard the progress of any snapshot download.
-  if (role.name === 'follower') turn.update({ role: { ...role, snapshot: null } })
+  if (role.name === 'follower') context.update({ role: { ...role, snapshot: null } })
 }

@@ -6,54 +6,58 @@ import {
   NO_OFFSET,
   type NodeId,
 } from '@samsa/base'
-import { forgotten } from './links.ts'
+import { abandonRequests } from './links.ts'
 import { abandonLeadership, newLeader, successorsOf } from './leadership.ts'
 import { endOf } from './log-view.ts'
 import { mayVoteForLog } from './new-log.ts'
 import type { ReplicaKey } from './replica-key.ts'
-import type { RaftState, Role } from './state.ts'
-import type { Turn } from './turn.ts'
+import type { RaftState, RaftRole } from './state.ts'
+import type { StepContext } from './turn.ts'
 import { latestVoters } from './voter-history.ts'
 import { isOnlyVoter, sameEndpoints, type VoterEndpoint, voterOf, withVoter } from './voter-set.ts'
 
 /** Every role change goes through this function. See `state.ts` for the transition table. */
-function become(turn: Turn, role: Role, changes: Partial<RaftState> = {}): void {
-  const { role: left, links } = turn.state
-  turn.update({ links: forgotten(links), ...changes, role })
-  if (left.name === 'leader') abandonLeadership(turn, left)
+function become(context: StepContext, role: RaftRole, changes: Partial<RaftState> = {}): void {
+  const { role: left, links } = context.state
+  context.update({ links: abandonRequests(links), ...changes, role })
+  if (left.name === 'leader') abandonLeadership(context, left)
 }
 
 /**
  * Becomes unattached in a later epoch, or in the current one without a leader. `leaderId` is set if the leader is
  * known but its address is not.
  */
-export function toUnattached(turn: Turn, epoch: LeaderEpoch, leaderId: NodeId = NO_NODE_ID): void {
-  const { role, voted } = turn.state
-  assert(epoch >= turn.state.epoch, 'the epoch must not decrease')
+export function toUnattached(
+  context: StepContext,
+  epoch: LeaderEpoch,
+  leaderId: NodeId = NO_NODE_ID,
+): void {
+  const { role, voted } = context.state
+  assert(epoch >= context.state.epoch, 'the epoch must not decrease')
   // Keep a running election timer, so that candidates that cannot win do not postpone this replica's election
   // forever.
   const isWaiting = role.name === 'unattached' || role.name === 'candidate'
-  const electionDeadlineMs = isWaiting ? role.electionDeadlineMs : turn.electionDeadline()
+  const electionDeadlineMs = isWaiting ? role.electionDeadlineMs : context.electionDeadline()
   become(
-    turn,
+    context,
     { name: 'unattached', electionDeadlineMs },
-    { epoch, leaderId, leaderEndpoints: [], voted: epoch > turn.state.epoch ? null : voted },
+    { epoch, leaderId, leaderEndpoints: [], voted: epoch > context.state.epoch ? null : voted },
   )
 }
 
 /** Records a granted vote and waits for that candidate to become leader. */
-export function toVoted(turn: Turn, candidate: ReplicaKey): void {
-  const electionDeadlineMs = turn.electionDeadline()
-  become(turn, { name: 'unattached', electionDeadlineMs }, { voted: candidate })
+export function toVoted(context: StepContext, candidate: ReplicaKey): void {
+  const electionDeadlineMs = context.electionDeadline()
+  become(context, { name: 'unattached', electionDeadlineMs }, { voted: candidate })
 }
 
 export function toFollower(
-  turn: Turn,
+  context: StepContext,
   epoch: LeaderEpoch,
   leaderId: NodeId,
   leaderEndpoints: readonly VoterEndpoint[],
 ): void {
-  const { state, config, nowMs } = turn
+  const { state, config, nowMs } = context
   assert(epoch >= state.epoch, 'the epoch must not decrease')
   assert(leaderId !== config.self.id, 'a replica cannot follow itself')
   const isNew =
@@ -61,11 +65,11 @@ export function toFollower(
     leaderId !== state.leaderId ||
     !sameEndpoints(leaderEndpoints, state.leaderEndpoints)
   become(
-    turn,
+    context,
     {
       name: 'follower',
       fetchDeadlineMs: nowMs + config.fetchTimeoutMs,
-      isLeaderHeard: false,
+      hasFetchedFromLeader: false,
       leaderHighWatermark: NO_OFFSET,
       snapshot: null,
       updateDeadlineMs: nowMs + config.fetchTimeoutMs,
@@ -75,57 +79,57 @@ export function toFollower(
       leaderId,
       leaderEndpoints,
       voted: epoch > state.epoch ? null : state.voted,
-      links: forgotten(state.links, isNew ? leaderId : undefined),
+      links: abandonRequests(state.links, isNew ? leaderId : undefined),
     },
   )
 }
 
 /** Starts a pre-vote in the current epoch, so that a replica that cannot win does not disrupt the quorum. */
-export function toProspective(turn: Turn): void {
-  const electionDeadlineMs = turn.electionDeadline()
-  become(turn, {
+export function toProspective(context: StepContext): void {
+  const electionDeadlineMs = context.electionDeadline()
+  become(context, {
     name: 'prospective',
     electionDeadlineMs,
-    granted: ownVote(turn),
+    granted: ownVote(context),
     rejected: [],
   })
 }
 
 /** Becomes a candidate in a new epoch and votes for itself. */
-export function toCandidate(turn: Turn): void {
-  const { epoch } = turn.state
-  const { self } = turn.config
-  assert(turn.isElectable, 'only a voter can become a candidate')
+export function toCandidate(context: StepContext): void {
+  const { epoch } = context.state
+  const { self } = context.config
+  assert(context.isElectable, 'only a voter can become a candidate')
   assert(
-    !turn.state.isLogBusy,
+    !context.state.isLogBusy,
     'a replica cannot become a candidate while its log is being changed',
   )
   assert(
-    mayVoteForLog(turn, endOf(turn.state.log)),
+    mayVoteForLog(context, endOf(context.state.log)),
     'a replica that may have lost acknowledged records cannot become a candidate',
   )
-  const electionDeadlineMs = turn.electionDeadline()
+  const electionDeadlineMs = context.electionDeadline()
   become(
-    turn,
-    { name: 'candidate', electionDeadlineMs, granted: ownVote(turn), rejected: [] },
+    context,
+    { name: 'candidate', electionDeadlineMs, granted: ownVote(context), rejected: [] },
     { epoch: leaderEpoch(epoch + 1), leaderId: NO_NODE_ID, leaderEndpoints: [], voted: self },
   )
-  if (isOnlyVoter(turn.voters, self)) toLeader(turn)
+  if (isOnlyVoter(context.voters, self)) toLeader(context)
 }
 
-function ownVote(turn: Turn): readonly NodeId[] {
-  const { config, isVoter, state } = turn
-  return isVoter && mayVoteForLog(turn, endOf(state.log)) ? [config.self.id] : []
+function ownVote(context: StepContext): readonly NodeId[] {
+  const { config, isVoter, state } = context
+  return isVoter && mayVoteForLog(context, endOf(state.log)) ? [config.self.id] : []
 }
 
 /** Becomes leader. Nothing more counts as committed until a record of the new epoch is (Raft, 5.4.2). */
-export function toLeader(turn: Turn): void {
-  const { config, state } = turn
+export function toLeader(context: StepContext): void {
+  const { config, state } = context
   assert(state.role.name === 'candidate', 'only a candidate can become leader')
   const { epoch, log } = state
   const startOffset = log.endOffset
   const grantingIds = state.role.granted
-  become(turn, newLeader(turn, startOffset), {
+  become(context, newLeader(context, startOffset), {
     leaderId: config.self.id,
     leaderEndpoints: config.endpoints,
     // A leader stores no vote, as in Kafka.
@@ -133,15 +137,15 @@ export function toLeader(turn: Turn): void {
     log: { ...log, epochs: [...log.epochs, { epoch, startOffset }] },
   })
   const { kraftVersion } = latestVoters(state.voters)
-  const voterIds = turn.voters.map(({ id }) => id)
-  const voters = votersToWrite(turn)
-  turn.emit({ kind: 'lead', epoch, startOffset, voterIds, grantingIds, voters, kraftVersion })
+  const voterIds = context.voters.map(({ id }) => id)
+  const voters = votersToWrite(context)
+  context.emit({ kind: 'lead', epoch, startOffset, voterIds, grantingIds, voters, kraftVersion })
 }
 
 /** Returns the voter set if the log does not have it yet or lists other endpoints for this replica; else null. */
-function votersToWrite(turn: Turn) {
-  const { config } = turn
-  const latest = latestVoters(turn.state.voters)
+function votersToWrite(context: StepContext) {
+  const { config } = context
+  const latest = latestVoters(context.state.voters)
   if (latest.kraftVersion === 0) return null
   const own = voterOf(latest.voters, config.self.id)
   if (own === undefined) return null
@@ -156,11 +160,11 @@ function votersToWrite(turn: Turn) {
 }
 
 /** Resigns leadership and prompts the voters to elect a new leader immediately. */
-export function toResigned(turn: Turn): void {
-  const { role } = turn.state
+export function toResigned(context: StepContext): void {
+  const { role } = context.state
   assert(role.name === 'leader', 'only a leader can resign')
-  const successors = successorsOf(role, turn.config.self)
-  const electionDeadlineMs = turn.electionDeadline()
+  const successors = successorsOf(role, context.config.self)
+  const electionDeadlineMs = context.electionDeadline()
   const unacknowledged = successors.map(({ id }) => id)
-  become(turn, { name: 'resigned', electionDeadlineMs, unacknowledged, successors })
+  become(context, { name: 'resigned', electionDeadlineMs, unacknowledged, successors })
 }

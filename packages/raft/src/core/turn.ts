@@ -2,7 +2,7 @@ import { NO_NODE_ID, type NodeId, ZERO_UUID } from '@samsa/base'
 import type { RaftConfig } from './config.ts'
 import type { Election, RaftEffect } from './effects.ts'
 import type { InboundId } from './events.ts'
-import type { LeaderAnswer, RaftError, RaftResponse } from './messages.ts'
+import type { LeaderInfo, RaftError, RaftResponse } from './messages.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { RaftState } from './state.ts'
 import { isElectable, latestVoters } from './voter-history.ts'
@@ -18,7 +18,7 @@ export interface Step {
  * Accumulates the state and effects of one Raft step; internal to the core. `finish` derives further effects by
  * comparing the old and new state, so that no transition can omit them.
  */
-export class Turn {
+export class StepContext {
   readonly config: RaftConfig
   readonly before: RaftState
   readonly nowMs: number
@@ -62,7 +62,7 @@ export class Turn {
   }
 
   /** Returns the error, epoch and leader fields that Raft responses have in common. */
-  answer(error: RaftError = 'NONE'): LeaderAnswer {
+  leaderInfo(error: RaftError = 'NONE'): LeaderInfo {
     const { epoch, leaderEndpoints, role } = this.state
     // Name a leader only if its address is known. If this replica is the leader, the requester already has the
     // address.

@@ -1,42 +1,44 @@
 import type { InboundId } from './events.ts'
-import { isBelievable } from './hear.ts'
+import { isPlausibleEpoch } from './hear.ts'
 import { endOf, isAtLeast } from './log-view.ts'
 import type { RaftError, VoteRequest } from './messages.ts'
 import { isReplica } from './replica-key.ts'
-import { mayVoteForLog, noteLogEnd } from './new-log.ts'
+import { mayVoteForLog, recordLogEnd } from './new-log.ts'
 import { toProspective, toUnattached, toVoted } from './transitions.ts'
-import type { Turn } from './turn.ts'
+import type { StepContext } from './turn.ts'
 
 /** Handles a Vote request for a vote or pre-vote. */
-export function onVote(turn: Turn, from: InboundId, request: VoteRequest): void {
-  const answer = (error: RaftError, isGranted = false): void =>
-    turn.reply(from, { api: 'Vote', ...turn.answer(error), isGranted })
+export function onVote(context: StepContext, from: InboundId, request: VoteRequest): void {
+  const respond = (error: RaftError, isGranted = false): void =>
+    context.reply(from, { api: 'Vote', ...context.leaderInfo(error), isGranted })
   const { epoch, candidate, logEnd, isPreVote } = request
 
   const isEpochPossible = isPreVote ? logEnd.epoch <= epoch : logEnd.epoch < epoch
-  if (logEnd.offset < 0 || logEnd.epoch < 0 || !isEpochPossible) return answer('INVALID_REQUEST')
-  if (epoch < turn.state.epoch) return answer('FENCED_LEADER_EPOCH')
-  if (candidate.id < 0 || candidate.id === turn.config.self.id) return answer('INVALID_REQUEST')
-  if (!isBelievable(turn.state.epoch, epoch)) return answer('INVALID_REQUEST')
-  if (epoch > turn.state.epoch) toUnattached(turn, epoch)
-  if (request.voter !== null && !isReplica(request.voter, turn.config.self)) {
-    return answer('INVALID_VOTER_KEY')
+  if (logEnd.offset < 0 || logEnd.epoch < 0 || !isEpochPossible) return respond('INVALID_REQUEST')
+  if (epoch < context.state.epoch) return respond('FENCED_LEADER_EPOCH')
+  if (candidate.id < 0 || candidate.id === context.config.self.id) return respond('INVALID_REQUEST')
+  if (!isPlausibleEpoch(context.state.epoch, epoch)) return respond('INVALID_REQUEST')
+  if (epoch > context.state.epoch) toUnattached(context, epoch)
+  if (request.voter !== null && !isReplica(request.voter, context.config.self)) {
+    return respond('INVALID_VOTER_KEY')
   }
 
-  const isLastHeard = isPreVote && noteLogEnd(turn, candidate, logEnd)
+  const isLastReport = isPreVote && recordLogEnd(context, candidate, logEnd)
   // This replica's own vote now counts, so restart its pre-vote.
-  if (isLastHeard && turn.state.role.name === 'prospective') toProspective(turn)
+  if (isLastReport && context.state.role.name === 'prospective') toProspective(context)
 
-  const isUpToDate = isAtLeast(logEnd, endOf(turn.state.log)) && mayVoteForLog(turn, logEnd)
-  const isGranted = isPreVote ? isUpToDate && mayElect(turn) : isUpToDate && mayVote(turn, request)
-  if (isGranted && !isPreVote && turn.state.voted === null) {
-    toVoted(turn, candidate)
+  const isUpToDate = isAtLeast(logEnd, endOf(context.state.log)) && mayVoteForLog(context, logEnd)
+  const isGranted = isPreVote
+    ? isUpToDate && mayGrantPreVote(context)
+    : isUpToDate && mayVote(context, request)
+  if (isGranted && !isPreVote && context.state.voted === null) {
+    toVoted(context, candidate)
   }
-  answer('NONE', isGranted)
+  respond('NONE', isGranted)
 }
 
 /** A replica grants one vote per epoch, and none if it knows a leader. */
-function mayVote({ state }: Turn, { candidate }: VoteRequest): boolean {
+function mayVote({ state }: StepContext, { candidate }: VoteRequest): boolean {
   const { leaderId, role, voted } = state
   if (leaderId >= 0 || (role.name !== 'unattached' && role.name !== 'prospective')) return false
   // With static voters, `quorum-state` (version 0) stores no directory id, so only the node id is compared.
@@ -48,8 +50,8 @@ function mayVote({ state }: Turn, { candidate }: VoteRequest): boolean {
  * force an election. The deadline is checked because an observer stays a follower after its leader times out, and
  * may have become a voter without knowing.
  */
-function mayElect({ nowMs, state }: Turn): boolean {
+function mayGrantPreVote({ nowMs, state }: StepContext): boolean {
   const { role } = state
   if (role.name !== 'follower') return role.name !== 'leader'
-  return !role.isLeaderHeard || role.fetchDeadlineMs <= nowMs
+  return !role.hasFetchedFromLeader || role.fetchDeadlineMs <= nowMs
 }

@@ -21,7 +21,7 @@ const ENDPOINTS_MAX = 32
 const NAME_LENGTH_MAX = 255
 
 /** Checks that endpoints received from another node are small enough to store in the log and send in responses. */
-export function areSayable(endpoints: readonly VoterEndpoint[]): boolean {
+export function areValidEndpoints(endpoints: readonly VoterEndpoint[]): boolean {
   if (endpoints.length > ENDPOINTS_MAX) return false
   return endpoints.every(
     ({ host, name }) =>
@@ -31,7 +31,7 @@ export function areSayable(endpoints: readonly VoterEndpoint[]): boolean {
 
 /** Whether a voter's endpoints are valid and include this listener. */
 export function isReachableAt(endpoints: readonly VoterEndpoint[], listenerName: string): boolean {
-  return areSayable(endpoints) && endpoints.some(({ name }) => name === listenerName)
+  return areValidEndpoints(endpoints) && endpoints.some(({ name }) => name === listenerName)
 }
 
 /** Voters sorted by id, without duplicates. */
@@ -70,6 +70,8 @@ export function sameEndpoints(
 ): boolean {
   if (one.length !== other.length) return false
   return one.every(({ name, host, port }) =>
-    other.some((its) => its.name === name && its.host === host && its.port === port),
+    other.some(
+      (candidate) => candidate.name === name && candidate.host === host && candidate.port === port,
+    ),
   )
 }

@@ -38,7 +38,7 @@ export class QuorumAppendQueue {
   readonly #options: QuorumAppendQueueOptions
   #waiting: PendingBatch[]
   /** Number of groups being written or synced. */
-  #underWay: number
+  #inFlight: number
   #isWriting: boolean
   #isOver: boolean
   #linger: Timer | undefined
@@ -47,7 +47,7 @@ export class QuorumAppendQueue {
   constructor(options: QuorumAppendQueueOptions) {
     this.#options = options
     this.#waiting = []
-    this.#underWay = 0
+    this.#inFlight = 0
     this.#isWriting = false
     this.#isOver = false
     this.#linger = undefined
@@ -57,7 +57,7 @@ export class QuorumAppendQueue {
   add(pending: PendingBatch): void {
     if (this.#isOver) return
     this.#waiting.push(pending)
-    if (this.#underWay === 0) return this.#writeGroup()
+    if (this.#inFlight === 0) return this.#writeGroup()
     const { clock, lingerMs } = this.#options
     if (lingerMs === Infinity) return
     this.#linger ??= clock.setTimer(lingerMs, () => {
@@ -68,7 +68,7 @@ export class QuorumAppendQueue {
 
   /** Resolves when no batch is in flight or queued. */
   whenIdle(): Promise<void> {
-    if (this.#underWay === 0) return Promise.resolve()
+    if (this.#inFlight === 0) return Promise.resolve()
     return new Promise((resolve) => {
       this.#onIdle.push(resolve)
     })
@@ -86,7 +86,7 @@ export class QuorumAppendQueue {
     const group = this.#waiting
     if (group.length === 0) return
     this.#waiting = []
-    this.#underWay += 1
+    this.#inFlight += 1
     this.#isWriting = true
     this.#linger?.cancel()
     this.#linger = undefined
@@ -134,17 +134,17 @@ export class QuorumAppendQueue {
     )
   }
 
-  #guarded(tell: () => void): void {
+  #guarded(callback: () => void): void {
     try {
-      tell()
+      callback()
     } catch (error) {
       this.#fail(error as Error)
     }
   }
 
   #ended(): void {
-    this.#underWay -= 1
-    if (this.#underWay > 0) return
+    this.#inFlight -= 1
+    if (this.#inFlight > 0) return
     if (!this.#isOver && this.#waiting.length > 0) return this.#writeGroup()
     for (const resolve of this.#onIdle.splice(0)) resolve()
   }

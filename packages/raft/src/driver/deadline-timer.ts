@@ -4,7 +4,7 @@ import type { RaftEvent } from '../core/index.ts'
 /** A timer that fires later than this indicates that the process was stalled. */
 const STALL_MS_MIN = 250
 /** While a deadline is set, the timer fires at least this often to detect process stalls. */
-const LOOK_MS = 500
+const STALL_CHECK_MS = 500
 
 /** The Raft events that the passage of time causes. */
 type TimeEvent = Extract<RaftEvent, { readonly kind: 'stalled' | 'tick' }>
@@ -35,7 +35,7 @@ export class DeadlineTimer {
     if (deadlineMs >= this.#firesMs) return
     this.#timer?.cancel()
     const nowMs = this.#clock.monotonicMs()
-    const waitMs = Math.min(Math.max(Math.ceil(deadlineMs - nowMs), 0), LOOK_MS)
+    const waitMs = Math.min(Math.max(Math.ceil(deadlineMs - nowMs), 0), STALL_CHECK_MS)
     this.#firesMs = nowMs + waitMs
     this.#timer = this.#clock.setTimer(waitMs, () => this.#fired())
   }

@@ -13,7 +13,7 @@ import {
 } from '../core/index.ts'
 import { isOfNewerRelease, RaftLogFailedError } from '../errors.ts'
 import type { MetadataLog } from '../log/metadata-log.ts'
-import { type BatchPlace, buildControlRecordBatch } from '../record/batch-codec.ts'
+import { type BatchPosition, buildControlRecordBatch } from '../record/batch-codec.ts'
 import type { ControlRecord } from '../record/control-record.ts'
 import type { MetadataRecord } from '../record/metadata-record.ts'
 import {
@@ -23,7 +23,7 @@ import {
   votersRecords,
 } from '../record/voters-record.ts'
 import { completeSnapshot, readPiece, storePiece } from '../snapshot/snapshot-pieces.ts'
-import { noteDataLost } from '../store/data-lost.ts'
+import { markDataLost } from '../store/data-lost.ts'
 import { unmarkNew } from '../store/new-log.ts'
 import { writeQuorumState } from '../store/quorum-state.ts'
 import type { RaftTransport } from '../transport.ts'
@@ -64,13 +64,13 @@ export class EffectRunner {
   #queue: QuorumAppendQueue | undefined
   #nextOffset: Offset
   /** The log end offset at the last warning about rejected fetched data. */
-  #refusedAt: number
+  #rejectedAt: number
   #isOver: boolean
 
   constructor(options: EffectRunnerOptions) {
     this.#options = options
     this.#comparison = new LogComparison(options.transport, options.log, (reason) => {
-      if (!this.#isOver) this.#keepWhatOthersLost(reason)
+      if (!this.#isOver) this.#stopOnDataLoss(reason)
     })
     this.#effects = []
     this.#isPersisting = false
@@ -79,7 +79,7 @@ export class EffectRunner {
     this.#change = Promise.resolve()
     this.#queue = undefined
     this.#nextOffset = options.log.view.endOffset
-    this.#refusedAt = -1
+    this.#rejectedAt = -1
     this.#isOver = false
   }
 
@@ -103,7 +103,7 @@ export class EffectRunner {
 
   /** Appends a leader's batch of records or control records. Returns its last offset. */
   append(
-    { baseOffset, leaderEpoch: epoch, nowMs }: BatchPlace,
+    { baseOffset, leaderEpoch: epoch, nowMs }: BatchPosition,
     bytes: Uint8Array,
     records: readonly MetadataRecord[],
     controlRecords: readonly ControlRecord[],
@@ -179,7 +179,7 @@ export class EffectRunner {
       case 'leaderChange':
         return this.#changeLeader(effect)
       case 'fail':
-        return this.#keepWhatOthersLost(effect.reason)
+        return this.#stopOnDataLoss(effect.reason)
     }
   }
 
@@ -235,12 +235,12 @@ export class EffectRunner {
   #appendControls(records: readonly ControlRecord[]): void {
     if (this.#queue === undefined) return
     const { clock, state, tools } = this.#options
-    const place = {
+    const position = {
       baseOffset: this.#nextOffset,
       leaderEpoch: state().epoch,
       nowMs: clock.wallMs(),
     }
-    this.append(place, buildControlRecordBatch(tools, place, records), [], records)
+    this.append(position, buildControlRecordBatch(tools, position, records), [], records)
   }
 
   #stepDown(): void {
@@ -256,17 +256,17 @@ export class EffectRunner {
   }
 
   async #appendFetched({ epoch, records }: EffectOf<'appendFetched'>): Promise<void> {
-    const { voters, isRefused } = await this.#options.log.appendFetched(records, epoch)
-    if (isRefused) this.#logRefusal()
-    this.#settled({ voters, isRefused })
+    const { voters, isRejected } = await this.#options.log.appendFetched(records, epoch)
+    if (isRejected) this.#logRejection()
+    this.#settled({ voters, isRejected })
   }
 
   /** Warns once per offset, because the same data is fetched repeatedly. */
-  #logRefusal(): void {
+  #logRejection(): void {
     const { log, logger } = this.#options
     const { endOffset } = log.view
-    if (endOffset === this.#refusedAt) return
-    this.#refusedAt = endOffset
+    if (endOffset === this.#rejectedAt) return
+    this.#rejectedAt = endOffset
     const why =
       'rejected metadata log data from the leader: it is corrupt or does not continue the local log'
     logger.log('warn', why, { path: log.log.path, offset: endOffset })
@@ -280,8 +280,8 @@ export class EffectRunner {
     if (!isLast) return this.#settled()
     const snapshot = await completeSnapshot(disk, directory, id, tools, clock)
     if (snapshot === undefined) {
-      this.#logRefusal()
-      return this.#settled({ isRefused: true })
+      this.#logRejection()
+      return this.#settled({ isRejected: true })
     }
     await feed.hold()
     await log.beginAfter(id)
@@ -305,23 +305,23 @@ export class EffectRunner {
     what: Partial<Omit<Extract<RaftEvent, { kind: 'settled' }>, 'kind' | 'log'>> = {},
   ): void {
     const { log, onEvent } = this.#options
-    const nothing = { voters: [], isReplaced: false, isRefused: false }
+    const nothing = { voters: [], isReplaced: false, isRejected: false }
     onEvent({ kind: 'settled', log: log.view, ...nothing, ...what })
   }
 
   #replySnapshot({ bytesMax, response, to }: EffectOf<'replySnapshot'>): void {
     const { disk, log, onReply } = this.#options
     const { position, snapshot } = response
-    const refuse = (error: FetchSnapshotResponse['error']): void =>
+    const reject = (error: FetchSnapshotResponse['error']): void =>
       onReply(to, { ...response, error })
     readPiece(disk, log.log.path, snapshot, position, bytesMax).then(
       (piece) => {
-        if (piece === undefined) return refuse('SNAPSHOT_NOT_FOUND')
-        if (piece.bytes.length === 0) return refuse('POSITION_OUT_OF_RANGE')
+        if (piece === undefined) return reject('SNAPSHOT_NOT_FOUND')
+        if (piece.bytes.length === 0) return reject('POSITION_OUT_OF_RANGE')
         onReply(to, { ...response, ...piece })
       },
       // The snapshot was deleted or the disk failed. The follower will fetch again to get the current snapshot id.
-      () => refuse('SNAPSHOT_NOT_FOUND'),
+      () => reject('SNAPSHOT_NOT_FOUND'),
     )
   }
 
@@ -348,11 +348,11 @@ export class EffectRunner {
   }
 
   /** Stops the node, persisting the data loss marker first so that a restart finds it. */
-  #keepWhatOthersLost(why: string): void {
+  #stopOnDataLoss(why: string): void {
     const { disk, log, onFailed } = this.#options
     this.stop()
     this.#persisted = this.#persisted
-      .then(() => noteDataLost(disk, log.log.path, why))
+      .then(() => markDataLost(disk, log.log.path, why))
       .then(onFailed)
   }
 

@@ -9,7 +9,7 @@ import {
 } from '../core/index.ts'
 
 /** Omits the epoch and leader, which the sender would otherwise follow. */
-const REFUSAL = {
+const REJECTION = {
   error: 'INVALID_REQUEST',
   epoch: leaderEpoch(0),
   leaderId: NO_NODE_ID,
@@ -33,14 +33,14 @@ export class ForeignVoters {
   }
 
   /** Returns a rejection, or undefined if the Raft core should handle the request. */
-  refuse(state: RaftState, request: RaftRequest): RaftResponse | undefined {
+  maybeReject(state: RaftState, request: RaftRequest): RaftResponse | undefined {
     const { api } = request
     if (api !== 'Vote' && api !== 'BeginQuorumEpoch' && api !== 'EndQuorumEpoch') return undefined
     const { kraftVersion, voters } = latestVoters(state.voters)
     // With dynamic voters the core must respond, because that is how a removed voter learns of its removal.
     if (kraftVersion > 0 || !isOnlyVoter(voters, this.#self)) return undefined
     this.#logOnce(api === 'Vote' ? request.candidate.id : request.leaderId)
-    return api === 'Vote' ? { api, ...REFUSAL, isGranted: false } : { api, ...REFUSAL }
+    return api === 'Vote' ? { api, ...REJECTION, isGranted: false } : { api, ...REJECTION }
   }
 
   #logOnce(senderId: number): void {

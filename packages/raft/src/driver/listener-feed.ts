@@ -10,7 +10,7 @@ export interface ListenerFeedOptions {
   readonly log: PartitionLog
   readonly tools: BatchTools
   /** Passes the newest snapshot on disk to `deliver`. Does nothing if there is none. */
-  readonly loadSnapshot: (tell: (snapshot: SnapshotStream) => Promise<void>) => Promise<void>
+  readonly loadSnapshot: (deliver: (snapshot: SnapshotStream) => Promise<void>) => Promise<void>
   /** Whether this leader is already known to be outdated, so that another leader change will follow. */
   readonly isPast: (leader: LeaderAndEpoch) => boolean
   /** Called once if a listener throws or committed records cannot be read. */
@@ -18,13 +18,13 @@ export interface ListenerFeedOptions {
 }
 
 /** A leader change that is held until all records before `after` are delivered. */
-interface LeaderNews {
+interface PendingLeaderChange {
   readonly leader: LeaderAndEpoch
   readonly after: Offset
 }
 
 /** Limit on the batches that a leader caches until they commit, to avoid reading them back. */
-const KEPT_BYTES_MAX = 16_777_216
+const CACHED_BYTES_MAX = 16_777_216
 
 /**
  * Delivers committed records to listeners, once and in order. They come from memory if they were appended here,
@@ -34,11 +34,11 @@ export class ListenerFeed {
   readonly #options: ListenerFeedOptions
   readonly #listeners: RaftListener[]
   /** Consecutive batches appended by this leader and not yet delivered. */
-  #kept: CommittedBatch[]
-  #keptBytes: number
+  #cached: CommittedBatch[]
+  #cachedBytes: number
   #next: Offset
   #committed: Offset
-  #news: LeaderNews | undefined
+  #leaderChange: PendingLeaderChange | undefined
   #isReading: boolean
   #isHeld: boolean
   #isOver: boolean
@@ -47,12 +47,12 @@ export class ListenerFeed {
   constructor(options: ListenerFeedOptions) {
     this.#options = options
     this.#listeners = []
-    this.#kept = []
-    this.#keptBytes = 0
+    this.#cached = []
+    this.#cachedBytes = 0
     // Start below offset 0, so that any snapshot is delivered first.
     this.#next = offset(-1)
     this.#committed = offset(0)
-    this.#news = undefined
+    this.#leaderChange = undefined
     this.#isReading = false
     this.#isHeld = false
     this.#isOver = false
@@ -67,16 +67,16 @@ export class ListenerFeed {
   /** Caches batches appended by this leader, in order, for delivery once they commit. */
   keep(batches: readonly CommittedBatch[]): void {
     for (const batch of batches) {
-      this.#kept.push(batch)
-      this.#keptBytes += batch.sizeBytes
+      this.#cached.push(batch)
+      this.#cachedBytes += batch.sizeBytes
     }
-    if (this.#keptBytes > KEPT_BYTES_MAX) this.forget()
+    if (this.#cachedBytes > CACHED_BYTES_MAX) this.forget()
   }
 
   /** Drops the cached batches, which may be truncated. Any that commit are read from the log. */
   forget(): void {
-    this.#kept = []
-    this.#keptBytes = 0
+    this.#cached = []
+    this.#cachedBytes = 0
   }
 
   /** Marks all records below `end` as committed. */
@@ -87,7 +87,7 @@ export class ListenerFeed {
 
   /** Delivers a leader change after all records below `after`, unless a newer one replaces it first. */
   changeLeader(leader: LeaderAndEpoch, after: Offset): void {
-    this.#news = { leader, after }
+    this.#leaderChange = { leader, after }
     this.#proceed()
   }
 
@@ -117,9 +117,9 @@ export class ListenerFeed {
   #proceed(): void {
     if (this.#isReading || this.#isHeld || this.#isOver) return
     try {
-      this.#tellKept()
+      this.#deliverCached()
       if (this.#isBehind()) return this.#read()
-      this.#tellNews()
+      this.#deliverLeaderChange()
     } catch (error) {
       this.#fail(error as Error)
     }
@@ -129,35 +129,35 @@ export class ListenerFeed {
     return this.#next < 0 || this.#next < this.#committed
   }
 
-  #tellKept(): void {
+  #deliverCached(): void {
     if (this.#next < 0) return
     // Drop cached batches that were already delivered from the log.
-    this.#drop(this.#kept.findIndex((batch) => batch.baseOffset >= this.#next))
-    if (this.#kept[0]?.baseOffset !== this.#next) return
-    const ready = this.#drop(this.#kept.findIndex((batch) => batch.lastOffset >= this.#committed))
-    this.#tell(ready)
+    this.#drop(this.#cached.findIndex((batch) => batch.baseOffset >= this.#next))
+    if (this.#cached[0]?.baseOffset !== this.#next) return
+    const ready = this.#drop(this.#cached.findIndex((batch) => batch.lastOffset >= this.#committed))
+    this.#deliver(ready)
   }
 
   /** Removes and returns the first `count` cached batches, or all of them if `count` is negative. */
   #drop(count: number): readonly CommittedBatch[] {
     if (count === 0) return []
-    const dropped = this.#kept.splice(0, count < 0 ? this.#kept.length : count)
-    for (const { sizeBytes } of dropped) this.#keptBytes -= sizeBytes
+    const dropped = this.#cached.splice(0, count < 0 ? this.#cached.length : count)
+    for (const { sizeBytes } of dropped) this.#cachedBytes -= sizeBytes
     return dropped
   }
 
-  #tell(batches: readonly CommittedBatch[]): void {
+  #deliver(batches: readonly CommittedBatch[]): void {
     if (batches.length === 0) return
     this.#next = offset(batches.at(-1)!.lastOffset + 1)
     for (const listener of this.#listeners) listener.handleCommit(batches)
   }
 
-  #tellNews(): void {
-    const news = this.#news
-    if (news === undefined || news.after > this.#next) return
-    this.#news = undefined
-    if (this.#options.isPast(news.leader)) return
-    for (const listener of this.#listeners) listener.handleLeaderChange(news.leader)
+  #deliverLeaderChange(): void {
+    const change = this.#leaderChange
+    if (change === undefined || change.after > this.#next) return
+    this.#leaderChange = undefined
+    if (this.#options.isPast(change.leader)) return
+    for (const listener of this.#listeners) listener.handleLeaderChange(change.leader)
   }
 
   #read(): void {
@@ -189,7 +189,7 @@ export class ListenerFeed {
     }
     await readCommitted(log, this.#next, this.#committed, clock, tools, (batches) => {
       if (this.#isOver || this.#isHeld) return false
-      this.#tell(batches)
+      this.#deliver(batches)
       return true
     })
   }

@@ -4,7 +4,7 @@ import { type BatchTools, BatchWalker, ErrorCode } from '@samsa/protocol'
 import { RaftFileFormatError } from '../errors.ts'
 import type { CommittedBatch } from '../raft-client.ts'
 import { batchSteps } from '../record/batch-codec.ts'
-import { inTurns, type Steps, turn } from '../steps.ts'
+import { inTurns, type Steps, nextTurn } from '../steps.ts'
 
 /** Bytes read and decoded at a time: about 1,000 records, or 2 ms. */
 const SLICE_BYTES = 65_536
@@ -50,7 +50,7 @@ export async function readSlices(
     // The metadata log is never compacted, so every offset must be in a batch.
     if (read.nextOffset <= next || isEmpty) throw unreadable(log, next)
     next = read.nextOffset
-    if (next < end) await turn(clock)
+    if (next < end) await nextTurn(clock)
   }
 }
 

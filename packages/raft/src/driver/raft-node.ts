@@ -19,7 +19,7 @@ import {
   finalizableVoters,
   type InboundId,
   initialState,
-  isActive,
+  isActiveObserver,
   isKnownOnlyVoter,
   isCaughtUp,
   isEmptyLog,
@@ -45,7 +45,7 @@ import type {
   RaftClient,
   RaftListener,
   ReplicaState,
-  Standing,
+  ElectionStatus,
 } from '../raft-client.ts'
 import { buildRecordBatch } from '../record/batch-codec.ts'
 import type { MetadataRecord } from '../record/metadata-record.ts'
@@ -110,7 +110,7 @@ export class RaftNode implements RaftClient, RaftService {
   readonly #snapshots: SnapshotStore
   readonly #foreignVoters: ForeignVoters
   readonly #timer: DeadlineTimer
-  readonly #answers: Map<InboundId, (response: RaftResponse) => void>
+  readonly #responders: Map<InboundId, (response: RaftResponse) => void>
   #config: RaftConfig
   #state: RaftState | undefined
   #log: MetadataLog | undefined
@@ -138,14 +138,14 @@ export class RaftNode implements RaftClient, RaftService {
       clock,
       log,
       tools,
-      loadSnapshot: (tell) => this.#snapshots.readNewest(tell),
+      loadSnapshot: (deliver) => this.#snapshots.readNewest(deliver),
       isPast: (leader) => this.#isPast(leader),
       onFailed: (error) => this.#fail(error),
     })
     this.#snapshots = new SnapshotStore(this.#options)
     this.#foreignVoters = new ForeignVoters(config.self, options.logger)
     this.#timer = new DeadlineTimer(clock, (event) => this.#handle(event))
-    this.#answers = new Map()
+    this.#responders = new Map()
     this.#state = undefined
     this.#log = undefined
     this.#runner = undefined
@@ -189,10 +189,10 @@ export class RaftNode implements RaftClient, RaftService {
   get hasLiveLeader(): boolean {
     const { role } = this.state
     if (role.name !== 'follower') return role.name === 'leader'
-    return role.isLeaderHeard && role.fetchDeadlineMs > this.#options.clock.monotonicMs()
+    return role.hasFetchedFromLeader && role.fetchDeadlineMs > this.#options.clock.monotonicMs()
   }
 
-  standing(): Standing {
+  electionStatus(): ElectionStatus {
     const { role, voted } = this.state
     // A candidate or leader has voted for itself.
     const isOwn = role.name === 'candidate' || role.name === 'leader'
@@ -210,8 +210,8 @@ export class RaftNode implements RaftClient, RaftService {
   /** True if this node has lost its metadata log and knows no voter that may have a copy. */
   get needsCopyOfLog(): boolean {
     const { log, newLog, voters } = this.state
-    const hasHeardAll = newLog === null || isKnownOnlyVoter(voters, this.#config.self, true)
-    return this.#config.hasLostLog === true && hasHeardAll && isEmptyLog(log)
+    const hasAllReports = newLog === null || isKnownOnlyVoter(voters, this.#config.self, true)
+    return this.#config.hasLostLog === true && hasAllReports && isEmptyLog(log)
   }
 
   highWatermark(): Offset {
@@ -232,13 +232,15 @@ export class RaftNode implements RaftClient, RaftService {
 
   voterStates(): readonly ReplicaState[] {
     const { role } = this.state
-    return role.name === 'leader' ? this.#told(role.voters) : []
+    return role.name === 'leader' ? this.#toReplicaStates(role.voters) : []
   }
 
   observerStates(): readonly ReplicaState[] {
     const { role } = this.state
     if (role.name !== 'leader') return []
-    return this.#told(role.observers.filter(isActive(this.#options.clock.monotonicMs())))
+    return this.#toReplicaStates(
+      role.observers.filter(isActiveObserver(this.#options.clock.monotonicMs())),
+    )
   }
 
   register(listener: RaftListener): void {
@@ -320,12 +322,12 @@ export class RaftNode implements RaftClient, RaftService {
     await this.#feed.whenIdle()
   }
 
-  handle(request: RaftRequest, answer: (response: RaftResponse) => void): void {
+  handle(request: RaftRequest, respond: (response: RaftResponse) => void): void {
     if (!this.#isStarted || this.#isOver) return
-    const refusal = this.#foreignVoters.refuse(this.state, request)
-    if (refusal !== undefined) return answer(refusal)
+    const rejection = this.#foreignVoters.maybeReject(this.state, request)
+    if (rejection !== undefined) return respond(rejection)
     const from = this.#nextInbound++
-    this.#answers.set(from, answer)
+    this.#responders.set(from, respond)
     this.#handle({ kind: 'request', from, request })
   }
 
@@ -333,12 +335,12 @@ export class RaftNode implements RaftClient, RaftService {
     const runner = this.#leading(epoch)
     assert(records.length > 0, 'a batch must not be empty')
     const { clock, tools } = this.#options
-    const place = { baseOffset: runner.nextOffset, leaderEpoch: epoch, nowMs: clock.wallMs() }
-    const bytes = buildRecordBatch(tools, place, records)
+    const position = { baseOffset: runner.nextOffset, leaderEpoch: epoch, nowMs: clock.wallMs() }
+    const bytes = buildRecordBatch(tools, position, records)
     if (bytes.length > BATCH_BYTES_MAX) {
       throw new RaftBatchTooLargeError(bytes.length, BATCH_BYTES_MAX)
     }
-    return runner.append(place, bytes, records, [])
+    return runner.append(position, bytes, records, [])
   }
 
   canFinalizeVoters(): boolean {
@@ -372,12 +374,12 @@ export class RaftNode implements RaftClient, RaftService {
     // Records can be committed by other voters before this node has synced them.
     if (log.recoveryPoint < content.id.offset) await log.flush('flush')
     await this.#snapshots.write({ ...content, kraftVersion, voters: record })
-    await this.#noteSnapshots()
+    await this.#refreshSnapshots()
     await this.#snapshots.clean(this.highWatermark())
-    await this.#noteSnapshots()
+    await this.#refreshSnapshots()
   }
 
-  async #noteSnapshots(): Promise<void> {
+  async #refreshSnapshots(): Promise<void> {
     const kept = await this.#snapshots.list()
     this.#log!.setSnapshots(kept.map(({ id }) => id))
     this.#handle({ kind: 'trimmed', log: this.#log!.view })
@@ -409,11 +411,11 @@ export class RaftNode implements RaftClient, RaftService {
       return !this.#isOver && role?.name === 'resigned' && role.unacknowledged.length > 0
     }
     return new Promise((resolve) => {
-      const look = (): void => {
+      const check = (): void => {
         if (!isPending() || clock.monotonicMs() >= untilMs) return resolve()
-        clock.setTimer(config.retryBackoffMs, look)
+        clock.setTimer(config.retryBackoffMs, check)
       }
-      look()
+      check()
     })
   }
 
@@ -428,7 +430,7 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /** Converts replica progress for reporting, from monotonic to wall-clock times. */
-  #told(replicas: readonly ReplicaProgress[]): readonly ReplicaState[] {
+  #toReplicaStates(replicas: readonly ReplicaProgress[]): readonly ReplicaState[] {
     const { clock } = this.#options
     const [nowMs, wallMs] = [clock.monotonicMs(), clock.wallMs()]
     const wallOf = (ms: number): number => (ms < 0 ? -1 : Math.round(wallMs - (nowMs - ms)))
@@ -491,9 +493,9 @@ export class RaftNode implements RaftClient, RaftService {
       state: () => this.state,
       onEvent: (event) => this.#handle(event),
       onReply: (to, response) => {
-        const answer = this.#answers.get(to)
-        this.#answers.delete(to)
-        answer?.(response)
+        const respond = this.#responders.get(to)
+        this.#responders.delete(to)
+        respond?.(response)
       },
       onFailed: (error) => this.#fail(error),
     })
@@ -505,7 +507,7 @@ export class RaftNode implements RaftClient, RaftService {
     this.#timer.cancel()
     this.#feed.stop()
     this.#runner?.stop()
-    this.#answers.clear()
+    this.#responders.clear()
     this.#options.transport.close()
   }
 

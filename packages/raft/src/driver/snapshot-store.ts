@@ -61,7 +61,7 @@ export class SnapshotStore {
   }
 
   /** Keeps the newest snapshot open while `deliver` runs. Does nothing if there is none. Rejects like `check`. */
-  async readNewest(tell: (snapshot: SnapshotStream) => Promise<void>): Promise<void> {
+  async readNewest(deliver: (snapshot: SnapshotStream) => Promise<void>): Promise<void> {
     const { disk, log } = this.#options
     const id = await latestSnapshotIn(disk, log.path)
     if (id === undefined) return
@@ -71,7 +71,7 @@ export class SnapshotStore {
       `${log.path}/${snapshotFileName(id)}`,
       async (reader) => {
         const head = known ?? (await reader.check(id, 'checksums'))
-        await tell({ ...head, records: await reader.records() })
+        await deliver({ ...head, records: await reader.records() })
       },
     )
   }

@@ -10,7 +10,7 @@ import { checkFetched } from './fetched-batches.ts'
 export interface FetchedAppend {
   readonly voters: readonly VotersChange[]
   /** True if no batch was valid. */
-  readonly isRefused: boolean
+  readonly isRejected: boolean
 }
 
 /**
@@ -86,11 +86,11 @@ export class MetadataLog {
     const { log } = this
     const last = lastEpochOf(this.view)
     const found = checkFetched(bytes, log.logEndOffset, last, leaderEpoch, this.#tools)
-    if (found.bytes.length === 0) return { voters: [], isRefused: true }
+    if (found.bytes.length === 0) return { voters: [], isRejected: true }
     await appended(log, { origin: 'replication', leaderEpoch, bytes: found.bytes })
     this.#epochs = [...this.#epochs, ...found.epochs]
     await log.flush('quorum')
-    return { voters: found.voters, isRefused: false }
+    return { voters: found.voters, isRejected: false }
   }
 
   async truncate(endOffset: Offset): Promise<void> {

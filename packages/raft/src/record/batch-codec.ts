@@ -27,7 +27,7 @@ import {
 } from './metadata-record.ts'
 
 /** The offset, epoch and timestamp of a new batch. */
-export interface BatchPlace {
+export interface BatchPosition {
   readonly baseOffset: number
   readonly leaderEpoch: number
   /** Timestamp of the batch and all its records, in milliseconds since the Unix epoch. */
@@ -37,21 +37,21 @@ export interface BatchPlace {
 /** Builds one batch of metadata records, with null keys, framed values and a common timestamp. */
 export function buildRecordBatch(
   tools: BatchTools,
-  place: BatchPlace,
+  position: BatchPosition,
   records: readonly MetadataRecord[],
 ): Uint8Array {
-  return buildBatch(tools, fieldsOf(place, false), recordsOf(records, place.nowMs))
+  return buildBatch(tools, fieldsOf(position, false), recordsOf(records, position.nowMs))
 }
 
 export function buildControlRecordBatch(
   tools: BatchTools,
-  place: BatchPlace,
+  position: BatchPosition,
   records: readonly ControlRecord[],
 ): Uint8Array {
-  return buildBatch(tools, fieldsOf(place, true), controlRecordsOf(records, place.nowMs))
+  return buildBatch(tools, fieldsOf(position, true), controlRecordsOf(records, position.nowMs))
 }
 
-function fieldsOf({ baseOffset, leaderEpoch: epoch }: BatchPlace, isControl: boolean) {
+function fieldsOf({ baseOffset, leaderEpoch: epoch }: BatchPosition, isControl: boolean) {
   return { baseOffset, leaderEpoch: epoch, isControl }
 }
 

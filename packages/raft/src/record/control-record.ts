@@ -20,7 +20,7 @@ import {
   votersRecordSchema,
   type Writer,
 } from '@samsa/protocol'
-import { ofNewerRelease } from './metadata-record.ts'
+import { wrapUnsupportedVersion } from './metadata-record.ts'
 import { MetadataRecordError } from '../errors.ts'
 
 /** The control records of the metadata log and its snapshots. Each message contains its own version. */
@@ -74,6 +74,6 @@ export function decodeControlRecord(key: Uint8Array | null, value: Uint8Array): 
   try {
     return { kind, message: codec.decode(new Reader(value), version) } as ControlRecord
   } catch (error) {
-    throw ofNewerRelease(error)
+    throw wrapUnsupportedVersion(error)
   }
 }

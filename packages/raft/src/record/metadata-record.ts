@@ -51,7 +51,7 @@ export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
   try {
     return decodeFramed(metadataRecordSchemas, value)
   } catch (error) {
-    throw ofNewerRelease(error)
+    throw wrapUnsupportedVersion(error)
   }
 }
 
@@ -59,7 +59,7 @@ export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
  * Converts an unsupported-version error to `MetadataRecordError`, because it indicates a newer release and not
  * corruption.
  */
-export function ofNewerRelease(error: unknown): unknown {
+export function wrapUnsupportedVersion(error: unknown): unknown {
   const isNewer = error instanceof DecodeError && error.code === 'PROTOCOL_UNSUPPORTED_VERSION'
   return isNewer ? new MetadataRecordError(error.message, { cause: error }) : error
 }

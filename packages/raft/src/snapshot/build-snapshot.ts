@@ -31,17 +31,17 @@ export function* snapshotBatches(
   nowMs: number,
 ): Generator<Uint8Array, void, void> {
   let baseOffset = 0
-  const place = () => ({ baseOffset, leaderEpoch: snapshot.id.epoch, nowMs })
+  const position = () => ({ baseOffset, leaderEpoch: snapshot.id.epoch, nowMs })
 
   const head = headOf(snapshot)
-  yield buildControlRecordBatch(tools, place(), head)
+  yield buildControlRecordBatch(tools, position(), head)
   baseOffset += head.length
   for (const part of partsOf(snapshot.records)) {
-    yield buildRecordBatch(tools, place(), part)
+    yield buildRecordBatch(tools, position(), part)
     baseOffset += part.length
   }
   const footer: ControlRecord = { kind: 'snapshotFooter', message: snapshotFooterRecord() }
-  yield buildControlRecordBatch(tools, place(), [footer])
+  yield buildControlRecordBatch(tools, position(), [footer])
 }
 
 function* partsOf(records: Iterable<MetadataRecord>): Generator<readonly MetadataRecord[]> {

@@ -16,7 +16,7 @@ export async function checkNothingLost(disk: Disk, directory: string): Promise<v
 }
 
 /** Writes and syncs the data loss marker. Resolves to the error that the node stops with, and never rejects. */
-export async function noteDataLost(
+export async function markDataLost(
   disk: Disk,
   directory: string,
   why: string,

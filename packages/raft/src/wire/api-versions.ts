@@ -6,14 +6,14 @@ import {
 } from '@samsa/protocol'
 import type * as core from '../core/index.ts'
 import { raftErrorOf } from './errors.ts'
-import type { AskedApi } from './wire-api.ts'
+import type { OutboundApi } from './wire-api.ts'
 
 /** Older ApiVersions responses omit features whose minimum level is 0 (KAFKA-17011), such as `kraft.version`. */
 const FEATURES_VERSION = 4
 const KRAFT_VERSION = 'kraft.version'
 
 /** Client side only. The node, not its Raft replica, responds to ApiVersions. */
-export const apiVersionsWire: AskedApi<
+export const apiVersionsWire: OutboundApi<
   core.ApiVersionsRequest,
   core.ApiVersionsResponse,
   ApiVersionsRequest,

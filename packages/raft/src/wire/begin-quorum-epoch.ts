@@ -9,12 +9,12 @@ import {
 } from '@samsa/protocol'
 import type * as core from '../core/index.ts'
 import { nodeEndpointsOf, readEndpoints, writeEndpoints } from './endpoints.ts'
-import { readAnswer, writeAnswer } from './leader-answer.ts'
+import { readLeaderInfo, writeLeaderInfo } from './leader-answer.ts'
 import {
   METADATA_PARTITION,
   metadataPartitionOf,
   metadataTopics,
-  refusalOf,
+  validateTarget,
   voterKeyOf,
 } from './partition.ts'
 import type { WireApi } from './wire-api.ts'
@@ -45,11 +45,11 @@ export const beginQuorumEpochWire: WireApi<
       leaderEndpoints: writeEndpoints(leaderEndpoints),
     }),
 
-  readRequest({ clusterId, leaderEndpoints, topics, voterId }, terms) {
+  readRequest({ clusterId, leaderEndpoints, topics, voterId }, context) {
     const partition = metadataPartitionOf(topics)
-    const errorCode = refusalOf(clusterId, partition, terms)
+    const errorCode = validateTarget(clusterId, partition, context)
     if (partition === undefined || errorCode !== ErrorCode.NONE) {
-      return { refusal: beginQuorumEpochResponse({ errorCode }) }
+      return { errorResponse: beginQuorumEpochResponse({ errorCode }) }
     }
     const request: core.BeginQuorumEpochRequest = {
       api: 'BeginQuorumEpoch',
@@ -61,11 +61,14 @@ export const beginQuorumEpochWire: WireApi<
     return { request }
   },
 
-  writeResponse: (response, terms, version) =>
+  writeResponse: (response, context, version) =>
     beginQuorumEpochResponse({
-      topics: metadataTopics(writeAnswer(response)),
-      nodeEndpoints: version >= ENDPOINTS_VERSION ? nodeEndpointsOf(response, terms) : [],
+      topics: metadataTopics(writeLeaderInfo(response)),
+      nodeEndpoints: version >= ENDPOINTS_VERSION ? nodeEndpointsOf(response, context) : [],
     }),
 
-  readResponse: (message, terms) => ({ api: 'BeginQuorumEpoch', ...readAnswer(message, terms) }),
+  readResponse: (message, context) => ({
+    api: 'BeginQuorumEpoch',
+    ...readLeaderInfo(message, context),
+  }),
 }

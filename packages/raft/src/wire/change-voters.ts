@@ -15,10 +15,10 @@ import type * as core from '../core/index.ts'
 import { readEndpoints, writeEndpoints } from './endpoints.ts'
 import { codeOf, raftErrorOf } from './errors.ts'
 import { isOfCluster, keyOf } from './partition.ts'
-import type { WireApi, WireTerms } from './wire-api.ts'
+import type { WireApi, WireContext } from './wire-api.ts'
 
 /** First AddRaftVoter version that can be acknowledged before the change is committed (KIP-1186). */
-const EARLY_ANSWER_VERSION = 1
+const EARLY_ACK_VERSION = 1
 
 export const addRaftVoterWire: WireApi<
   core.AddRaftVoterRequest,
@@ -28,34 +28,34 @@ export const addRaftVoterWire: WireApi<
 > = {
   api: addRaftVoterApi,
 
-  versionMin: ({ isAnsweredWhenCommitted }) => (isAnsweredWhenCommitted ? 0 : EARLY_ANSWER_VERSION),
+  versionMin: ({ ackWhenCommitted }) => (ackWhenCommitted ? 0 : EARLY_ACK_VERSION),
 
-  writeRequest: ({ endpoints, isAnsweredWhenCommitted, timeoutMs, voter }, { clusterId }) =>
+  writeRequest: ({ endpoints, ackWhenCommitted, timeoutMs, voter }, { clusterId }) =>
     addRaftVoterRequest({
       clusterId,
       timeoutMs,
       voterId: voter.id,
       voterDirectoryId: voter.directoryId,
       listeners: writeEndpoints(endpoints),
-      ackWhenCommitted: isAnsweredWhenCommitted,
+      ackWhenCommitted,
     }),
 
-  readRequest(message, terms) {
+  readRequest(message, context) {
     const { ackWhenCommitted, clusterId, listeners, timeoutMs, voterDirectoryId, voterId } = message
-    if (!isOfCluster(clusterId, terms)) {
-      return { refusal: addRaftVoterResponse(otherCluster(clusterId, terms)) }
+    if (!isOfCluster(clusterId, context)) {
+      return { errorResponse: addRaftVoterResponse(otherCluster(clusterId, context)) }
     }
     const request: core.AddRaftVoterRequest = {
       api: 'AddRaftVoter',
       voter: keyOf(voterId, voterDirectoryId),
       endpoints: readEndpoints(listeners),
       timeoutMs,
-      isAnsweredWhenCommitted: ackWhenCommitted,
+      ackWhenCommitted,
     }
     return { request }
   },
 
-  writeResponse: (response) => addRaftVoterResponse(writeAnswer(response)),
+  writeResponse: (response) => addRaftVoterResponse(writeResult(response)),
 
   readResponse: ({ errorCode, errorMessage }) => ({
     api: 'AddRaftVoter',
@@ -81,14 +81,14 @@ export const removeRaftVoterWire: WireApi<
       voterDirectoryId: voter.directoryId,
     }),
 
-  readRequest({ clusterId, voterDirectoryId, voterId }, terms) {
-    if (!isOfCluster(clusterId, terms)) {
-      return { refusal: removeRaftVoterResponse(otherCluster(clusterId, terms)) }
+  readRequest({ clusterId, voterDirectoryId, voterId }, context) {
+    if (!isOfCluster(clusterId, context)) {
+      return { errorResponse: removeRaftVoterResponse(otherCluster(clusterId, context)) }
     }
     return { request: { api: 'RemoveRaftVoter', voter: keyOf(voterId, voterDirectoryId) } }
   },
 
-  writeResponse: (response) => removeRaftVoterResponse(writeAnswer(response)),
+  writeResponse: (response) => removeRaftVoterResponse(writeResult(response)),
 
   readResponse: ({ errorCode, errorMessage }) => ({
     api: 'RemoveRaftVoter',
@@ -103,12 +103,12 @@ interface WireResult {
 }
 
 /** Admin tools send these requests, so the error includes a message. */
-function otherCluster(asked: string | null, { clusterId }: WireTerms): WireResult {
-  const errorMessage = `The request is for cluster ${asked}, but this is cluster ${clusterId}.`
+function otherCluster(requested: string | null, { clusterId }: WireContext): WireResult {
+  const errorMessage = `The request is for cluster ${requested}, but this is cluster ${clusterId}.`
   return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, errorMessage }
 }
 
 /** Apache Kafka always sets the error message, to "NONE" on success. */
-function writeAnswer({ error, message }: core.ChangeVotersResponse): WireResult {
+function writeResult({ error, message }: core.ChangeVotersResponse): WireResult {
   return { errorCode: codeOf(error), errorMessage: message ?? error }
 }

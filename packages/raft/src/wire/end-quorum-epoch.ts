@@ -10,13 +10,13 @@ import {
 } from '@samsa/protocol'
 import type * as core from '../core/index.ts'
 import { nodeEndpointsOf, readEndpoints, writeEndpoints } from './endpoints.ts'
-import { readAnswer, writeAnswer } from './leader-answer.ts'
+import { readLeaderInfo, writeLeaderInfo } from './leader-answer.ts'
 import {
   keyOf,
   METADATA_PARTITION,
   metadataPartitionOf,
   metadataTopics,
-  refusalOf,
+  validateTarget,
 } from './partition.ts'
 import type { WireApi } from './wire-api.ts'
 
@@ -51,11 +51,11 @@ export const endQuorumEpochWire: WireApi<
       leaderEndpoints: writeEndpoints(leaderEndpoints),
     }),
 
-  readRequest({ clusterId, leaderEndpoints, topics }, terms) {
+  readRequest({ clusterId, leaderEndpoints, topics }, context) {
     const partition = metadataPartitionOf(topics)
-    const errorCode = refusalOf(clusterId, partition, terms)
+    const errorCode = validateTarget(clusterId, partition, context)
     if (partition === undefined || errorCode !== ErrorCode.NONE) {
-      return { refusal: endQuorumEpochResponse({ errorCode }) }
+      return { errorResponse: endQuorumEpochResponse({ errorCode }) }
     }
     const request: core.EndQuorumEpochRequest = {
       api: 'EndQuorumEpoch',
@@ -67,13 +67,16 @@ export const endQuorumEpochWire: WireApi<
     return { request }
   },
 
-  writeResponse: (response, terms, version) =>
+  writeResponse: (response, context, version) =>
     endQuorumEpochResponse({
-      topics: metadataTopics(writeAnswer(response)),
-      nodeEndpoints: version >= ENDPOINTS_VERSION ? nodeEndpointsOf(response, terms) : [],
+      topics: metadataTopics(writeLeaderInfo(response)),
+      nodeEndpoints: version >= ENDPOINTS_VERSION ? nodeEndpointsOf(response, context) : [],
     }),
 
-  readResponse: (message, terms) => ({ api: 'EndQuorumEpoch', ...readAnswer(message, terms) }),
+  readResponse: (message, context) => ({
+    api: 'EndQuorumEpoch',
+    ...readLeaderInfo(message, context),
+  }),
 }
 
 function successorsOf({

@@ -1,7 +1,7 @@
 import { NO_NODE_ID, type NodeId, nodeId } from '@samsa/base'
 import type { UnknownTaggedField } from '@samsa/protocol'
-import { areSayable, type LeaderAnswer, type VoterEndpoint } from '../core/index.ts'
-import type { WireTerms } from './wire-api.ts'
+import { areValidEndpoints, type LeaderInfo, type VoterEndpoint } from '../core/index.ts'
+import type { WireContext } from './wire-api.ts'
 
 /** A leader's address, sent with responses that name the leader. */
 export interface NodeEndpoint {
@@ -21,14 +21,14 @@ interface ListenerEndpoint {
 const PORT_MAX = 65_535
 
 /** Normalizes any negative leader id to −1 (no known leader). */
-export function leaderIdOf(told: number): NodeId {
-  return nodeId(Math.max(told, NO_NODE_ID))
+export function leaderIdOf(reportedId: number): NodeId {
+  return nodeId(Math.max(reportedId, NO_NODE_ID))
 }
 
 /** Returns the leader's endpoint for the listener that received the request; empty if it has none. */
 export function nodeEndpointsOf(
-  { leaderEndpoints, leaderId }: Omit<LeaderAnswer, 'error'>,
-  { listenerName, self }: WireTerms,
+  { leaderEndpoints, leaderId }: Omit<LeaderInfo, 'error'>,
+  { listenerName, self }: WireContext,
 ): NodeEndpoint[] {
   if (leaderId < 0) return []
   const known = leaderEndpoints.find(({ name }) => name === listenerName)
@@ -41,13 +41,13 @@ export function nodeEndpointsOf(
 export function leaderEndpointsOf(
   leaderId: number,
   nodes: readonly Pick<NodeEndpoint, 'host' | 'nodeId' | 'port'>[],
-  { listenerName }: WireTerms,
+  { listenerName }: WireContext,
 ): readonly VoterEndpoint[] {
   if (leaderId < 0) return []
   const node = nodes.find(({ nodeId }) => nodeId === leaderId)
   if (node === undefined || node.port <= 0 || node.port > PORT_MAX) return []
   const endpoints = [{ name: listenerName, host: node.host, port: node.port }]
-  return areSayable(endpoints) ? endpoints : []
+  return areValidEndpoints(endpoints) ? endpoints : []
 }
 
 export function writeEndpoints(endpoints: readonly VoterEndpoint[]): ListenerEndpoint[] {

@@ -20,7 +20,7 @@ export function highWatermarkOf(known: bigint): number {
   return known === ANY_HIGH_WATERMARK ? Infinity : Number(known)
 }
 
-export function writeAsked(request: core.FetchRequest): FetchRequestTopicPartition {
+export function writeRequestPartition(request: core.FetchRequest): FetchRequestTopicPartition {
   const { bytesMax, epoch, highWatermark, logEnd, replica } = request
   return fetchRequestTopicPartition({
     partition: METADATA_PARTITION,
@@ -33,7 +33,7 @@ export function writeAsked(request: core.FetchRequest): FetchRequestTopicPartiti
   })
 }
 
-export function writeFetched(response: core.FetchResponse): FetchResponseTopicPartition {
+export function writeResponsePartition(response: core.FetchResponse): FetchResponseTopicPartition {
   const { diverging, epoch, error, leaderId, records, snapshot } = response
   return fetchResponseTopicPartition({
     partitionIndex: METADATA_PARTITION,

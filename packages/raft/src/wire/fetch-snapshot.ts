@@ -16,8 +16,8 @@ import {
 import type * as core from '../core/index.ts'
 import { leaderEndpointsOf, leaderIdOf, nodeEndpointsOf } from './endpoints.ts'
 import { codeOf, raftErrorOf } from './errors.ts'
-import { emptyAnswer } from './leader-answer.ts'
-import { answerBytesMax, isOfCluster, keyOf, METADATA_PARTITION } from './partition.ts'
+import { emptyLeaderInfo } from './leader-answer.ts'
+import { responseBytesMax, isOfCluster, keyOf, METADATA_PARTITION } from './partition.ts'
 import type { WireApi } from './wire-api.ts'
 
 const ENDPOINTS_VERSION = 1
@@ -47,17 +47,19 @@ export const fetchSnapshotWire: WireApi<
       }),
     }),
 
-  readRequest({ clusterId, maxBytes, replicaId, topics }, terms) {
-    if (!isOfCluster(clusterId, terms)) {
-      return { refusal: fetchSnapshotResponse({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID }) }
+  readRequest({ clusterId, maxBytes, replicaId, topics }, context) {
+    if (!isOfCluster(clusterId, context)) {
+      return {
+        errorResponse: fetchSnapshotResponse({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID }),
+      }
     }
     const [topic] = topics
     const [partition] = topic?.partitions ?? []
     if (topic === undefined || partition === undefined || topics.length > 1) {
-      return { refusal: fetchSnapshotResponse({ errorCode: ErrorCode.INVALID_REQUEST }) }
+      return { errorResponse: fetchSnapshotResponse({ errorCode: ErrorCode.INVALID_REQUEST }) }
     }
     if (topic.name !== CLUSTER_METADATA || partition.partition !== METADATA_PARTITION) {
-      return { refusal: unknownPartition(topic.name, partition.partition) }
+      return { errorResponse: unknownPartition(topic.name, partition.partition) }
     }
     const request: core.FetchSnapshotRequest = {
       api: 'FetchSnapshot',
@@ -65,29 +67,33 @@ export const fetchSnapshotWire: WireApi<
       replica: keyOf(replicaId, partition.replicaDirectoryId),
       snapshot: readId(partition.snapshotId),
       position: partition.position,
-      bytesMax: answerBytesMax(maxBytes),
+      bytesMax: responseBytesMax(maxBytes),
     }
     return { request }
   },
 
-  writeResponse: (response, terms, version) =>
+  writeResponse: (response, context, version) =>
     fetchSnapshotResponse({
-      topics: topicsOf(writeAnswer(response)),
-      nodeEndpoints: version >= ENDPOINTS_VERSION ? nodeEndpointsOf(response, terms) : [],
+      topics: topicsOf(writeResponsePartition(response)),
+      nodeEndpoints: version >= ENDPOINTS_VERSION ? nodeEndpointsOf(response, context) : [],
     }),
 
-  readResponse({ errorCode, nodeEndpoints, topics }, terms, { epoch }) {
+  readResponse({ errorCode, nodeEndpoints, topics }, context, { epoch }) {
     // Apache Kafka 4.3 returns UNKNOWN_SERVER_ERROR instead of the real reason. Restarting the snapshot fetch is
     // correct for any reason.
     if (errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) {
-      const unsaid = { ...emptyAnswer(errorCode), error: 'SNAPSHOT_NOT_FOUND', epoch } as const
-      return { api: 'FetchSnapshot', ...unsaid, ...nothingFetched }
+      const notFound = {
+        ...emptyLeaderInfo(errorCode),
+        error: 'SNAPSHOT_NOT_FOUND',
+        epoch,
+      } as const
+      return { api: 'FetchSnapshot', ...notFound, ...nothingFetched }
     }
     const [topic] = topics
     const [partition] = topic?.partitions ?? []
     const isMeant = topic?.name === CLUSTER_METADATA && partition?.index === METADATA_PARTITION
     if (errorCode !== ErrorCode.NONE || partition === undefined || !isMeant) {
-      return { api: 'FetchSnapshot', ...emptyAnswer(errorCode), ...nothingFetched }
+      return { api: 'FetchSnapshot', ...emptyLeaderInfo(errorCode), ...nothingFetched }
     }
     const { currentLeader, position, size, snapshotId, unalignedRecords } = partition
     return {
@@ -95,7 +101,7 @@ export const fetchSnapshotWire: WireApi<
       error: raftErrorOf(partition.errorCode),
       epoch: leaderEpoch(currentLeader.leaderEpoch),
       leaderId: leaderIdOf(currentLeader.leaderId),
-      leaderEndpoints: leaderEndpointsOf(currentLeader.leaderId, nodeEndpoints, terms),
+      leaderEndpoints: leaderEndpointsOf(currentLeader.leaderId, nodeEndpoints, context),
       snapshot: readId(snapshotId),
       sizeBytes: size,
       position,
@@ -130,7 +136,9 @@ function unknownPartition(name: string, index: number): FetchSnapshotResponse {
 }
 
 /** An error response omits the snapshot fields. */
-function writeAnswer(response: core.FetchSnapshotResponse): FetchSnapshotResponseTopicPartition {
+function writeResponsePartition(
+  response: core.FetchSnapshotResponse,
+): FetchSnapshotResponseTopicPartition {
   const { bytes, epoch, error, leaderId, position, sizeBytes, snapshot } = response
   const piece = {
     snapshotId: writeId(snapshot),

@@ -16,11 +16,11 @@ import {
   highWatermarkOf,
   partitionById,
   pointOf,
-  writeAsked,
-  writeFetched,
+  writeRequestPartition,
+  writeResponsePartition,
 } from './fetch-partition.ts'
-import { emptyAnswer } from './leader-answer.ts'
-import { answerBytesMax, keyOf, refusalOf } from './partition.ts'
+import { emptyLeaderInfo } from './leader-answer.ts'
+import { responseBytesMax, keyOf, validateTarget } from './partition.ts'
 import type { WireApi } from './wire-api.ts'
 
 /** First Fetch version with topic ids. The metadata log is identified only by its topic id. */
@@ -51,19 +51,19 @@ export const fetchWire: WireApi<
         {
           topic: CLUSTER_METADATA,
           topicId: METADATA_TOPIC_ID,
-          partitions: [writeAsked(request)],
+          partitions: [writeRequestPartition(request)],
           unknownTaggedFields: null,
         },
       ],
     })
   },
 
-  readRequest(message, terms) {
+  readRequest(message, context) {
     const { clusterId, maxBytes, maxWaitMs, replicaId, replicaState, topics } = message
     const partition = partitionById(topics, ({ partition: index }) => index)
-    const errorCode = refusalOf(clusterId, partition, terms)
+    const errorCode = validateTarget(clusterId, partition, context)
     if (partition === undefined || errorCode !== ErrorCode.NONE) {
-      return { refusal: fetchResponse({ errorCode }) }
+      return { errorResponse: fetchResponse({ errorCode }) }
     }
     const { currentLeaderEpoch, fetchOffset, highWatermark, lastFetchedEpoch } = partition
     const id = replicaId === NO_NODE_ID ? replicaState.replicaId : replicaId
@@ -74,43 +74,43 @@ export const fetchWire: WireApi<
       logEnd: { offset: offset(fetchOffset), epoch: leaderEpoch(lastFetchedEpoch) },
       highWatermark: highWatermarkOf(highWatermark),
       waitMsMax: maxWaitMs,
-      bytesMax: answerBytesMax(maxBytes),
+      bytesMax: responseBytesMax(maxBytes),
     }
     return { request }
   },
 
-  writeResponse: (response, terms, version) =>
+  writeResponse: (response, context, version) =>
     fetchResponse({
       responses: [
         {
           topic: CLUSTER_METADATA,
           topicId: METADATA_TOPIC_ID,
-          partitions: [writeFetched(response)],
+          partitions: [writeResponsePartition(response)],
           unknownTaggedFields: null,
         },
       ],
       nodeEndpoints:
         version >= ENDPOINTS_VERSION
-          ? nodeEndpointsOf(response, terms).map((node) => ({ ...node, rack: null }))
+          ? nodeEndpointsOf(response, context).map((node) => ({ ...node, rack: null }))
           : [],
     }),
 
-  readResponse({ errorCode, nodeEndpoints, responses }, terms) {
+  readResponse({ errorCode, nodeEndpoints, responses }, context) {
     const partition = partitionById(responses, ({ partitionIndex }) => partitionIndex)
     if (errorCode !== ErrorCode.NONE || partition === undefined) {
-      return { api: 'Fetch', ...emptyAnswer(errorCode), ...nothingFetched }
+      return { api: 'Fetch', ...emptyLeaderInfo(errorCode), ...nothingFetched }
     }
     const { currentLeader, divergingEpoch, highWatermark, logStartOffset, snapshotId } = partition
     const [diverging, snapshot] = [pointOf(divergingEpoch), pointOf(snapshotId)]
     if (diverging === undefined || snapshot === undefined) {
-      return { api: 'Fetch', ...emptyAnswer(errorCode), ...nothingFetched }
+      return { api: 'Fetch', ...emptyLeaderInfo(errorCode), ...nothingFetched }
     }
     return {
       api: 'Fetch',
       error: raftErrorOf(partition.errorCode),
       epoch: leaderEpoch(currentLeader.leaderEpoch),
       leaderId: leaderIdOf(currentLeader.leaderId),
-      leaderEndpoints: leaderEndpointsOf(currentLeader.leaderId, nodeEndpoints, terms),
+      leaderEndpoints: leaderEndpointsOf(currentLeader.leaderId, nodeEndpoints, context),
       highWatermark: offset(highWatermark),
       logStartOffset: offset(logStartOffset),
       diverging,

@@ -7,9 +7,9 @@ import { fetchSnapshotWire } from './fetch-snapshot.ts'
 import { fetchWire } from './fetch.ts'
 import { updateRaftVoterWire } from './update-raft-voter.ts'
 import { voteWire } from './vote.ts'
-import type { AskedApi } from './wire-api.ts'
+import type { OutboundApi } from './wire-api.ts'
 
-export type { AskedApi, Received, WireApi, WireTerms } from './wire-api.ts'
+export type { OutboundApi, DecodedRequest, WireApi, WireContext } from './wire-api.ts'
 export {
   addRaftVoterWire,
   apiVersionsWire,
@@ -23,10 +23,10 @@ export {
 }
 
 /** A client-side API with its message types erased, for use in a table. */
-export type AnyAskedApi = AskedApi<core.RaftRequest, core.RaftResponse, unknown, unknown>
+export type AnyOutboundApi = OutboundApi<core.RaftRequest, core.RaftResponse, unknown, unknown>
 
 /** All APIs that a replica sends to other replicas. */
-export const askedApis: Readonly<Record<core.RaftRequest['api'], AnyAskedApi>> = {
+export const outboundApis: Readonly<Record<core.RaftRequest['api'], AnyOutboundApi>> = {
   AddRaftVoter: addRaftVoterWire,
   ApiVersions: apiVersionsWire,
   BeginQuorumEpoch: beginQuorumEpochWire,

@@ -1,13 +1,13 @@
 import { leaderEpoch, NO_LEADER_EPOCH, NO_NODE_ID } from '@samsa/base'
 import { ErrorCode, type UnknownTaggedField } from '@samsa/protocol'
-import type { LeaderAnswer } from '../core/index.ts'
+import type { LeaderInfo } from '../core/index.ts'
 import { leaderEndpointsOf, leaderIdOf, type NodeEndpoint } from './endpoints.ts'
 import { codeOf, raftErrorOf } from './errors.ts'
 import { METADATA_PARTITION, metadataPartitionOf, type Topic } from './partition.ts'
-import type { WireTerms } from './wire-api.ts'
+import type { WireContext } from './wire-api.ts'
 
 /** The partition fields that Vote, BeginQuorumEpoch and EndQuorumEpoch responses share. */
-interface AnsweringPartition {
+interface ResponsePartition {
   partitionIndex: number
   errorCode: number
   leaderId: number
@@ -17,7 +17,7 @@ interface AnsweringPartition {
 
 interface LeaderMessage {
   readonly errorCode: number
-  readonly topics: readonly Topic<AnsweringPartition>[]
+  readonly topics: readonly Topic<ResponsePartition>[]
   readonly nodeEndpoints: readonly NodeEndpoint[]
 }
 
@@ -25,12 +25,12 @@ interface LeaderMessage {
  * Leader info without an epoch or leader, for a request rejected with `errorCode` or, if that is NONE, for a
  * malformed response.
  */
-export function emptyAnswer(errorCode: number): LeaderAnswer {
+export function emptyLeaderInfo(errorCode: number): LeaderInfo {
   const error = errorCode === ErrorCode.NONE ? 'UNKNOWN_SERVER_ERROR' : raftErrorOf(errorCode)
   return { error, epoch: NO_LEADER_EPOCH, leaderId: NO_NODE_ID, leaderEndpoints: [] }
 }
 
-export function writeAnswer({ epoch, error, leaderId }: LeaderAnswer): AnsweringPartition {
+export function writeLeaderInfo({ epoch, error, leaderId }: LeaderInfo): ResponsePartition {
   return {
     partitionIndex: METADATA_PARTITION,
     errorCode: codeOf(error),
@@ -40,14 +40,14 @@ export function writeAnswer({ epoch, error, leaderId }: LeaderAnswer): Answering
   }
 }
 
-export function readAnswer(message: LeaderMessage, terms: WireTerms): LeaderAnswer {
+export function readLeaderInfo(message: LeaderMessage, context: WireContext): LeaderInfo {
   const { errorCode, nodeEndpoints, topics } = message
   const partition = metadataPartitionOf(topics)
-  if (errorCode !== ErrorCode.NONE || partition === undefined) return emptyAnswer(errorCode)
+  if (errorCode !== ErrorCode.NONE || partition === undefined) return emptyLeaderInfo(errorCode)
   return {
     error: raftErrorOf(partition.errorCode),
     epoch: leaderEpoch(partition.leaderEpoch),
     leaderId: leaderIdOf(partition.leaderId),
-    leaderEndpoints: leaderEndpointsOf(partition.leaderId, nodeEndpoints, terms),
+    leaderEndpoints: leaderEndpointsOf(partition.leaderId, nodeEndpoints, context),
   }
 }

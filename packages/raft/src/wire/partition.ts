@@ -1,7 +1,7 @@
 import { type NodeId, nodeId, type Uuid } from '@samsa/base'
 import { CLUSTER_METADATA, ErrorCode, type UnknownTaggedField } from '@samsa/protocol'
 import type { ReplicaKey } from '../core/index.ts'
-import type { WireTerms } from './wire-api.ts'
+import type { WireContext } from './wire-api.ts'
 
 /** The topic structure of most quorum requests and responses. */
 export interface Topic<Partition> {
@@ -14,11 +14,11 @@ export interface Topic<Partition> {
  * Maximum response size, except for a single larger batch. Equals Kafka's default
  * `controller.quorum.fetch.max.bytes`.
  */
-const ANSWER_BYTES_MAX = 1_048_576
+const RESPONSE_BYTES_MAX = 1_048_576
 
 /** Clamps the requested response size. */
-export function answerBytesMax(wanted: number): number {
-  return Math.min(Math.max(wanted, 0), ANSWER_BYTES_MAX)
+export function responseBytesMax(wanted: number): number {
+  return Math.min(Math.max(wanted, 0), RESPONSE_BYTES_MAX)
 }
 
 /** The metadata log has a single partition. */
@@ -40,18 +40,18 @@ export function metadataPartitionOf<Partition extends { readonly partitionIndex:
 }
 
 /** Returns an error code if the request is for another cluster or is not solely for the metadata log. */
-export function refusalOf(
+export function validateTarget(
   clusterId: string | null,
   partition: object | undefined,
-  terms: WireTerms,
+  context: WireContext,
 ): number {
-  if (!isOfCluster(clusterId, terms)) return ErrorCode.INCONSISTENT_CLUSTER_ID
+  if (!isOfCluster(clusterId, context)) return ErrorCode.INCONSISTENT_CLUSTER_ID
   return partition === undefined ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE
 }
 
 /** A request without a cluster id matches any cluster. */
-export function isOfCluster(asked: string | null, { clusterId }: WireTerms): boolean {
-  return asked === null || asked === clusterId
+export function isOfCluster(requested: string | null, { clusterId }: WireContext): boolean {
+  return requested === null || requested === clusterId
 }
 
 /** Returns the request's intended recipient; null if it names none. */

@@ -43,10 +43,12 @@ export const updateRaftVoterWire: WireApi<
       },
     }),
 
-  readRequest(message, terms) {
+  readRequest(message, context) {
     const { clusterId, kRaftVersionFeature, listeners, voterDirectoryId, voterId } = message
-    if (!isOfCluster(clusterId, terms)) {
-      return { refusal: updateRaftVoterResponse({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID }) }
+    if (!isOfCluster(clusterId, context)) {
+      return {
+        errorResponse: updateRaftVoterResponse({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID }),
+      }
     }
     const request: core.UpdateRaftVoterRequest = {
       api: 'UpdateRaftVoter',
@@ -59,9 +61,9 @@ export const updateRaftVoterWire: WireApi<
     return { request }
   },
 
-  writeResponse(response, terms) {
+  writeResponse(response, context) {
     const { epoch, error, leaderId } = response
-    const [endpoint] = nodeEndpointsOf(response, terms)
+    const [endpoint] = nodeEndpointsOf(response, context)
     return updateRaftVoterResponse({
       errorCode: codeOf(error),
       currentLeader: {
@@ -74,14 +76,14 @@ export const updateRaftVoterWire: WireApi<
     })
   },
 
-  readResponse({ currentLeader, errorCode }, terms) {
+  readResponse({ currentLeader, errorCode }, context) {
     const { host, leaderId, port } = currentLeader
     return {
       api: 'UpdateRaftVoter',
       error: raftErrorOf(errorCode),
       epoch: leaderEpoch(currentLeader.leaderEpoch),
       leaderId: leaderIdOf(leaderId),
-      leaderEndpoints: leaderEndpointsOf(leaderId, [{ nodeId: leaderId, host, port }], terms),
+      leaderEndpoints: leaderEndpointsOf(leaderId, [{ nodeId: leaderId, host, port }], context),
     }
   },
 }

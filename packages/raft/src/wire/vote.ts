@@ -10,13 +10,13 @@ import {
 } from '@samsa/protocol'
 import type * as core from '../core/index.ts'
 import { nodeEndpointsOf } from './endpoints.ts'
-import { readAnswer, writeAnswer } from './leader-answer.ts'
+import { readLeaderInfo, writeLeaderInfo } from './leader-answer.ts'
 import {
   keyOf,
   METADATA_PARTITION,
   metadataPartitionOf,
   metadataTopics,
-  refusalOf,
+  validateTarget,
   voterKeyOf,
 } from './partition.ts'
 import type { WireApi } from './wire-api.ts'
@@ -48,11 +48,11 @@ export const voteWire: WireApi<core.VoteRequest, core.VoteResponse, VoteRequest,
       ),
     }),
 
-  readRequest({ clusterId, topics, voterId }, terms) {
+  readRequest({ clusterId, topics, voterId }, context) {
     const partition = metadataPartitionOf(topics)
-    const errorCode = refusalOf(clusterId, partition, terms)
+    const errorCode = validateTarget(clusterId, partition, context)
     if (partition === undefined || errorCode !== ErrorCode.NONE) {
-      return { refusal: voteResponse({ errorCode }) }
+      return { errorResponse: voteResponse({ errorCode }) }
     }
     const { lastOffset, lastOffsetEpoch, preVote, replicaDirectoryId, replicaEpoch } = partition
     const request: core.VoteRequest = {
@@ -66,14 +66,14 @@ export const voteWire: WireApi<core.VoteRequest, core.VoteResponse, VoteRequest,
     return { request }
   },
 
-  writeResponse: (response, terms, version) =>
+  writeResponse: (response, context, version) =>
     voteResponse({
-      topics: metadataTopics({ ...writeAnswer(response), voteGranted: response.isGranted }),
-      nodeEndpoints: version >= ENDPOINTS_VERSION ? nodeEndpointsOf(response, terms) : [],
+      topics: metadataTopics({ ...writeLeaderInfo(response), voteGranted: response.isGranted }),
+      nodeEndpoints: version >= ENDPOINTS_VERSION ? nodeEndpointsOf(response, context) : [],
     }),
 
-  readResponse(message, terms) {
+  readResponse(message, context) {
     const isGranted = metadataPartitionOf(message.topics)?.voteGranted ?? false
-    return { api: 'Vote', ...readAnswer(message, terms), isGranted }
+    return { api: 'Vote', ...readLeaderInfo(message, context), isGranted }
   },
 }

@@ -2,7 +2,7 @@ import type { Api } from '@samsa/protocol'
 import type { Peer, RaftRequest, RaftResponse } from '../core/index.ts'
 
 /** The values that the wire format adds to the Raft core's messages. */
-export interface WireTerms {
+export interface WireContext {
   readonly clusterId: string
   /**
    * The listener whose endpoints are sent to other replicas, and under whose name received endpoints are stored.
@@ -14,13 +14,13 @@ export interface WireTerms {
 }
 
 /** The client side of a Raft API. `In` is Kafka's request type and `Out` its response type. */
-export interface AskedApi<Request extends RaftRequest, Response extends RaftResponse, In, Out> {
+export interface OutboundApi<Request extends RaftRequest, Response extends RaftResponse, In, Out> {
   readonly api: Api<In, Out>
   /** Returns the oldest API version that can express the whole request. */
   versionMin(request: Request): number
-  writeRequest(request: Request, terms: WireTerms, version: number): In
+  writeRequest(request: Request, context: WireContext, version: number): In
   /** A malformed response is decoded as UNKNOWN_SERVER_ERROR with epoch −1, which the core ignores. */
-  readResponse(message: Out, terms: WireTerms, request: Request): Response
+  readResponse(message: Out, context: WireContext, request: Request): Response
 }
 
 /** The client and server sides of a Raft API. */
@@ -29,12 +29,12 @@ export interface WireApi<
   Response extends RaftResponse,
   In,
   Out,
-> extends AskedApi<Request, Response, In, Out> {
-  readRequest(message: In, terms: WireTerms): Received<Request, Out>
-  writeResponse(response: Response, terms: WireTerms, version: number): Out
+> extends OutboundApi<Request, Response, In, Out> {
+  readRequest(message: In, context: WireContext): DecodedRequest<Request, Out>
+  writeResponse(response: Response, context: WireContext, version: number): Out
 }
 
 /** A decoded request, or the error response for a request that is for another cluster or another log. */
-export type Received<Request, Out> =
-  | { readonly request: Request; readonly refusal?: never }
-  | { readonly refusal: Out; readonly request?: never }
+export type DecodedRequest<Request, Out> =
+  | { readonly request: Request; readonly errorResponse?: never }
+  | { readonly errorResponse: Out; readonly request?: never }

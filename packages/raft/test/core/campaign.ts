@@ -24,7 +24,7 @@ function say(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-const tell: MemoryQuorum['tell'] = values.trace
+const tell: MemoryQuorum['onTrace'] = values.trace
   ? (replica, taken) => say(traceOf(replica, taken))
   : undefined
 const [first, seeds] = [Number(values.seed), Number(values.seeds)]

@@ -1,8 +1,8 @@
 import { type Offset, offset } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { emptyLog, endOf, type LogView, type OffsetAndEpoch } from '../../src/core/index.ts'
-import { type Position, positionOf, truncatedLog } from '../../src/core/log-view.ts'
-import { afterAnswer } from './support/after-answer.ts'
+import { type FetchPositionResult, positionOf, truncatedLog } from '../../src/core/log-view.ts'
+import { afterResponse } from './support/after-answer.ts'
 import {
   type Epochs,
   logsUpTo,
@@ -16,12 +16,12 @@ const EPOCH_MAX = 3
 /** The leader's epoch, in which it has not written a record yet. */
 const LEADER_EPOCH = 4
 /** At most this many responses are needed to truncate a tail and fetch a snapshot. */
-const ANSWERS_MAX = 4
+const RESPONSES_MAX = 4
 
 interface Leader {
   readonly records: Epochs
   readonly committedEnd: number
-  readonly positionOf: (from: OffsetAndEpoch) => Position
+  readonly positionOf: (from: OffsetAndEpoch) => FetchPositionResult
 }
 
 interface Follower {
@@ -31,13 +31,17 @@ interface Follower {
 }
 
 /** Returns the follower after one correction from the leader, or a description of what it did wrong. */
-function corrected(follower: Follower, position: Position, leader: Leader): Follower | string {
+function corrected(
+  follower: Follower,
+  position: FetchPositionResult,
+  leader: Leader,
+): Follower | string {
   const { log, highWatermark, records } = follower
-  const answer = {
+  const response = {
     diverging: position.kind === 'diverging' ? position.end : null,
     snapshot: position.kind === 'snapshot' ? position.id : null,
   }
-  const [effect] = afterAnswer(log, answer, highWatermark)
+  const [effect] = afterResponse(log, response, highWatermark)
   if (effect === undefined) return 'waits for ever'
   if (effect.kind === 'truncate') {
     const kept = truncatedLog(log, effect.endOffset)
@@ -60,7 +64,7 @@ function problemOf(leader: Leader, start: Follower): string | undefined {
   const committedOf = (one: Follower): number =>
     Math.min(sharedEnd(records, one.records), committedEnd)
   let follower = start
-  for (let answers = 0; answers <= ANSWERS_MAX; answers++) {
+  for (let responses = 0; responses <= RESPONSES_MAX; responses++) {
     const position = leader.positionOf(endOf(follower.log))
     if (position.kind === 'valid') {
       const isShared = sharedEnd(follower.records, records) === follower.records.length

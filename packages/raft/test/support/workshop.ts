@@ -32,7 +32,7 @@ import {
   type RaftNodeOptions,
   type Snapshot,
   type SnapshotStream,
-  unconnected,
+  unconnectedTransport,
 } from '@samsa/raft'
 
 export const tools: BatchTools = {
@@ -56,7 +56,7 @@ export function staticVoter(id: NodeId): Voter {
 }
 
 /** A listener that records everything it receives. */
-export class HeardListener implements RaftListener {
+export class RecordingListener implements RaftListener {
   readonly batches: CommittedBatch[] = []
   readonly snapshots: Snapshot[] = []
   readonly leaders: LeaderAndEpoch[] = []
@@ -85,7 +85,7 @@ export class HeardListener implements RaftListener {
 export interface Started {
   readonly raft: RaftNode
   readonly log: OwnedPartitionLog
-  readonly listener: HeardListener
+  readonly listener: RecordingListener
   readonly failures: Error[]
 }
 
@@ -147,12 +147,12 @@ export class Workshop implements AsyncDisposable {
       log,
       staticVoters: [staticVoter(SELF)],
       appendLingerMs: 25,
-      transport: unconnected(clock),
+      transport: unconnectedTransport(clock),
       retention: { bytesMax: -1, msMax: -1 },
       onFailure: (error) => failures.push(error),
       ...options,
     })
-    const listener = new HeardListener()
+    const listener = new RecordingListener()
     raft.register(listener)
     await raft.load()
     return { raft, log, listener, failures }

@@ -28,9 +28,9 @@ import {
   type AnyWireApi,
   anyRequest,
   bytesOf,
-  crossed,
+  roundTripRequest,
   requestBytes,
-  terms,
+  wireContext,
   wires,
 } from './support/crossing.ts'
 
@@ -39,7 +39,7 @@ const first: Readonly<Record<string, RaftRequest>> = Object.fromEntries(
 )
 const apis = Object.keys(wires) as (keyof typeof wires)[]
 
-const ofOtherCluster = { ...terms, clusterId: 'kqOKPINjT-yTfHZBQ4Vb9w' }
+const ofOtherCluster = { ...wireContext, clusterId: 'kqOKPINjT-yTfHZBQ4Vb9w' }
 
 describe.each(apis)('%s', (api) => {
   const wire: AnyWireApi = wires[api]
@@ -48,17 +48,17 @@ describe.each(apis)('%s', (api) => {
 
   test('for another cluster gets INCONSISTENT_CLUSTER_ID, which the sender can decode', () => {
     const message = wire.writeRequest(request, ofOtherCluster, version)
-    const { refusal } = wire.readRequest(message, terms)
-    expect(refusal).toMatchObject({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID })
-    const answer = wire.readResponse(refusal, terms, request)
+    const { errorResponse } = wire.readRequest(message, wireContext)
+    expect(errorResponse).toMatchObject({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID })
+    const answer = wire.readResponse(errorResponse, wireContext, request)
     expect(answer).toMatchObject({ api, error: 'UNKNOWN_SERVER_ERROR' })
     if ('epoch' in answer) expect(answer.epoch).toBe(-1)
   })
 
   test('without a cluster id matches any cluster', () => {
-    const message = wire.writeRequest(request, terms, version) as object
+    const message = wire.writeRequest(request, wireContext, version) as object
     const nameless = { ...message, clusterId: null }
-    expect(wire.readRequest(nameless, terms).request).toBeDefined()
+    expect(wire.readRequest(nameless, wireContext).request).toBeDefined()
   })
 
   test('with arbitrary byte changes is either rejected or decoded', () => {
@@ -70,8 +70,8 @@ describe.each(apis)('%s', (api) => {
         for (const { at, value } of changes) mutated[at] = value
         const message = decoded(wire.api.request, mutated, version)
         if (message === undefined) return
-        const { refusal, request: its } = wire.readRequest(message, terms)
-        expect(refusal ?? its).toBeTypeOf('object')
+        const { errorResponse, request: its } = wire.readRequest(message, wireContext)
+        expect(errorResponse ?? its).toBeTypeOf('object')
       }),
       { numRuns: 300 },
     )
@@ -85,12 +85,12 @@ test('a response with arbitrary byte changes is either rejected or decoded', () 
     fc.property(responses, changes, (response, mutations) => {
       const wire = wires[response.api]
       const { response: codec, versionMaxStable: version } = wire.api
-      const message = wire.writeResponse(response, terms, version)
+      const message = wire.writeResponse(response, wireContext, version)
       const bytes = bytesOf((writer) => codec.encode(writer, message, version))
       for (const { at, value } of mutations) bytes[at % bytes.length] = value
       const its = decoded(codec, bytes, version)
       if (its === undefined) return
-      expect(wire.readResponse(its, terms, anyRequest).api).toBe(response.api)
+      expect(wire.readResponse(its, wireContext, anyRequest).api).toBe(response.api)
     }),
     { numRuns: 1000 },
   )
@@ -118,22 +118,26 @@ test('a vote request that is not solely for the metadata log returns INVALID_REQ
     [topic('__cluster_metadata', partition), topic('greetings', partition)],
   ]
   for (const topics of others) {
-    const { refusal } = voteWire.readRequest(voteRequest({ topics }), terms)
-    expect(refusal).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, topics: [] })
+    const { errorResponse } = voteWire.readRequest(voteRequest({ topics }), wireContext)
+    expect(errorResponse).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, topics: [] })
   }
 })
 
 test('FetchSnapshot for another topic returns UNKNOWN_TOPIC_OR_PARTITION', () => {
   const request = first['FetchSnapshot']!
-  const message = wires.FetchSnapshot.writeRequest(request, terms, 1) as {
+  const message = wires.FetchSnapshot.writeRequest(request, wireContext, 1) as {
     topics: { name: string }[]
   }
   message.topics[0]!.name = 'greetings'
-  const refusal = wires.FetchSnapshot.readRequest(message, terms).refusal as FetchSnapshotResponse
+  const refusal = wires.FetchSnapshot.readRequest(message, wireContext)
+    .errorResponse as FetchSnapshotResponse
   const [topic] = refusal.topics
   expect(topic).toMatchObject({ name: 'greetings' })
   expect(topic!.partitions[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-  const { refusal: empty } = wires.FetchSnapshot.readRequest(fetchSnapshotRequest(), terms)
+  const { errorResponse: empty } = wires.FetchSnapshot.readRequest(
+    fetchSnapshotRequest(),
+    wireContext,
+  )
   expect(empty).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST })
 })
 
@@ -141,7 +145,7 @@ test('Apache Kafka’s UNKNOWN_SERVER_ERROR for FetchSnapshot restarts the snaps
   const request = first['FetchSnapshot']! as FetchSnapshotRequest
   const message = fetchSnapshotResponse({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR })
   const { epoch } = request
-  expect(wires.FetchSnapshot.readResponse(message, terms, request)).toMatchObject({
+  expect(wires.FetchSnapshot.readResponse(message, wireContext, request)).toMatchObject({
     error: 'SNAPSHOT_NOT_FOUND',
     epoch,
     leaderId: -1,
@@ -157,10 +161,10 @@ test('a leader without endpoints reports the address at which it was reached', (
     leaderId: leader.id,
     leaderEndpoints: [],
   }
-  const tell = (response: BeginQuorumEpochResponse) =>
-    beginQuorumEpochWire.writeResponse(response, { ...terms, self: leader }, 1).nodeEndpoints
-  expect(tell(silent)).toMatchObject([{ nodeId: 2, host: '10.0.0.2', port: 9093 }])
-  expect(tell({ ...silent, leaderId: nodeId(3) })).toEqual([])
+  const endpointsFor = (response: BeginQuorumEpochResponse) =>
+    beginQuorumEpochWire.writeResponse(response, { ...wireContext, self: leader }, 1).nodeEndpoints
+  expect(endpointsFor(silent)).toMatchObject([{ nodeId: 2, host: '10.0.0.2', port: 9093 }])
+  expect(endpointsFor({ ...silent, leaderId: nodeId(3) })).toEqual([])
 })
 
 test('any negative leader id means no leader', () => {
@@ -171,16 +175,18 @@ test('any negative leader id means no leader', () => {
     leaderId: nodeId(-7),
     leaderEndpoints: [],
   }
-  const told = beginQuorumEpochWire.writeResponse(silent, terms, 1)
-  expect(beginQuorumEpochWire.readResponse(told, terms, anyRequest as never)).toMatchObject({
+  const message = beginQuorumEpochWire.writeResponse(silent, wireContext, 1)
+  expect(
+    beginQuorumEpochWire.readResponse(message, wireContext, anyRequest as never),
+  ).toMatchObject({
     epoch: 3,
     leaderId: -1,
   })
 })
 
 test('a fetch without topic ids returns INVALID_REQUEST', () => {
-  const { refusal } = crossed(wires.Fetch, first['Fetch']!, 12)
-  expect(refusal).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST })
+  const { errorResponse } = roundTripRequest(wires.Fetch, first['Fetch']!, 12)
+  expect(errorResponse).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST })
 })
 
 test.each([
@@ -194,7 +200,7 @@ test.each([
     const partition = fetchResponseTopicPartition(where as object)
     const topic = { topic: '', topicId: METADATA_TOPIC_ID, unknownTaggedFields: null }
     const message = fetchResponse({ responses: [{ ...topic, partitions: [partition] }] })
-    expect(wires.Fetch.readResponse(message, terms, anyRequest)).toMatchObject({
+    expect(wires.Fetch.readResponse(message, wireContext, anyRequest)).toMatchObject({
       error: 'UNKNOWN_SERVER_ERROR',
       epoch: -1,
       diverging: null,
@@ -207,7 +213,7 @@ test('a vote request carries its recipient, or null if it names none', () => {
   const directoryId = uuid('LXhJPt2FVoAU9poXTy9PZw')
   const request = first['Vote']!
   const ask = (voter: unknown) =>
-    crossed(wires.Vote, { ...request, voter } as RaftRequest, 2).request
+    roundTripRequest(wires.Vote, { ...request, voter } as RaftRequest, 2).request
   expect(ask({ id: nodeId(3), directoryId })).toMatchObject({ voter: { id: 3, directoryId } })
   expect(ask({ id: nodeId(3), directoryId: ZERO_UUID })).toMatchObject({ voter: { id: 3 } })
   expect(ask(null)).toMatchObject({ voter: null })
@@ -217,12 +223,12 @@ test('a node that does not list kraft.version supports only static voters', () =
   const asked = { api: 'ApiVersions' } as const
   const range = { name: 'kraft.version', minVersion: 0, maxVersion: 1 }
   const supportedFeatures = [apiVersionsResponseSupportedFeature(range)]
-  const told = apiVersionsWire.readResponse(
+  const message = apiVersionsWire.readResponse(
     apiVersionsResponse({ supportedFeatures }),
-    terms,
+    wireContext,
     asked,
   )
-  expect(told).toMatchObject({ error: 'NONE', kraftVersionMin: 0, kraftVersionMax: 1 })
-  const silent = apiVersionsWire.readResponse(apiVersionsResponse(), terms, asked)
+  expect(message).toMatchObject({ error: 'NONE', kraftVersionMin: 0, kraftVersionMax: 1 })
+  const silent = apiVersionsWire.readResponse(apiVersionsResponse(), wireContext, asked)
   expect(silent).toMatchObject({ error: 'NONE', kraftVersionMin: 0, kraftVersionMax: 0 })
 })

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { RaftRequest, RaftResponse, ReplicaKey } from '../../src/core/index.ts'
 import { requests, responses } from './support/arbitrary-messages.ts'
-import { type AnyWireApi, answered, crossed, wires } from './support/crossing.ts'
+import { type AnyWireApi, roundTripResponse, roundTripRequest, wires } from './support/crossing.ts'
 
 const versionsFrom = (first: number, { api }: AnyWireApi): number[] =>
   Array.from({ length: api.versionMaxStable - first + 1 }, (_, index) => first + index)
@@ -12,7 +12,7 @@ const versionsFrom = (first: number, { api }: AnyWireApi): number[] =>
 const withoutDirectory = ({ id }: ReplicaKey): ReplicaKey => ({ id, directoryId: ZERO_UUID })
 
 /** Removes the request fields that this version cannot carry. */
-function tellable(request: RaftRequest, version: number): RaftRequest {
+function expressible(request: RaftRequest, version: number): RaftRequest {
   switch (request.api) {
     case 'Vote':
       if (version >= 1) return request
@@ -40,15 +40,15 @@ function tellable(request: RaftRequest, version: number): RaftRequest {
 }
 
 /** Reduces the leader's endpoints to the one on the request's listener, if the version can carry it. */
-function tellableAnswer(response: RaftResponse, version: number): RaftResponse {
+function expressibleResponse(response: RaftResponse, version: number): RaftResponse {
   if (!('leaderId' in response)) {
     return 'message' in response
       ? { ...response, message: response.message ?? response.error }
       : response
   }
   const since = { Fetch: 17, UpdateRaftVoter: 0 }[response.api as 'Fetch'] ?? 1
-  const isTold = version >= since && response.leaderId >= 0
-  const leaderEndpoints = isTold
+  const hasEndpoints = version >= since && response.leaderId >= 0
+  const leaderEndpoints = hasEndpoints
     ? response.leaderEndpoints.filter(({ name }) => name === 'CONTROLLER')
     : []
   if (response.api !== 'FetchSnapshot' || response.error === 'NONE') {
@@ -71,7 +71,9 @@ test('a request round-trips in every version that can express it', () => {
     fc.property(requests, (request) => {
       const wire = wires[request.api]
       for (const version of versionsFrom(wire.versionMin(request), wire)) {
-        expect(crossed(wire, request, version)).toEqual({ request: tellable(request, version) })
+        expect(roundTripRequest(wire, request, version)).toEqual({
+          request: expressible(request, version),
+        })
       }
     }),
     { numRuns: 500 },
@@ -84,8 +86,8 @@ test('a response round-trips in every version', () => {
       const wire = wires[response.api]
       const first = response.api === 'Fetch' ? 13 : 0
       for (const version of versionsFrom(first, wire)) {
-        const its = withPlainBytes(answered(wire, response, version))
-        expect(its).toEqual(tellableAnswer(response, version))
+        const its = withPlainBytes(roundTripResponse(wire, response, version))
+        expect(its).toEqual(expressibleResponse(response, version))
       }
     }),
     { numRuns: 500 },
@@ -99,7 +101,7 @@ test('encoding a request in a version that cannot express it throws', () => {
       const versionMin = wire.versionMin(request)
       // An old Fetch version can be encoded, but it names the topic, which replicas no longer accept.
       if (versionMin === 0 || request.api === 'Fetch') return
-      expect(() => crossed(wire, request, versionMin - 1)).toThrow(EncodeError)
+      expect(() => roundTripRequest(wire, request, versionMin - 1)).toThrow(EncodeError)
     }),
   )
 })

@@ -29,7 +29,7 @@ export const controllerSection: Section = single<Part>(
     metadata === undefined || !config.isController ? undefined : { metadata, totals },
   [
     gauge('activecontrollercount', '1 if this node is the active controller.', ({ metadata }) =>
-      Number(metadata.raft.standing().role === 'leader'),
+      Number(metadata.raft.electionStatus().role === 'leader'),
     ),
     gauge('activebrokercount', 'Registered brokers that are not fenced.', (part) =>
       countBrokers(clusterOf(part), ({ isFenced }) => !isFenced),

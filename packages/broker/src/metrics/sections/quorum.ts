@@ -32,7 +32,7 @@ export const quorumSection: Section = single(
     gauge(
       'current_vote',
       'Node id that this node voted for in the current epoch, or -1.',
-      ({ raft }) => raft.standing().votedId,
+      ({ raft }) => raft.electionStatus().votedId,
     ),
     gauge('high_watermark', 'High watermark of the metadata log.', ({ raft }) =>
       raft.highWatermark(),
@@ -46,7 +46,8 @@ export const quorumSection: Section = single(
     gauge(
       'number_of_observers',
       'Observers of the metadata log. Reported only by the leader.',
-      ({ raft }) => (raft.standing().role === 'leader' ? raft.observerStates().length : undefined),
+      ({ raft }) =>
+        raft.electionStatus().role === 'leader' ? raft.observerStates().length : undefined,
     ),
     gauge(
       'append_records_rate',
@@ -85,7 +86,8 @@ export const quorumSection: Section = single(
 export const quorumStateSection: Section = section<string>({
   labels: ['current_state'],
   labelsOf: (role) => [role],
-  rows: ({ node: { metadata } }) => (metadata === undefined ? [] : [metadata.raft.standing().role]),
+  rows: ({ node: { metadata } }) =>
+    metadata === undefined ? [] : [metadata.raft.electionStatus().role],
   families: [
     {
       name: 'kafka_server_raftmetrics_current_state',

@@ -12,7 +12,7 @@ import {
 } from '@samsa/base'
 import { createNodeDoors, type NodeDoors } from '@samsa/base/node'
 import { defaultLogConfig, type LogManager, openLogManager, type PartitionLog } from '@samsa/log'
-import { unconnected } from '@samsa/raft'
+import { unconnectedTransport } from '@samsa/raft'
 import { defaultTimeouts } from '@samsa/raft/core'
 import { type BatchTools, createChecksum, createCompression } from '@samsa/protocol'
 import { formatDirectories, type FormatOptions, type FormatResult } from '@samsa/metadata'
@@ -123,7 +123,7 @@ export class Workshop implements AsyncDisposable {
         bootstrap: [],
       },
       staticVoters: [{ id: SELF, host: 'localhost', port: 9093 }],
-      transport: unconnected(this.doors.clock),
+      transport: unconnectedTransport(this.doors.clock),
       appendLingerMs: 25,
       config: new LayeredNodeConfig(startupWith(), silentLogger),
       wheel: this.#wheel,

@@ -18,9 +18,9 @@ const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2) } as const
  * Returns a replica's effects when its leader sends this fetch response. `highWatermark` defaults to that after a
  * restart, which comes from the snapshots.
  */
-export function afterAnswer(
+export function afterResponse(
   log: LogView,
-  answer: Partial<FetchResponse>,
+  fields: Partial<FetchResponse>,
   highWatermark?: Offset,
 ): readonly RaftEffect[] {
   const election = { ...leader, votedId: nodeId(-1), votedDirectoryId: ZERO_UUID }
@@ -38,7 +38,7 @@ export function afterAnswer(
     diverging: null,
     snapshot: null,
     records: new Uint8Array(0),
-    ...answer,
+    ...fields,
   }
   const to = asking?.kind === 'send' ? asking.id : -1
   return step(config, started.state, { kind: 'response', to, response }, 1).effects

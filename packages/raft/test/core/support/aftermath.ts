@@ -55,8 +55,8 @@ export function happenOnce(quorum: MemoryQuorum): void {
   waitForLeader(quorum, 'the quorum was healthy')
   const leader = quorum.leader!
   const happens = quorum.random.integer(4)
-  if (happens === 0) everybodyStandsStill(quorum, leader)
-  else if (happens === 1) leaderIsCutOff(quorum, leader)
+  if (happens === 0) stallAllReplicas(quorum, leader)
+  else if (happens === 1) isolateLeader(quorum, leader)
   else guestLeavesAndComesBack(quorum, leader)
 }
 
@@ -86,7 +86,7 @@ function guestLeavesAndComesBack(quorum: MemoryQuorum, leader: MemoryReplica): v
 }
 
 /** A stall of all replicas must not end the epoch, because earlier messages are still in the sockets. */
-function everybodyStandsStill(quorum: MemoryQuorum, leader: MemoryReplica): void {
+function stallAllReplicas(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { epoch } = leader.state
   for (const replica of quorum.replicas) quorum.freeze(replica)
   quorum.run(1000 + quorum.random.fraction() * 5000)
@@ -96,7 +96,7 @@ function everybodyStandsStill(quorum: MemoryQuorum, leader: MemoryReplica): void
 }
 
 /** An isolated leader must resign soon, and the others must elect a new one. */
-function leaderIsCutOff(quorum: MemoryQuorum, leader: MemoryReplica): void {
+function isolateLeader(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { committedVoters } = quorum.invariants
   if (committedVoters.length === 1) return
   isolate(quorum, leader)

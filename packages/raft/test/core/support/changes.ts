@@ -1,4 +1,4 @@
-import { latestVoters, type RaftState, type Role } from '../../../src/core/index.ts'
+import { latestVoters, type RaftState, type RaftRole } from '../../../src/core/index.ts'
 import { nameOf, namesOf, textOfVoters } from './notation.ts'
 
 /** Describes a step's state changes that its effects do not show. */
@@ -14,7 +14,7 @@ export function changesOf(before: RaftState, after: RaftState): readonly string[
   ]
 }
 
-function detailsOf(role: Role): readonly string[] {
+function detailsOf(role: RaftRole): readonly string[] {
   switch (role.name) {
     case 'unattached':
       return []

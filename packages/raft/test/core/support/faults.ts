@@ -186,7 +186,7 @@ export class Faults {
     ])
     this.#soon(100, lose)
     if (known === undefined) {
-      const terms = { timeoutMs: 5000, isAnsweredWhenCommitted: random.chance(0.5) }
+      const terms = { timeoutMs: 5000, ackWhenCommitted: random.chance(0.5) }
       const { endpoints, self: voter } = config
       // The replica may become a voter without learning of it.
       const deafen = (): void => void quorum.cuts.add(`${leader.name}>${name}`)

@@ -1,7 +1,7 @@
 import { leaderEpoch, nodeId, offset, uuid, ZERO_UUID } from '@samsa/base'
 import type { Prng } from '@samsa/testkit'
 import type {
-  LeaderAnswer,
+  LeaderInfo,
   OffsetAndEpoch,
   RaftRequest,
   RaftResponse,
@@ -11,7 +11,7 @@ import type {
 import { configOf } from './memory-config.ts'
 
 /** Generates well-formed messages that no healthy replica would send, with arbitrary ids, epochs and offsets. */
-export class HostileWords {
+export class HostileMessages {
   readonly #random: Prng
 
   /** The recipient's offset and epoch. Values near them are more likely to be accepted. */
@@ -62,7 +62,7 @@ export class HostileWords {
         voter: replica,
         endpoints: this.#endpoints(),
         timeoutMs,
-        isAnsweredWhenCommitted: random.chance(0.5),
+        ackWhenCommitted: random.chance(0.5),
       },
       { api: 'RemoveRaftVoter', voter: replica },
       {
@@ -80,7 +80,7 @@ export class HostileWords {
   /** Generates a response, usually for the given API. */
   response(api: RaftRequest['api']): RaftResponse {
     const random = this.#random
-    const answer: LeaderAnswer = {
+    const answer: LeaderInfo = {
       error: random.pick(['NONE', 'NONE', 'NONE', 'FENCED_LEADER_EPOCH', 'NOT_LEADER_OR_FOLLOWER']),
       epoch: this.#epoch(),
       leaderId: this.#id(),

@@ -4,7 +4,7 @@ import {
   type RaftEvent,
   type RaftState,
   type ReplicaKey,
-  type Role,
+  type RaftRole,
   votersBelow,
   type VoterSet,
 } from '../../../src/core/index.ts'
@@ -20,14 +20,14 @@ interface LostDisk {
 }
 
 /** Returns the epoch that an effect sends to other replicas, which must already be persisted. */
-function epochSaid(effect: RaftEffect): number {
+function epochSent(effect: RaftEffect): number {
   if (effect.kind === 'send' && 'epoch' in effect.request) return effect.request.epoch
   if (!('response' in effect) || !('epoch' in effect.response)) return 0
   return effect.response.epoch
 }
 
 /** Returns the epoch of a received election message, which the replica must move to. */
-function epochTold({ config }: MemoryReplica, event: RaftEvent): number {
+function epochReceived({ config }: MemoryReplica, event: RaftEvent): number {
   if (event.kind !== 'request') return 0
   const { request } = event
   if (request.api === 'Vote') return request.epoch
@@ -36,7 +36,7 @@ function epochTold({ config }: MemoryReplica, event: RaftEvent): number {
 }
 
 /** Apache Kafka's followers exit if a leader reports a high watermark below their own. */
-function checkToldHighWatermark(
+function checkReceivedHighWatermark(
   { name }: MemoryReplica,
   { epoch, highWatermark: known }: RaftState,
   event: RaftEvent,
@@ -54,10 +54,10 @@ function checkToldHighWatermark(
  * A follower with a live leader must not start an election unless the leader resigns or its process is down
  * (KIP-996).
  */
-function checkStands(replica: MemoryReplica, before: RaftState, event: RaftEvent): void {
+function checkElectionStart(replica: MemoryReplica, before: RaftState, event: RaftEvent): void {
   const { name, state, world } = replica
   const { role } = before
-  if (role.name !== 'follower' || !role.isLeaderHeard) return
+  if (role.name !== 'follower' || !role.hasFetchedFromLeader) return
   if (!['prospective', 'candidate', 'leader'].includes(state.role.name)) return
   // A replica with a new log becomes prospective only to report its log end.
   if (state.newLog !== null && state.role.name === 'prospective') return
@@ -115,11 +115,11 @@ export class Invariants {
       this.#checkCommitted(replica)
       if (role.name === 'leader') this.#checkMajority(replica)
     }
-    checkToldHighWatermark(replica, before, event)
-    checkStands(replica, before, event)
-    const told = epochTold(replica, event)
-    if (told > epoch)
-      throw new Error(`${replica.name} stayed in epoch ${epoch} after receiving epoch ${told}`)
+    checkReceivedHighWatermark(replica, before, event)
+    checkElectionStart(replica, before, event)
+    const received = epochReceived(replica, event)
+    if (received > epoch)
+      throw new Error(`${replica.name} stayed in epoch ${epoch} after receiving epoch ${received}`)
     this.#checkKnownVoters(replica)
     this.#checkHasVote(replica)
     for (const effect of effects) {
@@ -135,7 +135,7 @@ export class Invariants {
       this.#checkLeader(replica, effect.epoch)
     }
     const epoch = replica.election?.epoch ?? 0
-    const said = epochSaid(effect)
+    const said = epochSent(effect)
     if (said > epoch) throw new Error(`${replica.name} sent epoch ${said} but has ${epoch} on disk`)
     this.#checkVote(replica)
     const before = this.#epochs.get(replica) ?? 0
@@ -264,7 +264,7 @@ export class Invariants {
   }
 
   /** A new voter may be needed for a majority, so it must have caught up with this leader once. */
-  #checkCaughtUp(name: string, role: Role, voter: ReplicaKey): void {
+  #checkCaughtUp(name: string, role: RaftRole, voter: ReplicaKey): void {
     const its = this.#replicas.find(({ config }) => isMeant(voter, config.self))
     // The voter's disk may have been replaced since the request.
     if (its === undefined || role.name !== 'leader' || its.log.end >= role.epochStartOffset) return

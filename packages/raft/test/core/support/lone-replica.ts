@@ -14,7 +14,7 @@ import {
   type VotersChange,
 } from '../../../src/core/index.ts'
 import { truncatedLog } from '../../../src/core/log-view.ts'
-import { HostileWords } from './hostile-words.ts'
+import { HostileMessages } from './hostile-words.ts'
 import { configOf, formattedFor } from './memory-config.ts'
 
 /** The effects that keep the log busy until the `settled` event. */
@@ -28,7 +28,7 @@ const CHANGES_LOG: ReadonlySet<string> = new Set([
 /** One replica that receives arbitrary messages. Its own log and disk are healthy. */
 export class LoneReplica {
   readonly #random: Prng
-  readonly #words: HostileWords
+  readonly #words: HostileMessages
   readonly #config: ReturnType<typeof configOf>
   #state: RaftState
   #nowMs: number
@@ -41,7 +41,7 @@ export class LoneReplica {
 
   constructor(seed: number) {
     this.#random = new Prng(seed)
-    this.#words = new HostileWords(this.#random, () => ({
+    this.#words = new HostileMessages(this.#random, () => ({
       offset: this.#state.log.endOffset,
       epoch: this.#state.epoch,
     }))
@@ -116,16 +116,21 @@ export class LoneReplica {
     this.#pending = undefined
     const { epoch, log, voters: history } = this.#state
     const isRefused = effect.kind === 'appendFetched' && this.#random.chance(0.5)
-    const told = { kind: 'settled', voters: [], isReplaced: false, isRefused } as const
-    if (effect.kind === 'truncate') return { ...told, log: truncatedLog(log, effect.endOffset) }
+    const reported = {
+      kind: 'settled',
+      voters: [],
+      isReplaced: false,
+      isRejected: isRefused,
+    } as const
+    if (effect.kind === 'truncate') return { ...reported, log: truncatedLog(log, effect.endOffset) }
     if (effect.kind === 'storeSnapshot' && effect.isLast) {
       const { snapshot } = effect
       const end = { startOffset: snapshot.offset, endOffset: snapshot.offset }
       const snapshots = { oldestSnapshot: snapshot, newestSnapshot: snapshot }
       const begun: LogView = { ...end, flushedOffset: snapshot.offset, epochs: [], ...snapshots }
-      return { ...told, log: begun, isReplaced: true }
+      return { ...reported, log: begun, isReplaced: true }
     }
-    if (effect.kind !== 'appendFetched' || isRefused) return { ...told, log }
+    if (effect.kind !== 'appendFetched' || isRefused) return { ...reported, log }
     const isNew = endOf(log).epoch !== epoch || log.epochs.length === 0
     const epochs = isNew ? [...log.epochs, { epoch, startOffset: log.endOffset }] : log.epochs
     const endOffset = offset(log.endOffset + 1)
@@ -135,6 +140,6 @@ export class LoneReplica {
       kraftVersion: 1,
     }
     const voters = history.length < 9 && this.#random.chance(0.3) ? [change] : []
-    return { ...told, log: { ...log, epochs, endOffset, flushedOffset: endOffset }, voters }
+    return { ...reported, log: { ...log, epochs, endOffset, flushedOffset: endOffset }, voters }
   }
 }

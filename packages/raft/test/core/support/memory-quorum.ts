@@ -17,7 +17,7 @@ export interface QuorumOptions {
 }
 
 /** A request that is waiting for its response. */
-interface Asked {
+interface PendingRequest {
   /** Undefined for a client outside the quorum, whose responses are never lost. */
   readonly by: MemoryReplica | undefined
   readonly of: MemoryReplica
@@ -47,11 +47,11 @@ export class MemoryQuorum implements World {
   readonly #frozen: Map<MemoryReplica, Frozen>
   readonly #time: VirtualTime
   #nextInbound: number
-  readonly #asked: Map<number, Asked>
+  readonly #pending: Map<number, PendingRequest>
   /** A digest of all events. Equal for two runs of the same seed. */
   trace: number
   /** Called for every step, to debug a seed. */
-  tell: ((replica: MemoryReplica, taken: StepTaken) => void) | undefined
+  onTrace: ((replica: MemoryReplica, taken: StepTaken) => void) | undefined
 
   constructor({ kraftVersion = 0, observers = 0, seed, voters }: QuorumOptions) {
     this.random = new Prng(seed)
@@ -64,9 +64,9 @@ export class MemoryQuorum implements World {
     this.#frozen = new Map()
     this.#time = new VirtualTime()
     this.#nextInbound = 1
-    this.#asked = new Map()
+    this.#pending = new Map()
     this.trace = 0
-    this.tell = undefined
+    this.onTrace = undefined
     const ids = Array.from({ length: voters + observers }, (_, index) => index + 1)
     const voting = ids.slice(0, voters)
     const formatted = formattedFor(voting, kraftVersion)
@@ -106,9 +106,9 @@ export class MemoryQuorum implements World {
     replica.stop(fractionKept)
     // A process exit closes its connections. After a power failure they just go silent.
     if (fractionKept < 1) return
-    for (const [inbound, { fail, of }] of this.#asked) {
+    for (const [inbound, { fail, of }] of this.#pending) {
       if (of !== replica) continue
-      this.#asked.delete(inbound)
+      this.#pending.delete(inbound)
       this.after(this.#messageMs(), fail)
     }
   }
@@ -132,9 +132,9 @@ export class MemoryQuorum implements World {
     const frozen = this.#frozen.get(replica)
     if (frozen === undefined) return
     this.#frozen.delete(replica)
-    const { life } = replica
+    const { incarnation } = replica
     replica.handle({ kind: 'stalled', forMs: this.nowMs() - frozen.sinceMs })
-    for (const work of frozen.waiting) this.#reach(replica, life, work)
+    for (const work of frozen.waiting) this.#reach(replica, incarnation, work)
   }
 
   after(delayMs: number, run: () => void): void {
@@ -142,8 +142,10 @@ export class MemoryQuorum implements World {
   }
 
   afterDisk(replica: MemoryReplica, work: () => void): void {
-    const { life } = replica
-    this.after(this.random.fraction() * this.diskMsMax, () => this.#reach(replica, life, work))
+    const { incarnation } = replica
+    this.after(this.random.fraction() * this.diskMsMax, () =>
+      this.#reach(replica, incarnation, work),
+    )
   }
 
   /** Sends a request from outside the quorum. The callback may never be called. */
@@ -153,8 +155,8 @@ export class MemoryQuorum implements World {
     answer: (response: RaftResponse) => void = () => undefined,
   ): void {
     const inbound = this.#nextInbound++
-    this.#asked.set(inbound, { by: undefined, of: replica, answer, fail: () => undefined })
-    this.#reach(replica, replica.life, () =>
+    this.#pending.set(inbound, { by: undefined, of: replica, answer, fail: () => undefined })
+    this.#reach(replica, replica.incarnation, () =>
       replica.handle({ kind: 'request', from: inbound, request }),
     )
   }
@@ -162,9 +164,9 @@ export class MemoryQuorum implements World {
   send(from: MemoryReplica, id: number, to: Peer, request: RaftRequest): void {
     const of = this.replicas.find(({ name }) => name === to.host)
     if (of === undefined) throw new Error(`${to.host} is not a replica`)
-    const { life } = from
+    const { incarnation } = from
     const fail = (failure: 'refused' | 'unreachable'): void =>
-      this.#reach(from, life, () => from.handle({ kind: 'failed', to: id, failure }))
+      this.#reach(from, incarnation, () => from.handle({ kind: 'failed', to: id, failure }))
     if (this.#isLost(from, of)) {
       return this.after(from.config.requestTimeoutMs, () => fail('unreachable'))
     }
@@ -173,22 +175,22 @@ export class MemoryQuorum implements World {
       const inbound = this.#nextInbound++
       const answer = (response: RaftResponse): void =>
         this.after(this.#messageMs(), () =>
-          this.#reach(from, life, () => from.handle({ kind: 'response', to: id, response })),
+          this.#reach(from, incarnation, () => from.handle({ kind: 'response', to: id, response })),
         )
-      this.#asked.set(inbound, { by: from, of, answer, fail: () => fail('unreachable') })
+      this.#pending.set(inbound, { by: from, of, answer, fail: () => fail('unreachable') })
       this.after(from.config.requestTimeoutMs, () => {
-        if (this.#asked.delete(inbound)) fail('unreachable')
+        if (this.#pending.delete(inbound)) fail('unreachable')
       })
-      this.#reach(of, of.life, () => of.handle({ kind: 'request', from: inbound, request }))
+      this.#reach(of, of.incarnation, () => of.handle({ kind: 'request', from: inbound, request }))
     })
   }
 
   reply(from: MemoryReplica, to: number, response: RaftResponse): void {
-    const asked = this.#asked.get(to)
+    const asked = this.#pending.get(to)
     if (asked === undefined) return
     const { answer, by } = asked
     if (by !== undefined && this.#isLost(from, by)) return
-    this.#asked.delete(to)
+    this.#pending.delete(to)
     answer(response)
   }
 
@@ -197,7 +199,7 @@ export class MemoryQuorum implements World {
   }
 
   onStep(replica: MemoryReplica, taken: StepTaken): void {
-    this.tell?.(replica, taken)
+    this.onTrace?.(replica, taken)
     this.invariants.onStep(replica, taken)
     this.sometimes.onStep(replica, taken, this.#isOneGone)
     const { epoch, log } = replica.state
@@ -205,9 +207,9 @@ export class MemoryQuorum implements World {
     this.trace = (Math.imul(this.trace, 31) + sum) | 0
     const dueMs = nextDeadlineMs(replica.config, replica.state, this.nowMs())
     if (dueMs === Infinity) return
-    const { life } = replica
+    const { incarnation } = replica
     this.after(dueMs - this.nowMs(), () =>
-      this.#reach(replica, life, () => {
+      this.#reach(replica, incarnation, () => {
         const { config, state } = replica
         // A later step has set its own timer.
         if (nextDeadlineMs(config, state, dueMs - 0.001) > this.nowMs()) return
@@ -229,7 +231,7 @@ export class MemoryQuorum implements World {
 
   /** Runs `work` in the given incarnation of the process, deferring it while the process is stalled. */
   #reach(replica: MemoryReplica, life: number, work: () => void): void {
-    if (!replica.isRunning || replica.life !== life) return
+    if (!replica.isRunning || replica.incarnation !== life) return
     const frozen = this.#frozen.get(replica)
     if (frozen === undefined) work()
     else frozen.waiting.push(work)

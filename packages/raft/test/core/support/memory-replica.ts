@@ -65,7 +65,7 @@ export class MemoryReplica {
   state: RaftState
   isRunning: boolean
   /** The incarnation number. Work started by an earlier incarnation does not complete in a later one. */
-  life: number
+  incarnation: number
   #queue: RaftEffect[]
   #isPersisting: boolean
   #isFlushing: boolean
@@ -84,7 +84,7 @@ export class MemoryReplica {
     this.election = undefined
     this.isNew = true
     this.isRunning = false
-    this.life = 0
+    this.incarnation = 0
     this.#queue = []
     this.#isPersisting = false
     this.#isFlushing = false
@@ -108,7 +108,7 @@ export class MemoryReplica {
   /** Stops the replica. After a power failure, only `fractionKept` of its unflushed entries survive. */
   stop(fractionKept = 1): void {
     this.isRunning = false
-    this.life += 1
+    this.incarnation += 1
     this.#queue = []
     this.#isPersisting = false
     this.#isFlushing = false
@@ -180,9 +180,9 @@ export class MemoryReplica {
   }
 
   #later(work: () => void): void {
-    const life = this.life
+    const incarnation = this.incarnation
     this.world.afterDisk(this, () => {
-      if (life === this.life) work()
+      if (incarnation === this.incarnation) work()
     })
   }
 
@@ -254,17 +254,17 @@ export class MemoryReplica {
     this.log.append(entries)
     const endOffset = offset(this.log.end)
     this.#written.push({ kind: 'written', endOffset, voters: votersIn(entries, start) })
-    this.#later(() => this.#tellWritten())
+    this.#later(() => this.#reportWritten())
   }
 
   /** Reports earlier appends to the core. The replica may no longer be the leader. */
-  #tellWritten(): void {
+  #reportWritten(): void {
     for (const event of this.#written.splice(0)) this.handle(event)
     if (this.state.role.name === 'leader') this.#flushOwn()
   }
 
   #endLeading(): void {
-    this.#tellWritten()
+    this.#reportWritten()
     this.#settle()
   }
 
@@ -294,7 +294,7 @@ export class MemoryReplica {
       log: this.log.view(),
       voters: votersIn(entries, start),
       isReplaced,
-      isRefused: false,
+      isRejected: false,
     })
   }
 

@@ -21,7 +21,7 @@ export function nameOf({ directoryId, id }: ReplicaKey): string {
 
 export const namesOf = (replicas: readonly ReplicaKey[]): string => replicas.map(nameOf).join(' ')
 
-export const placeOf = ({ epoch, offset }: OffsetAndEpoch): string => `${offset}@${epoch}`
+export const textOfPosition = ({ epoch, offset }: OffsetAndEpoch): string => `${offset}@${epoch}`
 
 export function textOfEntries(entries: readonly Entry[]): string {
   return entries
@@ -37,7 +37,7 @@ export function textOfRequest(request: RaftRequest): string {
   switch (request.api) {
     case 'Vote': {
       const { epoch, logEnd } = request
-      return `${apiOf(request)}? epoch ${epoch}, log ends at ${placeOf(logEnd)}`
+      return `${apiOf(request)}? epoch ${epoch}, log ends at ${textOfPosition(logEnd)}`
     }
     case 'BeginQuorumEpoch':
       return `BeginQuorumEpoch: n${request.leaderId} leads epoch ${request.epoch}`
@@ -48,10 +48,10 @@ export function textOfRequest(request: RaftRequest): string {
     case 'Fetch': {
       const { epoch, highWatermark, logEnd } = request
       const known = highWatermark < 0 ? 'no high watermark' : `high watermark ${highWatermark}`
-      return `Fetch? epoch ${epoch}, from ${placeOf(logEnd)}, knows ${known}`
+      return `Fetch? epoch ${epoch}, from ${textOfPosition(logEnd)}, knows ${known}`
     }
     case 'FetchSnapshot':
-      return `FetchSnapshot? epoch ${request.epoch}, ${placeOf(request.snapshot)} from byte ${request.position}`
+      return `FetchSnapshot? epoch ${request.epoch}, ${textOfPosition(request.snapshot)} from byte ${request.position}`
     case 'AddRaftVoter':
       return `AddRaftVoter? ${nameOf(request.voter)}`
     case 'RemoveRaftVoter':
@@ -84,8 +84,9 @@ export function textOfResponse(response: RaftResponse, api: string = response.ap
       return `${api}: ${response.isGranted ? 'yes' : 'no'}, epoch ${epoch}, ${leader}`
     case 'Fetch': {
       const { diverging, highWatermark, records, snapshot } = response
-      if (diverging !== null) return `Fetch: the logs diverge at or before ${placeOf(diverging)}`
-      if (snapshot !== null) return `Fetch: load snapshot ${placeOf(snapshot)}`
+      if (diverging !== null)
+        return `Fetch: the logs diverge at or before ${textOfPosition(diverging)}`
+      if (snapshot !== null) return `Fetch: load snapshot ${textOfPosition(snapshot)}`
       const entries = entriesIn(records)
       const what = entries.length === 0 ? 'no records' : textOfEntries(entries)
       return `Fetch: ${what}; high watermark ${highWatermark}`
@@ -93,7 +94,7 @@ export function textOfResponse(response: RaftResponse, api: string = response.ap
     case 'FetchSnapshot': {
       const { bytes, position, sizeBytes, snapshot } = response
       const range = `bytes ${position} to ${position + bytes.length} of ${sizeBytes}`
-      return `FetchSnapshot: ${placeOf(snapshot)}, ${range}`
+      return `FetchSnapshot: ${textOfPosition(snapshot)}, ${range}`
     }
     case 'BeginQuorumEpoch':
     case 'EndQuorumEpoch':
@@ -134,7 +135,7 @@ export function textOfEffect(effect: RaftEffect): string | undefined {
     case 'storeSnapshot': {
       const { bytes, isLast, position, snapshot } = effect
       const end = isLast ? ', the last; its log restarts there' : ''
-      return `stores bytes ${position} to ${position + bytes.length} of snapshot ${placeOf(snapshot)}${end}`
+      return `stores bytes ${position} to ${position + bytes.length} of snapshot ${textOfPosition(snapshot)}${end}`
     }
     case 'caughtUp':
       return 'has caught up and may vote'

@@ -1,6 +1,6 @@
 import { leaderEpoch, offset } from '@samsa/base'
 import { emptyLog, type LogView, type OffsetAndEpoch } from '../../../src/core/index.ts'
-import { endOfEpoch, type Position, trimmedLog } from '../../../src/core/log-view.ts'
+import { endOfEpoch, type FetchPositionResult, trimmedLog } from '../../../src/core/log-view.ts'
 
 /** The epoch of each record, starting at offset 0. */
 export type Epochs = readonly number[]
@@ -54,7 +54,7 @@ export function viewsOf(records: Epochs, committedEnd: number, begun = 0): reado
 }
 
 /** Validates a fetch position as Apache Kafka's leader does (`validateOffsetAndEpoch`). */
-export function positionAtApache(log: LogView, from: OffsetAndEpoch): Position {
+export function positionAtApache(log: LogView, from: OffsetAndEpoch): FetchPositionResult {
   const { newestSnapshot, oldestSnapshot, startOffset } = log
   if (startOffset === 0 && from.offset === 0) return { kind: 'valid' }
   if (newestSnapshot !== null && oldestSnapshot !== null) {

@@ -5,7 +5,7 @@ import { MemoryQuorum } from './memory-quorum.ts'
 const FAULTS_MS = 30_000
 
 /** Injects faults for a while, then stops. Records appended at the end must be committed on all replicas. */
-export function survive(seed: number, tell?: MemoryQuorum['tell']): MemoryQuorum {
+export function survive(seed: number, onTrace?: MemoryQuorum['onTrace']): MemoryQuorum {
   const kraftVersion = Math.floor(seed / 6) % 2
   const quorum = new MemoryQuorum({
     seed,
@@ -13,7 +13,7 @@ export function survive(seed: number, tell?: MemoryQuorum['tell']): MemoryQuorum
     observers: seed % 4,
     kraftVersion,
   })
-  quorum.tell = tell
+  quorum.onTrace = onTrace
   const { random } = quorum
   const isJoining = kraftVersion === 1 && random.chance(0.5)
   for (const replica of quorum.replicas) replica.config = { ...replica.config, isJoining }

@@ -9,7 +9,7 @@ import type {
   FetchResponse,
   FetchSnapshotRequest,
   FetchSnapshotResponse,
-  LeaderAnswer,
+  LeaderInfo,
   OffsetAndEpoch,
   RaftError,
   RaftRequest,
@@ -95,7 +95,7 @@ const addRaftVoter: fc.Arbitrary<AddRaftVoterRequest> = fc.record({
   voter: key,
   endpoints,
   timeoutMs: int32,
-  isAnsweredWhenCommitted: fc.boolean(),
+  ackWhenCommitted: fc.boolean(),
 })
 
 const removeRaftVoter: fc.Arbitrary<RemoveRaftVoterRequest> = fc.record({
@@ -131,7 +131,7 @@ const error: fc.Arbitrary<RaftError> = fc.constantFrom(
   'UNKNOWN_SERVER_ERROR',
 )
 const answer = { error, epoch, leaderId: int32.map(nodeId), leaderEndpoints: endpoints }
-const leaderAnswer: fc.Arbitrary<LeaderAnswer> = fc.record(answer)
+const leaderAnswer: fc.Arbitrary<LeaderInfo> = fc.record(answer)
 const bytes = fc.uint8Array({ maxLength: 20 })
 
 const fetched: fc.Arbitrary<FetchResponse> = fc.record({

@@ -7,12 +7,12 @@ import {
   endQuorumEpochWire,
   fetchSnapshotWire,
   fetchWire,
-  type Received,
+  type DecodedRequest,
   removeRaftVoterWire,
   updateRaftVoterWire,
   voteWire,
   type WireApi,
-  type WireTerms,
+  type WireContext,
 } from '../../../src/wire/index.ts'
 
 export type AnyWireApi = WireApi<RaftRequest, RaftResponse, unknown, unknown>
@@ -28,7 +28,7 @@ export const wires: Readonly<Record<Exclude<RaftRequest['api'], 'ApiVersions'>, 
   Vote: voteWire,
 }
 
-export const terms: WireTerms = {
+export const wireContext: WireContext = {
   clusterId: 'Xn4T2NfGSnq7zQqTzP3uWg',
   listenerName: 'CONTROLLER',
 }
@@ -41,18 +41,18 @@ export function bytesOf(encode: (writer: Writer) => void): Buffer {
 }
 
 export function requestBytes(wire: AnyWireApi, request: RaftRequest, version: number): Buffer {
-  const message = wire.writeRequest(request, terms, version)
+  const message = wire.writeRequest(request, wireContext, version)
   return bytesOf((writer) => wire.api.request.encode(writer, message, version))
 }
 
 /** Encodes a request and decodes it as the receiver would. */
-export function crossed(
+export function roundTripRequest(
   wire: AnyWireApi,
   request: RaftRequest,
   version: number,
-): Received<RaftRequest, unknown> {
+): DecodedRequest<RaftRequest, unknown> {
   const reader = new Reader(requestBytes(wire, request, version))
-  return wire.readRequest(wire.api.request.decode(reader, version), terms)
+  return wire.readRequest(wire.api.request.decode(reader, version), wireContext)
 }
 
 /** A placeholder request. Only FetchSnapshot responses depend on their request. */
@@ -66,10 +66,14 @@ export const anyRequest: RaftRequest = {
 }
 
 /** Encodes a response and decodes it as the requester would. */
-export function answered(wire: AnyWireApi, response: RaftResponse, version: number): RaftResponse {
+export function roundTripResponse(
+  wire: AnyWireApi,
+  response: RaftResponse,
+  version: number,
+): RaftResponse {
   const { api } = wire
   const bytes = bytesOf((writer) =>
-    api.response.encode(writer, wire.writeResponse(response, terms, version), version),
+    api.response.encode(writer, wire.writeResponse(response, wireContext, version), version),
   )
-  return wire.readResponse(api.response.decode(new Reader(bytes), version), terms, anyRequest)
+  return wire.readResponse(api.response.decode(new Reader(bytes), version), wireContext, anyRequest)
 }

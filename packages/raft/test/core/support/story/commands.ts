@@ -147,7 +147,7 @@ export const commands: readonly Command[] = [
     run: (world, name, verb, old, other, atOnce) => {
       const { endpoints, self } = world.named(other!).config
       const voter = old === undefined ? self : configOf(self.id).self
-      const terms = { timeoutMs: 5000, isAnsweredWhenCommitted: atOnce === undefined }
+      const terms = { timeoutMs: 5000, ackWhenCommitted: atOnce === undefined }
       const request: RaftRequest =
         verb === 'add'
           ? { api: 'AddRaftVoter', voter, endpoints, ...terms }
@@ -179,13 +179,13 @@ export const commands: readonly Command[] = [
         world.flight.drop(replica.name)
       }
       world.lines.length = 0
-      tellStates(world)
+      printStates(world)
     },
   },
-  { pattern: /^state$/, run: (world) => tellStates(world) },
+  { pattern: /^state$/, run: (world) => printStates(world) },
 ]
 
-export function tellStates(world: StoryWorld): void {
+export function printStates(world: StoryWorld): void {
   for (const replica of world.replicas) world.say(replica.name, textOfState(replica))
 }
 

@@ -169,11 +169,11 @@ export class StoryWorld implements World {
 
   send(from: MemoryReplica, id: number, to: Peer, request: RaftRequest): void {
     const of = this.named(to.host)
-    const { life } = from
+    const { incarnation } = from
     const api = apiOf(request)
     const isThere = (): boolean => of.config.endpoints.some(({ port }) => port === to.port)
     this.say(from.name, `→ ${isThere() ? of.name : addressOf(to)}: ${textOfRequest(request)}`)
-    const isAwaited = (): boolean => from.isRunning && from.life === life
+    const isAwaited = (): boolean => from.isRunning && from.incarnation === incarnation
     const fail = (failure: 'refused' | 'unreachable' | 'unsupported'): void => {
       if (isAwaited()) from.handle({ kind: 'failed', to: id, failure })
     }

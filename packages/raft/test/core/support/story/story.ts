@@ -1,4 +1,4 @@
-import { begin, commands, tellStates } from './commands.ts'
+import { begin, commands, printStates } from './commands.ts'
 import type { StoryWorld } from './story-world.ts'
 
 /**
@@ -8,7 +8,7 @@ import type { StoryWorld } from './story-world.ts'
  */
 
 /** Runs a story and returns its regenerated text. */
-export function retold(text: string): string {
+export function runStory(text: string): string {
   let world: StoryWorld | undefined
   const lines: string[] = []
   for (const line of text.split('\n')) {
@@ -23,19 +23,19 @@ export function retold(text: string): string {
     } else if (world === undefined) {
       throw new Error(`a story must begin with its voters, not with "${command}"`)
     } else {
-      obey(world, command.replace(/^quietly /, ''))
+      runCommand(world, command.replace(/^quietly /, ''))
     }
     world.settleDisks()
     if (command.startsWith('quietly ')) {
       world.lines.length = 0
-      tellStates(world)
+      printStates(world)
     }
     lines.push(...world.lines.splice(0).map((said) => `  ${said}`))
   }
   return lines.join('\n')
 }
 
-function obey(world: StoryWorld, command: string): void {
+function runCommand(world: StoryWorld, command: string): void {
   for (const { pattern, run } of commands) {
     const found = pattern.exec(command)
     if (found !== null) return run(world, ...found.slice(1))
