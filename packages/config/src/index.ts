@@ -27,7 +27,7 @@ export {
   resourceType,
   type StoredConfigs,
 } from './layers/config-source.ts'
-export { dynamicComplaint, isChangeable, listenerOnlyKeys } from './layers/dynamic-rules.ts'
+export { validateDynamicConfigs, isChangeable, listenerOnlyKeys } from './layers/dynamic-rules.ts'
 export { ownConfigs } from './layers/own-configs.ts'
 export { loggerNames } from './loggers/logger-names.ts'
 export { type ClusterNode, clusterNodeProperties } from './cluster-node.ts'

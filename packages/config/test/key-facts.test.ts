@@ -100,13 +100,13 @@ test.each(kinds)('%s keys accept and reject the same values as Apache Kafka', (k
 const reference = process.env['SAMSA_REFERENCE']
 const file = reference === undefined ? '' : join(reference, 'protocol/config-keys.json')
 
-type Behind = string | readonly { readonly name: string; readonly times?: number }[]
+type BrokerFallbacks = string | readonly { readonly name: string; readonly times?: number }[]
 
 test('the key tables match the reference data, including broker fallbacks', ({ skip }) => {
   skip(!existsSync(file), 'SAMSA_REFERENCE names no folder that holds protocol/config-keys.json')
   const all = JSON.parse(readFileSync(file, 'utf8')) as Record<
     string,
-    readonly (Definition & { readonly broker?: Behind })[]
+    readonly (Definition & { readonly broker?: BrokerFallbacks })[]
   >
   const of = (...names: readonly string[]) => names.flatMap((name) => all[name] ?? [])
   expectDefined(staticKeys, of('broker'))

@@ -48,8 +48,8 @@ test.for([
   [`${JWKS}=https://provider.example/keys`, `${JWKS}: the URL is not allowed`],
   [`${JWKS}=http://provider.example/keys`, `${JWKS}: the value must be an https:// URL`],
   ['sasl.oauthbearer.token.endpoint.url=file:///token', 'the value must be an https:// URL'],
-] as const)('the configuration is rejected with %s', ([override, complaint]) => {
-  expect(() => load(override)).toThrow(complaint)
+] as const)('the configuration is rejected with %s', ([override, expectedError]) => {
+  expect(() => load(override)).toThrow(expectedError)
 })
 
 test('the default mechanism, Kerberos, is rejected only if it would be used', () => {

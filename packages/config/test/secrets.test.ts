@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import {
   type ConfigSources,
-  dynamicComplaint,
+  validateDynamicConfigs,
   loadStaticConfig,
   loneNodeProperties,
   reportConfig,
@@ -84,9 +84,9 @@ test.for([
     'other Java classes are not supported',
     'config.providers.env.class=com.example.Vault',
   ],
-] as const)('%s is not used as a password: %s', ([written, complaint, ...more]) => {
+] as const)('%s is not used as a password: %s', ([written, expectedError, ...more]) => {
   const { errors } = reportConfig(sourcesOf([`ssl.key.password=${written}`, ...more]))
-  expect(errors.map(({ message }) => message)).toEqual([expect.stringContaining(complaint)])
+  expect(errors.map(({ message }) => message)).toEqual([expect.stringContaining(expectedError)])
   expect(errors[0]!.message).not.toContain('sesame')
 })
 
@@ -96,7 +96,7 @@ test('an admin client cannot set a placeholder, whatever config.providers it set
     ['config.providers.env.class', `${PACKAGE}.EnvVarConfigProvider`],
     ['listener.name.a.plain.sasl.jaas.config', `${PLAIN} user_alice="\${env:MY_ONE}";`],
   ])
-  expect(dynamicComplaint(values, true)).toContain('work only in server.properties')
+  expect(validateDynamicConfigs(values, true)).toContain('work only in server.properties')
 })
 
 const compose = {

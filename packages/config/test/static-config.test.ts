@@ -10,7 +10,7 @@ import { propertiesWith, startupWith } from './support/startup.ts'
 
 type Changes = Readonly<Record<string, string | undefined>>
 
-function complaints(changes: Changes): string[] {
+function errorsFor(changes: Changes): string[] {
   const loaded = loadStaticConfig({ propertiesText: propertiesWith(changes) })
   return loaded.ok ? [] : loaded.failure.map(({ code, message }) => `${code} ${message}`)
 }
@@ -51,7 +51,7 @@ test.each<[Changes]>([
   [{ 'sasl.login.class': 'org.apache.kafka.common.security.kerberos.KerberosLogin' }],
   [{ 'max.connections.per.ip': '0', 'max.connections.per.ip.overrides': '10.0.0.1:1' }],
 ])('%j is valid, as in Kafka', (changes) => {
-  expect(complaints(changes)).toEqual([])
+  expect(errorsFor(changes)).toEqual([])
 })
 
 const form = 'Each entry should be in the form `{id}@{host}:{port}`.'
@@ -328,8 +328,8 @@ test.each<[Changes, string]>([
     { 'samsa.http.address': ':9093' },
     'CONFIG_CONFLICT samsa.http.address and listeners both use port 9093: choose different ports.',
   ],
-])('%j does not start: %s', (changes, complaint) => {
-  expect(complaints(changes)).toEqual([complaint])
+])('%j does not start: %s', (changes, expectedError) => {
+  expect(errorsFor(changes)).toEqual([expectedError])
 })
 
 test.each<[Changes, string]>([
@@ -341,8 +341,8 @@ test.each<[Changes, string]>([
     { 'replica.lag.time.max.ms': '100' },
     'CONFIG_CONFLICT replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes in ISR',
   ],
-])('%j does not start, and its errors include: %s', (changes, complaint) => {
-  expect(complaints(changes)).toContain(complaint)
+])('%j does not start, and its errors include: %s', (changes, expectedError) => {
+  expect(errorsFor(changes)).toContain(expectedError)
 })
 
 test.each([
@@ -574,15 +574,22 @@ test('an advertised address wins, except for an empty host or port 0', () => {
 
 test('a controller bound to all interfaces advertises its host from controller.quorum.voters', () => {
   const voters = { 'controller.quorum.voters': '1@one.example:9093,2@two.example:9093' }
-  const told = (changes: Changes): unknown => quorumEndpoints(startupWith(changes), 0)
-  expect(told(voters)).toEqual([{ name: 'CONTROLLER', host: 'one.example', port: 9093 }])
+  const advertisedEndpoints = (changes: Changes): unknown =>
+    quorumEndpoints(startupWith(changes), 0)
+  expect(advertisedEndpoints(voters)).toEqual([
+    { name: 'CONTROLLER', host: 'one.example', port: 9093 },
+  ])
   const advertised = { 'advertised.listeners': 'PLAINTEXT://x:1,CONTROLLER://y:2' }
-  expect(told({ ...voters, ...advertised })).toEqual([{ name: 'CONTROLLER', host: 'y', port: 2 }])
+  expect(advertisedEndpoints({ ...voters, ...advertised })).toEqual([
+    { name: 'CONTROLLER', host: 'y', port: 2 },
+  ])
   const bootstrap = {
     'controller.quorum.voters': undefined,
     'controller.quorum.bootstrap.servers': 'x:1',
   }
-  expect(told(bootstrap)).toEqual([{ name: 'CONTROLLER', host: 'localhost', port: 9093 }])
+  expect(advertisedEndpoints(bootstrap)).toEqual([
+    { name: 'CONTROLLER', host: 'localhost', port: 9093 },
+  ])
 })
 
 test.for([

@@ -10,8 +10,8 @@ function readRow(row: string): [name: string, meaning: string] {
 /** Descriptions of unused keys. Broker defaults of topic configs reuse the topic config's description. */
 const meanings: ReadonlyMap<string, string> = new Map([
   ...[...topicKeys.values()].flatMap(({ name, about, fallbacks }) =>
-    fallbacks.map((behind): [string, string] => [
-      behind.name,
+    fallbacks.map((fallback): [string, string] => [
+      fallback.name,
       `Default for the topic config ${name}. ${about}`,
     ]),
   ),

@@ -48,7 +48,7 @@ function isForOneBroker(name: string): boolean {
   return findBrokerKey(name)?.update === 'per-broker'
 }
 
-function refusal(names: readonly string[], why: string): string | undefined {
+function errorForKeys(names: readonly string[], why: string): string | undefined {
   return names.length === 0 ? undefined : `${why}: [${names.join(', ')}]`
 }
 
@@ -56,7 +56,7 @@ function refusal(names: readonly string[], why: string): string | undefined {
  * Validates dynamic SASL values. Unsupported login modules are rejected, since they allowed code execution in
  * Apache Kafka (CVE-2025-27819).
  */
-function saslComplaint(key: string, name: string, text: string): string | undefined {
+function validateSaslValue(key: string, name: string, text: string): string | undefined {
   try {
     // `sasl.jaas.config` without a listener prefix is never read, so it is not checked.
     if (key === 'sasl.jaas.config' && name !== key) checkLoginModule(parseJaasValue(text, name))
@@ -70,7 +70,7 @@ function saslComplaint(key: string, name: string, text: string): string | undefi
   }
 }
 
-function valueComplaint([name, text]: readonly [string, string]): string | undefined {
+function validateValue([name, text]: readonly [string, string]): string | undefined {
   const key = findBrokerKey(name)
   if (key === undefined) return undefined
   // Resolving a placeholder would let an admin client read the node's files and environment (CVE-2024-31141).
@@ -80,7 +80,7 @@ function valueComplaint([name, text]: readonly [string, string]): string | undef
   const result = parseValue(key, text)
   if (!result.ok) return result.failure
   if (text === key.defaultText) return undefined
-  if (key.type !== 'class') return saslComplaint(key.name, name, text)
+  if (key.type !== 'class') return validateSaslValue(key.name, name, text)
   // Samsa loads no Java classes, so any non-default class gets Kafka's "not found" error.
   return invalidValue({ ...key, name }, text, `Class ${text} could not be found.`)
 }
@@ -89,7 +89,7 @@ function valueComplaint([name, text]: readonly [string, string]): string | undef
  * Validates dynamic configs of one broker or, if `isPerBroker` is false, the cluster-wide defaults. Each value is
  * checked on its own. Returns Kafka's error message, or undefined if all are valid.
  */
-export function dynamicComplaint(
+export function validateDynamicConfigs(
   values: ReadonlyMap<string, string>,
   isPerBroker: boolean,
 ): string | undefined {
@@ -97,13 +97,13 @@ export function dynamicComplaint(
   const listenerOnly = names.filter((name) => listenerOnlyKeys.includes(name))
   const misplaced = isPerBroker ? [] : names.filter(isForOneBroker)
   return (
-    refusal(names.filter(isFixed), 'Cannot update these configs dynamically') ??
-    refusal(
+    errorForKeys(names.filter(isFixed), 'Cannot update these configs dynamically') ??
+    errorForKeys(
       listenerOnly,
       'These security configs can be dynamically updated only per-listener using the listener prefix',
     ) ??
-    [...values].map(valueComplaint).find((complaint) => complaint !== undefined) ??
-    refusal(
+    [...values].map(validateValue).find((message) => message !== undefined) ??
+    errorForKeys(
       misplaced,
       'Cannot update these configs at default cluster level, broker id must be specified',
     )
@@ -121,6 +121,6 @@ export function effectiveDynamic(
   isPerBroker: boolean,
 ): ReadonlyMap<string, string> {
   const holds = (entry: readonly [string, string]): boolean =>
-    isReadable(entry) && dynamicComplaint(new Map([entry]), isPerBroker) === undefined
+    isReadable(entry) && validateDynamicConfigs(new Map([entry]), isPerBroker) === undefined
   return new Map([...values].filter(holds))
 }

@@ -79,13 +79,13 @@ const rules: readonly Rule[] = [
 
 const PROTOCOLS = 'group.coordinator.rebalance.protocols'
 
-function protocolsComplaint(parsed: Parsed): ConfigError[] {
+function checkRebalanceProtocols(parsed: Parsed): ConfigError[] {
   if (valueOrDefault(parsed, PROTOCOLS)?.list.includes('classic') !== false) return []
   const message = "Disabling the 'classic' protocol is not supported."
   return [new ConfigError('CONFIG_CONFLICT', PROTOCOLS, message)]
 }
 
-function perIpComplaint(parsed: Parsed): ConfigError[] {
+function checkPerIpLimits(parsed: Parsed): ConfigError[] {
   const isZero = valueOrDefault(parsed, 'max.connections.per.ip')?.number === 0
   const key = 'max.connections.per.ip.overrides'
   const overrides = parseAddressCounts(valueOrDefault(parsed, key)?.text ?? '')
@@ -97,7 +97,7 @@ function perIpComplaint(parsed: Parsed): ConfigError[] {
 }
 
 /** Cordoned directories (KIP-1066) must be among the configured log directories. */
-function cordonedComplaint(parsed: Parsed): ConfigError[] {
+function checkCordonedDirs(parsed: Parsed): ConfigError[] {
   const key = 'cordoned.log.dirs'
   const cordoned = parsed.get(key)?.list ?? []
   if (cordoned.includes('*') && cordoned.length > 1) {
@@ -110,7 +110,7 @@ function cordonedComplaint(parsed: Parsed): ConfigError[] {
   return [new ConfigError('CONFIG_CONFLICT', key, message)]
 }
 
-function memoryComplaint(parsed: Parsed): ConfigError[] {
+function checkRequestMemory(parsed: Parsed): ConfigError[] {
   const key = 'samsa.request.memory.bytes.max'
   const bytes = parsed.get(key)?.number
   const frame = valueOrDefault(parsed, 'socket.request.max.bytes')?.number ?? 0
@@ -125,9 +125,9 @@ export function crossCheck(parsed: Parsed): ConfigError[] {
   const broken = [...rules.filter(({ holds }) => !holds(number)), ...groupConflicts(number)]
   return [
     ...broken.map(({ key, message }) => new ConfigError('CONFIG_CONFLICT', key, message)),
-    ...protocolsComplaint(parsed),
-    ...perIpComplaint(parsed),
-    ...cordonedComplaint(parsed),
-    ...memoryComplaint(parsed),
+    ...checkRebalanceProtocols(parsed),
+    ...checkPerIpLimits(parsed),
+    ...checkCordonedDirs(parsed),
+    ...checkRequestMemory(parsed),
   ]
 }

@@ -57,7 +57,7 @@ const namesIn = (listeners: string): readonly string[] =>
  * Drops the file's `advertised.listeners` if an override replaces `listeners` with different names. Samsa's
  * container image has such a default file; Apache Kafka's images do not.
  */
-function forgetAddresses(values: Map<string, GivenValue>): void {
+function dropStaleAdvertised(values: Map<string, GivenValue>): void {
   const [listeners, advertised] = [values.get('listeners'), values.get('advertised.listeners')]
   if (listeners === undefined || listeners.source === FILE || advertised?.source !== FILE) return
   const names = new Set(namesIn(listeners.value))
@@ -119,7 +119,7 @@ export function gatherValues(sources: ConfigSources): GivenValues {
     if (name)
       setSecret(key, `environment variable ${variable}`, () => imageSecret(variable, name, secrets))
   }
-  forgetAddresses(values)
+  dropStaleAdvertised(values)
 
   for (const override of sources.overrides ?? []) {
     const equals = override.indexOf('=')

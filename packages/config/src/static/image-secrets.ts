@@ -1,6 +1,6 @@
 import { readSecretFile, type SecretSources, SecurityConfigError } from '@samsa/security'
 
-const FOLDER = '/etc/kafka/secrets'
+const SECRETS_DIRECTORY = '/etc/kafka/secrets'
 
 /** Variables of Apache Kafka's image that name a file in its secrets directory, and the keys that they set. */
 export const secretVariables: ReadonlyMap<string, string> = new Map([
@@ -13,7 +13,7 @@ export const secretVariables: ReadonlyMap<string, string> = new Map([
 
 /** Resolves a secrets variable to a store's path, or to the password in a file. Throws `SecurityConfigError`. */
 export function imageSecret(variable: string, fileName: string, sources: SecretSources): string {
-  const path = `${FOLDER}/${fileName}`
+  const path = `${SECRETS_DIRECTORY}/${fileName}`
   if (variable.endsWith('_FILENAME')) return path
   try {
     return readSecretFile(sources, path, variable).trimEnd()
@@ -21,7 +21,7 @@ export function imageSecret(variable: string, fileName: string, sources: SecretS
     // Omit the file name from the message, because users often put the password itself there.
     throw new SecurityConfigError(
       variable,
-      `it must name a readable file in ${FOLDER} that holds the password`,
+      `it must name a readable file in ${SECRETS_DIRECTORY} that holds the password`,
     )
   }
 }

@@ -17,7 +17,7 @@ function listenerNames(given: ReadonlyMap<string, GivenValue>): string[] {
   return [...new Set(entries.map((entry) => entry.split(':')[0]!.trim().toLowerCase()))]
 }
 
-function complaintOf(rest: string, names: readonly string[]): string | undefined {
+function validatePrefix(rest: string, names: readonly string[]): string | undefined {
   const listener = names.find((name) => rest.startsWith(`${name}.`))
   if (listener === undefined)
     return `Its prefix does not match any of the listeners ${names.join(', ')}`
@@ -36,10 +36,10 @@ export function prefixWarning(
   given: ReadonlyMap<string, GivenValue>,
 ): ConfigWarning | undefined {
   const [, rest] = /^listener\.name\.(.*\.(?:ssl|sasl)\..*)$/.exec(key) ?? []
-  const complaint = rest && complaintOf(rest, listenerNames(given))
-  if (!complaint) return undefined
+  const problem = rest && validatePrefix(rest, listenerNames(given))
+  if (!problem) return undefined
   const hint = source.startsWith('environment')
     ? ' In an environment variable, write __ for _ and ___ for -.'
     : ''
-  return { key, source, message: `Key ${key} (${source}) is ignored. ${complaint}.${hint}` }
+  return { key, source, message: `Key ${key} (${source}) is ignored. ${problem}.${hint}` }
 }

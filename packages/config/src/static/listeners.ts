@@ -83,23 +83,23 @@ function parseEndpoint(
   map: ProtocolMap,
   controllerNames: readonly string[],
 ): Result<Endpoint, ConfigError> {
-  const refuse = (why: string): Result<Endpoint, ConfigError> =>
+  const invalid = (why: string): Result<Endpoint, ConfigError> =>
     failure(new ConfigError('CONFIG_INVALID', key, `Error in ${key}: ${why}.`))
 
   const [, rawName, host = '', portText] = ENDPOINT.exec(entry) ?? []
   if (rawName === undefined || rawName === '') {
-    return refuse(
+    return invalid(
       `Unable to parse ${entry} to a broker endpoint; it must look like NAME://host:port`,
     )
   }
   const port = Number(portText)
   if (!(port >= 0 && port <= PORT_MAX)) {
-    return refuse(`The port of ${entry} must be between 0 and ${PORT_MAX}`)
+    return invalid(`The port of ${entry} must be between 0 and ${PORT_MAX}`)
   }
   const name = rawName.toUpperCase()
   const securityProtocol = map.get(name)
   if (securityProtocol === undefined) {
-    return refuse(
+    return invalid(
       `No security protocol defined for listener ${name}; ${mappingAdvice(name, entries, map)}`,
     )
   }

@@ -9,7 +9,7 @@ const CONTROLLERS = 'controller.listener.names'
 const AUTO_JOIN = 'controller.quorum.auto.join.enable'
 const VOTERS = 'controller.quorum.voters'
 
-type Complaint = ConfigError | false
+type CheckResult = ConfigError | false
 
 const conflict = (key: string, message: string): ConfigError =>
   new ConfigError('CONFIG_CONFLICT', key, message)
@@ -22,9 +22,9 @@ function voterIds(config: StaticConfig): readonly NodeId[] {
   return config.quorumVoters.map(({ id }) => id)
 }
 
-function quorumComplaints(config: StaticConfig): Complaint[] {
+function checkQuorum(config: StaticConfig): CheckResult[] {
   const ids = voterIds(config)
-  const told = `${VOTERS}=${ids.join(',')}`
+  const votersText = `${VOTERS}=${ids.join(',')}`
   const isListed = ids.includes(config.nodeId)
   return [
     ids.length === 0 &&
@@ -38,13 +38,13 @@ function quorumComplaints(config: StaticConfig): Complaint[] {
       !isListed &&
       conflict(
         VOTERS,
-        `If process.roles contains the 'controller' role, the node id ${config.nodeId} must be included in the set of voters ${told}`,
+        `If process.roles contains the 'controller' role, the node id ${config.nodeId} must be included in the set of voters ${votersText}`,
       ),
     !config.isController &&
       isListed &&
       conflict(
         VOTERS,
-        `If process.roles contains just the 'broker' role, the node id ${config.nodeId} must not be included in the set of voters ${told}`,
+        `If process.roles contains just the 'broker' role, the node id ${config.nodeId} must not be included in the set of voters ${votersText}`,
       ),
     !config.isController &&
       config.parsed.get(AUTO_JOIN)?.flag === true &&
@@ -55,10 +55,10 @@ function quorumComplaints(config: StaticConfig): Complaint[] {
   ]
 }
 
-function controllerComplaints(config: StaticConfig): Complaint[] {
+function checkControllerListeners(config: StaticConfig): CheckResult[] {
   const own = config.listeners.filter(({ isController }) => isController)
   const listed = config.controllerListenerNames
-  const strangers = listed.filter((name) => !own.some((endpoint) => endpoint.name === name))
+  const unknownNames = listed.filter((name) => !own.some((endpoint) => endpoint.name === name))
   if (!config.isController) {
     return [
       own.length > 0 &&
@@ -82,15 +82,15 @@ function controllerComplaints(config: StaticConfig): Complaint[] {
         `${CONTROLLERS} must contain at least one value appearing in the '${LISTENERS}' configuration ${role}`,
       ),
     own.length > 0 &&
-      strangers.length > 0 &&
+      unknownNames.length > 0 &&
       conflict(
         CONTROLLERS,
-        `${CONTROLLERS} must only contain values appearing in the '${LISTENERS}' configuration ${role}; ${strangers.join(',')} does not`,
+        `${CONTROLLERS} must only contain values appearing in the '${LISTENERS}' configuration ${role}; ${unknownNames.join(',')} does not`,
       ),
   ]
 }
 
-function brokerComplaints(config: StaticConfig): Complaint[] {
+function checkBrokerListeners(config: StaticConfig): CheckResult[] {
   if (!config.isBroker) return []
   const advertised = (config.advertisedListeners ?? config.listeners).filter(
     ({ isController }) => !isController,
@@ -118,7 +118,7 @@ function brokerComplaints(config: StaticConfig): Complaint[] {
   ]
 }
 
-function unroutableComplaint(config: StaticConfig): Complaint {
+function checkRoutable(config: StaticConfig): CheckResult {
   if (config.advertisedListeners?.some(({ host }) => host === '0.0.0.0') !== true) return false
   const message = `${ADVERTISED} cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.`
   return new ConfigError('CONFIG_INVALID', ADVERTISED, message)
@@ -130,7 +130,7 @@ function unroutableComplaint(config: StaticConfig): Complaint {
  */
 const LOST_BACKSLASH = /^[A-Za-z]:(?![\\/])/
 
-function lostBackslashComplaints({ logDirs, metadataLogDir }: StaticConfig): Complaint[] {
+function checkLostBackslashes({ logDirs, metadataLogDir }: StaticConfig): CheckResult[] {
   return [...new Set([...logDirs, metadataLogDir])]
     .filter((path) => LOST_BACKSLASH.test(path))
     .map((path) => {
@@ -140,7 +140,7 @@ function lostBackslashComplaints({ logDirs, metadataLogDir }: StaticConfig): Com
     })
 }
 
-function httpComplaint({ httpAddress, listeners }: StaticConfig): Complaint {
+function checkHttpPort({ httpAddress, listeners }: StaticConfig): CheckResult {
   const shared = listeners.find(({ port }) => port !== 0 && port === httpAddress?.port)
   const message = `samsa.http.address and ${LISTENERS} both use port ${shared?.port}: choose different ports.`
   return shared !== undefined && conflict('samsa.http.address', message)
@@ -148,15 +148,15 @@ function httpComplaint({ httpAddress, listeners }: StaticConfig): Complaint {
 
 /** Checks that roles, listeners and the quorum are consistent. Returns all errors, with Kafka's messages. */
 export function checkNode(config: StaticConfig): ConfigError[] {
-  const complaints = [
-    ...quorumComplaints(config),
-    ...controllerComplaints(config),
-    ...brokerComplaints(config),
-    unroutableComplaint(config),
-    httpComplaint(config),
-    ...lostBackslashComplaints(config),
+  const results = [
+    ...checkQuorum(config),
+    ...checkControllerListeners(config),
+    ...checkBrokerListeners(config),
+    checkRoutable(config),
+    checkHttpPort(config),
+    ...checkLostBackslashes(config),
   ]
-  return complaints.filter((complaint) => complaint !== false)
+  return results.filter((result) => result !== false)
 }
 
 /** `broker.id` is the older name of `node.id`. */

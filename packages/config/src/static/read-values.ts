@@ -30,7 +30,7 @@ function missingKeys(given: ReadonlyMap<string, GivenValue>): ConfigError[] {
 }
 
 /** Whether a key takes effect. Of the listener-prefixed keys, only security and connection limit keys do. */
-function isHeeded(name: string): boolean {
+function takesEffect(name: string): boolean {
   const base = listenerBaseName(name)
   // As in Kafka, `sasl.jaas.config` takes effect only with a mechanism prefix.
   if (/^(listener\.name\.[^.]*\.)?sasl\.jaas\.config$/.test(name)) return false
@@ -69,7 +69,7 @@ export function readValues(given: ReadonlyMap<string, GivenValue>): ReadValues {
       warnings.push({ key: name, source, message })
       continue
     }
-    if (key.about === null || !isHeeded(name)) unusedKeys.push(name)
+    if (key.about === null || !takesEffect(name)) unusedKeys.push(name)
     else if (lacksAuthorizer(name, given)) unusedKeys.push(name)
     const result = parseValue({ ...key, name }, value)
     if (result.ok) parsed.set(name, result.value)

@@ -14,6 +14,6 @@ export interface ConfigValue {
 
 /** Kafka's error message for an invalid value. A sensitive value is hidden. */
 export function invalidValue(key: ConfigKey, shown: string, why: string): string {
-  const told = key.isSensitive ? '[hidden]' : shown
-  return `Invalid value ${told} for configuration ${key.name}: ${why}`
+  const displayed = key.isSensitive ? '[hidden]' : shown
+  return `Invalid value ${displayed} for configuration ${key.name}: ${why}`
 }

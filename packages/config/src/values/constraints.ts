@@ -1,12 +1,12 @@
 import type { ConfigKey, Constraint } from '../keys/config-key.ts'
 import { parseBootstrapServer, parseHttpAddress, parseQuorumVoter } from './addresses.ts'
 import { invalidValue, type ConfigValue } from './config-value.ts'
-import { offsetResetComplaint } from './offset-reset.ts'
+import { validateOffsetReset } from './offset-reset.ts'
 
 type Range = Extract<Constraint, { kind: 'range' }>
 type ValueSet = Extract<Constraint, { kind: 'set' }>
 
-function rangeComplaint(key: ConfigKey, range: Range, value: ConfigValue): string | undefined {
+function validateRange(key: ConfigKey, range: Range, value: ConfigValue): string | undefined {
   const { min, max, also } = range
   if (value.number === also) return undefined
   const isBelow = value.number < min
@@ -20,7 +20,7 @@ function rangeComplaint(key: ConfigKey, range: Range, value: ConfigValue): strin
   return invalidValue(key, value.text, `Value must be no more than ${max}`)
 }
 
-function setComplaint(key: ConfigKey, set: ValueSet, list: readonly string[]): string | undefined {
+function validateSet(key: ConfigKey, set: ValueSet, list: readonly string[]): string | undefined {
   if (list.length === 0 && !set.allowsEmpty) {
     const valid = set.values === null ? 'any non-empty value' : `[${set.values.join(', ')}]`
     return `Configuration '${key.name}' must not be empty. Valid values include: ${valid}`
@@ -35,7 +35,7 @@ function setComplaint(key: ConfigKey, set: ValueSet, list: readonly string[]): s
 /** A `partition:broker` pair. Kafka also accepts an empty entry. */
 const REPLICA = /^(?:\d+:\d+)?$/
 
-function throttledReplicasComplaint(key: ConfigKey, list: readonly string[]): string | undefined {
+function validateThrottledReplicas(key: ConfigKey, list: readonly string[]): string | undefined {
   if (list.join('') === '*') return undefined
   if (list.every((entry) => REPLICA.test(entry))) return undefined
   const form = '[partitionId]:[brokerId],[partitionId]:[brokerId],...'
@@ -54,7 +54,7 @@ function firstFailure(
   return undefined
 }
 
-function oneOfComplaint(
+function validateOneOf(
   key: ConfigKey,
   { values, isCaseInsensitive }: Extract<Constraint, { kind: 'oneOf' }>,
   text: string,
@@ -65,25 +65,25 @@ function oneOfComplaint(
 }
 
 /** Checks a parsed value against its key's constraint. Returns the error message, or undefined if it is valid. */
-export function constraintComplaint(key: ConfigKey, value: ConfigValue): string | undefined {
+export function validateConstraint(key: ConfigKey, value: ConfigValue): string | undefined {
   const { constraint } = key
   switch (constraint.kind) {
     case 'any':
       return undefined
     case 'range':
-      return rangeComplaint(key, constraint, value)
+      return validateRange(key, constraint, value)
     case 'oneOf':
-      return oneOfComplaint(key, constraint, value.text)
+      return validateOneOf(key, constraint, value.text)
     case 'notBlank':
       return value.text === ''
         ? invalidValue(key, value.text, 'String must be non-empty')
         : undefined
     case 'set':
-      return setComplaint(key, constraint, value.list)
+      return validateSet(key, constraint, value.list)
     case 'throttledReplicas':
-      return throttledReplicasComplaint(key, value.list)
+      return validateThrottledReplicas(key, value.list)
     case 'offsetReset':
-      return offsetResetComplaint(key, value.text)
+      return validateOffsetReset(key, value.text)
     case 'quorumVoters':
       return firstFailure(value.list, parseQuorumVoter)
     case 'bootstrapServers':

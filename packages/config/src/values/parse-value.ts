@@ -1,7 +1,7 @@
 import { failure, success, type Result } from '@samsa/base'
 import type { ConfigKey, ConfigType } from '../keys/config-key.ts'
 import { invalidValue, type ConfigValue } from './config-value.ts'
-import { constraintComplaint } from './constraints.ts'
+import { validateConstraint } from './constraints.ts'
 import { javaDouble, javaDoubleText, javaInteger, javaTrim } from './java-text.ts'
 
 const textValue = (text: string): ConfigValue => ({
@@ -79,6 +79,6 @@ function parseByType(key: ConfigKey, text: string): Result<ConfigValue, string> 
 export function parseValue(key: ConfigKey, text: string): Result<ConfigValue, string> {
   const parsed = parseByType(key, text)
   if (!parsed.ok) return parsed
-  const complaint = constraintComplaint(key, parsed.value)
-  return complaint === undefined ? parsed : failure(complaint)
+  const message = validateConstraint(key, parsed.value)
+  return message === undefined ? parsed : failure(message)
 }

@@ -7,7 +7,7 @@ import {
   type ConfigLayers,
   type ConfigValue,
   crossCheck,
-  dynamicComplaint,
+  validateDynamicConfigs,
   dynamicOnlyKeys,
   findBrokerKey,
   javaInteger,
@@ -130,7 +130,7 @@ export function alterBroker(
   const tried = alteration(holding, brokerLists)
   if (!tried.ok) return tried
   const after = applied(holding, tried.value)
-  const complaint = dynamicComplaint(after, isPerBroker)
+  const complaint = validateDynamicConfigs(after, isPerBroker)
   if (complaint !== undefined) return failure(invalidRequest(complaint))
 
   const changed = { ...layers, [isPerBroker ? 'perBroker' : 'clusterDefault']: after }
