@@ -52,7 +52,7 @@ export const controllerMutants: readonly Mutant[] = [
   {
     name: 'isr-ignores-the-partition-epoch',
     file: `${controller}/operations/alter-partition.ts`,
-    find: 'asked.partitionEpoch < partitionEpoch || ',
+    find: 'requested.partitionEpoch < partitionEpoch || ',
     replace: '',
   },
   {

@@ -19,8 +19,8 @@ export const operationsMutants: readonly Mutant[] = [
   {
     name: 'old-replicas-stay-in-sync',
     file: `${controller}/reassignment.ts`,
-    find: 'const isr = without(moving.isr, removing)',
-    replace: 'const { isr } = moving',
+    find: 'const isr = without(current.isr, removing)',
+    replace: 'const { isr } = current',
   },
   {
     name: 'cancel-drops-the-old-replicas',

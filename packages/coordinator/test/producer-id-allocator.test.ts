@@ -94,7 +94,7 @@ test('blocks are requested from the active controller, and a failed request is r
     allocateProducerIdsResponse({ producerIdStart: 4000, producerIdLen: 1000 }),
   ]
   const channel = {
-    ask(api: { readonly name: string }, request: AllocateProducerIdsRequest) {
+    send(api: { readonly name: string }, request: AllocateProducerIdsRequest) {
       asked.push([api.name, request])
       return Completion.of(answers.shift())
     },

@@ -6,14 +6,14 @@ export {
 } from './configs/alter/alter-resource.ts'
 export {
   alterOperation,
-  applied,
-  changesComplaint,
+  applyChanges,
+  validateChanges,
   type ConfigChange,
   incrementalAlter,
-  inFull,
-  stepwise,
+  fullAlteration,
+  incrementalAlteration,
 } from './configs/alter/operations.ts'
-export { addingNoCordon } from './configs/alter/alter-broker.ts'
+export { forbidNewCordons } from './configs/alter/alter-broker.ts'
 export { INVALID_REQUEST_MESSAGE, invalidConfig, invalidRequest } from './configs/alter/refusal.ts'
 export { validateTopicConfigs } from './configs/alter/validate-topic-configs.ts'
 export { describeResources } from './configs/describe/describe-resources.ts'
@@ -21,9 +21,13 @@ export { createdTopicConfigs } from './configs/describe/describe-topic.ts'
 export { ActiveController } from './controller/active-controller.ts'
 export type { Controller, ControllerOperation } from './controller/controller.ts'
 export type { ControllerChannel } from './controller/controller-channel.ts'
-export { type Dial, type DialAnswer, dialThrough } from './controller/duties/dial.ts'
-export { dutyRules, recoveryRules, silenceRules } from './controller/duties/duty-rules.ts'
-export { MissingBrokers } from './controller/duties/missing-brokers.ts'
+export { type Dial, type DialResult, createDial } from './controller/duties/dial.ts'
+export {
+  periodicTaskRules,
+  recoveryRules,
+  sessionExpiryRules,
+} from './controller/duties/duty-rules.ts'
+export { BrokerFailureDetector } from './controller/duties/missing-brokers.ts'
 export { newTopicRules } from './controller/new-topic-rules.ts'
 export {
   type ActivationInput,
@@ -37,22 +41,22 @@ export {
 } from './controller/operations/allocate-producer-ids.ts'
 export {
   alterClientQuotas,
-  alterClientQuotasRefusal,
+  alterClientQuotasErrorResponse,
 } from './controller/operations/alter-client-quotas.ts'
 export {
   alterConfigs,
   type AlterConfigsInput,
   type AlterOutcome,
-  refuseToAlter,
+  alterConfigsErrorResponse,
 } from './controller/operations/alter-configs.ts'
 export { alterPartition } from './controller/operations/alter-partition.ts'
 export {
   alterPartitionReassignments,
-  reassignmentsRefusal,
+  reassignmentsErrorResponse,
 } from './controller/operations/alter-partition-reassignments.ts'
 export {
   alterScramCredentials,
-  scramAlterationRefusal,
+  alterScramErrorResponse,
 } from './controller/operations/alter-scram-credentials.ts'
 export {
   assignDirectories,
@@ -63,7 +67,7 @@ export { brokerHeartbeat } from './controller/operations/broker-heartbeat.ts'
 export {
   brokerRegistration,
   type BrokerRegistrationResult,
-  refusedRegistration,
+  rejectedRegistration,
 } from './controller/operations/broker-registration.ts'
 export {
   beginControlledShutdown,
@@ -73,9 +77,9 @@ export {
 export { controllerRegistration } from './controller/operations/controller-registration.ts'
 export { cordonDirectories } from './controller/operations/cordon-directories.ts'
 export { createPartitions } from './controller/operations/create-partitions.ts'
-export { createAcls, createAclsRefusal } from './controller/operations/create-acls.ts'
-export { deleteAcls, deleteAclsRefusal } from './controller/operations/delete-acls.ts'
-export { createTopics, createTopicsRefusal } from './controller/operations/create-topics.ts'
+export { createAcls, createAclsErrorResponse } from './controller/operations/create-acls.ts'
+export { deleteAcls, deleteAclsErrorResponse } from './controller/operations/delete-acls.ts'
+export { createTopics, createTopicsErrorResponse } from './controller/operations/create-topics.ts'
 export {
   createToken,
   expireToken,
@@ -83,11 +87,11 @@ export {
   type TokenResult,
 } from './controller/operations/delegation-tokens.ts'
 export {
-  type AccessRefusal,
+  type TopicAccessError,
   deleteTopics,
   type TopicReference,
 } from './controller/operations/delete-topics.ts'
-export { electLeaders, electLeadersRefusal } from './controller/operations/elect-leaders.ts'
+export { electLeaders, electLeadersErrorResponse } from './controller/operations/elect-leaders.ts'
 export { loseDirectories } from './controller/operations/lose-directories.ts'
 export { registerBroker } from './controller/operations/register-broker.ts'
 export {
@@ -97,7 +101,7 @@ export {
 export { unregisterBroker } from './controller/operations/unregister-broker.ts'
 export { updateFeatures } from './controller/operations/update-features.ts'
 export { isReassigning } from './controller/reassignment.ts'
-export type { Refusal } from './controller/refusal.ts'
+export type { ApiError } from './controller/refusal.ts'
 export { TokenIssuer } from './controller/token-issuer.ts'
 export { MetadataDeltaBuilder } from './delta/delta-builder.ts'
 export { featureRecords, readBootstrap, writeBootstrap } from './image/bootstrap.ts'
@@ -146,7 +150,7 @@ export {
 } from './image/known-directories.ts'
 export { MetadataLoader } from './image/loader.ts'
 export {
-  checkMetadataPlace,
+  checkMetadataLocation,
   MetadataPlaceError,
   type MetadataSettings,
 } from './image/metadata-place.ts'
@@ -157,7 +161,7 @@ export {
   hasDirectoryAssignment,
   METADATA_VERSION_MAX,
 } from './image/metadata-version.ts'
-export { refuseOwnerlessData } from './image/ownerless-data.ts'
+export { rejectOwnerlessData } from './image/ownerless-data.ts'
 export {
   type PartitionsByDirectory,
   isHeldByOthers,
@@ -167,7 +171,11 @@ export {
 export { scramKey } from './image/record-keys.ts'
 export { MetadataReplay } from './image/replay.ts'
 export { sameImage } from './image/same.ts'
-export { inspectStorage, lookAtDirectory, METADATA_LOG_DIRECTORY } from './image/storage-info.ts'
+export {
+  inspectStorage,
+  inspectLogDirectory,
+  METADATA_LOG_DIRECTORY,
+} from './image/storage-info.ts'
 export { surveyStorage } from './image/storage-survey.ts'
 export { SortedTopicsImage } from './image/topics-image.ts'
 export { UncleanElections } from './image/unclean-elections.ts'

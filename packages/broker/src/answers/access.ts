@@ -1,13 +1,13 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { CLUSTER } from '../security/authorizer.ts'
-import type { Refusal } from '@samsa/metadata'
+import type { ApiError } from '@samsa/metadata'
 import { resourceType } from '@samsa/config'
 import type { AclOperation, Audited, Resource } from '@samsa/network'
 
 interface Guard {
   readonly resource: Resource
-  readonly refusal: Refusal
+  readonly refusal: ApiError
 }
 
 /** The resource to authorize config access against: the topic or group itself, otherwise the cluster. */
@@ -46,7 +46,7 @@ export function accessRefusal(
   operation: AclOperation,
   { resourceType: type, resourceName }: { resourceType: number; resourceName: string },
   audited: Audited = 'always',
-): Refusal | null {
+): ApiError | null {
   const { resource, refusal } = guardOf(type, resourceName)
   return context.may(operation, resource, audited) ? null : refusal
 }

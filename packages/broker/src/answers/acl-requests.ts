@@ -1,4 +1,4 @@
-import type { AclFilter, Refusal } from '@samsa/metadata'
+import type { AclFilter, ApiError } from '@samsa/metadata'
 import { type CreateAclsRequestCreation, ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { clusterRefusal } from './authorized-operations.ts'
@@ -20,7 +20,7 @@ export function isUnreadableCreation(creation: CreateAclsRequestCreation): boole
 }
 
 /** Returns the error for a request that creates or deletes ACLs, or null if the client is allowed. */
-export function aclChangeRefusal(context: SharedContext): Refusal | null {
+export function aclChangeRefusal(context: SharedContext): ApiError | null {
   if (context.services.authorizer.isEnabled) return clusterRefusal(context, 'alter')
   return { errorCode: ErrorCode.SECURITY_DISABLED, message: 'No Authorizer is configured.' }
 }

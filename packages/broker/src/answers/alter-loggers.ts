@@ -4,7 +4,7 @@ import {
   type ConfigChange,
   invalidConfig,
   invalidRequest,
-  type Refusal,
+  type ApiError,
 } from '@samsa/metadata'
 import { javaInteger } from '@samsa/config'
 
@@ -14,14 +14,14 @@ function levelOf(text: string | null): LogLevel | undefined {
   return logLevels.find((level) => level.toUpperCase() === text)
 }
 
-function notAllowed(operation: string): Refusal {
+function notAllowed(operation: string): ApiError {
   return invalidRequest(`${operation} is not allowed for the BROKER_LOGGER resource`)
 }
 
 function changeRefusal(
   loggers: NamedLoggers,
   { name, configOperation, value }: ConfigChange,
-): Refusal | null {
+): ApiError | null {
   switch (configOperation) {
     case alterOperation.set:
     case alterOperation.delete:
@@ -43,7 +43,7 @@ function changeRefusal(
   return invalidConfig(`Cannot set the log level of ${name} to ${value} ${why}`)
 }
 
-function nodeRefusal(nodeId: NodeId, name: string): Refusal | null {
+function nodeRefusal(nodeId: NodeId, name: string): ApiError | null {
   const id = javaInteger(name, 32)
   if (id === undefined) return invalidRequest(`Node id must be an integer, but it is: ${name}`)
   if (Number(id) === nodeId) return null
@@ -59,7 +59,7 @@ export function alterLoggers(
   node: { readonly id: NodeId; readonly name: string },
   changes: readonly ConfigChange[],
   validateOnly: boolean,
-): Refusal | null {
+): ApiError | null {
   const refusal = nodeRefusal(node.id, node.name)
   if (refusal !== null) return refusal
   for (const change of changes) {

@@ -1,5 +1,5 @@
 import { aclOperations, ErrorCode } from '@samsa/protocol'
-import type { Refusal } from '@samsa/metadata'
+import type { ApiError } from '@samsa/metadata'
 import type { AclOperation, AuthorizingContext, Resource } from '@samsa/network'
 import { CLUSTER, groupResource, topicResource } from '../security/authorizer.ts'
 
@@ -45,7 +45,7 @@ function bitsOf(
 export function clusterRefusal(
   context: AuthorizingContext,
   operation: AclOperation,
-): Refusal | null {
+): ApiError | null {
   if (context.may(operation, CLUSTER)) return null
   const message = 'Cluster authorization failed.'
   return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message }

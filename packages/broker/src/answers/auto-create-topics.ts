@@ -42,7 +42,7 @@ export function autoCreateTopics(
   const request = createTopicsRequest({ topics, timeoutMs: CREATION_MS_MAX })
   const answered =
     client === undefined
-      ? toController.ask(createTopicsApi, request)
+      ? toController.send(createTopicsApi, request)
       : askForClient(toController, client, createTopicsApi, CREATION_VERSION, request)
   answered.whenSettled(
     (answer) => {

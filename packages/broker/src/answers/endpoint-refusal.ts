@@ -1,5 +1,5 @@
 import { ErrorCode } from '@samsa/protocol'
-import type { Refusal } from '@samsa/metadata'
+import type { ApiError } from '@samsa/metadata'
 
 /** Endpoint types of DescribeCluster (KIP-919). */
 export const BROKER_ENDPOINT = 1
@@ -14,7 +14,7 @@ const names: Readonly<Record<number, string>> = {
  * Returns the error for a DescribeCluster request whose endpoint type is not the listener's, or null if they match.
  * Version 0 has neither endpoint types nor their error codes, so it gets INVALID_REQUEST.
  */
-export function endpointRefusal(here: number, asked: number, version: number): Refusal | null {
+export function endpointRefusal(here: number, asked: number, version: number): ApiError | null {
   if (asked === here) return null
   const isKnown = names[asked] !== undefined
   const errorCode = isKnown

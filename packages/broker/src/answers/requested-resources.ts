@@ -4,13 +4,13 @@ import { resourceType } from '@samsa/config'
 import { alterLoggers } from './alter-loggers.ts'
 import {
   type AlteredResource,
-  changesComplaint,
+  validateChanges,
   type ConfigChange,
   type ConfigResource,
-  inFull,
+  fullAlteration,
   invalidRequest,
-  type Refusal,
-  stepwise,
+  type ApiError,
+  incrementalAlteration,
 } from '@samsa/metadata'
 import type { AclOperation, Audited } from '@samsa/network'
 
@@ -37,10 +37,10 @@ function refusalOf(
   resource: RequestedResource,
   again: ReadonlySet<ConfigResource>,
   audited: Audited,
-): Refusal | null {
+): ApiError | null {
   if (again.has(resource)) return invalidRequest('Each resource must appear at most once.')
   return (
-    changesComplaint(resource.configs) ??
+    validateChanges(resource.configs) ??
     accessRefusal(context, operationFor(context, resource), resource, audited)
   )
 }
@@ -62,7 +62,7 @@ function loggersOutcome(
   { services }: SharedContext,
   { resourceName, configs }: RequestedResource,
   validateOnly: boolean,
-): Refusal | null {
+): ApiError | null {
   const node = { id: services.nodeId, name: resourceName }
   return alterLoggers(services.loggers, node, configs, validateOnly)
 }
@@ -80,7 +80,7 @@ export function resourcesToAlter(
   const again = repeated(resources)
   return resources.map((resource) => {
     const { resourceType: type, resourceName, configs } = resource
-    const altered = { resourceType: type, resourceName, alteration: stepwise(configs) }
+    const altered = { resourceType: type, resourceName, alteration: incrementalAlteration(configs) }
     const refusal = refusalOf(context, resource, again, audited)
     if (refusal !== null) return { ...altered, outcome: refusal }
     if (type !== resourceType.brokerLogger) return altered
@@ -97,7 +97,7 @@ export function resourcesToReplace(
   const again = repeated(resources)
   return resources.map((resource) => {
     const { resourceType: type, resourceName, configs } = resource
-    const altered = { resourceType: type, resourceName, alteration: inFull(configs) }
+    const altered = { resourceType: type, resourceName, alteration: fullAlteration(configs) }
     const refusal = refusalOf(context, resource, again, audited)
     return refusal === null ? altered : { ...altered, outcome: refusal }
   })

@@ -1,6 +1,6 @@
 import { Completion } from '@samsa/base'
 import { layersOf, resourceType } from '@samsa/config'
-import { type AlteredResource, alterResource, applied, invalidRequest } from '@samsa/metadata'
+import { type AlteredResource, alterResource, applyChanges, invalidRequest } from '@samsa/metadata'
 import type { SharedServices } from '../handlers/services.ts'
 
 const TLS_KEY = /^(listener\.name\.[^.]+\.)?ssl\./
@@ -24,7 +24,7 @@ export function securityValidation(
   const values = alterResource(image, startup, layers, own, own.alteration)
   if (!values.ok) return undefined
   const keys = [...values.value.keys()]
-  const altered = { ...layers, perBroker: applied(layers.perBroker, values.value) }
+  const altered = { ...layers, perBroker: applyChanges(layers.perBroker, values.value) }
   const refused = (why: string): readonly AlteredResource[] =>
     resources.with(resources.indexOf(own), { ...own, outcome: invalidRequest(why) })
   const ofSasl = keys.some((key) => SASL_KEY.test(key)) ? sasl?.complaintOf(altered) : undefined

@@ -1,13 +1,13 @@
 import { type Admission, respondWith, Completion } from '@samsa/base'
 import { layersOf, resourceType } from '@samsa/config'
 import {
-  addingNoCordon,
+  forbidNewCordons,
   alterConfigs,
   type AlterConfigsInput,
   type AlteredResource,
   type AlterOutcome,
   alterResource,
-  refuseToAlter,
+  alterConfigsErrorResponse,
 } from '@samsa/metadata'
 import { laterAdmission } from '@samsa/network'
 import { type Api, ErrorCode } from '@samsa/protocol'
@@ -62,11 +62,11 @@ function decide<
   if (channel === undefined) {
     const resources = input.resources.map((resource) => restricted(context, resource))
     return context.services.controller.submit(alterConfigs({ ...input, resources }), (errorCode) =>
-      refuseToAlter(input, errorCode),
+      alterConfigsErrorResponse(input, errorCode),
     )
   }
   const resources = input.resources.map((resource) => validated(context, resource))
-  const local = refuseToAlter({ ...input, resources }, ErrorCode.REQUEST_TIMED_OUT)
+  const local = alterConfigsErrorResponse({ ...input, resources }, ErrorCode.REQUEST_TIMED_OUT)
   const isOpen = (index: number): boolean => resources[index]!.outcome === undefined
   const open = request.resources.filter((_, index) => isOpen(index))
   // If no resource was handled locally, the whole request was already forwarded and timed out.
@@ -95,7 +95,7 @@ function restricted(
     !controllerListenerNames.includes(connection.listenerName) ||
     connection instanceof InnerConnection
   if (isFromBroker || resource.resourceType !== resourceType.broker) return resource
-  return { ...resource, alteration: addingNoCordon(resource.alteration) }
+  return { ...resource, alteration: forbidNewCordons(resource.alteration) }
 }
 
 const keyOf = (outcome: AlterOutcome): string => `${outcome.resourceType} ${outcome.resourceName}`

@@ -9,7 +9,7 @@ import {
   createTopicsResponseTopic,
   ErrorCode,
 } from '@samsa/protocol'
-import { createTopics, createTopicsRefusal, newTopicRules } from '@samsa/metadata'
+import { createTopics, createTopicsErrorResponse, newTopicRules } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
 import { answerOnceOpen } from '../answers/answer-once-open.ts'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
@@ -30,19 +30,19 @@ export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopic
     const { topics, timeoutMs, validateOnly } = request
     if (timeoutMs <= 0) {
       const timeout = { errorCode: ErrorCode.REQUEST_TIMED_OUT, message: null }
-      return respondWith(createTopicsRefusal(topics, timeout))
+      return respondWith(createTopicsErrorResponse(topics, timeout))
     }
     const sorted = sortedOut(topics, context)
     const operation = createTopics({
       quota: context.charge,
       topics: sorted.topics,
-      refused: sorted.refused,
+      rejected: sorted.refused,
       validateOnly,
       rules: newTopicRules(config),
       mayDescribe: (name) => context.may('describeConfigs', topicResource(name), 'ifAllowed'),
     })
     const decided = controller.submit(operation, (errorCode) =>
-      createTopicsRefusal(topics, { errorCode, message: null }),
+      createTopicsErrorResponse(topics, { errorCode, message: null }),
     )
     if (validateOnly) return decided
     return answerOnceOpen(decided, { services: context.services, timeoutMs, made })

@@ -8,7 +8,7 @@ import {
   deleteTopicsResponseTopic,
   ErrorCode,
 } from '@samsa/protocol'
-import { type AccessRefusal, deleteTopics, type TopicReference } from '@samsa/metadata'
+import { type TopicAccessError, deleteTopics, type TopicReference } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
@@ -37,7 +37,7 @@ export const deleteTopicsHandler: SharedHandler<DeleteTopicsRequest, DeleteTopic
     const operation = deleteTopics({
       quota: context.charge,
       ...sorted,
-      accessRefusal: (topic, by) => accessRefusal(context, topic, by),
+      authorize: (topic, by) => accessRefusal(context, topic, by),
     })
     return controller.submit(operation, (errorCode) => refusal(asked, errorCode))
   },
@@ -57,7 +57,7 @@ function accessRefusal(
   context: SharedContext,
   topic: string,
   by: 'id' | 'name',
-): AccessRefusal | undefined {
+): TopicAccessError | undefined {
   if (context.may('delete', CLUSTER, 'ifAllowed')) return undefined
   const hidesName = !context.may('describe', topicResource(topic))
   if ((by === 'id' || !hidesName) && context.may('delete', topicResource(topic))) return undefined
@@ -71,7 +71,7 @@ function accessRefusal(
 interface Sorted {
   readonly topics: readonly TopicReference[]
   readonly repeatedIds: ReadonlySet<Uuid>
-  readonly refused: readonly DeleteTopicsResponseTopic[]
+  readonly rejected: readonly DeleteTopicsResponseTopic[]
 }
 
 /** Separates malformed and duplicate topic references from those that go to the controller. */
@@ -100,7 +100,7 @@ function sortedOut(asked: readonly TopicReference[]): Sorted {
       refused.push(invalid(null, topicId, 'Duplicate topic id.'))
     }
   }
-  return { topics, repeatedIds, refused }
+  return { topics, repeatedIds, rejected: refused }
 }
 
 function invalid(

@@ -1,5 +1,5 @@
 import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
-import { matchesAclFilter, type Refusal } from '@samsa/metadata'
+import { matchesAclFilter, type ApiError } from '@samsa/metadata'
 import {
   describeAclsApi,
   type DescribeAclsRequest,
@@ -13,7 +13,7 @@ import { isUnreadableFilter } from '../answers/acl-requests.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
-const disabled: Refusal = {
+const disabled: ApiError = {
   errorCode: ErrorCode.SECURITY_DISABLED,
   message: 'No Authorizer is configured on the broker',
 }

@@ -1,5 +1,5 @@
 import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
-import { createAcls, createAclsRefusal } from '@samsa/metadata'
+import { createAcls, createAclsErrorResponse } from '@samsa/metadata'
 import { createAclsApi, type CreateAclsRequest, type CreateAclsResponse } from '@samsa/protocol'
 import { aclChangeRefusal, isUnreadableCreation } from '../answers/acl-requests.ts'
 import type { SharedHandler } from './services.ts'
@@ -16,9 +16,9 @@ export const createAclsHandler: SharedHandler<CreateAclsRequest, CreateAclsRespo
   admit(request, context) {
     if (request.creations.some(isUnreadableCreation)) return respondWith(CLOSE_CONNECTION)
     const refusal = aclChangeRefusal(context)
-    if (refusal !== null) return respondWith(createAclsRefusal(request, refusal))
+    if (refusal !== null) return respondWith(createAclsErrorResponse(request, refusal))
     return context.services.controller.submit(createAcls(request), (errorCode) =>
-      createAclsRefusal(request, { errorCode, message: null }),
+      createAclsErrorResponse(request, { errorCode, message: null }),
     )
   },
 }

@@ -1,5 +1,5 @@
 import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
-import { deleteAcls, deleteAclsRefusal } from '@samsa/metadata'
+import { deleteAcls, deleteAclsErrorResponse } from '@samsa/metadata'
 import { deleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@samsa/protocol'
 import { aclChangeRefusal, isUnreadableFilter } from '../answers/acl-requests.ts'
 import type { SharedHandler } from './services.ts'
@@ -16,9 +16,9 @@ export const deleteAclsHandler: SharedHandler<DeleteAclsRequest, DeleteAclsRespo
   admit(request, context) {
     if (request.filters.some(isUnreadableFilter)) return respondWith(CLOSE_CONNECTION)
     const refusal = aclChangeRefusal(context)
-    if (refusal !== null) return respondWith(deleteAclsRefusal(request, refusal))
+    if (refusal !== null) return respondWith(deleteAclsErrorResponse(request, refusal))
     return context.services.controller.submit(deleteAcls(request), (errorCode) =>
-      deleteAclsRefusal(request, { errorCode, message: null }),
+      deleteAclsErrorResponse(request, { errorCode, message: null }),
     )
   },
 }

@@ -35,7 +35,7 @@ export const createPartitionsHandler: SharedHandler<
       quota: context.charge,
       topics: request.topics.filter(({ name }) => !names.has(name)),
       validateOnly,
-      refused,
+      rejected: refused,
     })
     const decided = services.controller.submit(operation, (errorCode) =>
       refusal(request, errorCode),

@@ -6,7 +6,7 @@ import {
   type ElectLeadersResponse,
   ErrorCode,
 } from '@samsa/protocol'
-import { electLeaders, electLeadersRefusal } from '@samsa/metadata'
+import { electLeaders, electLeadersErrorResponse } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
@@ -21,7 +21,7 @@ export const electLeadersHandler: SharedHandler<ElectLeadersRequest, ElectLeader
 
   admit(request, context) {
     const refused = (errorCode: number, message: string | null = null): ElectLeadersResponse => {
-      const response = electLeadersRefusal(request, { errorCode, message })
+      const response = electLeadersErrorResponse(request, { errorCode, message })
       if (context.version < REQUEST_ERROR_VERSION) response.errorCode = ErrorCode.NONE
       return response
     }

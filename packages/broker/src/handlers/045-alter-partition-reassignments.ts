@@ -6,7 +6,7 @@ import {
   type AlterPartitionReassignmentsResponse,
   ErrorCode,
 } from '@samsa/protocol'
-import { alterPartitionReassignments, reassignmentsRefusal } from '@samsa/metadata'
+import { alterPartitionReassignments, reassignmentsErrorResponse } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
@@ -24,9 +24,9 @@ export const alterPartitionReassignmentsHandler: SharedHandler<
 
   admit(request, context) {
     const refused = (errorCode: number): AlterPartitionReassignmentsResponse =>
-      reassignmentsRefusal(request, { errorCode, message: null })
+      reassignmentsErrorResponse(request, { errorCode, message: null })
     const refusal = clusterRefusal(context, 'alter')
-    if (refusal !== null) return respondWith(reassignmentsRefusal(request, refusal))
+    if (refusal !== null) return respondWith(reassignmentsErrorResponse(request, refusal))
     if (request.topics.length === 0) {
       return respondWith(alterPartitionReassignmentsResponse({ errorMessage: '' }))
     }

@@ -1,5 +1,5 @@
 import { respondWith } from '@samsa/base'
-import { alterClientQuotas, alterClientQuotasRefusal } from '@samsa/metadata'
+import { alterClientQuotas, alterClientQuotasErrorResponse } from '@samsa/metadata'
 import {
   alterClientQuotasApi,
   type AlterClientQuotasRequest,
@@ -20,10 +20,12 @@ export const alterClientQuotasHandler: SharedHandler<
 
   admit(request, context) {
     if (!context.may('alterConfigs', CLUSTER)) {
-      return respondWith(alterClientQuotasRefusal(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED))
+      return respondWith(
+        alterClientQuotasErrorResponse(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
+      )
     }
     return context.services.controller.submit(alterClientQuotas(request), (errorCode) =>
-      alterClientQuotasRefusal(request, errorCode),
+      alterClientQuotasErrorResponse(request, errorCode),
     )
   },
 }

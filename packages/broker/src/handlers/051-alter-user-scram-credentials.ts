@@ -1,5 +1,5 @@
 import { respondWith } from '@samsa/base'
-import { alterScramCredentials, scramAlterationRefusal } from '@samsa/metadata'
+import { alterScramCredentials, alterScramErrorResponse } from '@samsa/metadata'
 import {
   alterUserScramCredentialsApi,
   type AlterUserScramCredentialsRequest as Request,
@@ -16,9 +16,9 @@ export const alterUserScramCredentialsHandler: SharedHandler<Request, Response> 
 
   admit(request, context) {
     const refusal = clusterRefusal(context, 'alter')
-    if (refusal !== null) return respondWith(scramAlterationRefusal(request, refusal))
+    if (refusal !== null) return respondWith(alterScramErrorResponse(request, refusal))
     return context.services.controller.submit(alterScramCredentials(request), (errorCode) =>
-      scramAlterationRefusal(request, { errorCode, message: null }),
+      alterScramErrorResponse(request, { errorCode, message: null }),
     )
   },
 }

@@ -31,7 +31,7 @@ export const updateFeaturesHandler: SharedHandler<UpdateFeaturesRequest, UpdateF
     const operation = updateFeatures({
       request,
       nodeId,
-      tellsFeatures,
+      includesFeatureResults: tellsFeatures,
       hasUndescribedVoter,
       voterIds,
     })

@@ -10,7 +10,7 @@ import {
   ErrorCode,
   topicNameProblem,
 } from '@samsa/protocol'
-import type { Refusal } from '@samsa/metadata'
+import type { ApiError } from '@samsa/metadata'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { topicResource } from '../security/authorizer.ts'
 
@@ -55,7 +55,7 @@ export const describeProducersHandler: NodeHandler<
   },
 }
 
-function refusalOf(name: string, context: NodeContext): Refusal | null {
+function refusalOf(name: string, context: NodeContext): ApiError | null {
   const problem = topicNameProblem(name)
   if (problem !== null) {
     return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: problem }

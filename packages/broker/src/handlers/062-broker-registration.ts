@@ -7,7 +7,7 @@ import {
   type BrokerRegistrationResponse,
   ErrorCode,
 } from '@samsa/protocol'
-import { brokerRegistration, refusedRegistration } from '@samsa/metadata'
+import { brokerRegistration, rejectedRegistration } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
@@ -31,7 +31,7 @@ export const brokerRegistrationHandler: ControllerHandler<
     const toleratesFeatures = config.flag('samsa.features.tolerate')
     const decided = controller.submit(
       brokerRegistration({ request, clusterId, toleratesFeatures }),
-      (errorCode) => refusedRegistration({ errorCode, message: null }),
+      (errorCode) => rejectedRegistration({ errorCode, message: null }),
     )
     return mapAdmission(decided, ({ brokerEpoch, refusal }) => {
       if (refusal === null) return brokerRegistrationResponse({ brokerEpoch })

@@ -6,7 +6,7 @@ import {
   controllerRegistrationResponse,
   type ControllerRegistrationResponse,
 } from '@samsa/protocol'
-import { controllerRegistration, type Refusal } from '@samsa/metadata'
+import { controllerRegistration, type ApiError } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
@@ -21,7 +21,7 @@ export const controllerRegistrationHandler: ControllerHandler<
   admit(request, context) {
     const forbidden = clusterRefusal(context, 'clusterAction')
     if (forbidden !== null) return respondWith(responseOf(forbidden))
-    const decided = context.services.controller.submit<Refusal | null>(
+    const decided = context.services.controller.submit<ApiError | null>(
       controllerRegistration(request),
       (errorCode) => ({ errorCode, message: null }),
     )
@@ -29,7 +29,7 @@ export const controllerRegistrationHandler: ControllerHandler<
   },
 }
 
-function responseOf(refusal: Refusal | null): ControllerRegistrationResponse {
+function responseOf(refusal: ApiError | null): ControllerRegistrationResponse {
   if (refusal === null) return controllerRegistrationResponse()
   const { errorCode, message } = refusal
   return controllerRegistrationResponse({ errorCode, errorMessage: message })

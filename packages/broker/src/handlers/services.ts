@@ -13,7 +13,7 @@ import type {
   Controller,
   ControllerChannel,
   MetadataReader,
-  MissingBrokers,
+  BrokerFailureDetector,
   TokenIssuer,
 } from '@samsa/metadata'
 import type { GroupCoordinator, ProducerIds } from '@samsa/coordinator'
@@ -65,7 +65,7 @@ export interface ControllerServices {
   readonly raft: RaftService
   readonly replicas: Pick<ReplicaManager, 'whenOpened'>
   /** Tracks the connections on which brokers send heartbeats, to detect a dead broker early. */
-  readonly missingBrokers: Pick<MissingBrokers, 'heartbeat'>
+  readonly missingBrokers: Pick<BrokerFailureDetector, 'heartbeat'>
   /** Runs requests that arrive inside an Envelope. */
   innerRequests(): InnerRequests<ControllerServices>
 }

@@ -1,6 +1,6 @@
 import { type Address, type Uuid } from '@samsa/base'
 import type { LogDirectory, LogManager } from '@samsa/log'
-import { dialThrough } from '@samsa/metadata'
+import { createDial } from '@samsa/metadata'
 import { LeaderlessReplicas, type ReplicaManager } from '@samsa/replica'
 import type { WatchedNode } from '../metrics/watched-node.ts'
 import type { LeaderChannel } from '../quorum/leader-channel.ts'
@@ -159,7 +159,7 @@ export class BrokerPart {
   #checkReach(): void {
     const { config, doors, loggers, metadata } = this.#parts
     void checkReach({
-      dial: dialThrough(doors.net, doors.clock),
+      dial: createDial(doors.net, doors.clock),
       logger: loggers.get('kafka.server'),
       cluster: metadata.reader.image().cluster,
       endpoints: registeredEndpoints(this.#parts, false, this.addresses),

@@ -147,7 +147,7 @@ export class DirectoryReports {
   async #assign(assignments: readonly DirectoryAssignment[]): Promise<boolean> {
     const { brokerEpoch, channel, nodeId } = this.#options
     const request = requestOf(nodeId, brokerEpoch(), assignments)
-    const response = await channel.ask(assignReplicasToDirsApi, request).toPromise()
+    const response = await channel.send(assignReplicasToDirsApi, request).toPromise()
     // UNSUPPORTED_VERSION means that the metadata version predates directory assignments, so none are needed.
     return (
       response?.errorCode === ErrorCode.NONE ||

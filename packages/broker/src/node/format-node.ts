@@ -5,7 +5,7 @@ import {
   formatDirectories,
   type FormatOptions,
   type FormatResult,
-  lookAtDirectory,
+  inspectLogDirectory,
   METADATA_VERSION_MAX,
 } from '@samsa/metadata'
 import { directoriesOf, metadataSettingsOf } from './directory-settings.ts'
@@ -36,7 +36,7 @@ export async function formatNode(options: FormatNodeOptions): Promise<FormatResu
   const config = await locateDirectories(doors.disk, options.config)
   const { metadataDirectory, isChosen, hasOtherVoters, givenUp } = metadataSettingsOf(config)
   // A formatted node already has its voters, so `--format` on later starts needs no quorum options.
-  const isFormatted = (await lookAtDirectory(doors.disk, metadataDirectory)).meta !== null
+  const isFormatted = (await inspectLogDirectory(doors.disk, metadataDirectory)).meta !== null
   return formatDirectories({
     disk: doors.disk,
     clock: doors.clock,

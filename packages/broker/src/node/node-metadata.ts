@@ -3,7 +3,7 @@ import type { RaftNode } from '@samsa/raft'
 import type {
   ActiveController,
   MetadataLoader,
-  MissingBrokers,
+  BrokerFailureDetector,
   SnapshotGenerator,
   UncleanElections,
 } from '@samsa/metadata'
@@ -16,7 +16,7 @@ export interface NodeMetadataParts {
   readonly loader: MetadataLoader
   readonly controller: ActiveController
   readonly leaders: LeaderWatch
-  readonly missingBrokers: MissingBrokers
+  readonly missingBrokers: BrokerFailureDetector
   readonly snapshots: SnapshotGenerator
   readonly uncleanElections: UncleanElections
   readonly failure: Failure
@@ -31,7 +31,7 @@ export class NodeMetadata {
   readonly reader: MetadataLoader
   readonly controller: ActiveController
   readonly leaders: LeaderWatch
-  readonly missingBrokers: MissingBrokers
+  readonly missingBrokers: BrokerFailureDetector
   readonly uncleanElections: UncleanElections
   readonly conditions: ImageConditions
   readonly #snapshots: SnapshotGenerator

@@ -22,8 +22,8 @@ import {
   activationRecords,
   ActiveController,
   checkFeatures,
-  dialThrough,
-  dutyRules,
+  createDial,
+  periodicTaskRules,
   emptyImage,
   featureLevel,
   FeatureLevelError,
@@ -32,10 +32,10 @@ import {
   MetadataDeltaBuilder,
   type MetadataImage,
   MetadataLoader,
-  MissingBrokers,
+  BrokerFailureDetector,
   readBootstrap,
   recoveryRules,
-  silenceRules,
+  sessionExpiryRules,
   SnapshotGenerator,
   type SnapshotLimits,
   UncleanElections,
@@ -113,10 +113,10 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   const bootstrapRecords = await checkedBootstrap(options, loader.image())
 
   const electionConfigs = electionConfigsOf(options.startup)
-  const missingBrokers = new MissingBrokers({
+  const missingBrokers = new BrokerFailureDetector({
     clock: doors.clock,
     self: quorum.self.id,
-    dial: dialThrough(doors.net, doors.clock),
+    dial: createDial(doors.net, doors.clock),
     logger,
   })
   const controller = new ActiveController({
@@ -125,9 +125,9 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
     raft,
     interner: loader.interner,
     electionConfigs,
-    silence: silenceRules(options.config, logger),
-    ...(options.startup.isController && { missing: missingBrokers }),
-    duties: dutyRules(options.config),
+    sessionExpiry: sessionExpiryRules(options.config, logger),
+    ...(options.startup.isController && { failureDetector: missingBrokers }),
+    periodicTasks: periodicTaskRules(options.config),
     recovery: recoveryRules(options.config, logger),
     activation: ({ features: { metadataVersion } }, isInTransaction) =>
       activationRecords({ metadataVersion, isInTransaction, bootstrapRecords, electionConfigs }),

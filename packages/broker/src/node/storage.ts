@@ -2,10 +2,10 @@ import { createNodeDoors } from '@samsa/base/node'
 import { ConfigError, type StaticConfig } from '@samsa/config'
 import { addressText, BrokerError, uuid, type Disk } from '@samsa/base'
 import {
-  checkMetadataPlace,
+  checkMetadataLocation,
   type FormatResult,
   inspectStorage,
-  lookAtDirectory,
+  inspectLogDirectory,
   METADATA_LOG_DIRECTORY,
   MetadataPlaceError,
 } from '@samsa/metadata'
@@ -96,7 +96,7 @@ export async function clusterIdAmong(
   disk: Disk = createNodeDoors().disk,
 ): Promise<string | undefined> {
   for (const path of paths) {
-    const { meta } = await lookAtDirectory(disk, path)
+    const { meta } = await inspectLogDirectory(disk, path)
     if (meta !== null) return meta.clusterId
   }
   return undefined
@@ -134,7 +134,7 @@ export async function describeStorage(given: StaticConfig): Promise<StorageDescr
     return [{ path, clusterId, nodeId, directoryId, hasMetadataLog }]
   })
   const found = [...problems]
-  await checkMetadataPlace(disk, directories, metadataSettingsOf(config)).catch(
+  await checkMetadataLocation(disk, directories, metadataSettingsOf(config)).catch(
     (error: unknown) => {
       if (!(error instanceof MetadataPlaceError)) throw error
       found.push(error.message)

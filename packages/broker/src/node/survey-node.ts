@@ -2,7 +2,7 @@ import type { Disk, Logger, Random, Uuid } from '@samsa/base'
 import { LogDirectoryUnformattedError } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import type { StaticConfig } from '@samsa/config'
-import { refuseOwnerlessData, surveyStorage } from '@samsa/metadata'
+import { rejectOwnerlessData, surveyStorage } from '@samsa/metadata'
 import {
   directoriesOf,
   GIVEN_UP,
@@ -41,15 +41,15 @@ export async function surveyNode(
   const { metadataLogDir: metadataDirectory } = config
   const settings = metadataSettingsOf(config)
   const survey = await surveyStorage(disk, directoriesOf(config), settings)
-  const { found, hasLostMetadata, ids, lastPaths, passedOver } = survey
+  const { found, hasLostMetadata, ids, lastPaths, ignoredLogs } = survey
   for (const { path, meta, failure } of found) {
     if (meta !== null || failure !== undefined) continue
-    await refuseOwnerlessData(path, { disk, random, tools, metadataDirectory, survey })
+    await rejectOwnerlessData(path, { disk, random, tools, metadataDirectory, survey })
   }
   const own = found.find(({ path }) => path === metadataDirectory)
   if (own?.failure !== undefined) throw own.failure
   if (!own?.meta) throw new LogDirectoryUnformattedError(metadataDirectory)
-  for (const { path } of passedOver) {
+  for (const { path } of ignoredLogs) {
     const message = 'ignoring a metadata log outside metadata.log.dir'
     logger.log('warn', message, { path, used: metadataDirectory })
   }
@@ -64,7 +64,7 @@ export async function surveyNode(
       'its own'
     logger.log('warn', message)
   }
-  const givenUp = givenUpDirectories(config, [...survey.away.values()])
-  const away = new Map([...survey.away].filter(([, id]) => !givenUp.includes(id)))
+  const givenUp = givenUpDirectories(config, [...survey.unavailable.values()])
+  const away = new Map([...survey.unavailable].filter(([, id]) => !givenUp.includes(id)))
   return { clusterId: own.meta.clusterId, away, lastPaths, ids, hasLostMetadata }
 }

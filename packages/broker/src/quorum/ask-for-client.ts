@@ -31,7 +31,7 @@ export function sendInEnvelope(
     requestPrincipal,
     clientHostAddress: hostBytes(remote.host),
   })
-  return channel.ask(envelopeApi, request).map((response) => response?.responseData ?? undefined)
+  return channel.send(envelopeApi, request).map((response) => response?.responseData ?? undefined)
 }
 
 /** Sends a request built by this broker in an Envelope on a client's behalf, so the client's ACLs and quotas apply. */

@@ -56,7 +56,7 @@ export class LeaderChannel implements ControllerChannel {
     this.#stopWatching = options.leaders.onChange(() => this.#leaderChanged())
   }
 
-  ask<Request, Response>(
+  send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
   ): Completion<Response | undefined> {

@@ -256,7 +256,7 @@ export class BrokerLifecycle {
       logDirs: [...description.directories()],
       previousBrokerEpoch: description.previousBrokerEpoch(),
     })
-    const response = await channel.ask(brokerRegistrationApi, request).toPromise()
+    const response = await channel.send(brokerRegistrationApi, request).toPromise()
     if (response === undefined) return ErrorCode.REQUEST_TIMED_OUT
     if (response.errorCode === ErrorCode.NONE) this.#brokerEpoch = response.brokerEpoch
     return response.errorCode
@@ -284,7 +284,7 @@ export class BrokerLifecycle {
     })
     this.#isBeating = true
     this.#isStale = false
-    channel.ask(brokerHeartbeatApi, request).whenSettled(
+    channel.send(brokerHeartbeatApi, request).whenSettled(
       (response) => this.#beaten(response),
       (error) => {
         this.#options.logger.log('error', 'broker heartbeat failed', { error: error.message })

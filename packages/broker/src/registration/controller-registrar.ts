@@ -90,7 +90,7 @@ export class ControllerRegistrar implements MetadataPublisher {
     const { channel, logger } = this.#options
     // Wait until all metadata publishers have seen the change that triggered this registration.
     await Promise.resolve()
-    const response = await channel.ask(controllerRegistrationApi, this.#request()).toPromise()
+    const response = await channel.send(controllerRegistrationApi, this.#request()).toPromise()
     const { errorCode = ErrorCode.REQUEST_TIMED_OUT, errorMessage = null } = response ?? {}
     // The next metadata change triggers a retry.
     if (errorCode !== ErrorCode.NONE) {

@@ -3,9 +3,9 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   alterOperation,
-  applied,
+  applyChanges,
   incrementalAlter,
-  inFull,
+  fullAlteration,
   invalidConfig,
   validateTopicConfigs,
 } from '@samsa/metadata'
@@ -31,7 +31,7 @@ function clusterWithTopic(): Cluster {
 
 const lists = {
   keyOf: (name: string) => topicKeys.get(name),
-  refuse: (name: string, operation: string) => invalidConfig(`${operation} ${name}`),
+  notListError: (name: string, operation: string) => invalidConfig(`${operation} ${name}`),
 }
 
 function listAfter(current: string | undefined, operation: number, value: string): unknown {
@@ -82,7 +82,7 @@ test('new values replace, add and remove configs, and leave the others unchanged
     ['b', '2'],
     ['c', '3'],
   ])
-  const after = applied(
+  const after = applyChanges(
     current,
     new Map([
       ['b', null],
@@ -110,9 +110,9 @@ test('after AlterConfigs a resource has exactly the configs in the request', () 
         configOperation: set,
       }))
       const current = new Map(Object.entries(before))
-      const altered = inFull(changes)(current, lists)
+      const altered = fullAlteration(changes)(current, lists)
       if (!altered.ok) throw new Error(altered.failure.message ?? 'refused')
-      expect(applied(current, altered.value)).toEqual(new Map(Object.entries(named)))
+      expect(applyChanges(current, altered.value)).toEqual(new Map(Object.entries(named)))
     }),
   )
 })

@@ -74,10 +74,14 @@ async function survey(
   }
   const directories = [...new Set([...names, ...(chosen === undefined ? [] : [chosen])])].map(at)
   try {
-    const { away, passedOver } = await surveyStorage(workshop.doors.disk, directories, settings)
+    const { unavailable, ignoredLogs } = await surveyStorage(
+      workshop.doors.disk,
+      directories,
+      settings,
+    )
     return [
-      ...[...away.keys()].map((path) => `${path} away`),
-      ...passedOver.map(({ path }) => path),
+      ...[...unavailable.keys()].map((path) => `${path} away`),
+      ...ignoredLogs.map(({ path }) => path),
     ]
   } catch (error) {
     return [(error as Error).message]

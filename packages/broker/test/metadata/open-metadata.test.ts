@@ -28,7 +28,7 @@ import {
   updateFeatures,
   writeBootstrap,
 } from '@samsa/metadata'
-import { level, plainRules, unrefused } from '@samsa/metadata/test-support'
+import { level, plainRules, neverRejected } from '@samsa/metadata/test-support'
 import { batchesIn, replayed } from './support/log-replay.ts'
 import { type Opened, SELF, tools, Workshop } from './support/workshop.ts'
 
@@ -40,9 +40,9 @@ async function create({ metadata }: Opened, ...names: string[]): Promise<CreateT
     validateOnly: false,
     rules: plainRules,
     mayDescribe: () => true,
-    refused: [],
+    rejected: [],
   })
-  const { response } = metadata.controller.submit(operation, unrefused)
+  const { response } = metadata.controller.submit(operation, neverRejected)
   return await (response as Completion<CreateTopicsResponse>).toPromise()
 }
 
@@ -50,7 +50,7 @@ async function create({ metadata }: Opened, ...names: string[]): Promise<CreateT
 async function write({ metadata }: Opened, records: readonly MetadataRecord[]): Promise<void> {
   const operation = { name: 'write', decide: () => ({ records, response: undefined }) }
   await (
-    metadata.controller.submit(operation, unrefused).response as unknown as Completion<void>
+    metadata.controller.submit(operation, neverRejected).response as unknown as Completion<void>
   ).toPromise()
 }
 
@@ -138,7 +138,10 @@ test('upgrading to kraft.version 1 permanently stores the static voters in the l
   const feature = { feature: 'kraft.version', maxVersionLevel: 1 }
   const featureUpdates = [updateFeaturesRequestFeatureUpdate(feature)]
   const request = updateFeaturesRequest({ featureUpdates })
-  controller.submit(updateFeatures({ request, nodeId: SELF, tellsFeatures: false }), unrefused)
+  controller.submit(
+    updateFeatures({ request, nodeId: SELF, includesFeatureResults: false }),
+    neverRejected,
+  )
   await expect.poll(() => raft.kraftVersion()).toBe(1)
   expect(raft.voterStates()[0]!.directoryId).toBe(first.log.directoryId)
   await create(first, 'a')

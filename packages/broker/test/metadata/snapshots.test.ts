@@ -20,7 +20,7 @@ import {
   SnapshotGenerator,
 } from '@samsa/metadata'
 import { StillClock, testUuid } from '@samsa/testkit/by-hand'
-import { config, partition, topic, unrefused } from '@samsa/metadata/test-support'
+import { config, partition, topic, neverRejected } from '@samsa/metadata/test-support'
 import { type Opened, quietSnapshots, tools, Workshop } from './support/workshop.ts'
 
 const often = { ...quietSnapshots, recordBytesMax: 4000 }
@@ -29,7 +29,7 @@ const often = { ...quietSnapshots, recordBytesMax: 4000 }
 async function write({ metadata }: Opened, records: readonly MetadataRecord[]): Promise<void> {
   const operation = { name: 'write', decide: () => ({ records, response: undefined }) }
   await (
-    metadata.controller.submit(operation, unrefused).response as unknown as Completion<void>
+    metadata.controller.submit(operation, neverRejected).response as unknown as Completion<void>
   ).toPromise()
 }
 

@@ -23,7 +23,7 @@ class Controller {
   letsGo = false
   isThere = true
 
-  ask<Request, Response>(
+  send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
   ): Completion<Response | undefined> {

@@ -24,7 +24,7 @@ test('a controller registers until its incarnation is in the metadata, and stops
     incarnationId: testUuid(2),
     endpoints: [],
     channel: {
-      ask: (_api, request) => {
+      send: (_api, request) => {
         asked.push((request as ControllerRegistrationRequest).incarnationId)
         return Completion.of(controllerRegistrationResponse({}) as never)
       },

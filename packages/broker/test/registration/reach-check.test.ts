@@ -1,5 +1,5 @@
 import { type Logger, nodeId, silentLogger } from '@samsa/base'
-import type { DialAnswer } from '@samsa/metadata'
+import type { DialResult } from '@samsa/metadata'
 import { Cluster } from '@samsa/metadata/test-support'
 import { registerBrokerRecord, registerBrokerRecordSchema } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
@@ -8,7 +8,7 @@ import { checkReach } from '../../src/registration/reach-check.ts'
 
 async function toldWith(
   others: number,
-  answer: DialAnswer,
+  answer: DialResult,
   [host, otherHost] = ['no-such-host', 'other'],
 ): Promise<readonly string[]> {
   const cluster = new Cluster()

@@ -25,7 +25,7 @@ export function blocksThroughChannel(
   return {
     allocateBlock() {
       const request = allocateProducerIdsRequest({ brokerId, brokerEpoch: brokerEpoch() })
-      return mapLater(channel.ask(allocateProducerIdsApi, request), (response) => {
+      return mapLater(channel.send(allocateProducerIdsApi, request), (response) => {
         if (response === undefined) return noProducerIds(ErrorCode.REQUEST_TIMED_OUT)
         const { errorCode, producerIdStart, producerIdLen } = response
         return { errorCode, first: producerIdStart, size: producerIdLen }

@@ -32,9 +32,9 @@ import type {
   PartialDecision,
 } from './controller.ts'
 import { DecisionLog } from './decision-log.ts'
-import { Duties, type DutyRules } from './duties/duties.ts'
-import type { SilenceRules } from './duties/duty-rules.ts'
-import type { BrokerLife, MissingBrokers } from './duties/missing-brokers.ts'
+import { PeriodicTasks, type PeriodicTaskRules } from './duties/duties.ts'
+import type { SessionExpiryRules } from './duties/duty-rules.ts'
+import type { BrokerIncarnation, BrokerFailureDetector } from './duties/missing-brokers.ts'
 import { type RecoveryRules, RecoveryRunner } from './duties/recovery-runner.ts'
 import { SessionWatch } from './duties/session-watch.ts'
 import { fenceBroker } from './operations/broker-state.ts'
@@ -49,14 +49,14 @@ export interface ActiveControllerOptions {
    * Rules for fencing brokers whose heartbeats time out; absent if no broker sends heartbeats. The node must call
    * `resign` when it stops: a failed log reports no leader change, so the session checks would keep running.
    */
-  readonly silence?: SilenceRules
+  readonly sessionExpiry?: SessionExpiryRules
   /** Detects dead brokers before their sessions time out. Shared with the heartbeat handler. */
-  readonly missing?: MissingBrokers
+  readonly failureDetector?: BrokerFailureDetector
   /**
    * Rules for the controller's periodic tasks, which stop on `resign`; absent if no other node follows this
    * controller.
    */
-  readonly duties?: DutyRules
+  readonly periodicTasks?: PeriodicTaskRules
   /** Rules for unclean recovery; absent if no broker reports its logs. */
   readonly recovery?: RecoveryRules
   /** Returns the records that a new active controller writes first. See `activationRecords`. */
@@ -67,7 +67,7 @@ interface Waiter {
   readonly lastOffset: Offset
   readonly sinceMs: number
   committed(): void
-  refused(errorCode: number): void
+  failed(errorCode: number): void
 }
 
 /**
@@ -90,7 +90,7 @@ export class ActiveController implements Controller, LoadedController {
   /** This field and the following ones are used only while the controller is active. */
   #log: DecisionLog | undefined
   #watch: SessionWatch | undefined
-  #duties: Duties | undefined
+  #periodicTasks: PeriodicTasks | undefined
   #recovery: RecoveryRunner | undefined
   #lastWriteMs: number
   /** Offset of the last written record; undefined once the node's metadata image contains it. */
@@ -103,7 +103,7 @@ export class ActiveController implements Controller, LoadedController {
     this.#sessions = new BrokerSessions()
     this.#log = undefined
     this.#watch = undefined
-    this.#duties = undefined
+    this.#periodicTasks = undefined
     this.#recovery = undefined
     this.#lastWriteMs = 0
     this.#uncommittedOffset = undefined
@@ -135,11 +135,11 @@ export class ActiveController implements Controller, LoadedController {
       const nothing = (): void => {}
       this.submit({ name: 'activate', decide: () => ({ records, response: undefined }) }, nothing)
     }
-    this.#options.missing?.follow(image.cluster)
-    this.#options.missing?.lead((life) => this.#fenceDead(life))
+    this.#options.failureDetector?.follow(image.cluster)
+    this.#options.failureDetector?.lead((incarnation) => this.#fenceDead(incarnation))
     this.#recovery = this.#newRecoveryRunner()
-    this.#duties = this.#newDuties()
-    this.#duties?.follow(image)
+    this.#periodicTasks = this.#newPeriodicTasks()
+    this.#periodicTasks?.follow(image)
   }
 
   /** Deactivates the controller and discards its uncommitted state. */
@@ -147,12 +147,12 @@ export class ActiveController implements Controller, LoadedController {
     const waiters = this.#waiters
     this.#log = undefined
     this.#watch?.close()
-    this.#duties?.end()
-    this.#options.missing?.resign()
+    this.#periodicTasks?.end()
+    this.#options.failureDetector?.resign()
     this.#sessions.clear()
     this.#uncommittedOffset = undefined
     this.#waiters = []
-    for (const waiter of waiters) waiter.refused(ErrorCode.NOT_CONTROLLER)
+    for (const waiter of waiters) waiter.failed(ErrorCode.NOT_CONTROLLER)
   }
 
   /** The latest metadata image, including uncommitted records; undefined while inactive. */
@@ -162,35 +162,37 @@ export class ActiveController implements Controller, LoadedController {
 
   submit<Response>(
     operation: ControllerOperation<Response>,
-    refuse: (errorCode: number) => Response,
+    errorResponse: (errorCode: number) => Response,
   ): Admission<Response> {
     const log = this.#log
-    if (log === undefined) return respondWith(refuse(ErrorCode.NOT_CONTROLLER))
+    if (log === undefined) return respondWith(errorResponse(ErrorCode.NOT_CONTROLLER))
     const decision = operation.decide(log.image, this.#context())
     let lastOffset: Offset | undefined
     try {
       if (decision.records.length > 0) lastOffset = this.#write(log, decision)
     } catch (error) {
       // The Raft client can lose leadership before the metadata loader delivers the leader change.
-      if (error instanceof RaftNotLeaderError) return respondWith(refuse(ErrorCode.NOT_CONTROLLER))
+      if (error instanceof RaftNotLeaderError)
+        return respondWith(errorResponse(ErrorCode.NOT_CONTROLLER))
       if (error instanceof RaftBatchTooLargeError)
-        return respondWith(refuse(ErrorCode.POLICY_VIOLATION))
+        return respondWith(errorResponse(ErrorCode.POLICY_VIOLATION))
       throw error
     }
-    this.#heard(decision, lastOffset)
-    if (decision.rest !== undefined) return this.#submitLater(decision.rest, refuse)
+    this.#recordHeartbeat(decision, lastOffset)
+    if (decision.rest !== undefined) return this.#submitLater(decision.rest, errorResponse)
     // The response also waits for uncommitted state that the operation read, and for records written by its earlier
     // parts.
     const awaited = this.#uncommittedOffset
     if (awaited === undefined) return respondWith(decision.response)
-    return this.#answerAt(awaited, decision.response, refuse)
+    return this.#respondAfterCommit(awaited, decision.response, errorResponse)
   }
 
   /** Called when the node publishes a metadata image. Completes the operations up to the image's offset. */
   published(image: MetadataImage): void {
-    const { missing, raft } = this.#options
+    const { failureDetector, raft } = this.#options
     // Only voters need to track brokers, because only a voter can become the active controller.
-    if (missing !== undefined && raft.voters().includes(raft.nodeId)) missing.follow(image.cluster)
+    if (failureDetector !== undefined && raft.voters().includes(raft.nodeId))
+      failureDetector.follow(image.cluster)
     const log = this.#log
     if (log === undefined) return
     // A later leader's records may have replaced this controller's records at the same offsets.
@@ -202,7 +204,7 @@ export class ActiveController implements Controller, LoadedController {
       this.sums.commitMs += this.#options.clock.monotonicMs() - waiter.sinceMs
       waiter.committed()
     }
-    this.#duties?.follow(image)
+    this.#periodicTasks?.follow(image)
   }
 
   #context(): DecisionContext {
@@ -227,14 +229,14 @@ export class ActiveController implements Controller, LoadedController {
     return lastOffset
   }
 
-  #heard(
+  #recordHeartbeat(
     { heartbeat, rest }: Decision<unknown> | PartialDecision<unknown>,
     writtenOffset: Offset | undefined,
   ): void {
     if (heartbeat === undefined) return
     const { clock, raft } = this.#options
     const endOffset = raft.nextOffset() - 1
-    this.#sessions.heard(heartbeat, { endOffset, writtenOffset }, clock.monotonicMs())
+    this.#sessions.recordHeartbeat(heartbeat, { endOffset, writtenOffset }, clock.monotonicMs())
     if (rest !== undefined) return
     this.#sessions.recordLeaderlessLogs(heartbeat, clock.monotonicMs())
     const { brokerId, leaderlessLogs } = heartbeat
@@ -244,12 +246,12 @@ export class ActiveController implements Controller, LoadedController {
   /** Runs the rest of a multi-part operation after pending I/O events. */
   #submitLater<Response>(
     rest: ControllerOperation<Response>,
-    refuse: (errorCode: number) => Response,
+    errorResponse: (errorCode: number) => Response,
   ): Admission<Response> {
-    const { admission, settle, fail } = unsettled<Response>()
+    const { admission, settle, fail } = createPendingAdmission<Response>()
     this.#options.clock.afterIo(() => {
       try {
-        const { response } = this.submit(rest, refuse)
+        const { response } = this.submit(rest, errorResponse)
         if (response instanceof Completion) response.whenSettled(settle, fail)
         else settle(response)
       } catch (error) {
@@ -259,48 +261,48 @@ export class ActiveController implements Controller, LoadedController {
     return admission
   }
 
-  #answerAt<Response>(
+  #respondAfterCommit<Response>(
     lastOffset: Offset,
     decided: Response,
-    refuse: (errorCode: number) => Response,
+    errorResponse: (errorCode: number) => Response,
   ): Admission<Response> {
-    const { admission, settle } = unsettled<Response>()
+    const { admission, settle } = createPendingAdmission<Response>()
     this.#waiters.push({
       lastOffset,
       sinceMs: this.#options.clock.monotonicMs(),
       committed: () => settle(decided),
-      refused: (errorCode) => settle(refuse(errorCode)),
+      failed: (errorCode) => settle(errorResponse(errorCode)),
     })
     return admission
   }
 
   #beginSessions({ cluster }: MetadataImage): void {
-    const { clock, raft, silence } = this.#options
+    const { clock, raft, sessionExpiry } = this.#options
     const sessions = this.#sessions
     sessions.begin(cluster, raft.nodeId, clock.monotonicMs())
-    if (silence === undefined) return
-    const { sessionTimeoutMs: timeoutMs, logger } = silence
-    const ended = (session: BrokerSession): void => this.#fenceSilent(session, logger)
+    if (sessionExpiry === undefined) return
+    const { sessionTimeoutMs: timeoutMs, logger } = sessionExpiry
+    const ended = (session: BrokerSession): void => this.#fenceExpired(session, logger)
     this.#watch = new SessionWatch({ clock, sessions, timeoutMs, ended })
   }
 
-  #fenceSilent({ brokerId, brokerEpoch, heardMs }: BrokerSession, logger: Logger): void {
+  #fenceExpired({ brokerId, brokerEpoch, lastContactMs }: BrokerSession, logger: Logger): void {
     if (!this.#isServing({ brokerId, brokerEpoch })) return
-    const silentMs = Math.round(this.#options.clock.monotonicMs() - heardMs)
+    const silentMs = Math.round(this.#options.clock.monotonicMs() - lastContactMs)
     logger.log('warn', 'broker fenced: heartbeat timed out', { brokerId, silentMs })
-    this.#submitOwn(fenceBroker(brokerId, brokerEpoch))
+    this.#submitInternal(fenceBroker(brokerId, brokerEpoch))
   }
 
   /** Fences a dead broker and ends its session, so that a new process can register immediately. */
-  #fenceDead(life: BrokerLife): void {
-    const { brokerId, brokerEpoch } = life
+  #fenceDead(incarnation: BrokerIncarnation): void {
+    const { brokerId, brokerEpoch } = incarnation
     const session = this.#sessions.get(brokerId, brokerEpoch)
     if (session !== undefined) this.#sessions.end(session)
-    if (!this.#isServing(life)) return
-    this.#submitOwn(fenceBroker(brokerId, brokerEpoch))
+    if (!this.#isServing(incarnation)) return
+    this.#submitInternal(fenceBroker(brokerId, brokerEpoch))
   }
 
-  #isServing({ brokerId, brokerEpoch }: BrokerLife): boolean {
+  #isServing({ brokerId, brokerEpoch }: BrokerIncarnation): boolean {
     const broker = this.image?.cluster.brokers.get(brokerId)
     return broker?.epoch === brokerEpoch && !broker.isFenced
   }
@@ -311,19 +313,19 @@ export class ActiveController implements Controller, LoadedController {
     return new RecoveryRunner({
       clock,
       rules,
-      run: (operation, done) => this.#submitOwn(operation, done),
+      run: (operation, done) => this.#submitInternal(operation, done),
     })
   }
 
-  #newDuties(): Duties | undefined {
-    const { clock, duties: rules, raft } = this.#options
+  #newPeriodicTasks(): PeriodicTasks | undefined {
+    const { clock, periodicTasks: rules, raft } = this.#options
     if (rules === undefined) return undefined
-    return new Duties({
+    return new PeriodicTasks({
       clock,
       rules,
       lastWriteMs: () => this.#lastWriteMs,
       hasFollowers: () => raft.voters().length > 1,
-      run: (operation, done) => this.#submitOwn(operation, done),
+      run: (operation, done) => this.#submitInternal(operation, done),
     })
   }
 
@@ -331,7 +333,7 @@ export class ActiveController implements Controller, LoadedController {
    * Submits an operation that the controller itself initiated. A log failure is ignored here, because the node has
    * been notified and is stopping.
    */
-  #submitOwn<Response>(
+  #submitInternal<Response>(
     operation: ControllerOperation<Response>,
     done: (response: Response | undefined) => void = () => {},
   ): void {
@@ -349,7 +351,7 @@ export class ActiveController implements Controller, LoadedController {
 }
 
 /** Creates a pending admission whose effect and response complete together. */
-function unsettled<Response>(): {
+function createPendingAdmission<Response>(): {
   readonly admission: Admission<Response>
   readonly settle: (response: Response) => void
   readonly fail: (error: Error) => void

@@ -30,17 +30,17 @@ export interface PartitionsEvent {
 }
 
 /** A position in the scan of all partitions, which is ordered by topic name and partition index. */
-interface Place {
+interface ScanPosition {
   readonly topic: string
   readonly partition: number
 }
 
-const FIRST: Place = { topic: '', partition: 0 }
+const FIRST: ScanPosition = { topic: '', partition: 0 }
 
 interface PartitionChanges {
   readonly records: MetadataRecord[]
   /** The position at which to resume; undefined once all partitions have been scanned. */
-  readonly next: Place | undefined
+  readonly next: ScanPosition | undefined
 }
 
 /**
@@ -56,16 +56,16 @@ export function isServedBy(brokerId: NodeId): (partition: PartitionImage) => boo
  * controller fences the broker by session timeout. Partitions change over several event loop turns, during which
  * the broker may gain partitions again. The scan therefore repeats until a full pass fits in one turn.
  */
-export function afterLeaving<Response>(
+export function updatePartitionsThenWrite<Response>(
   name: string,
   eventIn: (image: MetadataImage) => PartitionsEvent | undefined,
   last: (image: MetadataImage, context: DecisionContext) => Decision<Response>,
 ): ControllerOperation<Response> {
-  const from = (place: Place): ControllerOperation<Response> => ({
+  const from = (position: ScanPosition): ControllerOperation<Response> => ({
     name,
     decide(image, context) {
-      const { records, next } = partitionChanges(image, context, eventIn(image), place)
-      if (next !== undefined || place !== FIRST) {
+      const { records, next } = partitionChanges(image, context, eventIn(image), position)
+      if (next !== undefined || position !== FIRST) {
         return { records, rest: from(next ?? FIRST), isAtomic: false }
       }
       const nextOffset = context.nextOffset + records.length
@@ -80,15 +80,18 @@ export function afterLeaving<Response>(
  * Writes a broker's state change, then updates its partitions over several event loop turns. `eventIn` sees the
  * metadata image without the state change in the first part, and with it in later parts.
  */
-export function beforePartitions(
+export function writeThenUpdatePartitions(
   name: string,
   announcement: readonly MetadataRecord[],
   eventIn: (image: MetadataImage) => PartitionsEvent | undefined,
 ): ControllerOperation<void> {
-  const from = (place: Place, before: readonly MetadataRecord[]): ControllerOperation<void> => ({
+  const from = (
+    position: ScanPosition,
+    before: readonly MetadataRecord[],
+  ): ControllerOperation<void> => ({
     name,
     decide(image, context) {
-      const changes = partitionChanges(image, context, eventIn(image), place)
+      const changes = partitionChanges(image, context, eventIn(image), position)
       const records = [...before, ...changes.records]
       return changes.next === undefined
         ? { records, response: undefined, isAtomic: false }
@@ -103,13 +106,13 @@ function partitionChanges(
   image: MetadataImage,
   context: DecisionContext,
   concerned: PartitionsEvent | undefined,
-  from: Place,
+  from: ScanPosition,
 ): PartitionChanges {
   const records: MetadataRecord[] = []
   if (concerned === undefined) return { records, next: undefined }
   const { cluster, topics } = image
   const { leaving, joining, uncleanlyStopped, prefersFirstReplica = false } = concerned.event
-  const ruled = partitionRules(
+  const rulesFor = partitionRules(
     image,
     context,
     (id) => id !== leaving && id !== uncleanlyStopped && (id === joining || isActive(cluster, id)),
@@ -125,7 +128,7 @@ function partitionChanges(
       }
       count += 1
       const record = partitionChange({
-        ...ruled(topic, partitionId),
+        ...rulesFor(topic, partitionId),
         prefersFirstReplica,
         uncleanReplica: uncleanlyStopped,
         targetIsr: partition.isr.filter((id) => id !== leaving && id !== uncleanlyStopped),

@@ -3,7 +3,7 @@ import type { LeaderlessLog } from '@samsa/protocol'
 import type { ClusterImage } from '../image/image.ts'
 
 /** Information from a broker heartbeat that is not stored in the metadata log. */
-export interface Heartbeat {
+export interface BrokerHeartbeatInfo {
   readonly brokerId: NodeId
   readonly brokerEpoch: number
   /** Offset up to which the broker has applied the metadata log. */
@@ -31,7 +31,7 @@ export interface BrokerSession {
   readonly brokerId: NodeId
   readonly brokerEpoch: number
   /** Monotonic time of the last contact with the broker. */
-  readonly heardMs: number
+  readonly lastContactMs: number
   /** Offset up to which the broker has applied the metadata log; −1 until it reports one. */
   readonly metadataOffset: number
   /**
@@ -45,7 +45,7 @@ export interface BrokerSession {
    */
   readonly isReplaceable: boolean
   /** The broker has sent a heartbeat since this controller became active. */
-  readonly isHeard: boolean
+  readonly hasHeartbeat: boolean
   /** Logs of leaderless partitions, from the broker's last heartbeat. */
   readonly leaderlessLogs: ReportedLogs
 }
@@ -81,11 +81,11 @@ export class BrokerSessions {
       this.#sessions.set(id, {
         brokerId: id,
         brokerEpoch: epoch,
-        heardMs: nowMs,
+        lastContactMs: nowMs,
         metadataOffset: -1,
         shutdownOffset: undefined,
         isReplaceable: id === self,
-        isHeard: false,
+        hasHeartbeat: false,
         leaderlessLogs: new Map(),
       })
     }
@@ -95,8 +95,8 @@ export class BrokerSessions {
    * Records a heartbeat. `endOffset` is the last metadata log offset after the heartbeat was handled.
    * `writtenOffset` is the same offset, but set only if the heartbeat wrote records.
    */
-  heard(
-    heartbeat: Heartbeat,
+  recordHeartbeat(
+    heartbeat: BrokerHeartbeatInfo,
     { endOffset, writtenOffset }: { endOffset: number; writtenOffset: number | undefined },
     nowMs: number,
   ): void {
@@ -111,17 +111,20 @@ export class BrokerSessions {
     this.#sessions.set(brokerId, {
       brokerId,
       brokerEpoch,
-      heardMs: nowMs,
+      lastContactMs: nowMs,
       metadataOffset,
       shutdownOffset: isShuttingDown ? shutdownOffset : undefined,
       isReplaceable: false,
-      isHeard: true,
+      hasHeartbeat: true,
       leaderlessLogs: before?.leaderlessLogs ?? new Map(),
     })
   }
 
   /** Replaces the logs that the broker reported before. */
-  recordLeaderlessLogs({ brokerId, brokerEpoch, leaderlessLogs }: Heartbeat, nowMs: number): void {
+  recordLeaderlessLogs(
+    { brokerId, brokerEpoch, leaderlessLogs }: BrokerHeartbeatInfo,
+    nowMs: number,
+  ): void {
     const session = this.get(brokerId, brokerEpoch)
     if (session === undefined) return
     const byTopic = new Map<Uuid, Map<number, ReportedLog>>()
@@ -135,18 +138,21 @@ export class BrokerSessions {
   }
 
   /** Returns the session with the oldest last contact, if that is more than `timeoutMs` ago. */
-  silent(timeoutMs: number, nowMs: number): BrokerSession | undefined {
+  oldestExpired(timeoutMs: number, nowMs: number): BrokerSession | undefined {
     let longest: BrokerSession | undefined
     for (const session of this.#sessions.values()) {
-      if (session.heardMs < (longest?.heardMs ?? nowMs - timeoutMs)) longest = session
+      if (session.lastContactMs < (longest?.lastContactMs ?? nowMs - timeoutMs)) longest = session
     }
     return longest
   }
 
   /** Extends all sessions after this process stalled for `stallMs` and could not receive heartbeats. */
-  stoodStill(stallMs: number, nowMs: number): void {
+  extendAfterStall(stallMs: number, nowMs: number): void {
     for (const [id, session] of this.#sessions) {
-      this.#sessions.set(id, { ...session, heardMs: Math.min(session.heardMs + stallMs, nowMs) })
+      this.#sessions.set(id, {
+        ...session,
+        lastContactMs: Math.min(session.lastContactMs + stallMs, nowMs),
+      })
     }
   }
 

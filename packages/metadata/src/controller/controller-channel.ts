@@ -7,7 +7,7 @@ export interface ControllerChannel {
    * Sends a request to the active controller. Retries while the controller is unknown, unreachable or has changed.
    * Completes with undefined on timeout, and rejects only on an internal bug.
    */
-  ask<Request, Response>(
+  send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
   ): Completion<Response | undefined>

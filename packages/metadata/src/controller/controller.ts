@@ -2,12 +2,12 @@ import type { Admission, NodeId, Uuid } from '@samsa/base'
 import type { MetadataRecord, VoterEndpoint } from '@samsa/raft'
 import type { ElectionConfigs } from '@samsa/config'
 import type { MetadataImage } from '../image/image.ts'
-import type { BrokerSessionsReader, Heartbeat } from './broker-sessions.ts'
+import type { BrokerSessionsReader, BrokerHeartbeatInfo } from './broker-sessions.ts'
 
 export type { MetadataRecord } from '@samsa/raft'
 
 /** Fields common to complete and partial decisions. State changes only when the records are replayed. */
-interface Decided {
+interface DecisionBase {
   readonly records: readonly MetadataRecord[]
   /**
    * Defaults to true: all records commit together. If false, they may span batches, and a crash may persist only
@@ -20,11 +20,11 @@ interface Decided {
    */
   readonly finalizedVoter?: readonly VoterEndpoint[] | undefined
   /** If set, the broker's session is renewed. */
-  readonly heartbeat?: Heartbeat | undefined
+  readonly heartbeat?: BrokerHeartbeatInfo | undefined
 }
 
 /** The result of a controller operation, or of its last part. */
-export interface Decision<Response> extends Decided {
+export interface Decision<Response> extends DecisionBase {
   readonly response: Response
   readonly rest?: undefined
 }
@@ -33,7 +33,7 @@ export interface Decision<Response> extends Decided {
  * One event loop turn's share of a large operation. `rest` runs in a later turn, against a metadata image that
  * other operations may have changed.
  */
-export interface PartialDecision<Response> extends Decided {
+export interface PartialDecision<Response> extends DecisionBase {
   readonly rest: ControllerOperation<Response>
   readonly response?: undefined
 }
@@ -85,6 +85,6 @@ export interface Controller {
    */
   submit<Response>(
     operation: ControllerOperation<Response>,
-    refuse: (errorCode: number) => Response,
+    errorResponse: (errorCode: number) => Response,
   ): Admission<Response>
 }

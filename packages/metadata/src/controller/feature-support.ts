@@ -6,22 +6,22 @@ import { hasControllerRegistration } from '../image/metadata-version.ts'
 const NOT_SUPPORTED = { min: 0, max: 0 } as const
 
 /** Returns Kafka's error message if a broker or controller does not support the feature level, else null. */
-export function levelComplaint(
+export function checkLevelSupported(
   { cluster }: MetadataImage,
   nodeId: NodeId,
   feature: string,
   level: number,
 ): string | null {
-  const local = complaintOf(`Local controller ${nodeId}`, supportedFeatures, feature, level)
+  const local = checkNodeSupport(`Local controller ${nodeId}`, supportedFeatures, feature, level)
   if (local !== null) return local
   for (const { id, features } of cluster.brokers.values()) {
-    const complaint = complaintOf(`Broker ${id}`, features, feature, level)
-    if (complaint !== null) return complaint
+    const problem = checkNodeSupport(`Broker ${id}`, features, feature, level)
+    if (problem !== null) return problem
   }
   for (const { id, features } of cluster.controllers.values()) {
-    const complaint =
-      id === nodeId ? null : complaintOf(`Controller ${id}`, features, feature, level)
-    if (complaint !== null) return complaint
+    const problem =
+      id === nodeId ? null : checkNodeSupport(`Controller ${id}`, features, feature, level)
+    if (problem !== null) return problem
   }
   return null
 }
@@ -30,7 +30,7 @@ export function levelComplaint(
  * Returns an error message if another voter has never registered. Returns null if all have, or if
  * `metadata.version` has no controller registration.
  */
-export function unregisteredComplaint(
+export function checkVotersRegistered(
   { cluster, features }: MetadataImage,
   nodeId: NodeId,
   voterIds: readonly NodeId[],
@@ -41,14 +41,14 @@ export function unregisteredComplaint(
   return `Controller ${absent} has not registered, so its supported features are unknown. Start it and try again.`
 }
 
-function complaintOf(
-  who: string,
+function checkNodeSupport(
+  nodeLabel: string,
   features: readonly FeatureRange[],
   feature: string,
   level: number,
 ): string | null {
   const { min, max } = features.find(({ name }) => name === feature) ?? NOT_SUPPORTED
   if (level >= min && level <= max) return null
-  if (max === 0) return `${who} does not support this feature.`
-  return `${who} only supports versions ${min}-${max}`
+  if (max === 0) return `${nodeLabel} does not support this feature.`
+  return `${nodeLabel} only supports versions ${min}-${max}`
 }

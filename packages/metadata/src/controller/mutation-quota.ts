@@ -1,5 +1,5 @@
 import { ErrorCode } from '@samsa/protocol'
-import type { Refusal } from './refusal.ts'
+import type { ApiError } from './refusal.ts'
 
 /** The client's `controller_mutation_rate` (KIP-599). A request that only validates is charged too. */
 export interface MutationQuota {
@@ -7,7 +7,7 @@ export interface MutationQuota {
   takeMutations(partitionCount: number): boolean
 }
 
-export const quotaExceeded: Refusal = {
+export const quotaExceeded: ApiError = {
   errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED,
   message: null,
 }

@@ -2,7 +2,7 @@ import { createdTopicConfigs, type CreatedTopicConfig } from '../configs/describ
 import { validateTopicConfigs } from '../configs/alter/validate-topic-configs.ts'
 import { layersOf, type NodeConfig } from '@samsa/config'
 import type { MetadataImage } from '../image/image.ts'
-import type { Refusal } from './refusal.ts'
+import type { ApiError } from './refusal.ts'
 
 /** Defaults and config validation for new topics. */
 export interface NewTopicRules {
@@ -11,7 +11,10 @@ export interface NewTopicRules {
   /** `default.replication.factor` */
   readonly replicationFactor: number
   /** Returns null if the topic configs are valid. */
-  configsRefusal(configs: ReadonlyMap<string, string | null>, image: MetadataImage): Refusal | null
+  validateConfigs(
+    configs: ReadonlyMap<string, string | null>,
+    image: MetadataImage,
+  ): ApiError | null
   /** Returns all configs of a topic with these overrides, sorted by name (KIP-525). */
   describeConfigs(
     configs: ReadonlyMap<string, string>,
@@ -24,7 +27,7 @@ export function newTopicRules(config: NodeConfig): NewTopicRules {
   return {
     partitionCount: config.number('num.partitions'),
     replicationFactor: config.number('default.replication.factor'),
-    configsRefusal: (configs, image) =>
+    validateConfigs: (configs, image) =>
       validateTopicConfigs(configs, layersOf(startup, image.configs)),
     describeConfigs: (configs, image) =>
       createdTopicConfigs(layersOf(startup, image.configs), configs),

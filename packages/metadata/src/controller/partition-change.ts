@@ -17,9 +17,9 @@ import {
   elect,
   type Election,
   type ElectionContext,
-  type Targets as ElectionTargets,
+  type ElectionTargetState as ElectionTargets,
 } from './partition-election.ts'
-import { assignmentOf, completed, type ReplicaAssignment } from './reassignment.ts'
+import { assignmentOf, maybeCompleteReassignment, type ReplicaAssignment } from './reassignment.ts'
 
 /** The target state of a partition and the rules for reaching it. */
 export interface PartitionChange extends ElectionContext {
@@ -75,7 +75,7 @@ function targetsOf(change: PartitionChange): Targets {
   const { partition, uncleanReplica } = change
   const { eligibleLeaderReplicas } = partition
   const assignment = change.targetAssignment ?? assignmentOf(partition)
-  const targets = completed({ ...assignment, isr: change.targetIsr })
+  const targets = maybeCompleteReassignment({ ...assignment, isr: change.targetIsr })
   const { isr } = targets
   if (!change.usesEligibleLeaderReplicas) return { ...targets, eligible: eligibleLeaderReplicas }
   if (isr.length >= change.minInsyncReplicas) return { ...targets, eligible: [] }

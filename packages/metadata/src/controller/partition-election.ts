@@ -20,7 +20,7 @@ export interface ElectionContext {
 }
 
 /** The partition's target replicas, ISR and ELR. Electing a leader from the ELR moves it into the ISR. */
-export interface Targets {
+export interface ElectionTargetState {
   readonly replicas: readonly NodeId[]
   isr: readonly NodeId[]
   eligible: readonly NodeId[]
@@ -38,7 +38,7 @@ export interface Election {
  * Apache Kafka's: the last known leader, then any replica if unclean election is enabled. A preferred leader
  * election tries the first replica before all others.
  */
-export function elect(context: ElectionContext, targets: Targets): Election {
+export function elect(context: ElectionContext, targets: ElectionTargetState): Election {
   const { leader } = context.partition
   const pool = targets.isr.length > 0 ? targets.isr : targets.eligible
   const mayLead = (id: NodeId): boolean => pool.includes(id) && context.isAcceptableLeader(id)
@@ -49,7 +49,7 @@ export function elect(context: ElectionContext, targets: Targets): Election {
   return { leader: unclean ?? NO_NODE_ID, isUnclean: unclean !== undefined }
 }
 
-function uncleanLeader(context: ElectionContext, targets: Targets): NodeId | undefined {
+function uncleanLeader(context: ElectionContext, targets: ElectionTargetState): NodeId | undefined {
   const { partition, usesEligibleLeaderReplicas } = context
   if (context.usesUncleanRecovery) return context.uncleanLeader
   const [lastKnown, ...others] = partition.lastKnownLeaderReplicas

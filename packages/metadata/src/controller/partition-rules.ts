@@ -11,7 +11,7 @@ import { uncleanRecoveryScope } from './unclean-recovery.ts'
  * Returns a `PartitionChange` that holds a partition's rules and changes nothing yet. Pass `partition` to use a
  * modified state instead of the topic's.
  */
-export type RuledPartition = (
+export type PartitionRulesLookup = (
   topic: TopicImage,
   partitionId: number,
   partition?: PartitionImage,
@@ -25,9 +25,9 @@ export function partitionRules(
   image: MetadataImage,
   { electionConfigs, voters }: DecisionContext,
   isAcceptableLeader: (id: NodeId) => boolean = (id) => isActive(image.cluster, id),
-): RuledPartition {
+): PartitionRulesLookup {
   const { cluster, features } = image
-  const configOf = lastOneKept(electionConfigs(image.configs))
+  const configOf = memoizeLast(electionConfigs(image.configs))
   const usesUncleanRecovery = uncleanRecoveryScope(image, voters)
   const rules = {
     metadataVersion: features.metadataVersion,
@@ -57,7 +57,7 @@ export function partitionRules(
  * Caches the last topic's value. Partitions are processed topic by topic, and reading topic configs is the most
  * expensive step.
  */
-function lastOneKept<Value>(valueOf: (topic: string) => Value): (topic: string) => Value {
+function memoizeLast<Value>(valueOf: (topic: string) => Value): (topic: string) => Value {
   let last: { readonly topic: string; readonly value: Value } | undefined
   return (topic) => {
     if (last?.topic !== topic) last = { topic, value: valueOf(topic) }

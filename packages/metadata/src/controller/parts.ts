@@ -4,23 +4,23 @@ import type { ControllerOperation, Decision, PartialDecision } from './controlle
 export const TURN_PARTITIONS_MAX = 500
 
 /** Maps the response of a decision, whichever part produces it. */
-export function answering<From, To>(
+export function mapDecision<From, To>(
   decision: Decision<From> | PartialDecision<From>,
   responseOf: (response: From) => To,
 ): Decision<To> | PartialDecision<To> {
   const { rest } = decision
   return rest === undefined
     ? { ...decision, response: responseOf(decision.response) }
-    : { ...decision, rest: answeringWith(rest, responseOf) }
+    : { ...decision, rest: mapOperation(rest, responseOf) }
 }
 
 /** Maps the response of an operation. */
-export function answeringWith<From, To>(
+export function mapOperation<From, To>(
   operation: ControllerOperation<From>,
   responseOf: (response: From) => To,
 ): ControllerOperation<To> {
   return {
     name: operation.name,
-    decide: (image, context) => answering(operation.decide(image, context), responseOf),
+    decide: (image, context) => mapDecision(operation.decide(image, context), responseOf),
   }
 }

@@ -14,7 +14,7 @@ export interface AssignmentAndIsr extends ReplicaAssignment {
   readonly isr: readonly NodeId[]
 }
 
-const NOBODY: readonly NodeId[] = []
+const NO_REPLICAS: readonly NodeId[] = []
 
 export function assignmentOf(partition: PartitionImage): ReplicaAssignment {
   const { replicas, addingReplicas, removingReplicas } = partition
@@ -29,7 +29,7 @@ export function isReassigning({ addingReplicas, removingReplicas }: PartitionIma
  * Computes the reassignment of a partition to the `target` replicas. If the target adds no new replica, the current
  * reassignment's adding replicas are kept, because tools resubmit their plan to change the throttle.
  */
-export function reassignment(
+export function startReassignment(
   { replicas: current, addingReplicas }: PartitionImage,
   target: readonly NodeId[],
 ): ReplicaAssignment {
@@ -44,23 +44,23 @@ export function reassignment(
  * replication factor decreases, all remaining replicas must be in the ISR too, so that it does not shrink
  * needlessly.
  */
-export function completed(moving: AssignmentAndIsr): AssignmentAndIsr {
-  const { adding, removing } = moving
-  if (adding.length === 0 && removing.length === 0) return moving
-  const isr = without(moving.isr, removing)
-  const replicas = without(moving.replicas, removing)
+export function maybeCompleteReassignment(current: AssignmentAndIsr): AssignmentAndIsr {
+  const { adding, removing } = current
+  if (adding.length === 0 && removing.length === 0) return current
+  const isr = without(current.isr, removing)
+  const replicas = without(current.replicas, removing)
   const isComplete =
     isr.length > 0 &&
     hasAll(isr, adding) &&
     (adding.length >= removing.length || hasAll(isr, replicas))
-  return isComplete ? { replicas, isr, adding: NOBODY, removing: NOBODY } : moving
+  return isComplete ? { replicas, isr, adding: NO_REPLICAS, removing: NO_REPLICAS } : current
 }
 
 /**
  * Cancels a reassignment by dropping its adding replicas. `isUnclean` is true if only those were in the ISR, so
  * that an out-of-sync replica must lead.
  */
-export function reverted(
+export function revertReassignment(
   partition: PartitionImage,
 ): AssignmentAndIsr & { readonly isUnclean: boolean } {
   const replicas = without(partition.replicas, partition.addingReplicas)
@@ -69,8 +69,8 @@ export function reverted(
   return {
     replicas,
     isr: isUnclean ? replicas.slice(0, 1) : isr,
-    adding: NOBODY,
-    removing: NOBODY,
+    adding: NO_REPLICAS,
+    removing: NO_REPLICAS,
     isUnclean,
   }
 }

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@samsa/protocol'
 
 /** A Kafka error code with an optional error message. */
-export interface Refusal {
+export interface ApiError {
   readonly errorCode: number
   readonly message: string | null
 }
@@ -9,12 +9,12 @@ export interface Refusal {
 /** Maximum number of records that one controller request may write. */
 export const REQUEST_RECORDS_MAX = 10_000
 
-export const excessivePartitions: Refusal = {
+export const excessivePartitions: ApiError = {
   errorCode: ErrorCode.POLICY_VIOLATION,
   message: 'Excessively large number of partitions per request.',
 }
 
-export const excessiveRecords: Refusal = {
+export const excessiveRecords: ApiError = {
   errorCode: ErrorCode.POLICY_VIOLATION,
   message: 'Unable to perform excessively large batch operation.',
 }

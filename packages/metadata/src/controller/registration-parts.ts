@@ -1,7 +1,7 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { FeatureRange } from '../image/features.ts'
 import type { EndpointImage } from '../image/image.ts'
-import type { Refusal } from './refusal.ts'
+import type { ApiError } from './refusal.ts'
 
 /** Highest security protocol id: PLAINTEXT is 0, followed by SSL, SASL_PLAINTEXT and SASL_SSL. */
 const SECURITY_PROTOCOL_MAX = 3
@@ -36,7 +36,7 @@ export function featuresOf(features: readonly RequestFeature[]): readonly Featur
 }
 
 /** Returns null if every endpoint has a usable address and security protocol. */
-export function endpointsRefusal(endpoints: readonly EndpointImage[]): Refusal | null {
+export function validateEndpoints(endpoints: readonly EndpointImage[]): ApiError | null {
   for (const { name, host, port, securityProtocol } of endpoints) {
     if (host === '' || port === 0) {
       return invalidRegistration(
@@ -52,7 +52,7 @@ export function endpointsRefusal(endpoints: readonly EndpointImage[]): Refusal |
   return null
 }
 
-export function invalidRegistration(message: string): Refusal {
+export function invalidRegistration(message: string): ApiError {
   return { errorCode: ErrorCode.INVALID_REGISTRATION, message }
 }
 

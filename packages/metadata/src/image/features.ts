@@ -73,7 +73,7 @@ export function checkFeatures(features: FeaturesImage, tolerates: boolean): void
 const NOT_SUPPORTED: { readonly min: number; readonly max: number } = { min: 0, max: 0 }
 
 /** Returns Kafka's error message if the feature level needs a higher `metadata.version`, else null. */
-export function dependencyComplaint(
+export function checkFeatureDependency(
   feature: string,
   level: number,
   metadataVersion: number,

@@ -20,13 +20,13 @@ import type { BatchTools } from '@samsa/protocol'
 import { firstVoters, writeSnapshot } from '@samsa/raft'
 import type { ScramUser } from '@samsa/security'
 import { featureRecords, writeBootstrap } from './bootstrap.ts'
-import { checkFeatures, dependencyComplaint, METADATA_VERSION } from './features.ts'
+import { checkFeatures, checkFeatureDependency, METADATA_VERSION } from './features.ts'
 import type { InitialVoter } from './initial-voters.ts'
 import { hasScram } from './metadata-version.ts'
-import { holdsMovedMetadata, refuseOwnerlessData } from './ownerless-data.ts'
+import { holdsMovedMetadata, rejectOwnerlessData } from './ownerless-data.ts'
 import { partitionsWithData } from './partitions-with-data.ts'
 import { scramRecord } from './scram-record.ts'
-import { lookAtDirectory, METADATA_LOG_DIRECTORY } from './storage-info.ts'
+import { inspectLogDirectory, METADATA_LOG_DIRECTORY } from './storage-info.ts'
 import { type StorageSurvey, surveyStorage } from './storage-survey.ts'
 
 /** The log directory is already formatted. */
@@ -110,7 +110,7 @@ export async function formatDirectories(options: FormatOptions): Promise<FormatR
   // If formatted as the only voter, the node would start an empty cluster instead of fetching the log.
   const staysAlone =
     options.initialVoters?.length === 1 &&
-    (await lookAtDirectory(disk, metadataDirectory)).meta === null
+    (await inspectLogDirectory(disk, metadataDirectory)).meta === null
   const hasOtherVoters = options.hasOtherVoters === true && !staysAlone
   const survey = await surveyStorage(disk, options.directories, {
     metadataDirectory,
@@ -118,7 +118,7 @@ export async function formatDirectories(options: FormatOptions): Promise<FormatR
     hasOtherVoters,
     givenUp,
   })
-  const tellers = { disk, random: options.random, tools, metadataDirectory, survey }
+  const ownerlessTools = { disk, random: options.random, tools, metadataDirectory, survey }
   const isNewNode = survey.found.every(({ meta }) => meta === null)
   const [formatted, alreadyFormatted, away]: [string[], string[], string[]] = [[], [], []]
   let failure: DiskError | undefined
@@ -129,16 +129,16 @@ export async function formatDirectories(options: FormatOptions): Promise<FormatR
       alreadyFormatted.push(path)
     } else if (found.failure !== undefined && !isNewNode && path !== metadataDirectory) {
       away.push(path)
-    } else if (await isAway(path, survey, options)) away.push(path)
+    } else if (await isUnmounted(path, survey, options)) away.push(path)
     else {
       failure ??= found.failure
-      if (found.failure === undefined && !(await holdsMovedMetadata(path, tellers))) {
-        await refuseOwnerlessData(path, tellers)
+      if (found.failure === undefined && !(await holdsMovedMetadata(path, ownerlessTools))) {
+        await rejectOwnerlessData(path, ownerlessTools)
       }
       formatted.push(path)
     }
   }
-  refuseMistyped(formatted)
+  rejectUnexpandedPaths(formatted)
   if (formatted.length > 0) await options.prepare?.(formatted)
   if (failure !== undefined) throw failure
   for (const path of formatted) await formatDirectory(path, options)
@@ -149,16 +149,16 @@ export async function formatDirectories(options: FormatOptions): Promise<FormatR
  * Whether a previously formatted directory appears to be unmounted. An empty disk mounted at its path counts as a
  * new directory.
  */
-async function isAway(
+async function isUnmounted(
   path: string,
-  { away }: StorageSurvey,
+  { unavailable }: StorageSurvey,
   { disk, givenUp = [] }: FormatOptions,
 ): Promise<boolean> {
-  const id = away.get(path)
+  const id = unavailable.get(path)
   if (id === undefined || givenUp.includes(id) || givenUp.includes('*')) return false
   // The status is that of a symlink's target, not of the link.
-  const [folder, parent] = [await disk.status(path), await disk.status(`${path}/..`)]
-  return folder === undefined || folder.device === parent?.device
+  const [status, parent] = [await disk.status(path), await disk.status(`${path}/..`)]
+  return status === undefined || status.device === parent?.device
 }
 
 function checkOptions(options: FormatOptions): void {
@@ -180,9 +180,9 @@ function checkOptions(options: FormatOptions): void {
   const levels = new Map([...features, [METADATA_VERSION, metadataVersion] as const])
   checkFeatures({ metadataVersion, levels }, false)
   for (const [feature, level] of features) {
-    const complaint = dependencyComplaint(feature, level, metadataVersion)
-    if (complaint !== null)
-      throw new FormatOptionError(`${complaint}: choose a later --release-version.`)
+    const problem = checkFeatureDependency(feature, level, metadataVersion)
+    if (problem !== null)
+      throw new FormatOptionError(`${problem}: choose a later --release-version.`)
   }
 }
 
@@ -190,7 +190,7 @@ function checkOptions(options: FormatOptions): void {
  * Rejects paths that start with a quote, `~` or `$`. No shell expands configs, so the character would become part
  * of the directory name.
  */
-function refuseMistyped(paths: readonly string[]): void {
+function rejectUnexpandedPaths(paths: readonly string[]): void {
   const path = paths.find((it) => /^["'~$]/.test(it))
   if (path === undefined) return
   throw new FormatOptionError(

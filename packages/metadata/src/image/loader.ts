@@ -79,7 +79,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   /** Number of records of the first queued batch that earlier slices have replayed. */
   #replayedOfFirst: number
   /** Number of records replayed since the publishers were last notified. */
-  #untoldRecords: number
+  #unpublishedRecords: number
   #isScheduled: boolean
   #failure: Error | undefined
   #onIdle: (() => void)[]
@@ -95,7 +95,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     this.#replayedTimestampMs = 0
     this.#imageTimestampMs = 0
     this.#replayedOfFirst = 0
-    this.#untoldRecords = 0
+    this.#unpublishedRecords = 0
     this.#isScheduled = false
     this.#failure = undefined
     this.#onIdle = []
@@ -212,8 +212,8 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     this.#replayedOfFirst = 0
     this.#replayedTimestampMs = batch.appendTimestampMs
     this.#queue.shift()
-    this.#untoldRecords += records.length
-    if (this.#untoldRecords >= DELTA_RECORDS) budget.spend()
+    this.#unpublishedRecords += records.length
+    if (this.#unpublishedRecords >= DELTA_RECORDS) budget.spend()
   }
 
   #runSnapshot(
@@ -231,7 +231,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   }
 
   #publishSteps(): void {
-    this.#untoldRecords = 0
+    this.#unpublishedRecords = 0
     for (const step of this.#replay.steps()) this.#publish(step)
   }
 

@@ -32,28 +32,29 @@ export interface MetadataSettings {
  * the other directories. `found` lists all configured directories. Returns the other metadata logs that the config
  * deliberately ignores. Rejects with `MetadataPlaceError` or `DiskError`.
  */
-export async function checkMetadataPlace(
+export async function checkMetadataLocation(
   disk: Disk,
   found: readonly StorageInfo[],
   settings: MetadataSettings,
 ): Promise<readonly StorageInfo[]> {
   const own = found.find(({ path }) => path === settings.metadataDirectory)
-  const kin = found.filter((other) => isKin(other, own))
-  refuseTwins(kin)
-  const others = kin.filter((other) => other !== own && other.metadataLog !== undefined)
+  const sameNode = found.filter((other) => isSameNode(other, own))
+  rejectDuplicateIds(sameNode)
+  const others = sameNode.filter((other) => other !== own && other.metadataLog !== undefined)
   if (own?.metadataLog !== undefined) {
-    if (others.length > 0 && !settings.isChosen) throw severalLogs([own, ...others])
+    if (others.length > 0 && !settings.isChosen) throw multipleLogsError([own, ...others])
     return others
   }
-  if (others.length > 1) throw severalLogs(others)
-  if (others.length === 1) throw isElsewhere('is', others[0]!.path, settings)
+  if (others.length > 1) throw multipleLogsError(others)
+  if (others.length === 1) throw misplacedLogError('is', others[0]!.path, settings)
 
   const here = disk.absolutePath(settings.metadataDirectory)
-  const lastPlace = kin.find(({ known }) => known !== undefined)?.known?.metadataLogDir ?? here
-  if (lastPlace !== here) throw isElsewhere('was', lastPlace, settings)
-  for (const directory of kin) {
-    if (!(await hasServed(disk, directory))) continue
-    if (settings.hasOtherVoters !== true) throw isGone(directory, settings)
+  const lastLocation =
+    sameNode.find(({ known }) => known !== undefined)?.known?.metadataLogDir ?? here
+  if (lastLocation !== here) throw misplacedLogError('was', lastLocation, settings)
+  for (const directory of sameNode) {
+    if (!(await wasUsed(disk, directory))) continue
+    if (settings.hasOtherVoters !== true) throw missingLogError(directory, settings)
     if (!own?.meta) await checkDiskGivenUp(disk, directory, settings)
   }
   return []
@@ -70,11 +71,14 @@ async function checkDiskGivenUp(
 ): Promise<void> {
   const here = disk.absolutePath(metadataDirectory)
   const id = [...(known?.paths ?? [])].find(([, lastPath]) => lastPath === here)?.[0]
-  const folder = `${metadataDirectory}/${METADATA_LOG_DIRECTORY}`
+  const logDirectory = `${metadataDirectory}/${METADATA_LOG_DIRECTORY}`
   if (givenUp.includes('*')) return
-  if (id === undefined ? (await disk.status(folder)) !== undefined : givenUp.includes(id)) return
+  if (id === undefined ? (await disk.status(logDirectory)) !== undefined : givenUp.includes(id))
+    return
   const step =
-    id === undefined ? `create the empty directory ${folder}` : `set samsa.lost.log.dirs=${id}`
+    id === undefined
+      ? `create the empty directory ${logDirectory}`
+      : `set samsa.lost.log.dirs=${id}`
   throw new MetadataPlaceError(
     `${path} was used by cluster ${meta!.clusterId}, but its metadata log directory ${metadataDirectory} ` +
       `is not formatted. Mount that disk. If it is permanently lost, ${step} and start the node with ` +
@@ -86,29 +90,29 @@ async function checkDiskGivenUp(
  * Whether a directory is formatted for the same cluster and node. Other directories are rejected by the identity
  * check.
  */
-function isKin({ meta }: StorageInfo, own: StorageInfo | undefined): boolean {
+function isSameNode({ meta }: StorageInfo, own: StorageInfo | undefined): boolean {
   if (meta === null) return false
   const wanted = own?.meta ?? meta
   return meta.clusterId === wanted.clusterId && meta.nodeId === wanted.nodeId
 }
 
-function refuseTwins(kin: readonly StorageInfo[]): void {
+function rejectDuplicateIds(sameNode: readonly StorageInfo[]): void {
   const paths = new Map<string, string>()
-  for (const { path, meta } of kin) {
+  for (const { path, meta } of sameNode) {
     const { directoryId } = meta!
     if (directoryId === ZERO_UUID) continue
-    const twin = paths.get(directoryId)
+    const duplicate = paths.get(directoryId)
     paths.set(directoryId, path)
-    if (twin === undefined) continue
+    if (duplicate === undefined) continue
     throw new MetadataPlaceError(
-      `${twin} and ${path} have the same directory.id (${directoryId}): one is a copy of the other, or a ` +
+      `${duplicate} and ${path} have the same directory.id (${directoryId}): one is a copy of the other, or a ` +
         'link to it. List only one of them in log.dirs.',
     )
   }
 }
 
 /** Whether a node has run with this directory, which implies that it had a metadata log. */
-export async function hasServed(disk: Disk, { path, known }: StorageInfo): Promise<boolean> {
+export async function wasUsed(disk: Disk, { path, known }: StorageInfo): Promise<boolean> {
   if (known !== undefined) return true
   const partitions = await partitionsIn(disk, path)
   if (partitions?.names.some((name) => name !== METADATA_LOG_DIRECTORY) === true) return true
@@ -116,7 +120,7 @@ export async function hasServed(disk: Disk, { path, known }: StorageInfo): Promi
   return (await disk.list(path)).some((name) => name.endsWith('-offset-checkpoint'))
 }
 
-function isElsewhere(
+function misplacedLogError(
   verb: 'is' | 'was',
   there: string,
   { metadataDirectory, isChosen }: MetadataSettings,
@@ -130,12 +134,12 @@ function isElsewhere(
   )
 }
 
-function severalLogs(found: readonly StorageInfo[]): MetadataPlaceError {
+function multipleLogsError(found: readonly StorageInfo[]): MetadataPlaceError {
   const paths = found.map(({ path }) => path)
-  const told = found.map(({ path, metadataLog }) => `${path} (${sizeAndDate(metadataLog!)})`)
+  const described = found.map(({ path, metadataLog }) => `${path} (${sizeAndDate(metadataLog!)})`)
   const choices = paths.map((path) => `metadata.log.dir=${path}`)
   return new MetadataPlaceError(
-    `Found more than one metadata log: in ${told.join(' and in ')}. Choose one by setting ` +
+    `Found more than one metadata log: in ${described.join(' and in ')}. Choose one by setting ` +
       `${choices.join(' or ')}; the other is left unchanged.`,
     paths,
   )
@@ -145,7 +149,7 @@ function sizeAndDate({ sizeBytes, firstMs, lastMs }: MetadataLogInfo): string {
   return `${sizeBytes} bytes, written from ${isoTime(firstMs)} to ${isoTime(lastMs)}`
 }
 
-function isGone(
+function missingLogError(
   { path, meta, known }: StorageInfo,
   { metadataDirectory }: MetadataSettings,
 ): MetadataPlaceError {

@@ -40,31 +40,31 @@ export interface OwnerlessDataTools {
  * and its data would no longer be recognized as this node's. An interrupted format leaves no segments and passes.
  * Rejects with `OwnerlessDataError` or `DiskError`.
  */
-export async function refuseOwnerlessData(path: string, tools: OwnerlessDataTools): Promise<void> {
+export async function rejectOwnerlessData(path: string, tools: OwnerlessDataTools): Promise<void> {
   const [partition] = await partitionsWithData(tools.disk, path)
   if (partition === undefined) return
-  throw new OwnerlessDataError(path, partition, await linesOf(path, tools))
+  throw new OwnerlessDataError(path, partition, await reconstructMetaProperties(path, tools))
 }
 
 /**
  * Reconstructs the lines of `meta.properties` from the other directories, the last run and the voter set. Returns
  * undefined if the node id is unknown.
  */
-async function linesOf(
+async function reconstructMetaProperties(
   path: string,
   { disk, metadataDirectory, random, survey, tools }: OwnerlessDataTools,
 ): Promise<readonly string[] | undefined> {
-  const kin = survey.found.find(({ meta }) => meta !== null)?.meta
+  const sibling = survey.found.find(({ meta }) => meta !== null)?.meta
   const present = new Set(survey.found.map(({ meta }) => meta?.directoryId))
   const isFree = (id: Uuid | undefined): id is Uuid => id !== undefined && !present.has(id)
   const voter = path === metadataDirectory ? await loneVoterIn(disk, path, tools) : undefined
   const last = [...survey.lastPaths].find(([, at]) => at === disk.absolutePath(path))?.[0]
-  const nodeId = kin?.nodeId ?? voter?.voterId
+  const nodeId = sibling?.nodeId ?? voter?.voterId
   if (nodeId === undefined) return undefined
   // With a new directory id, the partitions are used only if this is the metadata directory or the old id is
   // declared lost.
   const id = [voter?.voterDirectoryId, last].find(isFree) ?? newDirectoryId(random)
-  const cluster = kin === undefined ? UNKNOWN_CLUSTER : `cluster.id=${kin?.clusterId}`
+  const cluster = sibling === undefined ? UNKNOWN_CLUSTER : `cluster.id=${sibling?.clusterId}`
   return ['version=1', cluster, `node.id=${nodeId}`, `directory.id=${id}`]
 }
 
@@ -97,6 +97,6 @@ export async function holdsMovedMetadata(
   const names = await partitionsWithData(disk, path)
   if (names.length !== 1 || names[0] !== METADATA_LOG_DIRECTORY) return false
   const voter = await loneVoterIn(disk, path, tools)
-  const kin = survey.found.find(({ meta }) => meta !== null)?.meta
-  return voter?.voterId === kin?.nodeId && survey.ids.has(voter!.voterDirectoryId)
+  const sibling = survey.found.find(({ meta }) => meta !== null)?.meta
+  return voter?.voterId === sibling?.nodeId && survey.ids.has(voter!.voterDirectoryId)
 }

@@ -40,12 +40,12 @@ export async function inspectStorage(
   directories: readonly string[],
 ): Promise<StorageReport> {
   const found: StorageInfo[] = []
-  for (const path of directories) found.push(await lookAtDirectory(disk, path))
+  for (const path of directories) found.push(await inspectLogDirectory(disk, path))
   return { directories: found, problems: problemsOf(found) }
 }
 
 /** Inspects one log directory. Rejects with `MetaPropertiesError`. */
-export async function lookAtDirectory(disk: Disk, path: string): Promise<StorageInfo> {
+export async function inspectLogDirectory(disk: Disk, path: string): Promise<StorageInfo> {
   const nothing = { path, meta: null, metadataLog: undefined, known: undefined, failure: undefined }
   try {
     const exists = (await disk.status(path))?.isDirectory === true
@@ -54,7 +54,7 @@ export async function lookAtDirectory(disk: Disk, path: string): Promise<Storage
       path,
       exists,
       meta: (await readMetaProperties(disk, path)) ?? null,
-      metadataLog: await lookAtMetadataLog(disk, `${path}/${METADATA_LOG_DIRECTORY}`),
+      metadataLog: await inspectMetadataLog(disk, `${path}/${METADATA_LOG_DIRECTORY}`),
       known: await readKnownDirectories(disk, path),
       failure: undefined,
     }
@@ -64,7 +64,7 @@ export async function lookAtDirectory(disk: Disk, path: string): Promise<Storage
   }
 }
 
-async function lookAtMetadataLog(disk: Disk, path: string): Promise<MetadataLogInfo | undefined> {
+async function inspectMetadataLog(disk: Disk, path: string): Promise<MetadataLogInfo | undefined> {
   let [sizeBytes, firstMs, lastMs, isWritten] = [0, Infinity, 0, false]
   for (const name of await listIfThere(disk, path)) {
     const isSegment = SEGMENT_FILE.test(name)
@@ -110,8 +110,8 @@ function problemsOf(directories: readonly StorageInfo[]): string[] {
       )
     }
     if (meta.directoryId === ZERO_UUID) continue
-    const twin = ids.get(meta.directoryId)
-    if (twin !== undefined) problems.push(`${path} has the same directory.id as ${twin}.`)
+    const duplicate = ids.get(meta.directoryId)
+    if (duplicate !== undefined) problems.push(`${path} has the same directory.id as ${duplicate}.`)
     ids.set(meta.directoryId, path)
   }
   return problems

@@ -1,7 +1,7 @@
 import type { Disk, Uuid } from '@samsa/base'
-import { checkMetadataPlace, hasServed, type MetadataSettings } from './metadata-place.ts'
+import { checkMetadataLocation, wasUsed, type MetadataSettings } from './metadata-place.ts'
 import { partitionsWithData } from './partitions-with-data.ts'
-import { lookAtDirectory, type StorageInfo } from './storage-info.ts'
+import { inspectLogDirectory, type StorageInfo } from './storage-info.ts'
 
 export interface StorageSurvey {
   /** One entry per configured directory. */
@@ -10,9 +10,9 @@ export interface StorageSurvey {
    * The `directory.id` by path of directories that were formatted at the node's last run but are not now. Their
    * disks may be lost or just unmounted.
    */
-  readonly away: ReadonlyMap<string, Uuid>
+  readonly unavailable: ReadonlyMap<string, Uuid>
   /** Metadata logs that the config deliberately ignores. */
-  readonly passedOver: readonly StorageInfo[]
+  readonly ignoredLogs: readonly StorageInfo[]
   /** Log directory paths at the node's last run, by `directory.id`. */
   readonly lastPaths: ReadonlyMap<Uuid, string>
   /** The `directory.id` of every directory that is present now or was at the node's last run. */
@@ -31,29 +31,29 @@ export async function surveyStorage(
   settings: MetadataSettings,
 ): Promise<StorageSurvey> {
   const found: StorageInfo[] = []
-  for (const path of new Set(directories)) found.push(await lookAtDirectory(disk, path))
-  const passedOver = await checkMetadataPlace(disk, found, settings)
+  for (const path of new Set(directories)) found.push(await inspectLogDirectory(disk, path))
+  const ignoredLogs = await checkMetadataLocation(disk, found, settings)
 
   const lastPaths = new Map(found.flatMap(({ known }) => [...(known?.paths ?? [])]))
   const present = new Set(found.flatMap(({ meta }) => (meta === null ? [] : [meta.directoryId])))
-  const away = new Map<string, Uuid>()
+  const unavailable = new Map<string, Uuid>()
   for (const { path, meta, failure } of found) {
     if (meta !== null || failure !== undefined) continue
     // A directory with data is mounted. It has only lost its meta.properties.
     if ((await partitionsWithData(disk, path)).length > 0) continue
     for (const [id, lastPath] of lastPaths) {
-      if (lastPath === disk.absolutePath(path) && !present.has(id)) away.set(path, id)
+      if (lastPath === disk.absolutePath(path) && !present.has(id)) unavailable.set(path, id)
     }
   }
   const ids = new Set([...present, ...lastPaths.keys()])
   const hasLostMetadata = await isMetadataLost(disk, found)
-  return { found, away, passedOver, lastPaths, ids, hasLostMetadata }
+  return { found, unavailable, ignoredLogs, lastPaths, ids, hasLostMetadata }
 }
 
 async function isMetadataLost(disk: Disk, found: readonly StorageInfo[]): Promise<boolean> {
   if (found.some(({ metadataLog }) => metadataLog !== undefined)) return false
   for (const directory of found) {
-    if (directory.meta !== null && (await hasServed(disk, directory))) return true
+    if (directory.meta !== null && (await wasUsed(disk, directory))) return true
   }
   return false
 }

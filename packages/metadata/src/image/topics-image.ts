@@ -45,7 +45,7 @@ export class SortedTopicsImage implements TopicsImage {
   }
 
   colliding(name: string): string | undefined {
-    return hasCollisionCharacter(name) ? this.#alike.get(leveled(name))?.[0] : undefined
+    return hasCollisionCharacter(name) ? this.#alike.get(collisionKey(name))?.[0] : undefined
   }
 
   /** Applies `deleted` first and then `changed`, so that a recreated topic is kept. */
@@ -61,7 +61,7 @@ export class SortedTopicsImage implements TopicsImage {
     for (const topic of changed) {
       const { name } = topic
       if (hasCollisionCharacter(name) && !byName.has(name)) {
-        alike = alike.set(leveled(name), [...(alike.get(leveled(name)) ?? []), name])
+        alike = alike.set(collisionKey(name), [...(alike.get(collisionKey(name)) ?? []), name])
       }
       byName = byName.set(name, topic)
       byId = byId.set(topic.id, topic)
@@ -70,13 +70,13 @@ export class SortedTopicsImage implements TopicsImage {
   }
 }
 
-const leveled = (name: string): string => name.replaceAll('.', '_')
+const collisionKey = (name: string): string => name.replaceAll('.', '_')
 
 function withoutName(
   alike: SortedMap<readonly string[]>,
   name: string,
 ): SortedMap<readonly string[]> {
-  const key = leveled(name)
+  const key = collisionKey(name)
   const others = (alike.get(key) ?? []).filter((other) => other !== name)
   return others.length === 0 ? alike.delete(key) : alike.set(key, others)
 }

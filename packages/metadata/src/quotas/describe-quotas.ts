@@ -5,7 +5,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import { invalidRequest } from '../configs/alter/refusal.ts'
-import type { Refusal } from '../controller/refusal.ts'
+import type { ApiError } from '../controller/refusal.ts'
 import type { MetadataImage } from '../image/image.ts'
 import {
   entityKey,
@@ -27,7 +27,7 @@ export function describeClientQuotas(
   { clientQuotas }: Pick<MetadataImage, 'clientQuotas'>,
   filter: DescribeClientQuotasRequest,
 ): DescribeClientQuotasResponse {
-  const refusal = filterRefusal(filter.components)
+  const refusal = validateFilter(filter.components)
   if (refusal !== null) {
     const { errorCode, message } = refusal
     return describeClientQuotasResponse({ errorCode, errorMessage: message, entries: null })
@@ -55,7 +55,7 @@ function matches(
   })
 }
 
-function filterRefusal(components: readonly Component[]): Refusal | null {
+function validateFilter(components: readonly Component[]): ApiError | null {
   const types = new Set<string>()
   for (const component of components) {
     const { entityType } = component
@@ -63,7 +63,7 @@ function filterRefusal(components: readonly Component[]): Refusal | null {
       return invalidRequest(`Entity type ${entityType} cannot appear more than once in the filter.`)
     }
     types.add(entityType)
-    const refusal = componentRefusal(component)
+    const refusal = validateComponent(component)
     if (refusal !== null) return refusal
   }
   if (!types.has('ip') || types.size === 1) return null
@@ -73,7 +73,7 @@ function filterRefusal(components: readonly Component[]): Refusal | null {
   )
 }
 
-function componentRefusal({ entityType, match, matchType }: Component): Refusal | null {
+function validateComponent({ entityType, match, matchType }: Component): ApiError | null {
   if (entityType === '') return invalidRequest('Invalid empty entity type.')
   if (!quotaEntityTypes.includes(entityType)) {
     const message = `Unsupported entity type ${quoted(entityType)}`

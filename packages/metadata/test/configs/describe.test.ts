@@ -6,10 +6,10 @@ import { loggerNames } from '@samsa/config'
 import { Cluster } from '../support/cluster.ts'
 import { startupWith } from '@samsa/config/test-support'
 
-type Asked = readonly [type: number, name: string, keys: string[] | null]
+type Resource = readonly [type: number, name: string, keys: string[] | null]
 
-function ask(
-  asked: readonly Asked[],
+function describeConfigs(
+  requested: readonly Resource[],
   documentation: boolean,
   cluster: Cluster = new Cluster(),
   given: Readonly<Record<string, string>> = {},
@@ -17,7 +17,7 @@ function ask(
   const request = describeConfigsRequest({
     includeSynonyms: true,
     includeDocumentation: documentation,
-    resources: asked.map(([resourceType, resourceName, configurationKeys]) =>
+    resources: requested.map(([resourceType, resourceName, configurationKeys]) =>
       describeConfigsRequestResource({ resourceType, resourceName, configurationKeys }),
     ),
   })
@@ -27,7 +27,7 @@ function ask(
 }
 
 test('Samsa’s own configs are returned only if requested by name', () => {
-  const [all, named] = ask(
+  const [all, named] = describeConfigs(
     [
       [4, '1', null],
       [4, '1', ['samsa.tail.cache.bytes', 'samsa.frame.deadline.ms']],
@@ -42,7 +42,7 @@ test('Samsa’s own configs are returned only if requested by name', () => {
 })
 
 test('documentation describes a config or says that Samsa does not use it', () => {
-  const [broker] = ask(
+  const [broker] = describeConfigs(
     [[4, '1', ['num.io.threads', 'num.partitions', 'log.retention.hours']]],
     true,
   )
@@ -57,7 +57,7 @@ test('topic configs include documentation only on request', () => {
   const cluster = new Cluster()
   cluster.createTopic('t')
   for (const isAsked of [true, false]) {
-    const [topic] = ask([[2, 't', null]], isAsked, cluster)
+    const [topic] = describeConfigs([[2, 't', null]], isAsked, cluster)
     expect(topic?.configs).toHaveLength(33)
     for (const { documentation } of topic?.configs ?? []) {
       expect(documentation === null).toBe(!isAsked)
@@ -69,7 +69,7 @@ test('topics without overrides share the same entries in a response', () => {
   const cluster = new Cluster()
   for (const name of ['a', 'b', 'c']) cluster.createTopic(name)
   cluster.configure(2, 'c', { 'retention.ms': '5' })
-  const [a, b, c] = ask(
+  const [a, b, c] = describeConfigs(
     [
       [2, 'a', null],
       [2, 'b', []],
@@ -93,7 +93,7 @@ test('unlimited retention is reported to topics as retention.ms=-1', () => {
     ['log.retention.minutes', '-7'],
     ['log.retention.ms', '-2'],
   ] as const) {
-    const [topic] = ask([[2, 't', ['retention.ms']]], false, cluster, { [key]: value })
+    const [topic] = describeConfigs([[2, 't', ['retention.ms']]], false, cluster, { [key]: value })
     expect(topic?.configs).toMatchObject([{ value: '-1' }])
   }
 })
@@ -101,8 +101,8 @@ test('unlimited retention is reported to topics as retention.ms=-1', () => {
 test('resources beyond the response size limit are rejected', () => {
   const cluster = new Cluster()
   cluster.createTopic('t')
-  const many = Array.from({ length: 100_000 }, (): Asked => [2, 't', null])
-  const results = ask(many, true, cluster)
+  const many = Array.from({ length: 100_000 }, (): Resource => [2, 't', null])
+  const results = describeConfigs(many, true, cluster)
   const answered = results.filter(({ errorCode }) => errorCode === 0)
   expect(answered.length).toBeGreaterThan(10_000)
   expect(results.at(-1)).toMatchObject({
@@ -117,6 +117,10 @@ test('a config known only to another release is not returned', () => {
   const cluster = new Cluster()
   cluster.createTopic('t')
   cluster.configure(2, 't', { 'message.format.version': '3.0', 'retention.ms': '5' })
-  const [topic] = ask([[2, 't', ['message.format.version', 'retention.ms']]], true, cluster)
+  const [topic] = describeConfigs(
+    [[2, 't', ['message.format.version', 'retention.ms']]],
+    true,
+    cluster,
+  )
   expect(topic?.configs.map(({ name }) => name)).toEqual(['retention.ms'])
 })

@@ -22,10 +22,10 @@ import { ListInterner } from '../../src/image/interner.ts'
 import { CountingRandom, StillClock, testUuid } from '@samsa/testkit/by-hand'
 import { MemoryRaft } from '../support/memory-raft.ts'
 import { partition, removal, topic } from '../support/records.ts'
-import { ControllerBench, unrefused } from '../support/controller-bench.ts'
+import { ControllerBench, neverRejected } from '../support/controller-bench.ts'
 
 const { NOT_CONTROLLER } = ErrorCode
-const told = (errorCode: number): number => errorCode
+const asResponse = (errorCode: number): number => errorCode
 const abort = metadataRecord(abortTransactionRecordSchema, abortTransactionRecord({ reason: 'x' }))
 
 /** Writes the given records and responds with the number of topics it saw. */
@@ -40,7 +40,7 @@ function writing(
 }
 
 /** Logs an admission's effect and response in completion order. */
-function heard(label: string, admission: Admission<unknown>, log: string[]): void {
+function logAdmission(label: string, admission: Admission<unknown>, log: string[]): void {
   admission.effect?.whenSettled(
     () => log.push(`${label} effect`),
     () => {},
@@ -57,8 +57,8 @@ function heard(label: string, admission: Admission<unknown>, log: string[]): voi
 test('a response waits until its records are committed and in the metadata image', () => {
   const bench = new ControllerBench()
   const log: string[] = []
-  const admission = bench.controller.submit(writing([topic('a', testUuid(1))]), unrefused)
-  heard('create', admission, log)
+  const admission = bench.controller.submit(writing([topic('a', testUuid(1))]), neverRejected)
+  logAdmission('create', admission, log)
   expect(log).toEqual([])
   expect(bench.image.topics.size).toBe(0)
   bench.commit()
@@ -70,9 +70,9 @@ test('a decision sees the records of earlier decisions, even uncommitted ones', 
   const bench = new ControllerBench()
   const log: string[] = []
   for (const [index, name] of ['a', 'b', 'c'].entries()) {
-    heard(
+    logAdmission(
       name,
-      bench.controller.submit(writing([topic(name, testUuid(index + 1))]), unrefused),
+      bench.controller.submit(writing([topic(name, testUuid(index + 1))]), neverRejected),
       log,
     )
   }
@@ -85,15 +85,19 @@ test('a decision sees the records of earlier decisions, even uncommitted ones', 
 test('a decision without records responds immediately if nothing is pending', () => {
   const bench = new ControllerBench()
   const log: string[] = []
-  heard('read', bench.controller.submit(writing([]), unrefused), log)
+  logAdmission('read', bench.controller.submit(writing([]), neverRejected), log)
   expect(log).toEqual(['read 0 at once'])
 })
 
 test('a decision without records waits until the state it read is committed', () => {
   const bench = new ControllerBench()
   const log: string[] = []
-  heard('create', bench.controller.submit(writing([topic('a', testUuid(1))]), unrefused), log)
-  heard('read', bench.controller.submit(writing([]), unrefused), log)
+  logAdmission(
+    'create',
+    bench.controller.submit(writing([topic('a', testUuid(1))]), neverRejected),
+    log,
+  )
+  logAdmission('read', bench.controller.submit(writing([]), neverRejected), log)
   expect(log).toEqual([])
   bench.commit()
   expect(log).toEqual(['create effect', 'create 0', 'read effect', 'read 1'])
@@ -104,7 +108,7 @@ test('records that contradict the metadata image never reach the log', () => {
   const before = bench.raft.batches.length
   const image = bench.controller.image
   const bad = writing([topic('a', testUuid(1)), removal(testUuid(9))])
-  expect(() => bench.controller.submit(bad, unrefused)).toThrow(MetadataReplayError)
+  expect(() => bench.controller.submit(bad, neverRejected)).toThrow(MetadataReplayError)
   expect(bench.raft.batches).toHaveLength(before)
   expect(bench.controller.image).toBe(image)
   bench.run(writing([topic('a', testUuid(1))]))
@@ -149,17 +153,21 @@ test('an inactive controller returns NOT_CONTROLLER', () => {
     electionConfigs: electionConfigsOf({ given: new Map(), nodeId: nodeId(1) }),
     activation: () => [],
   })
-  expect(controller.submit(writing([]), told).response).toBe(NOT_CONTROLLER)
+  expect(controller.submit(writing([]), asResponse).response).toBe(NOT_CONTROLLER)
   controller.lead(emptyImage, leaderEpoch(1), false)
-  expect(controller.submit(writing([]), told).response).toBe(0)
+  expect(controller.submit(writing([]), asResponse).response).toBe(0)
   expect(() => controller.lead(emptyImage, leaderEpoch(2), false)).toThrow(AssertionError)
 })
 
 test('pending operations get NOT_CONTROLLER on failover, and their state is discarded', () => {
   const bench = new ControllerBench()
   const log: string[] = []
-  heard('create', bench.controller.submit(writing([topic('a', testUuid(1))]), told), log)
-  heard('read', bench.controller.submit(writing([]), told), log)
+  logAdmission(
+    'create',
+    bench.controller.submit(writing([topic('a', testUuid(1))]), asResponse),
+    log,
+  )
+  logAdmission('read', bench.controller.submit(writing([]), asResponse), log)
   bench.loader.handleLeaderChange({ leaderId: nodeId(2), epoch: leaderEpoch(2) })
   const refused = `${NOT_CONTROLLER}`
   expect(log).toEqual(['create effect', `create ${refused}`, 'read effect', `read ${refused}`])
@@ -171,7 +179,11 @@ test('pending operations get NOT_CONTROLLER on failover, and their state is disc
 test('a later leader’s record at the same offset does not complete a pending operation', () => {
   const bench = new ControllerBench()
   const log: string[] = []
-  heard('create', bench.controller.submit(writing([topic('a', testUuid(1))]), told), log)
+  logAdmission(
+    'create',
+    bench.controller.submit(writing([topic('a', testUuid(1))]), asResponse),
+    log,
+  )
   const [ours] = bench.raft.batches.slice(-1)
   const theirs = { ...ours!, leaderEpoch: leaderEpoch(2), records: [topic('b', testUuid(2))] }
   bench.loader.handleCommit([theirs])
@@ -183,7 +195,7 @@ test('a deposed leader returns NOT_CONTROLLER even before it is notified', () =>
   bench.raft.append = () => {
     throw new RaftNotLeaderError(leaderEpoch(1), leaderEpoch(2))
   }
-  const { response } = bench.controller.submit(writing([topic('a', testUuid(1))]), told)
+  const { response } = bench.controller.submit(writing([topic('a', testUuid(1))]), asResponse)
   expect(response).toBe(NOT_CONTROLLER)
 })
 
@@ -222,7 +234,7 @@ test('a decision gets the offset of its first record', () => {
           return { records: [topic(name, testUuid(index + 1))], response: undefined }
         },
       },
-      unrefused,
+      neverRejected,
     )
   }
   expect(offsets).toEqual([1, 2])

@@ -122,7 +122,7 @@ function withTopics(): ControllerBench {
       }),
     }),
   )
-  const terms = { validateOnly: false, rules: plainRules, mayDescribe: () => true, refused: [] }
+  const terms = { validateOnly: false, rules: plainRules, mayDescribe: () => true, rejected: [] }
   bench.run(createTopics({ topics, ...terms }))
   expect(bench.image.topics.size).toBe(topics.length)
   return bench

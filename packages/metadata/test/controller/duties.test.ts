@@ -3,14 +3,14 @@ import { noOpRecordSchema } from '@samsa/protocol'
 import { BrokerValues } from '@samsa/config'
 import { testUuid } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import type { DutyRules } from '../../src/controller/duties/duties.ts'
-import { dutyRules, silenceRules } from '../../src/controller/duties/duty-rules.ts'
+import type { PeriodicTaskRules } from '../../src/controller/duties/duties.ts'
+import { periodicTaskRules, sessionExpiryRules } from '../../src/controller/duties/duty-rules.ts'
 import { fenceBroker } from '../../src/controller/operations/broker-state.ts'
 import { change, config, partition, topic } from '../support/records.ts'
 import { SESSION_MS, TimedController } from '../support/timed-controller.ts'
 
 const TOPIC = testUuid(1)
-const rules: DutyRules = {
+const rules: PeriodicTaskRules = {
   preferLeadersEveryMs: 60_000,
   electEveryMs: 100_000,
   idleMsMax: 0,
@@ -116,7 +116,7 @@ test('intervals come from the node config, and preferred leader election can be 
     const layers = { perBroker: nothing, clusterDefault: nothing }
     return new BrokerValues({ ...layers, given: new Map(Object.entries(given)) })
   }
-  const rulesOf = (given: Readonly<Record<string, string>>) => dutyRules(configOf(given))
+  const rulesOf = (given: Readonly<Record<string, string>>) => periodicTaskRules(configOf(given))
   const defaults = {
     preferLeadersEveryMs: 300_000,
     electEveryMs: 300_000,
@@ -132,7 +132,7 @@ test('intervals come from the node config, and preferred leader election can be 
   })
   expect(rulesOf({ 'unclean.leader.election.interval.ms': '7' }).electEveryMs).toBe(7)
   const session = configOf({ 'broker.session.timeout.ms': '700' })
-  expect(silenceRules(session, silentLogger).sessionTimeoutMs).toBe(700)
+  expect(sessionExpiryRules(session, silentLogger).sessionTimeoutMs).toBe(700)
   const centuries = { 'leader.imbalance.check.interval.seconds': '9223372036854775807' }
   expect(rulesOf(centuries).preferLeadersEveryMs).toBe(2 ** 31 - 1)
 })

@@ -37,7 +37,8 @@ test('ELR requires a metadata.version whose records support it', () => {
       updateFeaturesRequestFeatureUpdate({ feature, maxVersionLevel }),
     )
     const request = updateFeaturesRequest({ featureUpdates })
-    return bench.run(updateFeatures({ request, nodeId: nodeId(1), tellsFeatures: false })).errorCode
+    return bench.run(updateFeatures({ request, nodeId: nodeId(1), includesFeatureResults: false }))
+      .errorCode
   }
   expect(raise({ [ELR]: 1 })).toBe(ErrorCode.INVALID_UPDATE_VERSION)
   expect(raise({ [ELR]: 1, [METADATA_VERSION]: 23 })).toBe(ErrorCode.NONE)

@@ -11,7 +11,7 @@ import { expect, test } from 'vitest'
 import { alterPartition } from '../../src/controller/operations/alter-partition.ts'
 import { fenceBroker, unfenceBroker } from '../../src/controller/operations/broker-state.ts'
 import { TURN_PARTITIONS_MAX } from '../../src/controller/parts.ts'
-import { ControllerBench, unrefused } from '../support/controller-bench.ts'
+import { ControllerBench, neverRejected } from '../support/controller-bench.ts'
 import { partition, topic } from '../support/records.ts'
 
 const topicId = testUuid(1)
@@ -48,7 +48,7 @@ test('an ISR shrink is not acknowledged before it commits, even if the last part
 test('a broker that is fenced during its elections is not elected any further', () => {
   const bench = benchWith([1])
   bench.run(fenceBroker(nodeId(1)))
-  bench.controller.submit(unfenceBroker(nodeId(1)), unrefused)
+  bench.controller.submit(unfenceBroker(nodeId(1)), neverRejected)
   bench.run(fenceBroker(nodeId(1)))
   expect(bench.image.topics.byId(topicId)!.partitions.filter(({ leader }) => leader === 1)).toEqual(
     [],

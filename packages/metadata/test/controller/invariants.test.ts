@@ -27,8 +27,8 @@ import { createTopics } from '../../src/controller/operations/create-topics.ts'
 import { electLeaders } from '../../src/controller/operations/elect-leaders.ts'
 import { registerBroker } from '../../src/controller/operations/register-broker.ts'
 import {
-  electWhereNobodyLeads,
-  preferLeaders,
+  electLeaderless,
+  electPreferredLeaders,
 } from '../../src/controller/operations/tend-leaders.ts'
 import { unregisterBroker } from '../../src/controller/operations/unregister-broker.ts'
 import { isActive } from '../../src/controller/placement/new-partition.ts'
@@ -69,7 +69,7 @@ function cluster(usesElr: boolean): ControllerBench {
       }),
     }),
   )
-  const terms = { validateOnly: false, rules: plainRules, mayDescribe: () => true, refused: [] }
+  const terms = { validateOnly: false, rules: plainRules, mayDescribe: () => true, rejected: [] }
   bench.run(createTopics({ topics, ...terms }))
   if (usesElr) bench.write([level('eligible.leader.replicas.version', 1)])
   return bench
@@ -158,9 +158,9 @@ function operationOf(image: MetadataImage, given: Step): ControllerOperation<unk
         electLeadersRequest({ electionType: given.number % 2, topicPartitions: null }),
       )
     case 'prefer':
-      return preferLeaders
+      return electPreferredLeaders
     case 'tend':
-      return electWhereNobodyLeads
+      return electLeaderless
     case 'unclean':
       return configuring(given.topic, 'unclean.leader.election.enable', `${given.number > 2}`)
     default:

@@ -2,8 +2,8 @@ import { nodeId, silentLogger } from '@samsa/base'
 import { Simulation } from '@samsa/testkit'
 import { ManualClock, testUuid } from '@samsa/testkit/by-hand'
 import { describe, expect, test } from 'vitest'
-import { type DialAnswer, dialThrough } from '../../src/controller/duties/dial.ts'
-import { isProvenDead, MissingBrokers } from '../../src/controller/duties/missing-brokers.ts'
+import { type DialResult, createDial } from '../../src/controller/duties/dial.ts'
+import { isProvenDead, BrokerFailureDetector } from '../../src/controller/duties/missing-brokers.ts'
 import { registerBroker } from '../../src/controller/operations/register-broker.ts'
 import type { ClusterImage } from '../../src/image/image.ts'
 import { brokerImage } from '../support/broker-image.ts'
@@ -14,21 +14,21 @@ import { FakeConnection, TimedController } from '../support/timed-controller.ts'
 /** The brokers of a cluster whose controller runs on node 1. Each has one address by default. */
 class Scene {
   readonly clock = new ManualClock()
-  readonly missing: MissingBrokers
+  readonly missing: BrokerFailureDetector
   /** Probe results by host. Unlisted hosts accept connections. */
-  readonly answers = new Map<string, DialAnswer | Promise<DialAnswer>>()
+  readonly results = new Map<string, DialResult | Promise<DialResult>>()
   readonly dialled: string[] = []
   readonly dead: string[] = []
   #cluster: ClusterImage = { brokers: new Map(), controllers: new Map() }
 
   constructor() {
-    this.missing = new MissingBrokers({
+    this.missing = new BrokerFailureDetector({
       clock: this.clock,
       self: nodeId(1),
       logger: silentLogger,
       dial: async ({ host }) => {
         this.dialled.push(host)
-        return this.answers.get(host) ?? 'reached'
+        return this.results.get(host) ?? 'reached'
       },
     })
   }
@@ -78,7 +78,7 @@ test('a broker is proven dead only if it was reached before and all addresses re
 describe('a broker whose last heartbeat connection has closed', () => {
   test('is dead after 100 ms if its addresses refuse connections', async () => {
     const { scene, connection } = await present()
-    scene.answers.set('host-2', 'refused')
+    scene.results.set('host-2', 'refused')
     connection.close()
     await scene.clock.advance(99)
     expect(scene.dead).toEqual([])
@@ -87,14 +87,14 @@ describe('a broker whose last heartbeat connection has closed', () => {
   })
 
   test('is left to the session timeout if its host is unreachable or its port is open', async () => {
-    for (const answer of ['unknown', 'reached'] as const) {
+    for (const result of ['unknown', 'reached'] as const) {
       const { scene, connection } = await present()
-      scene.answers.set('host-2', answer)
+      scene.results.set('host-2', result)
       connection.close()
       await scene.clock.advance(3000)
       expect(scene.dead).toEqual([])
       // The process may take a while to exit.
-      scene.answers.set('host-2', 'refused')
+      scene.results.set('host-2', 'refused')
       await scene.clock.advance(500)
       expect(scene.dead).toEqual(['2 20'])
     }
@@ -102,31 +102,31 @@ describe('a broker whose last heartbeat connection has closed', () => {
 
   test('is alive if it reconnects in time or before the probe completes', async () => {
     const { scene, connection } = await present()
-    scene.answers.set('host-2', 'refused')
+    scene.results.set('host-2', 'refused')
     connection.close()
     await scene.clock.advance(50)
     const second = scene.connect(2, 20)
     await scene.clock.advance(1000)
-    const answer = Promise.withResolvers<DialAnswer>()
-    scene.answers.set('host-2', answer.promise)
+    const result = Promise.withResolvers<DialResult>()
+    scene.results.set('host-2', result.promise)
     second.close()
     await scene.clock.advance(200)
     expect(scene.dialled.length).toBe(2)
     scene.connect(2, 20)
-    answer.resolve('refused')
+    result.resolve('refused')
     await scene.clock.advance(1000)
     expect(scene.dead).toEqual([])
   })
 
   test('is not confused with a newer incarnation', async () => {
     const { scene, connection } = await present()
-    const answer = Promise.withResolvers<DialAnswer>()
-    scene.answers.set('host-2', answer.promise)
+    const result = Promise.withResolvers<DialResult>()
+    scene.results.set('host-2', result.promise)
     connection.close()
     await scene.clock.advance(100)
     await scene.register(2, 30)
     scene.connect(2, 30)
-    answer.resolve('refused')
+    result.resolve('refused')
     await scene.clock.advance(1000)
     expect(scene.dead).toEqual([])
   })
@@ -135,7 +135,7 @@ describe('a broker whose last heartbeat connection has closed', () => {
 test('a broker whose port refuses connections is alive while its heartbeat connection is open', async () => {
   const { scene, connection } = await present()
   const another = scene.connect(2, 20)
-  scene.answers.set('host-2', 'refused')
+  scene.results.set('host-2', 'refused')
   connection.close()
   await scene.clock.advance(10_000)
   expect(scene.dead).toEqual([])
@@ -147,7 +147,7 @@ test('a broker whose port refuses connections is alive while its heartbeat conne
 test('a half-open connection does not hide a broker’s death', async () => {
   const { scene } = await present()
   const another = scene.connect(2, 20)
-  scene.answers.set('host-2', 'refused')
+  scene.results.set('host-2', 'refused')
   another.close()
   await scene.clock.advance(100)
   expect(scene.dead).toEqual(['2 20'])
@@ -157,7 +157,7 @@ test('a connection that is reused by a new broker incarnation counts for that in
   const { scene, connection } = await present()
   await scene.register(2, 30)
   scene.missing.heartbeat(connection, { brokerId: nodeId(2), brokerEpoch: 30 })
-  scene.answers.set('host-2', 'refused')
+  scene.results.set('host-2', 'refused')
   await scene.clock.advance(1000)
   expect(scene.dead).toEqual([])
   connection.close()
@@ -167,7 +167,7 @@ test('a connection that is reused by a new broker incarnation counts for that in
 
 test('a broker that this controller never reached is never proven dead', async () => {
   const scene = new Scene()
-  scene.answers.set('host-2', 'refused')
+  scene.results.set('host-2', 'refused')
   await scene.register(2, 20)
   scene.lead()
   await scene.clock.advance(60_000)
@@ -176,16 +176,16 @@ test('a broker that this controller never reached is never proven dead', async (
 
 test('a broker that starts listening after it registers is probed until it is reached', async () => {
   const scene = new Scene()
-  scene.answers.set('host-2', 'refused')
+  scene.results.set('host-2', 'refused')
   await scene.register(2, 20, { isFenced: true })
   await scene.clock.advance(2000)
-  scene.answers.delete('host-2')
+  scene.results.delete('host-2')
   await scene.register(2, 20)
   await scene.clock.advance(60_000)
   const { length } = scene.dialled
   await scene.clock.advance(60_000)
   expect([scene.dialled.length, scene.clock.timerCount]).toEqual([length, 0])
-  scene.answers.set('host-2', 'refused')
+  scene.results.set('host-2', 'refused')
   scene.lead()
   await scene.clock.advance(0)
   expect(scene.dead).toEqual(['2 20'])
@@ -197,7 +197,7 @@ test('a new active controller immediately probes unconnected brokers, but never 
   await scene.register(5, 50, { isFenced: true })
   scene.connect(4, 40)
   scene.dialled.length = 0
-  for (const id of [1, 2, 4, 5]) scene.answers.set(`host-${id}`, 'refused')
+  for (const id of [1, 2, 4, 5]) scene.results.set(`host-${id}`, 'refused')
   scene.lead()
   await scene.clock.advance(0)
   // A host that refuses the connection is probed a second time.
@@ -208,11 +208,11 @@ test('a broker that refuses connections gets time to find a new active controlle
   for (const afterMs of [50, 150]) {
     const scene = new Scene()
     await scene.register(2, 20)
-    const answer = Promise.withResolvers<DialAnswer>()
-    scene.answers.set('host-2', answer.promise)
+    const result = Promise.withResolvers<DialResult>()
+    scene.results.set('host-2', result.promise)
     scene.lead()
     await scene.clock.advance(20)
-    answer.resolve('refused')
+    result.resolve('refused')
     await scene.clock.advance(0)
     await scene.clock.advance(afterMs - 20)
     scene.connect(2, 20)
@@ -223,13 +223,13 @@ test('a broker that refuses connections gets time to find a new active controlle
 
 test('an inactive controller fences no broker, and a closed one has no timers', async () => {
   const { scene, connection } = await present()
-  scene.answers.set('host-2', 'refused')
+  scene.results.set('host-2', 'refused')
   scene.missing.resign()
   connection.close()
   await scene.clock.advance(1000)
   expect(scene.dead).toEqual([])
   await scene.register(3, 30)
-  scene.answers.set('host-3', 'refused')
+  scene.results.set('host-3', 'refused')
   scene.lead()
   scene.missing.close()
   expect(scene.clock.timerCount).toBe(0)
@@ -242,7 +242,7 @@ test('a dead broker’s partitions fail over immediately, and a new process may 
   scene.write([topic('a', id), partition(id, 0, replicas)])
   const brokerEpoch = scene.image.cluster.brokers.get(nodeId(2))!.epoch
   await scene.pass(1000)
-  scene.answers.set('host-2', 'refused')
+  scene.dialResults.set('host-2', 'refused')
   scene.connections.get(2)!.close()
   await scene.pass(100)
   expect(scene.fenced).toEqual([2])
@@ -269,8 +269,8 @@ test('a probe distinguishes open, refusing and unreachable hosts', async () => {
   const broker = simulation.host('listening')
   simulation.host('stopped').kill()
   simulation.host('down').kill('keepAll')
-  const dial = dialThrough(net, clock)
-  const answers = await simulation.complete(async () => {
+  const dial = createDial(net, clock)
+  const results = await simulation.complete(async () => {
     const handlers = { onData: () => {}, onEnd: () => {}, onClose: () => {} }
     await broker.doors.net.listen({ host: '', port: 9092, backlog: 5 }, (socket) =>
       socket.start(handlers),
@@ -278,17 +278,17 @@ test('a probe distinguishes open, refusing and unreachable hosts', async () => {
     const hosts = ['listening', 'stopped', 'down', 'nobody']
     return Promise.all(hosts.map((host) => dial({ host, port: 9092 })))
   })
-  expect(answers).toEqual(['reached', 'refused', 'unknown', 'unknown'])
+  expect(results).toEqual(['reached', 'refused', 'unknown', 'unknown'])
 })
 
 test('an address that was never reached neither hides nor delays failure detection', async () => {
   const scene = new Scene()
-  scene.answers.set('outside', 'unknown')
+  scene.results.set('outside', 'unknown')
   await scene.register(2, 20, { hosts: ['inside', 'outside'] })
   const connection = scene.connect(2, 20)
   scene.lead()
-  scene.answers.set('inside', 'refused')
-  scene.answers.set('outside', Promise.withResolvers<DialAnswer>().promise)
+  scene.results.set('inside', 'refused')
+  scene.results.set('outside', Promise.withResolvers<DialResult>().promise)
   connection.close()
   await scene.clock.advance(100)
   expect(scene.dead).toEqual(['2 20'])
@@ -298,7 +298,7 @@ test('a broker that dies while its unfencing commits is probed', async () => {
   const scene = new Scene()
   scene.lead()
   await scene.register(2, 20, { isFenced: true })
-  scene.answers.set('host-2', 'refused')
+  scene.results.set('host-2', 'refused')
   scene.connect(2, 20).close()
   await scene.register(2, 20)
   await scene.clock.advance(100)

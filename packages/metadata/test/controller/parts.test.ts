@@ -18,9 +18,9 @@ import {
 } from '../../src/controller/operations/broker-state.ts'
 import { registerBroker } from '../../src/controller/operations/register-broker.ts'
 import { unregisterBroker } from '../../src/controller/operations/unregister-broker.ts'
-import { answeringWith } from '../../src/controller/parts.ts'
+import { mapOperation } from '../../src/controller/parts.ts'
 import type { MetadataImage } from '../../src/image/image.ts'
-import { ControllerBench, registrationOf, unrefused } from '../support/controller-bench.ts'
+import { ControllerBench, registrationOf, neverRejected } from '../support/controller-bench.ts'
 import { change, level, partition, topic } from '../support/records.ts'
 
 const TOPIC = testUuid(1)
@@ -48,7 +48,7 @@ function recordsPerTurn(
   const { batches } = bench.raft
   const sizes: number[] = []
   let from = batches.length
-  const { response } = bench.controller.submit(operation, unrefused)
+  const { response } = bench.controller.submit(operation, neverRejected)
   while (from < batches.length || bench.clock.waitingCount > 0) {
     sizes.push(batches.slice(from).reduce((sum, { records }) => sum + records.length, 0))
     if (sizes.length === 1) meanwhile()
@@ -91,7 +91,7 @@ describe('a broker with many partitions', () => {
     const giveBack = (): void => {
       const records = [change(TOPIC, 0, { isr: [1, 2], leader: 2 })]
       const operation = { name: 'give', decide: () => ({ records, response: undefined }) }
-      bench.controller.submit(operation, unrefused)
+      bench.controller.submit(operation, neverRejected)
     }
     recordsPerTurn(bench, fenceBroker(nodeId(2)), giveBack)
     expectServedWithout(bench, 2)
@@ -101,7 +101,7 @@ describe('a broker with many partitions', () => {
   test('that registers again in between is not confused with its earlier incarnation', () => {
     const bench = withPartitions()
     const again = (): void => {
-      bench.controller.submit(registerBroker(registrationOf(2, null, 2)), unrefused)
+      bench.controller.submit(registerBroker(registrationOf(2, null, 2)), neverRejected)
       bench.commit()
       bench.run(unfenceBroker(nodeId(2)))
     }
@@ -161,7 +161,7 @@ test('a large AlterPartition request is handled over several turns, with a resul
     topics: halves.map((half) => alterPartitionRequestTopic({ topicId: TOPIC, partitions: half })),
   })
   let response: AlterPartitionResponse | undefined
-  const operation = answeringWith(alterPartition(request), (answer) => (response = answer))
+  const operation = mapOperation(alterPartition(request), (answer) => (response = answer))
   expect(recordsPerTurn(bench, operation)).toBeLessThan(COUNT / 2)
   expect(response!.topics.map((it) => it.partitions.length)).toEqual([COUNT / 2, COUNT / 2])
   const answers = response!.topics.flatMap((it) => it.partitions)

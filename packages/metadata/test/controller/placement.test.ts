@@ -2,7 +2,7 @@ import { type NodeId, nodeId } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { manualAssignmentRefusal } from '../../src/controller/placement/manual-assignment.ts'
+import { validateManualAssignment } from '../../src/controller/placement/manual-assignment.ts'
 import { StripedPlacer } from '../../src/controller/placement/striped-placer.ts'
 import type { BrokerRegistrationImage, ClusterImage } from '../../src/image/image.ts'
 import { testUuid } from '@samsa/testkit/by-hand'
@@ -63,7 +63,7 @@ describe('for any feasible placement', () => {
     factor: number,
   ): NodeId[][] {
     const placer = new StripedPlacer(clusterOf(brokers), drawFrom(numbers))
-    expect(placer.refusal(factor)).toBeUndefined()
+    expect(placer.validate(factor)).toBeUndefined()
     return Array.from({ length: partitions }, () => placer.place(factor))
   }
 
@@ -113,20 +113,20 @@ test('a single broker gets every partition', () => {
 
 test('an impossible placement is rejected with Apache Kafka’s message', () => {
   const one = new StripedPlacer(clusterOf([{ rack: null, isFenced: false }]), () => 0)
-  expect(one.refusal(2)).toEqual({
+  expect(one.validate(2)).toEqual({
     errorCode: 38,
     message:
       'The target replication factor of 2 cannot be reached because only 1 broker(s) are registered ' +
       'or some brokers have all their log directories cordoned.',
   })
-  expect(one.refusal(0)?.message).toBe(
+  expect(one.validate(0)?.message).toBe(
     'Invalid replication factor 0: the replication factor must be positive.',
   )
   const fenced = new StripedPlacer(clusterOf([{ rack: null, isFenced: true }]), () => 0)
-  expect(fenced.refusal(1)?.message).toBe(
+  expect(fenced.validate(1)?.message).toBe(
     'All brokers are currently fenced, or have all their log directories cordoned.',
   )
-  expect(new StripedPlacer(clusterOf([]), () => 0).refusal(1)?.errorCode).toBe(38)
+  expect(new StripedPlacer(clusterOf([]), () => 0).validate(1)?.errorCode).toBe(38)
 })
 
 test('brokers in controlled shutdown or with all directories cordoned get no replicas', () => {
@@ -144,7 +144,7 @@ test('brokers in controlled shutdown or with all directories cordoned get no rep
   const cluster = { brokers: new Map(changed.map((it) => [it.id, it])), controllers: new Map() }
   const placer = new StripedPlacer(cluster, () => 0)
   expect(placer.place(1)).toEqual([2])
-  expect(placer.refusal(2)?.errorCode).toBe(38)
+  expect(placer.validate(2)?.errorCode).toBe(38)
 })
 
 test('a client may choose a broker whose directories are all cordoned', () => {
@@ -152,8 +152,8 @@ test('a client may choose a broker whose directories are all cordoned', () => {
   const [broker] = cluster.brokers.values()
   const cordoned = { ...broker!, cordonedDirectories: broker!.directories }
   const brokers = new Map([[cordoned.id, cordoned]])
-  expect(manualAssignmentRefusal({ ...cluster, brokers }, [0], undefined)).toBeUndefined()
-  expect(manualAssignmentRefusal({ ...cluster, brokers }, [1], undefined)).toMatchObject({
+  expect(validateManualAssignment({ ...cluster, brokers }, [0], undefined)).toBeUndefined()
+  expect(validateManualAssignment({ ...cluster, brokers }, [1], undefined)).toMatchObject({
     message: expect.stringContaining('no such broker') as string,
   })
 })
@@ -165,7 +165,7 @@ test('a cleanly stopped broker gets replicas, but one in controlled shutdown doe
   ]
   const leaving = { rack: null, isFenced: false, inControlledShutdown: true }
   const refusalOf = (...brokers: Broker[]): unknown =>
-    new StripedPlacer(clusterOf(brokers), () => 0).refusal(3)?.errorCode
+    new StripedPlacer(clusterOf(brokers), () => 0).validate(3)?.errorCode
   expect(refusalOf(serving, serving, stopped)).toBeUndefined()
   expect(refusalOf(serving, serving, leaving)).toBe(ErrorCode.INVALID_REPLICATION_FACTOR)
 })

@@ -68,7 +68,7 @@ function step(bench: ControllerBench, model: Model, given: Command) {
       validateOnly,
       rules: plainRules,
       mayDescribe: () => true,
-      refused: [],
+      rejected: [],
     })
     const ours = bench.run(operation).topics.map((it) => [it.name, it.errorCode] as const)
     return { expected, ours: new Map(ours) }
@@ -78,8 +78,8 @@ function step(bench: ControllerBench, model: Model, given: Command) {
     const operation = deleteTopics({
       topics: given.names.map((name) => ({ name, topicId: null })),
       repeatedIds: new Set(),
-      accessRefusal: () => undefined,
-      refused: [],
+      authorize: () => undefined,
+      rejected: [],
     })
     const ours = bench.run(operation).responses.map((it) => [it.name!, it.errorCode] as const)
     return { expected, ours: new Map(ours) }
@@ -88,7 +88,7 @@ function step(bench: ControllerBench, model: Model, given: Command) {
   const topics = given.names.map((name) =>
     createPartitionsRequestTopic({ name, count: partitions, assignments: null }),
   )
-  const operation = createPartitions({ topics, validateOnly: false, refused: [] })
+  const operation = createPartitions({ topics, validateOnly: false, rejected: [] })
   const ours = bench.run(operation).results.map((it) => [it.name, it.errorCode] as const)
   return { expected, ours: new Map(ours) }
 }

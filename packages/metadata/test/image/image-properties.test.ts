@@ -98,14 +98,14 @@ describe('for any sequence of records', () => {
         let before = emptyImage
         for (const { image, delta } of replayed(recordsOf(steps), sizes)) {
           expect(delta.before).toBe(before)
-          const [told, found] = [outline(delta), outline(deltaBetween(before, image))]
-          expect(told.deleted).toEqual(found.deleted)
-          const toldById = new Map(told.changed)
+          const [reported, found] = [outline(delta), outline(deltaBetween(before, image))]
+          expect(reported.deleted).toEqual(found.deleted)
+          const reportedById = new Map(reported.changed)
           for (const [id, partitions] of found.changed) {
-            expect(toldById.get(id)).toEqual(expect.arrayContaining([...partitions]))
+            expect(reportedById.get(id)).toEqual(expect.arrayContaining([...partitions]))
           }
-          expect(told.configs).toEqual(expect.arrayContaining(found.configs))
-          expect(told.brokers).toEqual(expect.arrayContaining(found.brokers))
+          expect(reported.configs).toEqual(expect.arrayContaining(found.configs))
+          expect(reported.brokers).toEqual(expect.arrayContaining(found.brokers))
           for (const { topic } of delta.topics.changed) {
             expect(image.topics.byId(topic.id)).toBe(topic)
           }

@@ -26,12 +26,12 @@ function batch(baseOffset: number, records: readonly MetadataRecord[]): Committe
   }
 }
 
-class Heard implements MetadataPublisher {
+class RecordingPublisher implements MetadataPublisher {
   readonly name: string
   readonly #order: string[]
   readonly images: MetadataImage[] = []
   /** The published offsets, with the counts of changed and deleted topics. */
-  readonly told: [offset: number, changed: number, deleted: number][] = []
+  readonly published: [offset: number, changed: number, deleted: number][] = []
 
   constructor(name: string, order: string[] = []) {
     this.name = name
@@ -41,7 +41,7 @@ class Heard implements MetadataPublisher {
   publish({ topics }: Parameters<MetadataPublisher['publish']>[0], image: MetadataImage): void {
     this.#order.push(this.name)
     this.images.push(image)
-    this.told.push([image.offset, topics.changed.length, topics.deleted.length])
+    this.published.push([image.offset, topics.changed.length, topics.deleted.length])
   }
 }
 
@@ -56,22 +56,22 @@ const [A, B] = [testUuid(1), testUuid(2)]
 
 test('a small change is published synchronously', () => {
   const { loader } = setUp()
-  const heard = new Heard('one')
-  loader.subscribe(heard)
+  const recorder = new RecordingPublisher('one')
+  loader.subscribe(recorder)
   loader.handleCommit([batch(0, [topic('a', A), partition(A, 0)])])
   expect(loader.image().topics.byName('a')?.partitions).toHaveLength(1)
-  expect(heard.told).toEqual([
+  expect(recorder.published).toEqual([
     [-1, 0, 0],
     [1, 1, 0],
   ])
-  expect(heard.images[1]).toBe(loader.image())
+  expect(recorder.images[1]).toBe(loader.image())
 })
 
 test('publishers are notified in subscription order, and the controller last', () => {
   const { loader } = setUp()
   const order: string[] = []
   loader.setController({ published: () => order.push('waiting'), leaderChanged: () => {} })
-  for (const name of ['one', 'two']) loader.subscribe(new Heard(name, order))
+  for (const name of ['one', 'two']) loader.subscribe(new RecordingPublisher(name, order))
   order.length = 0
   loader.handleCommit([batch(0, [topic('a', A)])])
   expect(order).toEqual(['one', 'two', 'waiting'])
@@ -80,15 +80,15 @@ test('publishers are notified in subscription order, and the controller last', (
 test('a late subscriber first gets the current state as one delta', () => {
   const { loader } = setUp()
   loader.handleCommit([batch(0, [topic('a', A), topic('b', B), removal(A)])])
-  const heard = new Heard('late')
-  loader.subscribe(heard)
-  expect(heard.told).toEqual([[2, 1, 0]])
+  const recorder = new RecordingPublisher('late')
+  loader.subscribe(recorder)
+  expect(recorder.published).toEqual([[2, 1, 0]])
 })
 
 test('a large batch is replayed in slices and published only when complete', async () => {
   const { clock, loader } = setUp()
-  const heard = new Heard('one')
-  loader.subscribe(heard)
+  const recorder = new RecordingPublisher('one')
+  loader.subscribe(recorder)
   const records = [topic('a', A)]
   for (let number = 0; number < 4000; number++) records.push(partition(A, number))
   loader.handleCommit([batch(0, records)])
@@ -105,7 +105,7 @@ test('a large batch is replayed in slices and published only when complete', asy
   expect(isIdle).toBe(true)
   expect(turns).toBeGreaterThanOrEqual(4)
   expect(loader.image().topics.byName('a')?.partitions).toHaveLength(4000)
-  expect(heard.told).toEqual([
+  expect(recorder.published).toEqual([
     [-1, 0, 0],
     [4000, 1, 0],
   ])
@@ -126,8 +126,8 @@ test('batches that arrive during a large replay keep their order', () => {
 test('a snapshot is replayed in slices too', async () => {
   const { clock, loader } = setUp()
   loader.handleCommit([batch(0, [topic('old', B)])])
-  const heard = new Heard('one')
-  loader.subscribe(heard)
+  const recorder = new RecordingPublisher('one')
+  loader.subscribe(recorder)
   const records = [topic('a', A)]
   for (let number = 0; number < 2000; number++) records.push(partition(A, number))
   const loaded = loader.handleLoadSnapshot({
@@ -145,7 +145,7 @@ test('a snapshot is replayed in slices too', async () => {
   await loader.whenIdle()
   expect(turns).toBeGreaterThanOrEqual(4)
   expect([...loader.image().topics.values()].map(({ name }) => name)).toEqual(['a', 'b'])
-  expect(heard.told.slice(1)).toEqual([
+  expect(recorder.published.slice(1)).toEqual([
     [4999, 1, 1],
     [5000, 1, 0],
   ])
@@ -153,8 +153,8 @@ test('a snapshot is replayed in slices too', async () => {
 
 test('a transaction across several batches is published when it ends', () => {
   const { loader } = setUp()
-  const heard = new Heard('one')
-  loader.subscribe(heard)
+  const recorder = new RecordingPublisher('one')
+  loader.subscribe(recorder)
   const begin = metadataRecord(beginTransactionRecordSchema, beginTransactionRecord())
   const end = metadataRecord(endTransactionRecordSchema, endTransactionRecord())
   loader.handleCommit([batch(0, [begin, topic('a', A)])])
@@ -162,7 +162,7 @@ test('a transaction across several batches is published when it ends', () => {
   expect([loader.isInTransaction, loader.image().topics.size]).toEqual([true, 0])
   loader.handleCommit([batch(3, [end])])
   expect([loader.isInTransaction, loader.image().topics.size]).toEqual([false, 2])
-  expect(heard.told.slice(1)).toEqual([[3, 2, 0]])
+  expect(recorder.published.slice(1)).toEqual([[3, 2, 0]])
 })
 
 test('a record that cannot be applied stops the image and fails the node', async () => {
@@ -197,14 +197,14 @@ test('a publisher that throws fails the node', () => {
 test('a long run of batches is published in chunks, one per event loop turn', () => {
   const { clock, loader } = setUp()
   loader.handleCommit([batch(0, [topic('a', A)])])
-  const heard = new Heard('one')
-  loader.subscribe(heard)
+  const recorder = new RecordingPublisher('one')
+  loader.subscribe(recorder)
   const partitionsFrom = (first: number): MetadataRecord[] =>
     Array.from({ length: 499 }, (_, at) => partition(A, first + at))
   loader.handleCommit(
     [0, 499, 998, 1497, 1996].map((first) => batch(1 + first, partitionsFrom(first))),
   )
-  const offsets = (): number[] => heard.told.map(([at]) => at)
+  const offsets = (): number[] => recorder.published.map(([at]) => at)
   expect(offsets()).toEqual([0, 998])
   clock.turn()
   expect(offsets()).toEqual([0, 998, 1996])

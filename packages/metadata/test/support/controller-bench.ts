@@ -21,7 +21,7 @@ import { MemoryRaft } from './memory-raft.ts'
 import { level } from './records.ts'
 
 /** The error handler for operations that a test expects the controller to accept. */
-export function unrefused(errorCode: number): never {
+export function neverRejected(errorCode: number): never {
   throw new Error(`the operation was rejected with error ${errorCode}`)
 }
 
@@ -68,21 +68,21 @@ export class ControllerBench {
 
   /** Runs and commits an operation, then checks that the log matches the live metadata image. */
   run<Response>(operation: ControllerOperation<Response>): Response {
-    const { response } = this.controller.submit(operation, unrefused)
+    const { response } = this.controller.submit(operation, neverRejected)
     this.commit()
     assert(
       !(response instanceof Completion) || response.isSettled,
       'a committed operation must have responded',
     )
-    let answer: unknown = response
+    let result: unknown = response
     if (response instanceof Completion) {
       response.whenSettled(
-        (value) => (answer = value),
+        (value) => (result = value),
         () => {},
       )
     }
     this.expectReplayed()
-    return answer as Response
+    return result as Response
   }
 
   commit(): void {
@@ -142,7 +142,7 @@ export function registrationOf(
 export const plainRules: NewTopicRules = {
   partitionCount: 1,
   replicationFactor: 1,
-  configsRefusal: (configs) =>
+  validateConfigs: (configs) =>
     configs.has('bad') ? { errorCode: 40, message: 'Unknown topic config name: bad' } : null,
   describeConfigs: (configs) =>
     [...configs].map(([name, value]) => ({

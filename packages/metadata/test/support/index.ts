@@ -1,7 +1,7 @@
 export { brokerImage } from './broker-image.ts'
 export { Cluster } from './cluster.ts'
 export { commands, recordsOf } from './commands.ts'
-export { ControllerBench, plainRules, registrationOf, unrefused } from './controller-bench.ts'
+export { ControllerBench, plainRules, registrationOf, neverRejected } from './controller-bench.ts'
 export { partitionImage } from './partition-image.ts'
 export { plainImage } from './plain-image.ts'
 export { change, config, level, nodes, partition, topic } from './records.ts'

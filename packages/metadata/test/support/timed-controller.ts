@@ -4,17 +4,17 @@ import { electionConfigsOf } from '@samsa/config'
 import { CountingRandom, ManualClock, turn } from '@samsa/testkit/by-hand'
 import { ActiveController } from '../../src/controller/active-controller.ts'
 import type { ControllerOperation, MetadataRecord } from '../../src/controller/controller.ts'
-import type { DialAnswer } from '../../src/controller/duties/dial.ts'
-import type { DutyRules } from '../../src/controller/duties/duties.ts'
+import type { DialResult } from '../../src/controller/duties/dial.ts'
+import type { PeriodicTaskRules } from '../../src/controller/duties/duties.ts'
 import {
   type HeartbeatConnection,
-  MissingBrokers,
+  BrokerFailureDetector,
 } from '../../src/controller/duties/missing-brokers.ts'
 import { brokerHeartbeat } from '../../src/controller/operations/broker-heartbeat.ts'
 import { registerBroker } from '../../src/controller/operations/register-broker.ts'
 import type { MetadataImage } from '../../src/image/image.ts'
 import { MetadataLoader } from '../../src/image/loader.ts'
-import { registrationOf, unrefused } from './controller-bench.ts'
+import { registrationOf, neverRejected } from './controller-bench.ts'
 import { MemoryRaft } from './memory-raft.ts'
 import { level } from './records.ts'
 
@@ -39,15 +39,15 @@ export class TimedController {
   readonly silent: number[] = []
 
   /** Probe results by host. Unlisted hosts accept connections. */
-  readonly answers: Map<string, DialAnswer> = new Map()
+  readonly dialResults: Map<string, DialResult> = new Map()
   /** The probed hosts, in order. */
   readonly dialled: string[] = []
-  readonly missing: MissingBrokers
+  readonly missing: BrokerFailureDetector
   /** Each broker's heartbeat connection. */
   readonly connections: Map<number, FakeConnection> = new Map()
 
   /** Registers and unfences brokers 1 … `brokerCount`. */
-  constructor(brokerCount: number, duties?: DutyRules) {
+  constructor(brokerCount: number, duties?: PeriodicTaskRules) {
     const onFailure = (error: Error): never => {
       throw error
     }
@@ -56,12 +56,12 @@ export class TimedController {
     const log = (_level: string, _text: string, fields?: LogFields): void => {
       this.silent.push(fields?.['brokerId'] as number)
     }
-    this.missing = new MissingBrokers({
+    this.missing = new BrokerFailureDetector({
       clock: this.clock,
       self: nodeId(1),
       dial: ({ host }) => {
         this.dialled.push(host)
-        return Promise.resolve(this.answers.get(host) ?? 'reached')
+        return Promise.resolve(this.dialResults.get(host) ?? 'reached')
       },
       logger: silentLogger,
     })
@@ -71,9 +71,9 @@ export class TimedController {
       raft: this.raft,
       interner: this.loader.interner,
       electionConfigs: electionConfigsOf({ given: new Map(), nodeId: nodeId(1) }),
-      silence: { sessionTimeoutMs: SESSION_MS, logger: { log } as unknown as Logger },
-      missing: this.missing,
-      ...(duties && { duties }),
+      sessionExpiry: { sessionTimeoutMs: SESSION_MS, logger: { log } as unknown as Logger },
+      failureDetector: this.missing,
+      ...(duties && { periodicTasks: duties }),
       activation: () => [],
     })
     this.loader.setController(this.controller)
@@ -95,7 +95,7 @@ export class TimedController {
   }
 
   run(operation: ControllerOperation<unknown>): void {
-    this.controller.submit(operation, unrefused)
+    this.controller.submit(operation, neverRejected)
     this.raft.commit()
   }
 

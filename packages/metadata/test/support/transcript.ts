@@ -106,7 +106,7 @@ const operations: Readonly<Record<string, (fields: Fields) => ControllerOperatio
       validateOnly: fields['validateOnly'] === true,
       rules: plainRules,
       mayDescribe: (name) => name !== 'hidden',
-      refused: [],
+      rejected: [],
     }),
   deleteTopics: (fields) =>
     deleteTopics({
@@ -115,8 +115,8 @@ const operations: Readonly<Record<string, (fields: Fields) => ControllerOperatio
         ...((fields['ids'] ?? []) as Uuid[]).map((topicId) => ({ name: null, topicId })),
       ],
       repeatedIds: new Set(),
-      accessRefusal: () => undefined,
-      refused: [],
+      authorize: () => undefined,
+      rejected: [],
     }),
   createPartitions: (fields) =>
     createPartitions({
@@ -132,7 +132,7 @@ const operations: Readonly<Record<string, (fields: Fields) => ControllerOperatio
           }),
       ),
       validateOnly: fields['validateOnly'] === true,
-      refused: [],
+      rejected: [],
     }),
   electLeaders: ({ type, partitions }) =>
     electLeaders(
@@ -204,7 +204,7 @@ const operations: Readonly<Record<string, (fields: Fields) => ControllerOperatio
   updateFeatures: ({ levels, type, version, validateOnly }) =>
     updateFeatures({
       nodeId: nodeId(1),
-      tellsFeatures: version === 1,
+      includesFeatureResults: version === 1,
       request: updateFeaturesRequest({
         validateOnly: validateOnly === true,
         featureUpdates: Object.entries(levels as Record<string, number>).map(

@@ -78,7 +78,7 @@ export class InSyncChanges {
     const { controller, nodeId } = this.#options
     const changes = sent.map(([, change]) => change)
     const request = alterPartitionOf(nodeId, this.#options.brokerEpoch(), changes)
-    controller.ask(alterPartitionApi, request).whenSettled(
+    controller.send(alterPartitionApi, request).whenSettled(
       (response) => this.#answered(sent, response),
       (error) => {
         this.#noteFailure({ error })

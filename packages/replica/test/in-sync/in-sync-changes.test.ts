@@ -28,7 +28,7 @@ test('thousands of ISR proposals reach the controller in requests of a thousand,
   const clock = new ManualClock()
   const changes = new InSyncChanges({
     nodeId: nodeId(1),
-    controller: { ask } as unknown as ControllerChannel,
+    controller: { send: ask } as unknown as ControllerChannel,
     brokerEpoch: () => 1,
     clock,
     wheel: new Wheel(clock),

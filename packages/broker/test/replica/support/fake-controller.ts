@@ -28,7 +28,7 @@ export class FakeController implements BrokersController {
       this.asked.push({ request: request as AlterPartitionRequest, completion })
       return completion
     }
-    this.channel = { ask } as unknown as BrokersController['channel']
+    this.channel = { send: ask } as unknown as BrokersController['channel']
   }
 
   brokerEpoch(): number {

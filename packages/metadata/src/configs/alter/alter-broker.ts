@@ -17,14 +17,19 @@ import {
   type StaticConfig,
   staticKeys,
 } from '@samsa/config'
-import { applied, type Alteration, type ListRules, type NewValues } from './operations.ts'
-import { reconfigurationComplaint } from './reconfiguration.ts'
+import {
+  applyChanges,
+  type ConfigAlteration,
+  type ListRules,
+  type NewConfigValues,
+} from './operations.ts'
+import { validateReconfiguration } from './reconfiguration.ts'
 import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
 const brokerLists: ListRules = {
   keyOf: (name) => staticKeys.get(name) ?? dynamicOnlyKeys.get(name),
-  refuse(name, operation) {
+  notListError(name, operation) {
     if (findBrokerKey(name) === undefined) return invalidConfig(`Unknown config name: ${name}`)
     const verb = operation.toLowerCase()
     return invalidConfig(`Config value ${verb} is not allowed for config key: ${name}`)
@@ -39,7 +44,7 @@ export function brokerResource(
   { cluster }: MetadataImage,
   startup: Pick<StaticConfig, 'nodeId'>,
   name: string,
-): Result<string, Refusal> {
+): Result<string, ApiError> {
   if (name === CLUSTER_DEFAULT) return success(CLUSTER_DEFAULT)
   const id = javaInteger(name, 32)
   if (id === undefined) {
@@ -62,7 +67,7 @@ function readAll(values: ReadonlyMap<string, string>): [string, ConfigValue][] {
  * Returns a message if broker configs conflict with each other. Messages that Kafka produces with Scala's `require`
  * get the same prefix.
  */
-function conflictOf(startup: StaticConfig, layers: ConfigLayers): string | undefined {
+function findConflict(startup: StaticConfig, layers: ConfigLayers): string | undefined {
   const { clusterDefault, perBroker } = layers
   const together = [...startup.parsed, ...readAll(clusterDefault), ...readAll(perBroker)]
   const [conflict] = crossCheck(new Map(together))
@@ -78,7 +83,7 @@ const CORDONED = 'cordoned.log.dirs'
  * Restricts a request that was sent directly to a controller. Only a broker knows its log directory paths, so such
  * a request may remove cordons but not add them (KIP-1066).
  */
-export function addingNoCordon(alteration: Alteration): Alteration {
+export function forbidNewCordons(alteration: ConfigAlteration): ConfigAlteration {
   const pathsOf = (text?: string | null): string[] => text?.trim().split(/\s*,\s*/) ?? []
   return (current, rules) => {
     const values = alteration(current, rules)
@@ -94,7 +99,11 @@ export function addingNoCordon(alteration: Alteration): Alteration {
  * Rejects config changes that the cluster's feature levels do not allow. With ELR enabled, min.insync.replicas can
  * be set only as a cluster-wide default, not per broker (KIP-966).
  */
-function levelRefusal(image: MetadataImage, resource: string, changes: NewValues): Refusal | null {
+function checkFeatureLevels(
+  image: MetadataImage,
+  resource: string,
+  changes: NewConfigValues,
+): ApiError | null {
   if (changes.has(CORDONED) && !hasCordonedDirectories(image.features.metadataVersion)) {
     const why = 'cannot be set because it requires metadata.version >= 4.3-IV0'
     return invalidConfig(`The ${CORDONED} configuration value ${why}`)
@@ -117,31 +126,31 @@ export function alterBroker(
   image: MetadataImage,
   startup: StaticConfig,
   name: string,
-  alteration: Alteration,
-): Result<NewValues, Refusal> {
+  alteration: ConfigAlteration,
+): Result<NewConfigValues, ApiError> {
   const resource = brokerResource(image, startup, name)
   if (!resource.ok) return resource
   const isPerBroker = resource.value !== CLUSTER_DEFAULT
   const isElsewhere = isPerBroker && resource.value !== String(startup.nodeId)
   const node = isElsewhere ? { nodeId: nodeId(Number(resource.value)), given: NOTHING } : startup
   const layers = layersOf(node, image.configs)
-  const holding = isPerBroker ? layers.perBroker : layers.clusterDefault
+  const current = isPerBroker ? layers.perBroker : layers.clusterDefault
 
-  const tried = alteration(holding, brokerLists)
+  const tried = alteration(current, brokerLists)
   if (!tried.ok) return tried
-  const after = applied(holding, tried.value)
-  const complaint = validateDynamicConfigs(after, isPerBroker)
-  if (complaint !== undefined) return failure(invalidRequest(complaint))
+  const after = applyChanges(current, tried.value)
+  const problem = validateDynamicConfigs(after, isPerBroker)
+  if (problem !== undefined) return failure(invalidRequest(problem))
 
   const changed = { ...layers, [isPerBroker ? 'perBroker' : 'clusterDefault']: after }
   const conflict = isElsewhere
     ? undefined
-    : (conflictOf(startup, changed) ?? reconfigurationComplaint(layers, changed))
+    : (findConflict(startup, changed) ?? validateReconfiguration(layers, changed))
   if (conflict !== undefined) return failure(invalidRequest(conflict))
 
   const stored = image.configs.of(resourceType.broker, resource.value)
   const altered = alteration(stored, brokerLists)
   if (!altered.ok) return altered
-  const refusal = levelRefusal(image, resource.value, altered.value)
+  const refusal = checkFeatureLevels(image, resource.value, altered.value)
   return refusal === null ? altered : failure(refusal)
 }

@@ -10,15 +10,21 @@ import {
   parseValue,
   resourceType,
 } from '@samsa/config'
-import { applied, differing, noLists, type Alteration, type NewValues } from './operations.ts'
+import {
+  applyChanges,
+  changedValues,
+  noLists,
+  type ConfigAlteration,
+  type NewConfigValues,
+} from './operations.ts'
 import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
 const INTERVAL_MS_MIN = 100
 const INTERVAL_MS_MAX = 3_600_000
 
 /** The client properties that a metrics subscription can match on (KIP-714). */
-const matched: readonly string[] = [
+const matchableProperties: readonly string[] = [
   'client_instance_id',
   'client_id',
   'client_software_name',
@@ -27,7 +33,7 @@ const matched: readonly string[] = [
   'client_source_port',
 ]
 
-function intervalRefusal({ number }: ConfigValue): Refusal | null {
+function validateInterval({ number }: ConfigValue): ApiError | null {
   if (number >= INTERVAL_MS_MIN && number <= INTERVAL_MS_MAX) return null
   const range = `${INTERVAL_MS_MIN} and ${INTERVAL_MS_MAX} (1 hour)`
   const message = `Invalid value ${number} for interval.ms, interval must be between ${range}`
@@ -37,20 +43,20 @@ function intervalRefusal({ number }: ConfigValue): Refusal | null {
 function isMatch(pattern: string): boolean {
   const [name = '', value, ...more] = javaSplit(pattern, '=')
   if (value === undefined || more.length > 0) return false
-  return matched.includes(javaTrim(name)) && isJavaPattern(javaTrim(value))
+  return matchableProperties.includes(javaTrim(name)) && isJavaPattern(javaTrim(value))
 }
 
-function matchRefusal({ list }: ConfigValue): Refusal | null {
+function validateMatch({ list }: ConfigValue): ApiError | null {
   const wrong = list.find((pattern) => !isMatch(pattern))
   return wrong === undefined ? null : invalidConfig(`Illegal client matching pattern: ${wrong}`)
 }
 
-const rules: readonly (readonly [key: string, rule: (value: ConfigValue) => Refusal | null])[] = [
-  ['interval.ms', intervalRefusal],
-  ['match', matchRefusal],
+const rules: readonly (readonly [key: string, rule: (value: ConfigValue) => ApiError | null])[] = [
+  ['interval.ms', validateInterval],
+  ['match', validateMatch],
 ]
 
-function refusalOf(configs: ReadonlyMap<string, string>): Refusal | null {
+function validateSubscription(configs: ReadonlyMap<string, string>): ApiError | null {
   const unknown = [...configs.keys()].find((name) => !clientMetricsKeys.has(name))
   if (unknown !== undefined)
     return invalidRequest(`Unknown client metrics configuration: ${unknown}`)
@@ -73,12 +79,12 @@ function refusalOf(configs: ReadonlyMap<string, string>): Refusal | null {
 export function alterClientMetrics(
   image: MetadataImage,
   name: string,
-  alteration: Alteration,
-): Result<NewValues, Refusal> {
+  alteration: ConfigAlteration,
+): Result<NewConfigValues, ApiError> {
   const current = ownConfigs(image.configs, resourceType.clientMetrics, name)
   const altered = alteration(current, noLists)
   if (!altered.ok) return altered
   if (name === '') return failure(invalidRequest("Subscription name can't be empty"))
-  const refusal = refusalOf(applied(current, altered.value))
-  return refusal === null ? success(differing(current, altered.value)) : failure(refusal)
+  const refusal = validateSubscription(applyChanges(current, altered.value))
+  return refusal === null ? success(changedValues(current, altered.value)) : failure(refusal)
 }

@@ -10,13 +10,19 @@ import {
   resourceType,
 } from '@samsa/config'
 import { groupBounds, heartbeatingTypes } from './group-rules.ts'
-import { applied, differing, noLists, type Alteration, type NewValues } from './operations.ts'
+import {
+  applyChanges,
+  changedValues,
+  noLists,
+  type ConfigAlteration,
+  type NewConfigValues,
+} from './operations.ts'
 import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
 type Numbers = ReadonlyMap<string, number>
 
-function boundComplaint(
+function checkBounds(
   numbers: Numbers,
   own: ReadonlyMap<string, string>,
   layers: ConfigLayers,
@@ -34,7 +40,7 @@ function boundComplaint(
   return undefined
 }
 
-function sessionComplaint(numbers: Numbers): string | undefined {
+function checkSessionTimeouts(numbers: Numbers): string | undefined {
   for (const type of heartbeatingTypes) {
     const [session, heartbeat] = [`${type}.session.timeout.ms`, `${type}.heartbeat.interval.ms`]
     if ((numbers.get(session) ?? 0) <= (numbers.get(heartbeat) ?? 0)) {
@@ -45,7 +51,7 @@ function sessionComplaint(numbers: Numbers): string | undefined {
 }
 
 /** Validates a group's config overrides. Returns Kafka's error message, or undefined if they are valid. */
-function groupComplaint(
+function validateGroupConfigs(
   own: ReadonlyMap<string, string>,
   layers: ConfigLayers,
 ): string | undefined {
@@ -59,7 +65,7 @@ function groupComplaint(
     const value = parsed?.value ?? inheritedValue(layers, key)
     if (value !== null) numbers.set(name, value.number)
   }
-  return boundComplaint(numbers, own, layers) ?? sessionComplaint(numbers)
+  return checkBounds(numbers, own, layers) ?? checkSessionTimeouts(numbers)
 }
 
 /** Computes the new configs of a group, which need not exist. Returns only the values that change. */
@@ -67,13 +73,13 @@ export function alterGroup(
   image: MetadataImage,
   layers: ConfigLayers,
   group: string,
-  alteration: Alteration,
-): Result<NewValues, Refusal> {
+  alteration: ConfigAlteration,
+): Result<NewConfigValues, ApiError> {
   const current = ownConfigs(image.configs, resourceType.group, group)
   const altered = alteration(current, noLists)
   if (!altered.ok) return altered
   if (group === '') return failure(invalidRequest('Default group resources are not allowed.'))
-  const complaint = groupComplaint(applied(current, altered.value), layers)
-  if (complaint !== undefined) return failure(invalidConfig(complaint))
-  return success(differing(current, altered.value))
+  const problem = validateGroupConfigs(applyChanges(current, altered.value), layers)
+  if (problem !== undefined) return failure(invalidConfig(problem))
+  return success(changedValues(current, altered.value))
 }

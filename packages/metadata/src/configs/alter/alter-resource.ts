@@ -5,9 +5,9 @@ import { alterBroker } from './alter-broker.ts'
 import { alterClientMetrics } from './alter-client-metrics.ts'
 import { alterGroup } from './alter-group.ts'
 import { alterTopic } from './alter-topic.ts'
-import type { Alteration, NewValues } from './operations.ts'
+import type { ConfigAlteration, NewConfigValues } from './operations.ts'
 import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
 /** Maximum size of a string in a metadata record. */
 const VALUE_BYTES_MAX = 32_767
@@ -20,13 +20,13 @@ export interface ConfigResource {
 
 /** A resource in an alter-configs request. If `outcome` is already set, the controller skips the resource. */
 export interface AlteredResource extends ConfigResource {
-  readonly alteration: Alteration
+  readonly alteration: ConfigAlteration
   /** Null on success, else the error. */
-  readonly outcome?: Refusal | null
+  readonly outcome?: ApiError | null
 }
 
 /** Checks value sizes, because APPEND can make a list longer than a request could carry. */
-function sizeRefusal(values: NewValues): Refusal | null {
+function checkValueSizes(values: NewConfigValues): ApiError | null {
   for (const value of values.values()) {
     if (value === null || value.length * 3 <= VALUE_BYTES_MAX) continue
     if (Buffer.byteLength(value) <= VALUE_BYTES_MAX) continue
@@ -42,11 +42,11 @@ export function alterResource(
   startup: StaticConfig,
   layers: ConfigLayers,
   { resourceType: type, resourceName: name }: ConfigResource,
-  alteration: Alteration,
-): Result<NewValues, Refusal> {
-  const checked: Alteration = (current, rules) => {
+  alteration: ConfigAlteration,
+): Result<NewConfigValues, ApiError> {
+  const checked: ConfigAlteration = (current, rules) => {
     const values = alteration(current, rules)
-    const refusal = values.ok ? sizeRefusal(values.value) : null
+    const refusal = values.ok ? checkValueSizes(values.value) : null
     return refusal === null ? values : failure(refusal)
   }
   switch (type) {

@@ -3,16 +3,16 @@ import { ErrorCode, topicNameProblem } from '@samsa/protocol'
 import type { MetadataImage } from '../../image/image.ts'
 import { type ConfigLayers, ownConfigs, resourceType, topicKeys } from '@samsa/config'
 import {
-  applied,
-  differing,
+  applyChanges,
+  changedValues,
   noLists,
-  type Alteration,
+  type ConfigAlteration,
   type ListRules,
-  type NewValues,
+  type NewConfigValues,
 } from './operations.ts'
 import { invalidRequest } from './refusal.ts'
 import { validateTopicConfigs } from './validate-topic-configs.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
 const topicLists: ListRules = { ...noLists, keyOf: (name) => topicKeys.get(name) }
 
@@ -21,21 +21,21 @@ export function alterTopic(
   image: MetadataImage,
   layers: ConfigLayers,
   topic: string,
-  alteration: Alteration,
-): Result<NewValues, Refusal> {
+  alteration: ConfigAlteration,
+): Result<NewConfigValues, ApiError> {
   if (topic === '') return failure(invalidRequest('Default topic resources are not allowed.'))
-  const complaint = topicNameProblem(topic)
-  if (complaint !== null) {
-    return failure({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: complaint })
+  const problem = topicNameProblem(topic)
+  if (problem !== null) {
+    return failure({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: problem })
   }
   const current = ownConfigs(image.configs, resourceType.topic, topic)
   const altered = alteration(current, topicLists)
   if (!altered.ok) return altered
-  const refusal = validateTopicConfigs(applied(current, altered.value), layers, current)
+  const refusal = validateTopicConfigs(applyChanges(current, altered.value), layers, current)
   if (refusal !== null) return failure(refusal)
   if (image.topics.byName(topic) === undefined) {
     const message = `The topic '${topic}' does not exist.`
     return failure({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message })
   }
-  return success(differing(current, altered.value))
+  return success(changedValues(current, altered.value))
 }

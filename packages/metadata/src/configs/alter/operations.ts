@@ -1,7 +1,7 @@
 import { failure, success, type Result } from '@samsa/base'
 import { type ConfigKey, javaSplit } from '@samsa/config'
 import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
 /** AlterConfigOp codes (KIP-339). */
 export const alterOperation: {
@@ -21,19 +21,19 @@ export interface ConfigChange {
 }
 
 /** New config values by name. Null deletes the config. */
-export type NewValues = ReadonlyMap<string, string | null>
+export type NewConfigValues = ReadonlyMap<string, string | null>
 
 /** How a resource type handles APPEND and SUBTRACT. */
 export interface ListRules {
   readonly keyOf: (name: string) => ConfigKey | undefined
   /** Builds the error for `APPEND` or `SUBTRACT` on a config that is not a list. */
-  readonly refuse: (name: string, operation: 'APPEND' | 'SUBTRACT') => Refusal
+  readonly notListError: (name: string, operation: 'APPEND' | 'SUBTRACT') => ApiError
 }
 
 /** List rules for resource types that do not support APPEND or SUBTRACT. */
 export const noLists: ListRules = {
   keyOf: () => undefined,
-  refuse: (name, operation) =>
+  notListError: (name, operation) =>
     invalidConfig(`Can't ${operation} to key ${name} because its type is not LIST.`),
 }
 
@@ -59,24 +59,25 @@ function subtracted(current: string, value: string): string {
   return left.join(',')
 }
 
-function listChanged(
+function applyListChange(
   change: ConfigChange,
   current: ReadonlyMap<string, string>,
   rules: ListRules,
-): Result<string, Refusal> {
+): Result<string, ApiError> {
   const { name, configOperation, value } = change
   const isAppend = configOperation === alterOperation.append
   const key = rules.keyOf(name)
-  if (key?.type !== 'list') return failure(rules.refuse(name, isAppend ? 'APPEND' : 'SUBTRACT'))
+  if (key?.type !== 'list')
+    return failure(rules.notListError(name, isAppend ? 'APPEND' : 'SUBTRACT'))
   const before = current.get(name) ?? key.defaultText ?? ''
   return success((isAppend ? appended : subtracted)(before, value ?? ''))
 }
 
-function newValueOf(
+function computeNewValue(
   change: ConfigChange,
   current: ReadonlyMap<string, string>,
   rules: ListRules,
-): Result<string | null, Refusal> {
+): Result<string | null, ApiError> {
   switch (change.configOperation) {
     case alterOperation.set:
       return success(change.value)
@@ -84,7 +85,7 @@ function newValueOf(
       return success(null)
     case alterOperation.append:
     case alterOperation.subtract:
-      return listChanged(change, current, rules)
+      return applyListChange(change, current, rules)
     default:
       return failure(invalidRequest(`Unknown operations type ${change.configOperation}`))
   }
@@ -98,10 +99,10 @@ export function incrementalAlter(
   current: ReadonlyMap<string, string>,
   changes: readonly ConfigChange[],
   rules: ListRules,
-): Result<NewValues, Refusal> {
+): Result<NewConfigValues, ApiError> {
   const values = new Map<string, string | null>()
   for (const change of changes) {
-    const value = newValueOf(change, current, rules)
+    const value = computeNewValue(change, current, rules)
     if (!value.ok) return value
     values.set(change.name, value.value)
   }
@@ -109,18 +110,18 @@ export function incrementalAlter(
 }
 
 /** Computes new config values from a resource's current ones, before validation. */
-export type Alteration = (
+export type ConfigAlteration = (
   current: ReadonlyMap<string, string>,
   rules: ListRules,
-) => Result<NewValues, Refusal>
+) => Result<NewConfigValues, ApiError>
 
 /** IncrementalAlterConfigs: configs that the request does not name are kept. */
-export function stepwise(changes: readonly ConfigChange[]): Alteration {
+export function incrementalAlteration(changes: readonly ConfigChange[]): ConfigAlteration {
   return (current, rules) => incrementalAlter(current, changes, rules)
 }
 
 /** AlterConfigs: configs that the request does not name revert to their inherited values. */
-export function inFull(changes: readonly ConfigChange[]): Alteration {
+export function fullAlteration(changes: readonly ConfigChange[]): ConfigAlteration {
   return (current) => {
     const named = new Map(changes.map(({ name, value }) => [name, value]))
     const others = [...current.keys()].filter((name) => !named.has(name))
@@ -129,9 +130,9 @@ export function inFull(changes: readonly ConfigChange[]): Alteration {
 }
 
 /** Returns a copy of `current` with the changes applied. */
-export function applied(
+export function applyChanges(
   current: ReadonlyMap<string, string>,
-  changes: NewValues,
+  changes: NewConfigValues,
 ): ReadonlyMap<string, string> {
   const after = new Map(current)
   for (const [name, value] of changes) {
@@ -142,12 +143,15 @@ export function applied(
 }
 
 /** Returns only the changes that differ from the current values. */
-export function differing(current: ReadonlyMap<string, string>, changes: NewValues): NewValues {
+export function changedValues(
+  current: ReadonlyMap<string, string>,
+  changes: NewConfigValues,
+): NewConfigValues {
   return new Map([...changes].filter(([name, value]) => (current.get(name) ?? null) !== value))
 }
 
 /** Rejects duplicate keys and null values in a list of changes. */
-export function changesComplaint(changes: readonly ConfigChange[]): Refusal | null {
+export function validateChanges(changes: readonly ConfigChange[]): ApiError | null {
   if (new Set(changes.map(({ name }) => name)).size < changes.length) {
     return invalidRequest('Error due to duplicate config keys')
   }

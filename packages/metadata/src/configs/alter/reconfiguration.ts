@@ -26,7 +26,7 @@ const REPORTERS = 'metric.reporters'
 
 type ValueOf = (name: string) => ConfigValue | null
 
-function poolComplaint(name: string, before: number, after: number): string | undefined {
+function checkPoolResize(name: string, before: number, after: number): string | undefined {
   const isLess = after < Math.trunc(before / 2)
   if (!isLess && after <= before * 2) return undefined
   if (name === CLEANERS) {
@@ -39,7 +39,7 @@ function poolComplaint(name: string, before: number, after: number): string | un
 }
 
 /** Checks that the local retention of a tiered log does not exceed its total retention. */
-function localRetentionComplaint(unit: 'ms' | 'bytes', valueOf: ValueOf): string | undefined {
+function checkLocalRetention(unit: 'ms' | 'bytes', valueOf: ValueOf): string | undefined {
   const [local, whole] = [`log.local.retention.${unit}`, `log.retention.${unit}`]
   const limit = valueOf(whole)
   const value = valueOf(local)
@@ -55,10 +55,10 @@ function localRetentionComplaint(unit: 'ms' | 'bytes', valueOf: ValueOf): string
   return invalidValue(key, value.text, why)
 }
 
-function complaintOf(before: ValueOf, after: ValueOf): string | undefined {
+function findProblem(before: ValueOf, after: ValueOf): string | undefined {
   for (const name of [...threadPools, CLEANERS]) {
-    const complaint = poolComplaint(name, before(name)?.number ?? 1, after(name)?.number ?? 1)
-    if (complaint !== undefined) return complaint
+    const problem = checkPoolResize(name, before(name)?.number ?? 1, after(name)?.number ?? 1)
+    if (problem !== undefined) return problem
   }
   for (const name of ['max.connections', 'max.connection.creation.rate']) {
     if (after(name)?.number === 0) return `Invalid ${name} 0`
@@ -70,22 +70,22 @@ function complaintOf(before: ValueOf, after: ValueOf): string | undefined {
   ) {
     return `Validation of dynamic config update of Set(${REPORTERS}) failed with class class kafka.server.DynamicMetricsReporters`
   }
-  return localRetentionComplaint('ms', after) ?? localRetentionComplaint('bytes', after)
+  return checkLocalRetention('ms', after) ?? checkLocalRetention('bytes', after)
 }
 
 /**
  * Applies Kafka's reconfiguration checks to a change of dynamic broker configs. Returns Kafka's error message, or
  * undefined if the change is valid.
  */
-export function reconfigurationComplaint(
+export function validateReconfiguration(
   before: ConfigLayers,
   after: ConfigLayers,
 ): string | undefined {
-  const complaint = complaintOf(
+  const problem = findProblem(
     (name) => brokerValue(before, name),
     (name) => brokerValue(after, name),
   )
-  if (complaint === undefined) return undefined
+  if (problem === undefined) return undefined
   const exception = 'org.apache.kafka.common.config.ConfigException'
-  return `Invalid value ${exception}: ${complaint} for configuration Invalid dynamic configuration`
+  return `Invalid value ${exception}: ${problem} for configuration Invalid dynamic configuration`
 }

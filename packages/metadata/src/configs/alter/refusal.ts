@@ -1,12 +1,12 @@
 import { ErrorCode } from '@samsa/protocol'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
-export const invalidRequest = (message: string): Refusal => ({
+export const invalidRequest = (message: string): ApiError => ({
   errorCode: ErrorCode.INVALID_REQUEST,
   message,
 })
 
-export const invalidConfig = (message: string): Refusal => ({
+export const invalidConfig = (message: string): ApiError => ({
   errorCode: ErrorCode.INVALID_CONFIG,
   message,
 })

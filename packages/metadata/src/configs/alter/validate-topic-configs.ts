@@ -6,12 +6,12 @@ import {
   topicKeys,
 } from '@samsa/config'
 import { invalidConfig } from './refusal.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
 /** Looks up a topic's effective config value: its override or the inherited value. */
 type ValueOf = (name: string) => ConfigValue | null
 
-function compactionLagComplaint(valueOf: ValueOf): string | null {
+function checkCompactionLag(valueOf: ValueOf): string | null {
   const min = valueOf('min.compaction.lag.ms')
   const max = valueOf('max.compaction.lag.ms')
   if (min === null || max === null || min.number <= max.number) return null
@@ -19,7 +19,7 @@ function compactionLagComplaint(valueOf: ValueOf): string | null {
 }
 
 /** Samsa has no tiered storage and behaves like a Kafka broker that has it disabled. */
-function remoteStorageComplaint(
+function checkRemoteStorage(
   valueOf: ValueOf,
   existing: ReadonlyMap<string, string>,
 ): string | null {
@@ -45,7 +45,7 @@ export function validateTopicConfigs(
   configs: ReadonlyMap<string, string | null>,
   layers: ConfigLayers,
   existing: ReadonlyMap<string, string> = nothing,
-): Refusal | null {
+): ApiError | null {
   const nulls = [...configs].filter(([, text]) => text === null).map(([name]) => name)
   if (nulls.length > 0) {
     return invalidConfig(`Null value not supported for topic configs: ${nulls.join(',')}`)
@@ -64,6 +64,6 @@ export function validateTopicConfigs(
     const key = topicKeys.get(name)
     return own.get(name) ?? (key === undefined ? null : inheritedValue(layers, key))
   }
-  const complaint = compactionLagComplaint(valueOf) ?? remoteStorageComplaint(valueOf, existing)
-  return complaint === null ? null : invalidConfig(complaint)
+  const problem = checkCompactionLag(valueOf) ?? checkRemoteStorage(valueOf, existing)
+  return problem === null ? null : invalidConfig(problem)
 }

@@ -9,7 +9,7 @@ import {
   staticKeys,
   valuesOf,
 } from '@samsa/config'
-import { describeEntry, selected, type Described, type DescribeOptions } from './entry.ts'
+import { describeEntry, selectNames, type DescribedConfig, type DescribeOptions } from './entry.ts'
 
 /**
  * Returns the config's values starting at the first one with exactly this name. Earlier entries belong to
@@ -21,7 +21,7 @@ function valuesFrom(layers: ConfigLayers, name: string): SetValue[] {
   return start < 0 ? [] : values.slice(start)
 }
 
-function describeBrokerConfig(layers: ConfigLayers, name: string): Described {
+function describeBrokerConfig(layers: ConfigLayers, name: string): DescribedConfig {
   const values = valuesFrom(layers, name)
   const text = values[0]?.text ?? null
   return {
@@ -43,8 +43,8 @@ function namesOf(layers: ConfigLayers, keys: readonly string[] | null): string[]
   ])
   const shown = [...staticKeys.values()].filter(({ isInternal }) => !isInternal)
   const names = [...shown.map(({ name }) => name), ...set]
-  const isAsked = keys !== null && keys.length > 0
-  return isAsked ? names : names.filter((name) => staticKeys.get(name)?.isOurs !== true)
+  const hasKeyFilter = keys !== null && keys.length > 0
+  return hasKeyFilter ? names : names.filter((name) => staticKeys.get(name)?.isOurs !== true)
 }
 
 /** Builds the DescribeConfigs entries for this broker, sorted by name. */
@@ -52,7 +52,7 @@ export function describeBroker(
   layers: ConfigLayers,
   options: DescribeOptions,
 ): DescribeConfigsResponseResultConfig[] {
-  return selected(namesOf(layers, options.keys), options.keys).map((name) =>
+  return selectNames(namesOf(layers, options.keys), options.keys).map((name) =>
     describeEntry(describeBrokerConfig(layers, name), options),
   )
 }
@@ -65,7 +65,7 @@ export function describeClusterDefault(
   layers: ConfigLayers,
   options: DescribeOptions,
 ): DescribeConfigsResponseResultConfig[] {
-  return selected(layers.clusterDefault.keys(), options.keys).map((name) => {
+  return selectNames(layers.clusterDefault.keys(), options.keys).map((name) => {
     const values = valuesFrom(layers, name).filter(
       ({ source }) => source === configSource.dynamicDefaultBroker,
     )

@@ -4,7 +4,7 @@ import {
   type DescribeConfigsResponseResultConfig,
 } from '@samsa/protocol'
 import { configSource } from '@samsa/config'
-import { selected } from './entry.ts'
+import { selectNames } from './entry.ts'
 
 /**
  * Describes the effective levels of a node's loggers (KIP-412). The entries have no type, synonyms or
@@ -14,7 +14,7 @@ export function describeLoggers(
   { levels }: NamedLoggers,
   keys: readonly string[] | null,
 ): DescribeConfigsResponseResultConfig[] {
-  return selected(levels.keys(), keys).map((name) =>
+  return selectNames(levels.keys(), keys).map((name) =>
     describeConfigsResponseResultConfig({
       name,
       value: levels.get(name)?.toUpperCase() ?? null,

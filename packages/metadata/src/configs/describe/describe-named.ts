@@ -11,10 +11,10 @@ import {
   type TopicKey,
   valuesOf,
 } from '@samsa/config'
-import { describeEntry, selected, type DescribeOptions } from './entry.ts'
+import { describeEntry, selectNames, type DescribeOptions } from './entry.ts'
 
 /** A resource type that can have configs even if the resource does not exist. */
-export interface NamedKind {
+export interface NamedResourceKind {
   /** Kafka's name for the resource type in error messages. */
   readonly noun: string
   readonly keys: ReadonlyMap<string, TopicKey>
@@ -25,7 +25,7 @@ export interface NamedKind {
 }
 
 /** A group config falls back to the corresponding broker config or to its own default. */
-export const groupKind: NamedKind = {
+export const groupKind: NamedResourceKind = {
   noun: 'Group',
   keys: groupKeys,
   source: configSource.group,
@@ -39,7 +39,7 @@ export const groupKind: NamedKind = {
 }
 
 /** Client metrics subscriptions inherit nothing. */
-export const clientMetricsKind: NamedKind = {
+export const clientMetricsKind: NamedResourceKind = {
   noun: 'Client metrics subscription',
   keys: clientMetricsKeys,
   source: configSource.clientMetrics,
@@ -48,20 +48,20 @@ export const clientMetricsKind: NamedKind = {
 
 /** Builds the DescribeConfigs entries for a resource with the overrides `own`: all configs, sorted by name. */
 export function describeNamed(
-  kind: NamedKind,
+  kind: NamedResourceKind,
   layers: ConfigLayers,
   own: ReadonlyMap<string, string>,
   options: DescribeOptions,
 ): DescribeConfigsResponseResultConfig[] {
   const { keys, source } = kind
-  return selected(keys.keys(), options.keys).flatMap((name) => {
+  return selectNames(keys.keys(), options.keys).flatMap((name) => {
     const key = keys.get(name)
     if (key === undefined) return []
     const text = own.get(name)
     const parsed = text === undefined ? undefined : parseValue(key, text)
-    const told = parsed?.ok === true ? parsed.value.text : text
-    const set = told === undefined ? [] : [{ name, text: told, source, times: 1 }]
-    const value = told ?? inheritedValue(layers, key)?.text ?? null
+    const ownText = parsed?.ok === true ? parsed.value.text : text
+    const set = ownText === undefined ? [] : [{ name, text: ownText, source, times: 1 }]
+    const value = ownText ?? inheritedValue(layers, key)?.text ?? null
     const values = [...set, ...kind.others(layers, key)]
     return describeEntry({ name, key, value, isReadOnly: false, values }, options)
   })

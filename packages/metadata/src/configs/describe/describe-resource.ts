@@ -17,12 +17,17 @@ import {
 } from '@samsa/config'
 import { describeBroker, describeClusterDefault } from './describe-broker.ts'
 import { describeLoggers } from './describe-loggers.ts'
-import { clientMetricsKind, describeNamed, groupKind, type NamedKind } from './describe-named.ts'
+import {
+  clientMetricsKind,
+  describeNamed,
+  groupKind,
+  type NamedResourceKind,
+} from './describe-named.ts'
 import { describeTopic } from './describe-topic.ts'
 import type { DescribeOptions } from './entry.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
-export type Configs = DescribeConfigsResponseResultConfig[]
+export type ConfigEntries = DescribeConfigsResponseResultConfig[]
 
 /** The node state that DescribeConfigs reads. */
 export interface DescribedNode {
@@ -32,16 +37,16 @@ export interface DescribedNode {
 }
 
 /** State shared by all resources of one DescribeConfigs request. */
-export interface Describing extends DescribedNode {
+export interface DescribeContext extends DescribedNode {
   readonly layers: ConfigLayers
   readonly request: DescribeConfigsRequest
   /** Cached result per resource type, for resources that have no overrides and no key filter. */
-  readonly shared: Map<number, Configs>
+  readonly shared: Map<number, ConfigEntries>
   bytesLeft: number
 }
 
 function optionsFor(
-  { request }: Describing,
+  { request }: DescribeContext,
   { configurationKeys }: DescribeConfigsRequestResource,
 ): DescribeOptions {
   const { includeSynonyms, includeDocumentation } = request
@@ -52,49 +57,49 @@ function optionsFor(
  * Calls `describe` for a resource with the overrides `own`. The result for resources without overrides is cached,
  * because a request may name any number of them.
  */
-function described(
-  describing: Describing,
+function describeCached(
+  context: DescribeContext,
   resource: DescribeConfigsRequestResource,
   own: ReadonlyMap<string, string>,
-  describe: (options: DescribeOptions) => Configs,
-): Configs {
+  describe: (options: DescribeOptions) => ConfigEntries,
+): ConfigEntries {
   const { resourceType: type, configurationKeys: keys } = resource
-  const options = optionsFor(describing, resource)
+  const options = optionsFor(context, resource)
   if (own.size > 0 || (keys !== null && keys.length > 0)) return describe(options)
-  const configs = describing.shared.get(type) ?? describe(options)
-  describing.shared.set(type, configs)
+  const configs = context.shared.get(type) ?? describe(options)
+  context.shared.set(type, configs)
   return configs
 }
 
 const nothing: ReadonlyMap<string, string> = new Map()
 
 function topicConfigs(
-  describing: Describing,
+  context: DescribeContext,
   resource: DescribeConfigsRequestResource,
-): Result<Configs, Refusal> {
-  const { image, layers } = describing
+): Result<ConfigEntries, ApiError> {
+  const { image, layers } = context
   const name = resource.resourceName
-  const complaint = topicNameProblem(name)
-  if (complaint !== null) {
-    return failure({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: complaint })
+  const problem = topicNameProblem(name)
+  if (problem !== null) {
+    return failure({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: problem })
   }
   if (image.topics.byName(name) === undefined) {
     return failure({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message: '' })
   }
   const own = ownConfigs(image.configs, resourceType.topic, name)
   return success(
-    described(describing, resource, own, (options) => describeTopic(layers, own, options)),
+    describeCached(context, resource, own, (options) => describeTopic(layers, own, options)),
   )
 }
 
 function brokerConfigs(
-  describing: Describing,
+  context: DescribeContext,
   resource: DescribeConfigsRequestResource,
-): Result<Configs, Refusal> {
-  const { layers, startup } = describing
+): Result<ConfigEntries, ApiError> {
+  const { layers, startup } = context
   const name = resource.resourceName
   if (name === '') {
-    return success(describeClusterDefault(layers, optionsFor(describing, resource)))
+    return success(describeClusterDefault(layers, optionsFor(context, resource)))
   }
   const id = javaInteger(name, 32)
   if (id === undefined) {
@@ -102,7 +107,7 @@ function brokerConfigs(
   }
   if (Number(id) === startup.nodeId) {
     // Use the cache here too, because a request can spell the same broker id in many ways.
-    const configs = described(describing, resource, nothing, (options) =>
+    const configs = describeCached(context, resource, nothing, (options) =>
       describeBroker(layers, options),
     )
     return success(configs)
@@ -113,23 +118,23 @@ function brokerConfigs(
 
 /** Describes a group or client metrics subscription, which has configs even if it does not exist. */
 function namedConfigs(
-  describing: Describing,
+  context: DescribeContext,
   resource: DescribeConfigsRequestResource,
-  kind: NamedKind,
-): Result<Configs, Refusal> {
-  const { image, layers } = describing
+  kind: NamedResourceKind,
+): Result<ConfigEntries, ApiError> {
+  const { image, layers } = context
   const { resourceType: type, resourceName: name } = resource
   if (name === '') return failure(invalidRequest(`${kind.noun} name must not be empty`))
   const own = ownConfigs(image.configs, type, name)
   return success(
-    described(describing, resource, own, (options) => describeNamed(kind, layers, own, options)),
+    describeCached(context, resource, own, (options) => describeNamed(kind, layers, own, options)),
   )
 }
 
 function loggerConfigs(
-  { startup, loggers }: Describing,
+  { startup, loggers }: DescribeContext,
   { resourceName: name, configurationKeys }: DescribeConfigsRequestResource,
-): Result<Configs, Refusal> {
+): Result<ConfigEntries, ApiError> {
   if (name === '') return failure(invalidRequest('Broker id must not be empty'))
   const id = javaInteger(name, 32)
   if (id === undefined) {
@@ -141,21 +146,21 @@ function loggerConfigs(
 }
 
 /** Returns the config entries of one resource, or an error. */
-export function configsOf(
-  describing: Describing,
+export function describeResource(
+  context: DescribeContext,
   resource: DescribeConfigsRequestResource,
-): Result<Configs, Refusal> {
+): Result<ConfigEntries, ApiError> {
   switch (resource.resourceType) {
     case resourceType.topic:
-      return topicConfigs(describing, resource)
+      return topicConfigs(context, resource)
     case resourceType.broker:
-      return brokerConfigs(describing, resource)
+      return brokerConfigs(context, resource)
     case resourceType.brokerLogger:
-      return loggerConfigs(describing, resource)
+      return loggerConfigs(context, resource)
     case resourceType.clientMetrics:
-      return namedConfigs(describing, resource, clientMetricsKind)
+      return namedConfigs(context, resource, clientMetricsKind)
     case resourceType.group:
-      return namedConfigs(describing, resource, groupKind)
+      return namedConfigs(context, resource, groupKind)
     default:
       return failure(invalidRequest(`Unsupported resource type: ${resource.resourceType}`))
   }

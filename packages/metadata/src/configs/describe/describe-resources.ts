@@ -10,12 +10,12 @@ import { INVALID_REQUEST_MESSAGE } from '../alter/refusal.ts'
 import { invalidRequest } from '../alter/refusal.ts'
 import { layersOf, resourceType } from '@samsa/config'
 import {
-  configsOf,
-  type Configs,
+  describeResource,
+  type ConfigEntries,
   type DescribedNode,
-  type Describing,
+  type DescribeContext,
 } from './describe-resource.ts'
-import type { Refusal } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/refusal.ts'
 
 /** Limit on the estimated size of the configs in one response, because a request may name any number of resources. */
 const DESCRIBED_BYTES_MAX = 268_435_456
@@ -23,7 +23,7 @@ const DESCRIBED_BYTES_MAX = 268_435_456
 const kinds: ReadonlySet<number> = new Set(Object.values(resourceType))
 
 /** Estimates the encoded size of the configs in a response. */
-function estimatedBytes(configs: Configs): number {
+function estimatedBytes(configs: ConfigEntries): number {
   let bytes = 0
   for (const { name, value, documentation, synonyms } of configs) {
     bytes += 16 + name.length + (value?.length ?? 0) + (documentation?.length ?? 0)
@@ -32,16 +32,19 @@ function estimatedBytes(configs: Configs): number {
   return bytes
 }
 
-function bounded(describing: Describing, configs: Configs): Result<Configs, Refusal> {
-  describing.bytesLeft -= estimatedBytes(configs)
-  if (describing.bytesLeft >= 0) return success(configs)
+function bounded(
+  context: DescribeContext,
+  configs: ConfigEntries,
+): Result<ConfigEntries, ApiError> {
+  context.bytesLeft -= estimatedBytes(configs)
+  if (context.bytesLeft >= 0) return success(configs)
   const message = `The response would be larger than ${DESCRIBED_BYTES_MAX} bytes. Describe fewer resources per request.`
   return failure(invalidRequest(message))
 }
 
 function resultOf(
   { resourceType: type, resourceName }: DescribeConfigsRequestResource,
-  result: Result<Configs, Refusal>,
+  result: Result<ConfigEntries, ApiError>,
 ): DescribeConfigsResponseResult {
   return describeConfigsResponseResult({
     errorCode: result.ok ? ErrorCode.NONE : result.failure.errorCode,
@@ -59,7 +62,7 @@ function resultOf(
 export function describeResources(
   request: DescribeConfigsRequest,
   node: DescribedNode,
-  refusalOf: (resource: DescribeConfigsRequestResource) => Refusal | null,
+  authorize: (resource: DescribeConfigsRequestResource) => ApiError | null,
 ): DescribeConfigsResponseResult[] {
   if (!request.resources.every((resource) => kinds.has(resource.resourceType))) {
     const refusal = invalidRequest(INVALID_REQUEST_MESSAGE)
@@ -67,11 +70,11 @@ export function describeResources(
   }
   const layers = layersOf(node.startup, node.image.configs)
   const bytesLeft = DESCRIBED_BYTES_MAX
-  const describing = { ...node, layers, request, shared: new Map<number, Configs>(), bytesLeft }
+  const context = { ...node, layers, request, shared: new Map<number, ConfigEntries>(), bytesLeft }
   return request.resources.map((resource) => {
-    const refusal = refusalOf(resource)
+    const refusal = authorize(resource)
     if (refusal !== null) return resultOf(resource, failure(refusal))
-    const configs = configsOf(describing, resource)
-    return resultOf(resource, configs.ok ? bounded(describing, configs.value) : configs)
+    const configs = describeResource(context, resource)
+    return resultOf(resource, configs.ok ? bounded(context, configs.value) : configs)
   })
 }

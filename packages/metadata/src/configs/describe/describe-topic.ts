@@ -9,7 +9,7 @@ import {
   topicKeys,
   valuesOf,
 } from '@samsa/config'
-import { describeEntry, selected, type Described, type DescribeOptions } from './entry.ts'
+import { describeEntry, selectNames, type DescribedConfig, type DescribeOptions } from './entry.ts'
 
 type Overrides = ReadonlyMap<string, string>
 
@@ -32,7 +32,11 @@ function inheritedText(layers: ConfigLayers, key: TopicKey): string | null {
   return key.name === 'retention.ms' && value.number < 0 ? '-1' : value.text
 }
 
-function describeTopicConfig(layers: ConfigLayers, overrides: Overrides, name: string): Described {
+function describeTopicConfig(
+  layers: ConfigLayers,
+  overrides: Overrides,
+  name: string,
+): DescribedConfig {
   const key = topicKeys.get(name)
   const text = overrides.get(name)
   const parsed = key === undefined || text === undefined ? undefined : parseValue(key, text)
@@ -54,7 +58,7 @@ export function describeTopic(
 ): DescribeConfigsResponseResultConfig[] {
   const shown = [...topicKeys.values()].filter(({ isInternal }) => !isInternal)
   const names = [...shown.map(({ name }) => name), ...overrides.keys()]
-  return selected(names, options.keys).map((name) =>
+  return selectNames(names, options.keys).map((name) =>
     describeEntry(describeTopicConfig(layers, overrides, name), options),
   )
 }
@@ -74,7 +78,7 @@ function createdTopicConfig(
   overrides: Overrides,
   key: TopicKey,
 ): CreatedTopicConfig {
-  const tell = (value: string | null, source: number): CreatedTopicConfig => ({
+  const entry = (value: string | null, source: number): CreatedTopicConfig => ({
     name: key.name,
     value,
     readOnly: false,
@@ -82,12 +86,12 @@ function createdTopicConfig(
     isSensitive: key.isSensitive,
   })
   const own = overrides.get(key.name)
-  if (own !== undefined) return tell(own, configSource.topic)
+  if (own !== undefined) return entry(own, configSource.topic)
   const first = key.fallbacks[0]?.name
   const [best] = first === undefined ? [] : valuesOf(layers, first)
-  if (best === undefined) return tell(key.defaultText, configSource.default)
-  if (best.times === 1) return tell(best.text, best.source)
-  return tell(inheritedValue(layers, key)?.text ?? null, best.source)
+  if (best === undefined) return entry(key.defaultText, configSource.default)
+  if (best.times === 1) return entry(best.text, best.source)
+  return entry(inheritedValue(layers, key)?.text ?? null, best.source)
 }
 
 /** Returns all configs of a new topic for the CreateTopics response, sorted by name. */

@@ -21,7 +21,7 @@ export interface DescribeOptions {
 }
 
 /** One config to include in a DescribeConfigs response. */
-export interface Described {
+export interface DescribedConfig {
   readonly name: string
   /** Undefined for an unknown config name. Its value is then treated as sensitive. */
   readonly key: ConfigKey | undefined
@@ -50,7 +50,7 @@ function synonymsOf(
 
 /** Builds one DescribeConfigs entry (KIP-133, KIP-226, KIP-569). */
 export function describeEntry(
-  { name, key, value, isReadOnly, values }: Described,
+  { name, key, value, isReadOnly, values }: DescribedConfig,
   options: DescribeOptions,
 ): DescribeConfigsResponseResultConfig {
   const isSensitive = key?.isSensitive ?? true
@@ -67,9 +67,9 @@ export function describeEntry(
 }
 
 /** Returns the sorted config names that match the request's key filter. */
-export function selected(names: Iterable<string>, keys: readonly string[] | null): string[] {
-  const asked = keys === null || keys.length === 0 ? null : new Set(keys)
+export function selectNames(names: Iterable<string>, keys: readonly string[] | null): string[] {
+  const requested = keys === null || keys.length === 0 ? null : new Set(keys)
   const chosen = new Set<string>()
-  for (const name of names) if (asked === null || asked.has(name)) chosen.add(name)
+  for (const name of names) if (requested === null || requested.has(name)) chosen.add(name)
   return [...chosen].sort()
 }

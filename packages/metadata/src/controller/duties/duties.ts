@@ -3,10 +3,10 @@ import type { MetadataImage } from '../../image/image.ts'
 import type { ControllerOperation } from '../controller.ts'
 import { removeExpiredTokens } from '../operations/delegation-tokens.ts'
 import { writeNoOp } from '../operations/no-op.ts'
-import { electWhereNobodyLeads, preferLeaders } from '../operations/tend-leaders.ts'
+import { electLeaderless, electPreferredLeaders } from '../operations/tend-leaders.ts'
 
 /** Intervals of the active controller's periodic tasks. */
-export interface DutyRules {
+export interface PeriodicTaskRules {
   /** `leader.imbalance.check.interval.seconds`; undefined if `auto.leader.rebalance.enable` is false. */
   readonly preferLeadersEveryMs: number | undefined
   /** `unclean.leader.election.interval.ms` */
@@ -17,9 +17,9 @@ export interface DutyRules {
   readonly removeTokensEveryMs: number
 }
 
-export interface DutiesOptions {
+export interface PeriodicTasksOptions {
   readonly clock: Clock
-  readonly rules: DutyRules
+  readonly rules: PeriodicTaskRules
   /** Returns the monotonic time of the last write to the metadata log. */
   lastWriteMs(): number
   /** Whether other nodes replicate the metadata log, even if they have not registered. */
@@ -28,7 +28,7 @@ export interface DutiesOptions {
   run(operation: ControllerOperation<void>, done: () => void): void
 }
 
-interface Duty {
+interface PeriodicTask {
   readonly operation: ControllerOperation<void>
   readonly everyMs: number
   /** Delay before the first run; 0 runs the task immediately. */
@@ -50,14 +50,14 @@ interface Duty {
  *
  * A single-node cluster has no other leader candidates and no followers, so it runs only `removeExpiredTokens`.
  */
-export class Duties {
-  readonly #options: DutiesOptions
-  readonly #timers: Map<Duty, Timer>
+export class PeriodicTasks {
+  readonly #options: PeriodicTasksOptions
+  readonly #timers: Map<PeriodicTask, Timer>
   #hasBegun: boolean
   #hasSeenTokens: boolean
   #isOver: boolean
 
-  constructor(options: DutiesOptions) {
+  constructor(options: PeriodicTasksOptions) {
     this.#options = options
     this.#timers = new Map()
     this.#hasBegun = false
@@ -69,14 +69,14 @@ export class Duties {
   follow({ cluster, delegationTokens }: MetadataImage): void {
     if (!this.#hasSeenTokens && delegationTokens.size > 0) {
       this.#hasSeenTokens = true
-      const duty = periodic(removeExpiredTokens, this.#options.rules.removeTokensEveryMs)
-      this.#wait(duty, duty.firstMs)
+      const task = periodic(removeExpiredTokens, this.#options.rules.removeTokensEveryMs)
+      this.#wait(task, task.firstMs)
     }
     if (this.#hasBegun) return
     const nodes = new Set([...cluster.brokers.keys(), ...cluster.controllers.keys()])
     if (nodes.size < 2 && !this.#options.hasFollowers()) return
     this.#hasBegun = true
-    for (const duty of this.#duties()) this.#wait(duty, duty.firstMs)
+    for (const task of this.#clusterTasks()) this.#wait(task, task.firstMs)
   }
 
   end(): void {
@@ -84,31 +84,31 @@ export class Duties {
     for (const timer of this.#timers.values()) timer.cancel()
   }
 
-  #duties(): readonly Duty[] {
+  #clusterTasks(): readonly PeriodicTask[] {
     const { preferLeadersEveryMs, electEveryMs, idleMsMax } = this.#options.rules
-    const duties = [periodic(electWhereNobodyLeads, electEveryMs, 0)]
+    const tasks = [periodic(electLeaderless, electEveryMs, 0)]
     if (preferLeadersEveryMs !== undefined) {
-      duties.push(periodic(preferLeaders, preferLeadersEveryMs))
+      tasks.push(periodic(electPreferredLeaders, preferLeadersEveryMs))
     }
     if (idleMsMax > 0) {
       const leftMs = (): number => idleMsMax - this.#idleMs()
-      duties.push({ ...periodic(writeNoOp, idleMsMax), leftMs })
+      tasks.push({ ...periodic(writeNoOp, idleMsMax), leftMs })
     }
-    return duties
+    return tasks
   }
 
   #idleMs(): number {
     return this.#options.clock.monotonicMs() - this.#options.lastWriteMs()
   }
 
-  #wait(duty: Duty, delayMs: number): void {
+  #wait(task: PeriodicTask, delayMs: number): void {
     if (this.#isOver) return
     const timer = this.#options.clock.setTimer(delayMs, () => {
-      const leftMs = duty.leftMs()
-      if (leftMs > 0) this.#wait(duty, leftMs)
-      else this.#options.run(duty.operation, () => this.#wait(duty, duty.everyMs))
+      const leftMs = task.leftMs()
+      if (leftMs > 0) this.#wait(task, leftMs)
+      else this.#options.run(task.operation, () => this.#wait(task, task.everyMs))
     })
-    this.#timers.set(duty, timer)
+    this.#timers.set(task, timer)
   }
 }
 
@@ -116,6 +116,6 @@ function periodic(
   operation: ControllerOperation<void>,
   everyMs: number,
   firstMs: number = everyMs,
-): Duty {
+): PeriodicTask {
   return { operation, everyMs, firstMs, leftMs: () => 0 }
 }

@@ -1,10 +1,10 @@
 import type { Logger } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
-import type { DutyRules } from './duties.ts'
+import type { PeriodicTaskRules } from './duties.ts'
 import type { RecoveryRules } from './recovery-runner.ts'
 
 /** Settings for fencing brokers whose heartbeats time out. */
-export interface SilenceRules {
+export interface SessionExpiryRules {
   /** `broker.session.timeout.ms` */
   readonly sessionTimeoutMs: number
   readonly logger: Logger
@@ -14,7 +14,7 @@ export interface SilenceRules {
 const EVERY_MS_MAX = 2 ** 31 - 1
 
 /** Reads the periodic task intervals from the controller node's config. */
-export function dutyRules(config: Pick<NodeConfig, 'flag' | 'number'>): DutyRules {
+export function periodicTaskRules(config: Pick<NodeConfig, 'flag' | 'number'>): PeriodicTaskRules {
   const balanceMs = config.number('leader.imbalance.check.interval.seconds') * 1000
   const electMs = config.number('unclean.leader.election.interval.ms')
   const tokensMs = config.number('delegation.token.expiry.check.interval.ms')
@@ -28,7 +28,10 @@ export function dutyRules(config: Pick<NodeConfig, 'flag' | 'number'>): DutyRule
   }
 }
 
-export function silenceRules(config: Pick<NodeConfig, 'number'>, logger: Logger): SilenceRules {
+export function sessionExpiryRules(
+  config: Pick<NodeConfig, 'number'>,
+  logger: Logger,
+): SessionExpiryRules {
   return { sessionTimeoutMs: config.number('broker.session.timeout.ms'), logger }
 }
 

@@ -7,21 +7,21 @@ import {
   type Timer,
 } from '@samsa/base'
 import type { BrokerRegistrationImage, ClusterImage } from '../../image/image.ts'
-import type { Dial, DialAnswer } from './dial.ts'
+import type { Dial, DialResult } from './dial.ts'
 
 /** How long a broker may take to reconnect before it counts as missing. */
-const RETURN_MS_MAX = 100
+const RECONNECT_MS_MAX = 100
 /** Interval between probes of a missing broker, until it reconnects or is fenced. */
 const DIAL_AGAIN_MS = 500
 /**
  * After a controller failover, a live broker gets this many probe durations to find and contact the new active
  * controller.
  */
-const FINDING_DIALS = 3
+const FAILOVER_GRACE_DIALS = 3
 /** Backoff for probing a broker that has never been reached. A broker may register before it listens. */
 const TRY_AGAIN_MS: readonly number[] = [1000, 2000, 4000, 8000, 16_000]
 
-export interface MissingBrokersOptions {
+export interface BrokerFailureDetectorOptions {
   readonly clock: Clock
   /** This node's id. The broker in this process is never treated as missing. */
   readonly self: NodeId
@@ -30,7 +30,7 @@ export interface MissingBrokersOptions {
 }
 
 /** One incarnation of a broker, identified by its broker epoch. */
-export interface BrokerLife {
+export interface BrokerIncarnation {
   readonly brokerId: NodeId
   readonly brokerEpoch: number
 }
@@ -44,8 +44,8 @@ export interface HeartbeatConnection {
  * A broker is proven dead if it was reachable before and all probed addresses now refuse connections. Timeouts, DNS
  * failures and unreachable hosts prove nothing.
  */
-export function isProvenDead(wasReached: boolean, answers: readonly DialAnswer[]): boolean {
-  return wasReached && answers.length > 0 && answers.every((answer) => answer === 'refused')
+export function isProvenDead(wasReached: boolean, results: readonly DialResult[]): boolean {
+  return wasReached && results.length > 0 && results.every((result) => result === 'refused')
 }
 
 /**
@@ -63,24 +63,24 @@ export function isProvenDead(wasReached: boolean, answers: readonly DialAnswer[]
  * A new active controller treats every broker that has not connected to it as missing. A broker that registers
  * again starts as present. The node must call `close` when it stops.
  */
-export class MissingBrokers {
-  readonly #options: MissingBrokersOptions
+export class BrokerFailureDetector {
+  readonly #options: BrokerFailureDetectorOptions
   readonly #registered: Map<NodeId, RegisteredBroker>
   /**
    * The connection of the latest heartbeat, by broker id and epoch. Older connections are ignored, because after a
    * network failure they can stay half open for a long time.
    */
   readonly #connections: Map<string, HeartbeatConnection>
-  readonly #lives: Map<HeartbeatConnection, BrokerLife>
+  readonly #incarnations: Map<HeartbeatConnection, BrokerIncarnation>
   #cluster: ClusterImage | undefined
   /** Callback for dead brokers; set only while this controller is active. */
-  #died: ((life: BrokerLife) => void) | undefined
+  #died: ((incarnation: BrokerIncarnation) => void) | undefined
 
-  constructor(options: MissingBrokersOptions) {
+  constructor(options: BrokerFailureDetectorOptions) {
     this.#options = options
     this.#registered = new Map()
     this.#connections = new Map()
-    this.#lives = new Map()
+    this.#incarnations = new Map()
     this.#cluster = undefined
     this.#died = undefined
   }
@@ -98,10 +98,10 @@ export class MissingBrokers {
   }
 
   /** Starts detection when this controller becomes active. Calls `died` for every broker that is proven dead. */
-  lead(died: (life: BrokerLife) => void): void {
+  lead(died: (incarnation: BrokerIncarnation) => void): void {
     this.#died = died
     for (const broker of this.#registered.values()) {
-      broker.isOnItsWay = true
+      broker.mayBeReconnecting = true
       this.#expect(broker, 0)
     }
   }
@@ -116,33 +116,33 @@ export class MissingBrokers {
   }
 
   /** Records the connection on which a broker incarnation's heartbeat arrived. */
-  heartbeat(connection: HeartbeatConnection, life: BrokerLife): void {
-    const key = keyOf(life)
+  heartbeat(connection: HeartbeatConnection, incarnation: BrokerIncarnation): void {
+    const key = keyOf(incarnation)
     if (this.#connections.get(key) === connection) return
     this.#connections.set(key, connection)
-    const before = this.#lives.get(connection)
-    this.#lives.set(connection, life)
+    const before = this.#incarnations.get(connection)
+    this.#incarnations.set(connection, incarnation)
     if (before === undefined) {
       connection.onClose(() => {
-        const last = this.#lives.get(connection)!
-        this.#lives.delete(connection)
+        const last = this.#incarnations.get(connection)!
+        this.#incarnations.delete(connection)
         this.#ended(connection, last)
       })
     } else if (keyOf(before) !== key) this.#ended(connection, before)
   }
 
-  #ended(connection: HeartbeatConnection, life: BrokerLife): void {
-    const key = keyOf(life)
+  #ended(connection: HeartbeatConnection, incarnation: BrokerIncarnation): void {
+    const key = keyOf(incarnation)
     if (this.#connections.get(key) !== connection) return
     this.#connections.delete(key)
-    const broker = this.#registered.get(life.brokerId)
-    if (broker?.brokerEpoch === life.brokerEpoch) this.#expect(broker, RETURN_MS_MAX)
+    const broker = this.#registered.get(incarnation.brokerId)
+    if (broker?.brokerEpoch === incarnation.brokerEpoch) this.#expect(broker, RECONNECT_MS_MAX)
   }
 
   #register(registration: BrokerRegistrationImage): void {
     const { id, isFenced, endpoints } = registration
     let broker = this.#registered.get(id)
-    const opens = broker?.isFenced === true && !isFenced
+    const isUnfencing = broker?.isFenced === true && !isFenced
     if (broker === undefined) {
       broker = new RegisteredBroker(registration)
       this.#registered.set(id, broker)
@@ -150,9 +150,9 @@ export class MissingBrokers {
     }
     broker.isFenced = isFenced
     broker.addresses = endpoints
-    if (!opens) return
+    if (!isUnfencing) return
     // The broker's connection may have closed while it was still fenced.
-    if (broker.wasReached) return this.#expect(broker, RETURN_MS_MAX)
+    if (broker.wasReached) return this.#expect(broker, RECONNECT_MS_MAX)
     // An unfenced broker is listening, so probe it again.
     broker.tries = 0
     this.#dialIn(broker, 0)
@@ -181,14 +181,14 @@ export class MissingBrokers {
    * Probes all addresses, but returns only the results of previously reached ones, if there are any. An address for
    * external clients may never be reachable from the controller.
    */
-  #dialAddresses({ addresses, reached }: RegisteredBroker): Promise<readonly DialAnswer[]> {
-    const answers = addresses.map(async (address) => {
-      const answer = await this.#options.dial(address)
-      if (answer === 'reached') reached.add(addressText(address))
-      return answer
+  #dialAddresses({ addresses, reached }: RegisteredBroker): Promise<readonly DialResult[]> {
+    const results = addresses.map(async (address) => {
+      const result = await this.#options.dial(address)
+      if (result === 'reached') reached.add(addressText(address))
+      return result
     })
-    const known = answers.filter((_, index) => reached.has(addressText(addresses[index]!)))
-    return Promise.all(known.length > 0 ? known : answers)
+    const known = results.filter((_, index) => reached.has(addressText(addresses[index]!)))
+    return Promise.all(known.length > 0 ? known : results)
   }
 
   async #dial(broker: RegisteredBroker): Promise<void> {
@@ -198,16 +198,16 @@ export class MissingBrokers {
     const { dials } = broker
     const { clock } = this.#options
     const sinceMs = clock.monotonicMs()
-    const answers = await this.#dialAddresses(broker)
+    const results = await this.#dialAddresses(broker)
     const isForgotten = this.#registered.get(broker.brokerId) !== broker
     // Discard the results if the broker was removed or a newer probe was scheduled. They may predate its
     // disconnect.
     if (isForgotten || broker.timer !== undefined || broker.dials !== dials) return
     if (this.#isAbsent(broker)) {
-      if (!isProvenDead(broker.wasReached, answers)) return this.#dialIn(broker, DIAL_AGAIN_MS)
-      if (broker.isOnItsWay) {
-        broker.isOnItsWay = false
-        return this.#dialIn(broker, FINDING_DIALS * (clock.monotonicMs() - sinceMs))
+      if (!isProvenDead(broker.wasReached, results)) return this.#dialIn(broker, DIAL_AGAIN_MS)
+      if (broker.mayBeReconnecting) {
+        broker.mayBeReconnecting = false
+        return this.#dialIn(broker, FAILOVER_GRACE_DIALS * (clock.monotonicMs() - sinceMs))
       }
       const { brokerId } = broker
       this.#options.logger.log('warn', 'broker fenced: connection refused', { brokerId })
@@ -220,13 +220,13 @@ export class MissingBrokers {
 }
 
 /** A broker's current incarnation: its registration and this controller's probe state. */
-class RegisteredBroker implements BrokerLife {
+class RegisteredBroker implements BrokerIncarnation {
   readonly brokerId: NodeId
   readonly brokerEpoch: number
   addresses: readonly Address[]
   isFenced: boolean
   /** This controller has only just become active. A live broker needs longer to find it than one probe takes. */
-  isOnItsWay: boolean
+  mayBeReconnecting: boolean
   /** The addresses that have accepted a connection, as `host:port`. */
   readonly reached: Set<string>
   /** Number of retries so far to reach the broker for the first time. */
@@ -239,7 +239,7 @@ class RegisteredBroker implements BrokerLife {
     this.brokerEpoch = epoch
     this.addresses = endpoints
     this.isFenced = isFenced
-    this.isOnItsWay = false
+    this.mayBeReconnecting = false
     this.reached = new Set()
     this.tries = 0
     this.dials = 0
@@ -251,4 +251,4 @@ class RegisteredBroker implements BrokerLife {
   }
 }
 
-const keyOf = ({ brokerId, brokerEpoch }: BrokerLife): string => `${brokerId} ${brokerEpoch}`
+const keyOf = ({ brokerId, brokerEpoch }: BrokerIncarnation): string => `${brokerId} ${brokerEpoch}`

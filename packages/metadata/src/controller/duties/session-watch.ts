@@ -2,7 +2,7 @@ import type { Clock, Timer } from '@samsa/base'
 import type { BrokerSession, BrokerSessions } from '../broker-sessions.ts'
 
 /** Number of checks per session timeout. A check that runs late shows that this process stalled. */
-const LOOKS_PER_SESSION = 8
+const CHECKS_PER_SESSION = 8
 
 export interface SessionWatchOptions {
   readonly clock: Clock
@@ -21,15 +21,15 @@ export class SessionWatch {
   readonly #options: SessionWatchOptions
   readonly #periodMs: number
   #timer: Timer | undefined
-  #looksAtMs: number
+  #nextCheckMs: number
   #isClosed: boolean
 
   constructor(options: SessionWatchOptions) {
     this.#options = options
-    this.#periodMs = Math.max(1, Math.ceil(options.timeoutMs / LOOKS_PER_SESSION))
-    this.#looksAtMs = 0
+    this.#periodMs = Math.max(1, Math.ceil(options.timeoutMs / CHECKS_PER_SESSION))
+    this.#nextCheckMs = 0
     this.#isClosed = false
-    this.#lookLater()
+    this.#scheduleCheck()
   }
 
   close(): void {
@@ -41,31 +41,34 @@ export class SessionWatch {
    * Schedules the next check after one period, or earlier if a session expires sooner, because partition failover
    * waits for it.
    */
-  #lookLater(): void {
+  #scheduleCheck(): void {
     const { clock, sessions, timeoutMs } = this.#options
     const nowMs = clock.monotonicMs()
-    const ending = sessions.silent(timeoutMs, nowMs + this.#periodMs)
+    const ending = sessions.oldestExpired(timeoutMs, nowMs + this.#periodMs)
     const delayMs =
-      ending === undefined ? this.#periodMs : Math.max(0, ending.heardMs + timeoutMs - nowMs) + 1
-    this.#looksAtMs = nowMs + delayMs
-    this.#timer = clock.setTimer(delayMs, () => this.#look())
+      ending === undefined
+        ? this.#periodMs
+        : Math.max(0, ending.lastContactMs + timeoutMs - nowMs) + 1
+    this.#nextCheckMs = nowMs + delayMs
+    this.#timer = clock.setTimer(delayMs, () => this.#check())
   }
 
-  #look(): void {
+  #check(): void {
     const { clock, sessions } = this.#options
     const nowMs = clock.monotonicMs()
-    const lateMs = nowMs - this.#looksAtMs
-    if (lateMs >= this.#periodMs) sessions.stoodStill(lateMs, nowMs)
+    const lateMs = nowMs - this.#nextCheckMs
+    if (lateMs >= this.#periodMs) sessions.extendAfterStall(lateMs, nowMs)
     this.#endAfterIo()
   }
 
   /** Expires sessions one at a time until none is overdue. */
   #endAfterIo(): void {
     const { clock, sessions, timeoutMs } = this.#options
-    if (sessions.silent(timeoutMs, clock.monotonicMs()) === undefined) return this.#lookLater()
+    if (sessions.oldestExpired(timeoutMs, clock.monotonicMs()) === undefined)
+      return this.#scheduleCheck()
     clock.afterIo(() => {
       if (this.#isClosed) return
-      const session = sessions.silent(timeoutMs, clock.monotonicMs())
+      const session = sessions.oldestExpired(timeoutMs, clock.monotonicMs())
       if (session !== undefined) {
         sessions.end(session)
         this.#options.ended(session)

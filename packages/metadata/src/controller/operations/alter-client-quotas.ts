@@ -61,7 +61,7 @@ export function alterClientQuotas(
         if (records.length > REQUEST_RECORDS_MAX) {
           return {
             records: [],
-            response: alterClientQuotasRefusal(request, ErrorCode.POLICY_VIOLATION),
+            response: alterClientQuotasErrorResponse(request, ErrorCode.POLICY_VIOLATION),
           }
         }
       }
@@ -74,7 +74,7 @@ export function alterClientQuotas(
 }
 
 /** Builds a response with the same error for every entity. */
-export function alterClientQuotasRefusal(
+export function alterClientQuotasErrorResponse(
   { entries }: AlterClientQuotasRequest,
   errorCode: number,
 ): AlterClientQuotasResponse {

@@ -15,14 +15,14 @@ import {
   alterResource,
   type ConfigResource,
 } from '../../configs/alter/alter-resource.ts'
-import type { NewValues } from '../../configs/alter/operations.ts'
+import type { NewConfigValues } from '../../configs/alter/operations.ts'
 import { layersOf, resourceType, type StaticConfig } from '@samsa/config'
 import { usesEligibleLeaderReplicas } from '../../image/features.ts'
 import type { MetadataImage } from '../../image/image.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
-import { answeringWith } from '../parts.ts'
-import { excessiveRecords, REQUEST_RECORDS_MAX, type Refusal } from '../refusal.ts'
-import { electWhereNobodyLeads } from './tend-leaders.ts'
+import { mapOperation } from '../parts.ts'
+import { excessiveRecords, REQUEST_RECORDS_MAX, type ApiError } from '../refusal.ts'
+import { electLeaderless } from './tend-leaders.ts'
 
 /** The per-resource result of AlterConfigs and IncrementalAlterConfigs. */
 export type AlterOutcome = AlterConfigsResponseResource
@@ -35,11 +35,11 @@ export interface AlterConfigsInput<Response> {
   respond(responses: AlterOutcome[]): Response
 }
 
-type Altered = Result<readonly MetadataRecord[], Refusal | null>
+type Altered = Result<readonly MetadataRecord[], ApiError | null>
 
 function recordsOf(
   { resourceType: type, resourceName: name }: ConfigResource,
-  values: NewValues,
+  values: NewConfigValues,
 ): MetadataRecord[] {
   const isOneBroker = type === resourceType.broker && name !== ''
   // Normalize the broker id, removing any leading zeros or sign.
@@ -66,10 +66,10 @@ function alterAll<Response>(
 
 function respond<Response>(
   input: AlterConfigsInput<Response>,
-  refusalOf: (index: number) => Refusal | null,
+  errorAt: (index: number) => ApiError | null,
 ): Response {
   const outcomes = input.resources.map(({ resourceType: type, resourceName }, index) => {
-    const refusal = refusalOf(index)
+    const refusal = errorAt(index)
     return alterConfigsResponseResource({
       errorCode: refusal?.errorCode ?? ErrorCode.NONE,
       errorMessage: refusal?.message ?? null,
@@ -84,7 +84,7 @@ function respond<Response>(
  * Builds the error response for a request that this node cannot process. Resources that already have an outcome
  * keep it.
  */
-export function refuseToAlter<Response>(
+export function alterConfigsErrorResponse<Response>(
   input: AlterConfigsInput<Response>,
   errorCode: number,
 ): Response {
@@ -116,7 +116,7 @@ export function alterConfigs<Response>(
       if (input.validateOnly) return { records: [], response }
       const records = [...changes, ...clearedElrs(image, changes)]
       if (!allowsUncleanElections(changes)) return { records, response }
-      return { records, rest: answeringWith(electWhereNobodyLeads, () => response) }
+      return { records, rest: mapOperation(electLeaderless, () => response) }
     },
   }
 }

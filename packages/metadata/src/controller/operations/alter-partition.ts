@@ -16,11 +16,11 @@ import { RECOVERED, RECOVERING } from '../../image/unclean-elections.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
 import { TURN_PARTITIONS_MAX } from '../parts.ts'
 import { partitionChange } from '../partition-change.ts'
-import { partitionRules, type RuledPartition } from '../partition-rules.ts'
+import { partitionRules, type PartitionRulesLookup } from '../partition-rules.ts'
 import { isActive } from '../placement/new-partition.ts'
 
-type Asked = AlterPartitionRequestTopicPartition
-type Answered = AlterPartitionResponseTopicPartition
+type RequestPartition = AlterPartitionRequestTopicPartition
+type ResponsePartition = AlterPartitionResponseTopicPartition
 
 /** A proposed ISR member, with the broker epoch that the leader knows for it, or −1. */
 interface InSyncReplica {
@@ -48,22 +48,22 @@ const ANY_EPOCH = -1
 export function alterPartition(
   request: AlterPartitionRequest,
 ): ControllerOperation<AlterPartitionResponse> {
-  const asked = request.topics.flatMap(({ topicId, partitions }) =>
+  const requested = request.topics.flatMap(({ topicId, partitions }) =>
     partitions.map((partition) => ({ topicId, partition })),
   )
-  return altering(request, asked, [])
+  return alterRemaining(request, requested, [])
 }
 
-interface AskedOfTopic {
+interface RequestedChange {
   readonly topicId: Uuid
-  readonly partition: Asked
+  readonly partition: RequestPartition
 }
 
 /** `results` holds the responses for the first partitions of `requested`, handled in earlier event loop turns. */
-function altering(
+function alterRemaining(
   request: AlterPartitionRequest,
-  asked: readonly AskedOfTopic[],
-  answered: readonly Answered[],
+  requested: readonly RequestedChange[],
+  results: readonly ResponsePartition[],
 ): ControllerOperation<AlterPartitionResponse> {
   const brokerId = nodeId(request.brokerId)
   return {
@@ -73,23 +73,25 @@ function altering(
         const errorCode = ErrorCode.STALE_BROKER_EPOCH
         return { records: [], response: alterPartitionResponse({ errorCode }) }
       }
-      const turn = new Altering(image, context, brokerId)
-      const now = asked.slice(answered.length, answered.length + TURN_PARTITIONS_MAX)
-      const answers = [
-        ...answered,
-        ...now.map(({ topicId, partition }) => turn.alter(image.topics.byId(topicId), partition)),
+      const updater = new IsrUpdater(image, context, brokerId)
+      const now = requested.slice(results.length, results.length + TURN_PARTITIONS_MAX)
+      const allResults = [
+        ...results,
+        ...now.map(({ topicId, partition }) =>
+          updater.alter(image.topics.byId(topicId), partition),
+        ),
       ]
-      const { records } = turn
-      return answers.length < asked.length
-        ? { records, rest: altering(request, asked, answers), isAtomic: false }
-        : { records, response: responseOf(request, answers), isAtomic: false }
+      const { records } = updater
+      return allResults.length < requested.length
+        ? { records, rest: alterRemaining(request, requested, allResults), isAtomic: false }
+        : { records, response: responseOf(request, allResults), isAtomic: false }
     },
   }
 }
 
 function responseOf(
   { topics }: AlterPartitionRequest,
-  answers: readonly Answered[],
+  allResults: readonly ResponsePartition[],
 ): AlterPartitionResponse {
   let from = 0
   return alterPartitionResponse({
@@ -97,17 +99,17 @@ function responseOf(
       from += length
       return alterPartitionResponseTopic({
         topicId,
-        partitions: answers.slice(from - length, from),
+        partitions: allResults.slice(from - length, from),
       })
     }),
   })
 }
 
-class Altering {
+class IsrUpdater {
   readonly records: MetadataRecord[]
   readonly #cluster: ClusterImage
   readonly #leaderId: NodeId
-  readonly #ruled: RuledPartition
+  readonly #rulesFor: PartitionRulesLookup
   /** The previous states of the partitions changed so far. Needed because a request may name a partition twice. */
   readonly #changed: Set<PartitionImage>
 
@@ -115,25 +117,25 @@ class Altering {
     this.records = []
     this.#cluster = image.cluster
     this.#leaderId = leaderId
-    this.#ruled = partitionRules(image, context)
+    this.#rulesFor = partitionRules(image, context)
     this.#changed = new Set()
   }
 
-  alter(topic: TopicImage | undefined, asked: Asked): Answered {
-    const { partitionIndex } = asked
-    if (topic === undefined) return refused(partitionIndex, ErrorCode.UNKNOWN_TOPIC_ID)
+  alter(topic: TopicImage | undefined, requested: RequestPartition): ResponsePartition {
+    const { partitionIndex } = requested
+    if (topic === undefined) return errorResult(partitionIndex, ErrorCode.UNKNOWN_TOPIC_ID)
     const partition = topic.partitions[partitionIndex]
-    if (partition === undefined) return refused(partitionIndex, UNKNOWN_PARTITION)
-    const isr = inSyncReplicasOf(asked)
+    if (partition === undefined) return errorResult(partitionIndex, UNKNOWN_PARTITION)
+    const isr = inSyncReplicasOf(requested)
     const errorCode =
-      this.#stateRefusal(partition, asked) ??
-      isrRefusal(partition, asked, isr) ??
+      this.#validateState(partition, requested) ??
+      validateIsr(partition, requested, isr) ??
       (isr.every((replica) => this.#isEligible(replica)) ? null : ErrorCode.INELIGIBLE_REPLICA)
-    if (errorCode !== null) return refused(partitionIndex, errorCode)
+    if (errorCode !== null) return errorResult(partitionIndex, errorCode)
     const record = partitionChange({
-      ...this.#ruled(topic, partitionIndex),
+      ...this.#rulesFor(topic, partitionIndex),
       targetIsr: isr.map(({ id }) => id),
-      targetLeaderRecoveryState: asked.leaderRecoveryState,
+      targetLeaderRecoveryState: requested.leaderRecoveryState,
     })
     if (record === undefined) return stateOf(partitionIndex, partition)
     this.records.push(record)
@@ -141,19 +143,19 @@ class Altering {
     const change = record.message as PartitionChangeRecord
     return change.leader === NO_LEADER_CHANGE || change.leader === this.#leaderId
       ? stateOf(partitionIndex, partition, change)
-      : refused(partitionIndex, ErrorCode.NEW_LEADER_ELECTED)
+      : errorResult(partitionIndex, ErrorCode.NEW_LEADER_ELECTED)
   }
 
   /** Returns an error code if the request's leader or epochs do not match the partition's current state. */
-  #stateRefusal(partition: PartitionImage, asked: Asked): number | null {
+  #validateState(partition: PartitionImage, requested: RequestPartition): number | null {
     const { leader, leaderEpoch, partitionEpoch } = partition
     // The broker got this state from a newer controller that this node does not know about yet.
-    if (asked.leaderEpoch > leaderEpoch || asked.partitionEpoch > partitionEpoch) {
+    if (requested.leaderEpoch > leaderEpoch || requested.partitionEpoch > partitionEpoch) {
       return ErrorCode.NOT_CONTROLLER
     }
-    if (asked.leaderEpoch < leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH
+    if (requested.leaderEpoch < leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH
     if (leader !== this.#leaderId) return ErrorCode.INVALID_REQUEST
-    const isChanged = asked.partitionEpoch < partitionEpoch || this.#changed.has(partition)
+    const isChanged = requested.partitionEpoch < partitionEpoch || this.#changed.has(partition)
     return isChanged ? ErrorCode.INVALID_UPDATE_VERSION : null
   }
 
@@ -166,7 +168,10 @@ class Altering {
 const UNKNOWN_PARTITION = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 
 /** Request versions before KIP-903 carry only broker ids, without epochs. */
-function inSyncReplicasOf({ newIsr, newIsrWithEpochs }: Asked): readonly InSyncReplica[] {
+function inSyncReplicasOf({
+  newIsr,
+  newIsrWithEpochs,
+}: RequestPartition): readonly InSyncReplica[] {
   return [
     ...newIsr.map((id) => ({ id: nodeId(id), brokerEpoch: ANY_EPOCH })),
     ...newIsrWithEpochs.map(({ brokerId, brokerEpoch }) => ({ id: nodeId(brokerId), brokerEpoch })),
@@ -174,16 +179,16 @@ function inSyncReplicasOf({ newIsr, newIsrWithEpochs }: Asked): readonly InSyncR
 }
 
 /** Returns INVALID_REQUEST if the proposed ISR or recovery state is invalid, regardless of broker liveness. */
-function isrRefusal(
+function validateIsr(
   { leader, leaderRecoveryState, replicas }: PartitionImage,
-  asked: Asked,
+  requested: RequestPartition,
   isr: readonly InSyncReplica[],
 ): number | null {
   const ids = new Set(isr.map(({ id }) => id))
   const areReplicas = ids.size === isr.length && isr.every(({ id }) => replicas.includes(id))
   const isLeaderInSync = ids.has(leader)
-  const isRecovering = asked.leaderRecoveryState === RECOVERING
-  const isStateKnown = isRecovering || asked.leaderRecoveryState === RECOVERED
+  const isRecovering = requested.leaderRecoveryState === RECOVERING
+  const isStateKnown = isRecovering || requested.leaderRecoveryState === RECOVERED
   // Only an election can start leader recovery, and the ISR contains only the leader until recovery ends.
   const isStatePossible = !isRecovering || (leaderRecoveryState === RECOVERING && ids.size === 1)
   return areReplicas && isLeaderInSync && isStateKnown && isStatePossible
@@ -191,7 +196,7 @@ function isrRefusal(
     : ErrorCode.INVALID_REQUEST
 }
 
-function refused(partitionIndex: number, errorCode: number): Answered {
+function errorResult(partitionIndex: number, errorCode: number): ResponsePartition {
   return alterPartitionResponseTopicPartition({ partitionIndex, errorCode })
 }
 
@@ -200,7 +205,7 @@ function stateOf(
   partitionIndex: number,
   partition: PartitionImage,
   change?: PartitionChangeRecord,
-): Answered {
+): ResponsePartition {
   const { leader: leaderId, leaderEpoch, partitionEpoch } = partition
   const isNewEpoch = change !== undefined && change.leader !== NO_LEADER_CHANGE
   const recoveryState = change?.leaderRecoveryState ?? NO_RECOVERY_CHANGE

@@ -21,11 +21,11 @@ import { hasScram } from '../../image/metadata-version.ts'
 import { scramKey } from '../../image/record-keys.ts'
 import { scramRecord } from '../../image/scram-record.ts'
 import type { ControllerOperation } from '../controller.ts'
-import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
 
 type Change = Deletion | Upsertion
 
-const alteredTwice: Refusal = {
+const alteredTwice: ApiError = {
   errorCode: ErrorCode.DUPLICATE_RESOURCE,
   message: 'A user credential cannot be altered twice in the same request',
 }
@@ -42,10 +42,10 @@ export function alterScramCredentials(
     decide(image) {
       const changes = changesByUser(request)
       if (changes.size > REQUEST_RECORDS_MAX) {
-        return { records: [], response: scramAlterationRefusal(request, excessiveRecords) }
+        return { records: [], response: alterScramErrorResponse(request, excessiveRecords) }
       }
       const records: MetadataRecord[] = []
-      const outcomes = new Map<string, Refusal | null>()
+      const outcomes = new Map<string, ApiError | null>()
       for (const [user, [first, second]] of changes) {
         const refusal = validate(first!, image) ?? (second === undefined ? null : alteredTwice)
         if (refusal === null) records.push(recordOf(first!))
@@ -57,9 +57,9 @@ export function alterScramCredentials(
 }
 
 /** Builds a response with the same error for every user. */
-export function scramAlterationRefusal(
+export function alterScramErrorResponse(
   request: AlterUserScramCredentialsRequest,
-  refusal: Refusal,
+  refusal: ApiError,
 ): AlterUserScramCredentialsResponse {
   return responseOf([...changesByUser(request).keys()].sort().map((user) => [user, refusal]))
 }
@@ -69,7 +69,7 @@ function changesByUser(request: AlterUserScramCredentialsRequest): Map<string, C
 }
 
 function responseOf(
-  outcomes: readonly (readonly [user: string, Refusal | null])[],
+  outcomes: readonly (readonly [user: string, ApiError | null])[],
 ): AlterUserScramCredentialsResponse {
   const results = outcomes.map(([user, refusal]) =>
     alterUserScramCredentialsResponseResult({
@@ -81,7 +81,7 @@ function responseOf(
   return alterUserScramCredentialsResponse({ results })
 }
 
-function validate(change: Change, { features, scramCredentials }: MetadataImage): Refusal | null {
+function validate(change: Change, { features, scramCredentials }: MetadataImage): ApiError | null {
   if (!hasScram(features.metadataVersion)) {
     const message = 'The current metadata.version does not support SCRAM'
     return { errorCode: ErrorCode.UNSUPPORTED_VERSION, message }
@@ -115,7 +115,7 @@ const isUpsertion = (change: Change): change is Upsertion => 'salt' in change
 const mechanismOf = ({ mechanism }: Change): ScramMechanism | undefined =>
   scramMechanisms.find(({ code }) => code === mechanism)
 
-const unacceptable = (message: string): Refusal => ({
+const unacceptable = (message: string): ApiError => ({
   errorCode: ErrorCode.UNACCEPTABLE_CREDENTIAL,
   message,
 })

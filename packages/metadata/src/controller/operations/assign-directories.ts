@@ -13,7 +13,7 @@ import type { MetadataImage, PartitionImage } from '../../image/image.ts'
 import { hasDirectoryAssignment } from '../../image/metadata-version.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
 import { partitionChange } from '../partition-change.ts'
-import { partitionRules, type RuledPartition } from '../partition-rules.ts'
+import { partitionRules, type PartitionRulesLookup } from '../partition-rules.ts'
 
 /** A broker's replica and the log directory that stores it. */
 export interface DirectoryAssignment {
@@ -37,9 +37,9 @@ export function assignDirectories(
       if (!hasDirectoryAssignment(image.features.metadataVersion)) {
         return { records: [], response: undefined }
       }
-      const assigning = new Assigning(image, context, brokerId)
-      for (const assignment of assignments) assigning.add(assignment)
-      return { records: assigning.records, response: undefined, isAtomic: false }
+      const assigner = new DirectoryAssigner(image, context, brokerId)
+      for (const assignment of assignments) assigner.add(assignment)
+      return { records: assigner.records, response: undefined, isAtomic: false }
     },
   }
 }
@@ -52,11 +52,11 @@ export function assignReplicasToDirs(
   return {
     name: 'assignReplicasToDirs',
     decide(image, context) {
-      const errorCode = refusalOf(image, request)
+      const errorCode = validateRequest(image, request)
       if (errorCode !== ErrorCode.NONE) {
         return { records: [], response: assignReplicasToDirsResponse({ errorCode }) }
       }
-      const assigning = new Assigning(image, context, brokerId)
+      const assigner = new DirectoryAssigner(image, context, brokerId)
       const directories = request.directories.map(({ id, topics }) =>
         assignReplicasToDirsResponseDirectory({
           id,
@@ -66,7 +66,7 @@ export function assignReplicasToDirs(
               partitions: partitions.map(({ partitionIndex: partition }) =>
                 assignReplicasToDirsResponseDirectoryTopicPartition({
                   partitionIndex: partition,
-                  errorCode: assigning.add({ topicId, partition, directoryId: id }),
+                  errorCode: assigner.add({ topicId, partition, directoryId: id }),
                 }),
               ),
             }),
@@ -74,12 +74,12 @@ export function assignReplicasToDirs(
         }),
       )
       const response = assignReplicasToDirsResponse({ directories })
-      return { records: assigning.records, response, isAtomic: false }
+      return { records: assigner.records, response, isAtomic: false }
     },
   }
 }
 
-function refusalOf(
+function validateRequest(
   { cluster, features }: MetadataImage,
   { brokerId, brokerEpoch }: AssignReplicasToDirsRequest,
 ): number {
@@ -89,17 +89,17 @@ function refusalOf(
 }
 
 /** Collects the partition change records for one broker's directory assignments. */
-class Assigning {
+class DirectoryAssigner {
   readonly records: MetadataRecord[]
   readonly #image: MetadataImage
   readonly #brokerId: NodeId
-  readonly #ruled: RuledPartition
+  readonly #rulesFor: PartitionRulesLookup
 
   constructor(image: MetadataImage, context: DecisionContext, brokerId: NodeId) {
     this.records = []
     this.#image = image
     this.#brokerId = brokerId
-    this.#ruled = partitionRules(image, context)
+    this.#rulesFor = partitionRules(image, context)
   }
 
   /** Returns an error code if the broker has no such replica. */
@@ -114,7 +114,7 @@ class Assigning {
     const targetDirectories = partition.directories.with(index, directoryId)
     const moved = { ...partition, directories: targetDirectories }
     const record = partitionChange({
-      ...this.#ruled(topic, partitionId, moved),
+      ...this.#rulesFor(topic, partitionId, moved),
       targetDirectories,
       uncleanReplica: this.#mayBeEmpty(partition) ? this.#brokerId : undefined,
       targetIsr: this.#isOnline(directoryId)

@@ -7,10 +7,10 @@ import {
   leaderlessLogsTag,
 } from '@samsa/protocol'
 import type { BrokerRegistrationImage, MetadataImage } from '../../image/image.ts'
-import type { BrokerSessionsReader, Heartbeat } from '../broker-sessions.ts'
+import type { BrokerSessionsReader, BrokerHeartbeatInfo } from '../broker-sessions.ts'
 import type { ControllerOperation, Decision, PartialDecision } from '../controller.ts'
 import { inSequence } from '../in-sequence.ts'
-import { answering } from '../parts.ts'
+import { mapDecision } from '../parts.ts'
 import { isActive } from '../placement/new-partition.ts'
 import { beginControlledShutdown, fenceBroker, unfenceBroker } from './broker-state.ts'
 import { cordonDirectories } from './cordon-directories.ts'
@@ -72,31 +72,31 @@ export function brokerHeartbeat(
         ...(cordoned === null ? [] : [cordonDirectories(brokerId, cordoned)]),
         ...(next === state ? [] : [enter[next](brokerId)]),
       ])
-      return heardAs(
+      return withHeartbeat(
         heartbeat,
-        answering(steps, () => response),
+        mapDecision(steps, () => response),
       )
     },
   }
 }
 
 /** Makes every part of a multi-part decision renew the broker's session, as long as the broker epoch is unchanged. */
-function heardAs<Response>(
-  heartbeat: Heartbeat,
+function withHeartbeat<Response>(
+  heartbeat: BrokerHeartbeatInfo,
   decision: Decision<Response> | PartialDecision<Response>,
 ): Decision<Response> | PartialDecision<Response> {
   const { rest } = decision
   if (rest === undefined) return { ...decision, heartbeat }
-  const heard: ControllerOperation<Response> = {
+  const next: ControllerOperation<Response> = {
     name: rest.name,
     decide(image, context) {
       const later = rest.decide(image, context)
       const { brokerId, brokerEpoch } = heartbeat
       const isPresent = image.cluster.brokers.get(brokerId)?.epoch === brokerEpoch
-      return isPresent ? heardAs(heartbeat, later) : later
+      return isPresent ? withHeartbeat(heartbeat, later) : later
     },
   }
-  return { ...decision, rest: heard, heartbeat }
+  return { ...decision, rest: next, heartbeat }
 }
 
 const enter: Readonly<Record<NextState, (brokerId: NodeId) => ControllerOperation<void>>> = {
@@ -145,7 +145,7 @@ function nextState(
         ? 'controlled shutdown'
         : 'shutdown now'
     case 'controlled shutdown':
-      return !isLeading(image, broker.id) && othersKnow(image, sessions, broker)
+      return !isLeading(image, broker.id) && haveOthersCaughtUp(image, sessions, broker)
         ? 'shutdown now'
         : 'controlled shutdown'
   }
@@ -159,7 +159,7 @@ function isLeading({ topics }: MetadataImage, brokerId: NodeId): boolean {
 }
 
 /** Whether every active broker has applied the changes that moved leadership off this broker. */
-function othersKnow(
+function haveOthersCaughtUp(
   { cluster }: MetadataImage,
   sessions: BrokerSessionsReader,
   { id: leavingId, epoch: leavingEpoch }: BrokerRegistrationImage,

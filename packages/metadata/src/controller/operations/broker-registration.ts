@@ -10,18 +10,18 @@ import type {
 } from '../../image/image.ts'
 import { hasDirectoryAssignment } from '../../image/metadata-version.ts'
 import type { ControllerOperation, DecisionContext } from '../controller.ts'
-import { answering } from '../parts.ts'
-import type { Refusal } from '../refusal.ts'
+import { mapDecision } from '../parts.ts'
+import type { ApiError } from '../refusal.ts'
 import {
   endpointsOf,
-  endpointsRefusal,
+  validateEndpoints,
   featuresOf,
   invalidRegistration,
 } from '../registration-parts.ts'
 import { type BrokerRegistration, registerBroker } from './register-broker.ts'
 
 /** A live broker sends its first heartbeat to a new controller within Kafka's heartbeat interval of 2 s. */
-const HEARD_WITHIN_MS = 2500
+const FIRST_HEARTBEAT_MS_MAX = 2500
 
 export interface BrokerRegistrationInput {
   readonly request: BrokerRegistrationRequest
@@ -34,7 +34,7 @@ export interface BrokerRegistrationInput {
 /** The new broker epoch or an error. `brokerEpoch` is −1 if the registration was rejected. */
 export interface BrokerRegistrationResult {
   readonly brokerEpoch: number
-  readonly refusal: Refusal | null
+  readonly refusal: ApiError | null
 }
 
 /** Validates a BrokerRegistration request, then runs `registerBroker`. */
@@ -46,18 +46,18 @@ export function brokerRegistration(
     name: 'brokerRegistration',
     decide(image, context) {
       const refusal =
-        identityRefusal(input, image.cluster, context) ??
-        directoriesRefusal(registration, image) ??
-        endpointsRefusal(registration.endpoints) ??
-        featuresRefusal(registration, image.features, input.toleratesFeatures)
-      if (refusal !== null) return { records: [], response: refusedRegistration(refusal) }
+        validateIdentity(input, image.cluster, context) ??
+        validateDirectories(registration, image) ??
+        validateEndpoints(registration.endpoints) ??
+        validateFeatures(registration, image.features, input.toleratesFeatures)
+      if (refusal !== null) return { records: [], response: rejectedRegistration(refusal) }
       const decision = registerBroker(registration).decide(image, context)
-      return answering(decision, (brokerEpoch) => ({ brokerEpoch, refusal: null }))
+      return mapDecision(decision, (brokerEpoch) => ({ brokerEpoch, refusal: null }))
     },
   }
 }
 
-export const refusedRegistration = (refusal: Refusal): BrokerRegistrationResult => ({
+export const rejectedRegistration = (refusal: ApiError): BrokerRegistrationResult => ({
   brokerEpoch: -1,
   refusal,
 })
@@ -75,11 +75,11 @@ function registrationOf(request: BrokerRegistrationRequest): BrokerRegistration 
   }
 }
 
-function identityRefusal(
+function validateIdentity(
   { request, clusterId }: BrokerRegistrationInput,
   { brokers }: ClusterImage,
   context: DecisionContext,
-): Refusal | null {
+): ApiError | null {
   const { brokerId, incarnationId } = request
   if (request.clusterId !== clusterId) {
     const message = `the broker has cluster id ${request.clusterId}, but the controller has ${clusterId}`
@@ -115,14 +115,18 @@ function isAlive(
   // successor, unless the directories are copies. In that case the original broker would have sent a heartbeat by
   // now.
   const isSuccessor = logDirs.some((id) => before.directories.includes(id))
-  return session.isHeard || !isSuccessor || monotonicMs - session.heardMs < HEARD_WITHIN_MS
+  return (
+    session.hasHeartbeat ||
+    !isSuccessor ||
+    monotonicMs - session.lastContactMs < FIRST_HEARTBEAT_MS_MAX
+  )
 }
 
 /** Validates the broker's directory ids. They are not stored until `metadata.version` supports directory assignment. */
-function directoriesRefusal(
+function validateDirectories(
   { brokerId, directories }: BrokerRegistration,
   { cluster, features }: MetadataImage,
-): Refusal | null {
+): ApiError | null {
   if (!hasDirectoryAssignment(features.metadataVersion)) return null
   if (directories.length === 0) return invalidRegistration('the broker lists no log directory')
   if (new Set(directories).size < directories.length) {
@@ -132,14 +136,14 @@ function directoriesRefusal(
   if (reserved !== undefined) {
     return invalidRegistration(`directory.id ${reserved} is reserved`)
   }
-  return foreignDirectoryRefusal(brokerId, new Set(directories), cluster)
+  return checkDirectoriesUnique(brokerId, new Set(directories), cluster)
 }
 
-function foreignDirectoryRefusal(
+function checkDirectoriesUnique(
   brokerId: NodeId,
   directories: ReadonlySet<string>,
   { brokers }: ClusterImage,
-): Refusal | null {
+): ApiError | null {
   for (const other of brokers.values()) {
     const shared =
       other.id === brokerId ? undefined : other.directories.find((id) => directories.has(id))
@@ -153,11 +157,11 @@ function foreignDirectoryRefusal(
 }
 
 /** The broker must support every finalized feature level, and level 0 of every feature that is not finalized. */
-function featuresRefusal(
+function validateFeatures(
   { features }: BrokerRegistration,
   { levels }: FeaturesImage,
   tolerates: boolean,
-): Refusal | null {
+): ApiError | null {
   const ranges = new Map(features.map((range) => [range.name, range]))
   if (!ranges.has(METADATA_VERSION)) {
     return invalidRegistration(`the broker does not list its supported ${METADATA_VERSION} levels`)

@@ -7,8 +7,8 @@ import {
 import { metadataRecord } from '@samsa/raft'
 import type { BrokerRegistrationImage, MetadataImage } from '../../image/image.ts'
 import {
-  afterLeaving,
-  beforePartitions,
+  updatePartitionsThenWrite,
+  writeThenUpdatePartitions,
   isLeaderless,
   isServedBy,
   type PartitionsEvent,
@@ -48,14 +48,14 @@ function change(
 }
 
 /** One incarnation of a broker. A multi-part operation never affects a later incarnation. */
-interface Life {
+interface Incarnation {
   readonly id: NodeId
   readonly epoch: number
 }
 
 function registrationOf(
   { cluster }: MetadataImage,
-  { id, epoch }: Life,
+  { id, epoch }: Incarnation,
 ): BrokerRegistrationImage | undefined {
   const broker = cluster.brokers.get(id)
   return broker?.epoch === epoch ? broker : undefined
@@ -77,7 +77,7 @@ export function unfenceBroker(brokerId: NodeId): ControllerOperation<void> {
         event: latest === image ? { joining: brokerId } : {},
         concerns: isLeaderless,
       })
-      return beforePartitions(
+      return writeThenUpdatePartitions(
         name,
         [change(broker, { fenced: NO }, FENCED_VERSION)],
         eventIn,
@@ -98,7 +98,7 @@ export function beginControlledShutdown(brokerId: NodeId): ControllerOperation<v
         ? []
         : [change(broker, { inControlledShutdown: YES }, SHUTDOWN_VERSION)]
       const leaving = leavingOf(brokerId)
-      return beforePartitions(
+      return writeThenUpdatePartitions(
         name,
         announcement,
         (latest) => registrationOf(latest, broker) && leaving,
@@ -115,16 +115,16 @@ export function fenceBroker(brokerId: NodeId, brokerEpoch?: number): ControllerO
     decide(image, context) {
       const broker = image.cluster.brokers.get(brokerId)
       if (broker === undefined || (brokerEpoch ?? broker.epoch) !== broker.epoch) return nothing
-      const openIn = (latest: MetadataImage): BrokerRegistrationImage | undefined => {
+      const unfencedIn = (latest: MetadataImage): BrokerRegistrationImage | undefined => {
         const registration = registrationOf(latest, broker)
         return registration?.isFenced === false ? registration : undefined
       }
       const leaving = leavingOf(brokerId)
-      return afterLeaving(
+      return updatePartitionsThenWrite(
         name,
-        (latest) => openIn(latest) && leaving,
+        (latest) => unfencedIn(latest) && leaving,
         (latest) => {
-          const open = openIn(latest)
+          const open = unfencedIn(latest)
           const records = open === undefined ? [] : [change(open, { fenced: YES }, FENCED_VERSION)]
           return { records, response: undefined }
         },

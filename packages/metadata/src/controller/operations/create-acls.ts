@@ -17,12 +17,12 @@ import {
 } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
 import type { ControllerOperation } from '../controller.ts'
-import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
 
 type Acl = AccessControlEntryRecord
 
 /** Apache Kafka fails the whole request with this code. */
-const filterCodes: Refusal = {
+const filterCodes: ApiError = {
   errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
   message: 'No ACLs were created: ANY and MATCH are valid only in filters.',
 }
@@ -40,10 +40,10 @@ export function createAcls(request: CreateAclsRequest): ControllerOperation<Crea
         }),
       )
       if (acls.some(hasFilterCode))
-        return { records: [], response: createAclsRefusal(request, filterCodes) }
+        return { records: [], response: createAclsErrorResponse(request, filterCodes) }
       const added = new Map<string, Acl>()
       const results = acls.map((acl) => {
-        const errorMessage = problemOf(acl)
+        const errorMessage = validateAcl(acl)
         if (errorMessage !== null)
           return createAclsResponseResult({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
         added.set(keyOf(acl), acl)
@@ -53,7 +53,7 @@ export function createAcls(request: CreateAclsRequest): ControllerOperation<Crea
       for (const acl of image.acls.values())
         if (names.has(acl.resourceName)) added.delete(keyOf(acl))
       if (added.size > REQUEST_RECORDS_MAX)
-        return { records: [], response: createAclsRefusal(request, excessiveRecords) }
+        return { records: [], response: createAclsErrorResponse(request, excessiveRecords) }
       const records = Array.from(added.values(), (acl) =>
         metadataRecord(accessControlEntryRecordSchema, { ...acl, id: context.randomUuid() }),
       )
@@ -63,9 +63,9 @@ export function createAcls(request: CreateAclsRequest): ControllerOperation<Crea
 }
 
 /** Builds a response with the same error for every ACL. */
-export function createAclsRefusal(
+export function createAclsErrorResponse(
   { creations }: CreateAclsRequest,
-  { errorCode, message }: Refusal,
+  { errorCode, message }: ApiError,
 ): CreateAclsResponse {
   const result = createAclsResponseResult({ errorCode, errorMessage: message })
   return createAclsResponse({ results: creations.map(() => result) })
@@ -84,7 +84,7 @@ const keyOf = (acl: Acl): string =>
 const hasFilterCode = (acl: Acl): boolean =>
   codesOf(acl).includes(ACL_ANY) || acl.patternType === ACL_MATCH
 
-function problemOf(acl: Acl): string | null {
+function validateAcl(acl: Acl): string | null {
   if (acl.resourceType === aclResourceTypes.cluster && acl.resourceName !== 'kafka-cluster') {
     return 'The only valid name for the CLUSTER resource is kafka-cluster'
   }

@@ -10,10 +10,10 @@ import {
 import type { MetadataImage, TopicImage } from '../../image/image.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
 import { type MutationQuota, quotaExceeded } from '../mutation-quota.ts'
-import { manualAssignmentRefusal, nobodyActiveRefusal } from '../placement/manual-assignment.ts'
+import { validateManualAssignment, checkAnyBrokerActive } from '../placement/manual-assignment.ts'
 import { newPartitionRecord } from '../placement/new-partition.ts'
 import { StripedPlacer } from '../placement/striped-placer.ts'
-import { excessivePartitions, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { excessivePartitions, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
 import { placeAll } from './new-topic-replicas.ts'
 
 export interface CreatePartitionsInput {
@@ -23,11 +23,11 @@ export interface CreatePartitionsInput {
   readonly validateOnly: boolean
   readonly quota?: MutationQuota | undefined
   /** Results of topics that were already rejected. They come first in the response. */
-  readonly refused: readonly CreatePartitionsResponseResult[]
+  readonly rejected: readonly CreatePartitionsResponseResult[]
 }
 
 type Topic = CreatePartitionsRequestTopic
-type Records = Result<readonly MetadataRecord[], Refusal>
+type Records = Result<readonly MetadataRecord[], ApiError>
 
 /** Adds partitions to topics. Each topic succeeds or fails independently. */
 export function createPartitions(
@@ -38,7 +38,7 @@ export function createPartitions(
     decide(image, context) {
       const placer = new StripedPlacer(image.cluster, (below) => context.randomInteger(below))
       const records: MetadataRecord[] = []
-      const results = [...input.refused]
+      const results = [...input.rejected]
       for (const topic of input.topics) {
         const planned = addedPartitions(topic, image, placer, REQUEST_RECORDS_MAX - records.length)
         const isOver = planned.ok && input.quota?.takeMutations(planned.value.length) === false
@@ -60,7 +60,7 @@ function resultOf(name: string, added: Records): CreatePartitionsResponseResult 
   return createPartitionsResponseResult({ name, errorCode, errorMessage: message })
 }
 
-function refuse(errorCode: number, message: string | null): Result<never, Refusal> {
+function reject(errorCode: number, message: string | null): Result<never, ApiError> {
   return failure({ errorCode, message })
 }
 
@@ -75,16 +75,16 @@ function addedPartitions(
   countMax: number,
 ): Records {
   const topic = image.topics.byName(request.name)
-  if (topic === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null)
+  if (topic === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null)
   const before = topic.partitions.length
   if (request.count === before) {
-    return refuse(ErrorCode.INVALID_PARTITIONS, `Topic already has ${before} partition(s).`)
+    return reject(ErrorCode.INVALID_PARTITIONS, `Topic already has ${before} partition(s).`)
   }
   if (request.count < before) {
     const message =
       `The topic ${topic.name} currently has ${before} partition(s); ${request.count} would not ` +
       'be an increase.'
-    return refuse(ErrorCode.INVALID_PARTITIONS, message)
+    return reject(ErrorCode.INVALID_PARTITIONS, message)
   }
   if (request.count - before > countMax) return failure(excessivePartitions)
   const replicas = addedReplicas(request, topic, image, placer)
@@ -99,7 +99,7 @@ function addedReplicas(
   topic: TopicImage,
   { cluster }: MetadataImage,
   placer: StripedPlacer,
-): Result<readonly (readonly NodeId[])[], Refusal> {
+): Result<readonly (readonly NodeId[])[], ApiError> {
   const before = topic.partitions.length
   const factor = topic.partitions[0]!.replicas.length
   if (assignments === null) return placeAll(count - before, factor, cluster, placer)
@@ -107,14 +107,14 @@ function addedReplicas(
     const message =
       `Attempted to add ${count - before} additional partition(s), but only ` +
       `${assignments.length} assignment(s) were specified.`
-    return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
+    return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
   }
   const replicas: (readonly NodeId[])[] = []
   for (const { brokerIds } of assignments) {
     const ids = brokerIds as NodeId[]
     const refusal =
-      manualAssignmentRefusal(cluster, ids, factor) ??
-      nobodyActiveRefusal(cluster, ids, before + replicas.length)
+      validateManualAssignment(cluster, ids, factor) ??
+      checkAnyBrokerActive(cluster, ids, before + replicas.length)
     if (refusal !== undefined) return failure(refusal)
     replicas.push(ids)
   }

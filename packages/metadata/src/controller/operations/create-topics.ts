@@ -23,7 +23,7 @@ import { StripedPlacer } from '../placement/striped-placer.ts'
 import {
   excessivePartitions,
   excessiveRecords,
-  type Refusal,
+  type ApiError,
   REQUEST_RECORDS_MAX,
 } from '../refusal.ts'
 import { newTopicReplicas } from './new-topic-replicas.ts'
@@ -41,7 +41,7 @@ export interface CreateTopicsInput {
   mayDescribe(topic: string): boolean
   readonly quota?: MutationQuota | undefined
   /** Results of topics that were already rejected. They come last in the response. */
-  readonly refused: readonly CreateTopicsResponseTopic[]
+  readonly rejected: readonly CreateTopicsResponseTopic[]
 }
 
 type Topic = CreateTopicsRequestTopic
@@ -57,12 +57,13 @@ export function createTopics(input: CreateTopicsInput): ControllerOperation<Crea
   return {
     name: 'createTopics',
     decide(image, context) {
-      if (partitionsOf(input) > REQUEST_PARTITIONS_MAX) return refuseAll(input, excessivePartitions)
+      if (countPartitions(input) > REQUEST_PARTITIONS_MAX)
+        return rejectAll(input, excessivePartitions)
       const placer = new StripedPlacer(image.cluster, (below) => context.randomInteger(below))
       const topics = input.topics.map((topic) => newTopic(topic, input, image, context, placer))
       const records = topics.flatMap((topic) => topic.records)
-      if (records.length > REQUEST_RECORDS_MAX) return refuseAll(input, excessiveRecords)
-      const results = [...topics.map(({ result }) => result), ...input.refused]
+      if (records.length > REQUEST_RECORDS_MAX) return rejectAll(input, excessiveRecords)
+      const results = [...topics.map(({ result }) => result), ...input.rejected]
       return {
         records: input.validateOnly ? [] : records,
         response: createTopicsResponse({ topics: results }),
@@ -72,9 +73,9 @@ export function createTopics(input: CreateTopicsInput): ControllerOperation<Crea
 }
 
 /** Builds a response with the same error for every topic. */
-export function createTopicsRefusal(
+export function createTopicsErrorResponse(
   topics: readonly Topic[],
-  { errorCode, message }: Refusal,
+  { errorCode, message }: ApiError,
 ): CreateTopicsResponse {
   return createTopicsResponse({
     topics: topics.map(({ name }) =>
@@ -83,12 +84,12 @@ export function createTopicsRefusal(
   })
 }
 
-function refuseAll({ topics, refused }: CreateTopicsInput, refusal: Refusal) {
-  const response = createTopicsRefusal(topics, refusal)
-  return { records: [], response: { ...response, topics: [...response.topics, ...refused] } }
+function rejectAll({ topics, rejected }: CreateTopicsInput, refusal: ApiError) {
+  const response = createTopicsErrorResponse(topics, refusal)
+  return { records: [], response: { ...response, topics: [...response.topics, ...rejected] } }
 }
 
-function partitionsOf({ topics, rules }: CreateTopicsInput): number {
+function countPartitions({ topics, rules }: CreateTopicsInput): number {
   let sum = 0
   for (const { assignments, numPartitions } of topics) {
     if (assignments.length > 0) sum += assignments.length
@@ -107,12 +108,12 @@ function newTopic(
 ): NewTopic {
   const { name } = topic
   const configs = new Map(topic.configs.map((config) => [config.name, config.value]))
-  const refusal = nameRefusal(name, image) ?? input.rules.configsRefusal(configs, image)
-  if (refusal !== null) return refused(name, refusal)
+  const refusal = validateName(name, image) ?? input.rules.validateConfigs(configs, image)
+  if (refusal !== null) return rejected(name, refusal)
   const replicas = newTopicReplicas(topic, input.rules, image.cluster, placer)
-  if (!replicas.ok) return refused(name, replicas.failure)
+  if (!replicas.ok) return rejected(name, replicas.failure)
   if (input.quota?.takeMutations(replicas.value.length) === false) {
-    return refused(name, quotaExceeded)
+    return rejected(name, quotaExceeded)
   }
 
   const topicId = context.randomUuid()
@@ -152,7 +153,7 @@ function describedConfigs(
     .map((config) => createTopicsResponseTopicConfig(config))
 }
 
-function nameRefusal(name: string, image: MetadataImage): Refusal | null {
+function validateName(name: string, image: MetadataImage): ApiError | null {
   if (image.topics.byName(name) !== undefined) {
     const message = `Topic '${name}' already exists.`
     return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, message }
@@ -162,12 +163,12 @@ function nameRefusal(name: string, image: MetadataImage): Refusal | null {
     const message = `Topic '${name}' collides with existing topic: ${other}`
     return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message }
   }
-  const complaint = topicNameProblem(name)
-  if (complaint === null) return null
-  return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: complaint }
+  const problem = topicNameProblem(name)
+  if (problem === null) return null
+  return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: problem }
 }
 
-function refused(name: string, { errorCode, message }: Refusal): NewTopic {
+function rejected(name: string, { errorCode, message }: ApiError): NewTopic {
   const result = createTopicsResponseTopic({ name, errorCode, errorMessage: message })
   return { records: [], result }
 }

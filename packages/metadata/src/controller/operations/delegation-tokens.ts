@@ -43,10 +43,10 @@ export function createToken(
     name: 'createDelegationToken',
     decide({ features }, context) {
       if (!hasDelegationTokens(features.metadataVersion))
-        return refused(ErrorCode.UNSUPPORTED_VERSION)
+        return rejected(ErrorCode.UNSUPPORTED_VERSION)
       const principals = [owner, requester, ...renewers]
       if (Buffer.byteLength(principals.join('')) > PRINCIPALS_BYTES_MAX) {
-        return refused(ErrorCode.INVALID_REQUEST)
+        return rejected(ErrorCode.INVALID_REQUEST)
       }
       const now = timestampOf(context.nowMs)
       const token = delegationTokenRecord({
@@ -68,8 +68,8 @@ export function renewToken(
   change: TokenChange,
 ): ControllerOperation<TokenResult> {
   return onToken('renewDelegationToken', issuer, change, (token, now) => {
-    if (hasExpired(token, now)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED)
-    if (!mayChange(token, change)) return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
+    if (hasExpired(token, now)) return rejected(ErrorCode.DELEGATION_TOKEN_EXPIRED)
+    if (!mayChange(token, change)) return rejected(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
     return expiringAt(token, now + bounded(change.periodMs, issuer.renewalMsMax))
   })
 }
@@ -80,14 +80,14 @@ export function expireToken(
   change: TokenChange,
 ): ControllerOperation<TokenResult> {
   return onToken('expireDelegationToken', issuer, change, (token, now) => {
-    if (!mayChange(token, change)) return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
+    if (!mayChange(token, change)) return rejected(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
     if (change.periodMs < 0n) {
       return {
         records: [removal(token)],
         response: success({ ...token, expirationTimestamp: now }),
       }
     }
-    if (hasExpired(token, now)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED)
+    if (hasExpired(token, now)) return rejected(ErrorCode.DELEGATION_TOKEN_EXPIRED)
     return expiringAt(token, now + change.periodMs)
   })
 }
@@ -114,9 +114,9 @@ function onToken(
     name,
     decide(image, { nowMs }) {
       if (!hasDelegationTokens(image.features.metadataVersion))
-        return refused(ErrorCode.UNSUPPORTED_VERSION)
+        return rejected(ErrorCode.UNSUPPORTED_VERSION)
       const token = issuer.find(image, hmac)
-      if (token === undefined) return refused(ErrorCode.DELEGATION_TOKEN_NOT_FOUND)
+      if (token === undefined) return rejected(ErrorCode.DELEGATION_TOKEN_NOT_FOUND)
       return decide(token, timestampOf(nowMs))
     },
   }
@@ -131,7 +131,7 @@ function expiringAt(token: DelegationTokenRecord, wanted: bigint): Decision<Toke
   }
 }
 
-const refused = (errorCode: number): Decision<TokenResult> => ({
+const rejected = (errorCode: number): Decision<TokenResult> => ({
   records: [],
   response: failure(errorCode),
 })
@@ -147,7 +147,7 @@ const mayChange = (
   { requester }: TokenChange,
 ): boolean => owner === requester || renewers.includes(requester)
 
-const bounded = (askedMs: bigint, msMax: bigint): bigint =>
-  askedMs > 0n && askedMs < msMax ? askedMs : msMax
+const bounded = (requestedMs: bigint, msMax: bigint): bigint =>
+  requestedMs > 0n && requestedMs < msMax ? requestedMs : msMax
 
 const timestampOf = (nowMs: number): bigint => BigInt(Math.floor(nowMs))

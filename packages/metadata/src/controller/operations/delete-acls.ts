@@ -19,7 +19,7 @@ import {
 import { metadataRecord } from '@samsa/raft'
 import { type AclFilter, matchesAclFilter } from '../../acls/acl-filter.ts'
 import type { ControllerOperation, Decision } from '../controller.ts'
-import { type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
 
 /** Maximum matches per response. An ACL is listed once for every filter that matches it. */
 const MATCHES_MAX = 10 * REQUEST_RECORDS_MAX
@@ -32,9 +32,9 @@ const TOO_MANY_FILTERS =
 
 /** Atomically removes the ACLs that match any valid filter. */
 export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<DeleteAclsResponse> {
-  const refused = (message: string): Decision<DeleteAclsResponse> => ({
+  const rejected = (message: string): Decision<DeleteAclsResponse> => ({
     records: [],
-    response: deleteAclsRefusal(request, { errorCode: ErrorCode.INVALID_REQUEST, message }),
+    response: deleteAclsErrorResponse(request, { errorCode: ErrorCode.INVALID_REQUEST, message }),
   })
   return {
     name: 'deleteAcls',
@@ -45,7 +45,7 @@ export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<Dele
       const response = deleteAclsResponse()
       let [comparisons, matches] = [0, 0]
       for (const filter of request.filters) {
-        const result = deleteAclsResponseFilterResult({ errorMessage: problemOf(filter) })
+        const result = deleteAclsResponseFilterResult({ errorMessage: validateFilter(filter) })
         response.filterResults.push(result)
         if (result.errorMessage !== null) {
           result.errorCode = ErrorCode.INVALID_REQUEST
@@ -58,8 +58,9 @@ export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<Dele
         for (const { id } of matching) removed.add(id)
         comparisons += candidates.length
         matches += matching.length
-        if (removed.size > REQUEST_RECORDS_MAX) return refused(TOO_MANY_ACLS)
-        if (matches > MATCHES_MAX || comparisons > COMPARISONS_MAX) return refused(TOO_MANY_FILTERS)
+        if (removed.size > REQUEST_RECORDS_MAX) return rejected(TOO_MANY_ACLS)
+        if (matches > MATCHES_MAX || comparisons > COMPARISONS_MAX)
+          return rejected(TOO_MANY_FILTERS)
         result.matchingAcls = matching.map((acl) =>
           deleteAclsResponseFilterResultMatchingAcl({
             ...acl,
@@ -80,15 +81,15 @@ export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<Dele
 }
 
 /** Builds a response with the same error for every filter. */
-export function deleteAclsRefusal(
+export function deleteAclsErrorResponse(
   { filters }: DeleteAclsRequest,
-  { errorCode, message }: Refusal,
+  { errorCode, message }: ApiError,
 ): DeleteAclsResponse {
   const result = deleteAclsResponseFilterResult({ errorCode, errorMessage: message })
   return deleteAclsResponse({ filterResults: filters.map(() => result) })
 }
 
-function problemOf({
+function validateFilter({
   resourceTypeFilter,
   patternTypeFilter,
   operation,

@@ -12,7 +12,7 @@ import { metadataRecord } from '@samsa/raft'
 import type { TopicImage } from '../../image/image.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
 import { type MutationQuota, quotaExceeded } from '../mutation-quota.ts'
-import type { Refusal } from '../refusal.ts'
+import type { ApiError } from '../refusal.ts'
 
 /** Identifies a topic by name or by id. The other field is null. */
 export interface TopicReference {
@@ -26,28 +26,28 @@ export interface DeleteTopicsInput {
   /** Topic ids that the request lists more than once. These topics are not deleted, even if also listed by name. */
   readonly repeatedIds: ReadonlySet<Uuid>
   /** Returns an error if the client is not authorized to delete the topic. */
-  accessRefusal(topic: string, by: 'id' | 'name'): AccessRefusal | undefined
+  authorize(topic: string, by: 'id' | 'name'): TopicAccessError | undefined
   readonly quota?: MutationQuota | undefined
   /** Results of topics that were already rejected. They come first in the response. */
-  readonly refused: readonly DeleteTopicsResponseTopic[]
+  readonly rejected: readonly DeleteTopicsResponseTopic[]
 }
 
-export interface AccessRefusal extends Refusal {
+export interface TopicAccessError extends ApiError {
   /** True if the client is not authorized to learn that the topic exists. */
   readonly hidesName: boolean
 }
 
-const unknownTopic: Refusal = {
+const unknownTopic: ApiError = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   message: 'This server does not host this topic-partition.',
 }
 
-const unknownId: Refusal = {
+const unknownId: ApiError = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_ID,
   message: 'This server does not host this topic ID.',
 }
 
-const namedTwice: Refusal = {
+const namedTwice: ApiError = {
   errorCode: ErrorCode.INVALID_REQUEST,
   message: 'The provided topic name maps to an ID that was already supplied.',
 }
@@ -57,7 +57,7 @@ export function deleteTopics(input: DeleteTopicsInput): ControllerOperation<Dele
   return {
     name: 'deleteTopics',
     decide(image) {
-      const results: DeleteTopicsResponseTopic[] = [...input.refused]
+      const results: DeleteTopicsResponseTopic[] = [...input.rejected]
       const deleted = new Map<Uuid, TopicImage>()
       const twice = new Set(input.repeatedIds)
       for (const { topicId } of input.topics) {
@@ -65,14 +65,14 @@ export function deleteTopics(input: DeleteTopicsInput): ControllerOperation<Dele
         const topic = image.topics.byId(topicId)
         if (topic === undefined) results.push(result({ topicId }, unknownId))
         else {
-          const refusal = input.accessRefusal(topic.name, 'id')
+          const refusal = input.authorize(topic.name, 'id')
           if (refusal === undefined) deleted.set(topicId, topic)
           else results.push(result(refusal.hidesName ? { topicId } : namesOf(topic), refusal))
         }
       }
       for (const { name } of input.topics) {
         if (name === null) continue
-        const refusal = input.accessRefusal(name, 'name')
+        const refusal = input.authorize(name, 'name')
         const topic = image.topics.byName(name)
         if (refusal?.hidesName === true) results.push(result({ name }, refusal))
         else if (topic === undefined) results.push(result({ name }, unknownTopic))
@@ -107,7 +107,7 @@ function namesOf({ name, id }: TopicImage): { name: string; topicId: Uuid } {
 
 function result(
   topic: Partial<DeleteTopicsResponseTopic>,
-  { errorCode, message }: Refusal,
+  { errorCode, message }: ApiError,
 ): DeleteTopicsResponseTopic {
   return deleteTopicsResponseTopic({ name: null, ...topic, errorCode, errorMessage: message })
 }

@@ -11,25 +11,25 @@ import {
 import type { MetadataImage, PartitionImage } from '../../image/image.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
 import { partitionChange } from '../partition-change.ts'
-import { partitionRules, type RuledPartition } from '../partition-rules.ts'
-import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { partitionRules, type PartitionRulesLookup } from '../partition-rules.ts'
+import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
 import type { RecoveryReplica } from '../unclean-recovery.ts'
 import { reportedReplicas, skipUsedEpochs } from './recover-partitions.ts'
 
 const PREFERRED = 0
 const UNCLEAN = 1
 
-const notNeeded: Refusal = {
+const notNeeded: ApiError = {
   errorCode: ErrorCode.ELECTION_NOT_NEEDED,
   message: 'Leader election not needed for topic partition.',
 }
 
-const noPreferredLeader: Refusal = {
+const noPreferredLeader: ApiError = {
   errorCode: ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
   message: 'The preferred leader was not available.',
 }
 
-const noLeader: Refusal = {
+const noLeader: ApiError = {
   errorCode: ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
   message: 'Eligible topic partition leaders are not available.',
 }
@@ -48,7 +48,7 @@ export function electLeaders(
       if (electionType !== PREFERRED && electionType !== UNCLEAN) {
         const message = `Unknown election type ${electionType}`
         const refusal = { errorCode: ErrorCode.INVALID_REQUEST, message }
-        return { records: [], response: electLeadersRefusal(request, refusal) }
+        return { records: [], response: electLeadersErrorResponse(request, refusal) }
       }
       const elections = new Elections(image, context, electionType)
       const results =
@@ -57,7 +57,7 @@ export function electLeaders(
           : topicPartitions.map(({ topic, partitions }) =>
               resultOf(
                 topic,
-                partitions.map((partition) => elections.hold(topic, partition)),
+                partitions.map((partition) => elections.elect(topic, partition)),
               ),
             )
       return {
@@ -70,9 +70,9 @@ export function electLeaders(
 }
 
 /** Builds a response with the same error at the top level and for every partition. */
-export function electLeadersRefusal(
+export function electLeadersErrorResponse(
   { topicPartitions }: ElectLeadersRequest,
-  { errorCode, message }: Refusal,
+  { errorCode, message }: ApiError,
 ): ElectLeadersResponse {
   const results = (topicPartitions ?? []).map(({ topic, partitions }) =>
     resultOf(
@@ -89,22 +89,22 @@ class Elections {
   readonly records: MetadataRecord[]
   readonly #image: MetadataImage
   readonly #context: DecisionContext
-  readonly #ruled: RuledPartition
+  readonly #rulesFor: PartitionRulesLookup
   readonly #isUnclean: boolean
 
   constructor(image: MetadataImage, context: DecisionContext, electionType: number) {
     this.records = []
     this.#image = image
     this.#context = context
-    this.#ruled = partitionRules(image, context)
+    this.#rulesFor = partitionRules(image, context)
     this.#isUnclean = electionType === UNCLEAN
   }
 
-  hold(name: string, partitionId: number): Outcome {
-    return outcome(partitionId, this.#refusal(name, partitionId))
+  elect(name: string, partitionId: number): Outcome {
+    return outcome(partitionId, this.#tryElect(name, partitionId))
   }
 
-  #refusal(name: string, partitionId: number): Refusal | null {
+  #tryElect(name: string, partitionId: number): ApiError | null {
     const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     const topic = this.#image.topics.byName(name)
     if (topic === undefined) return { errorCode, message: `No such topic as ${name}` }
@@ -112,8 +112,8 @@ class Elections {
     if (partition === undefined) {
       return { errorCode, message: `No such partition as ${name}-${partitionId}` }
     }
-    if (this.#isLedWell(partition)) return notNeeded
-    const rules = this.#ruled(topic, partitionId)
+    if (this.#hasDesiredLeader(partition)) return notNeeded
+    const rules = this.#rulesFor(topic, partitionId)
     const replicas = this.#isUnclean ? reportedReplicas(this.#image, this.#context, rules) : []
     const record = partitionChange({
       ...rules,
@@ -128,7 +128,7 @@ class Elections {
     return null
   }
 
-  #isLedWell({ leader, replicas }: PartitionImage): boolean {
+  #hasDesiredLeader({ leader, replicas }: PartitionImage): boolean {
     return this.#isUnclean ? leader >= 0 : leader === replicas[0]
   }
 }
@@ -147,7 +147,7 @@ function allTopics(
   elections: Elections,
 ): ElectLeadersResponseReplicaElectionResult[] {
   return [...image.topics.ascending('')].map(({ name, partitions }) => {
-    const outcomes = partitions.map((_, partitionId) => elections.hold(name, partitionId))
+    const outcomes = partitions.map((_, partitionId) => elections.elect(name, partitionId))
     return resultOf(
       name,
       outcomes.filter(({ errorCode }) => errorCode !== ErrorCode.ELECTION_NOT_NEEDED),
@@ -162,7 +162,7 @@ function resultOf(
   return { topic, partitionResult, unknownTaggedFields: null }
 }
 
-function outcome(partitionId: number, refusal: Refusal | null): Outcome {
+function outcome(partitionId: number, refusal: ApiError | null): Outcome {
   return {
     partitionId,
     errorCode: refusal?.errorCode ?? ErrorCode.NONE,

@@ -5,7 +5,11 @@ import {
 } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
 import type { MetadataImage, PartitionImage } from '../../image/image.ts'
-import { afterLeaving, isServedBy, type PartitionsEvent } from '../broker-partitions.ts'
+import {
+  updatePartitionsThenWrite,
+  isServedBy,
+  type PartitionsEvent,
+} from '../broker-partitions.ts'
 import type { ControllerOperation } from '../controller.ts'
 
 /** BrokerRegistrationChangeRecord's first version with `logDirs`. */
@@ -38,7 +42,7 @@ export function loseDirectories(
         event: { leaving: brokerId },
         concerns: (partition) => isServed(partition) && isIn(partition, brokerId, lost),
       }
-      return afterLeaving(
+      return updatePartitionsThenWrite(
         name,
         (latest) => leftIn(latest) && leaving,
         (latest) => {

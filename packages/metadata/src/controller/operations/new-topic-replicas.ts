@@ -2,15 +2,15 @@ import { failure, type NodeId, type Result, success } from '@samsa/base'
 import { type CreateTopicsRequestTopic, ErrorCode } from '@samsa/protocol'
 import type { ClusterImage } from '../../image/image.ts'
 import type { NewTopicRules } from '../new-topic-rules.ts'
-import { manualAssignmentRefusal, nobodyActiveRefusal } from '../placement/manual-assignment.ts'
+import { validateManualAssignment, checkAnyBrokerActive } from '../placement/manual-assignment.ts'
 import { isActive } from '../placement/new-partition.ts'
 import type { StripedPlacer } from '../placement/striped-placer.ts'
-import type { Refusal } from '../refusal.ts'
+import type { ApiError } from '../refusal.ts'
 
 /** The replica list of each partition, or an error. */
-type Replicas = Result<readonly (readonly NodeId[])[], Refusal>
+type Replicas = Result<readonly (readonly NodeId[])[], ApiError>
 
-const refuse = (errorCode: number, message: string): Replicas => failure({ errorCode, message })
+const reject = (errorCode: number, message: string): Replicas => failure({ errorCode, message })
 
 /**
  * Returns the replicas of a new topic's partitions, from the client's manual assignment or from automatic
@@ -23,20 +23,20 @@ export function newTopicReplicas(
   placer: StripedPlacer,
 ): Replicas {
   const { assignments, numPartitions, replicationFactor } = topic
-  if (assignments.length > 0) return chosen(topic, cluster)
+  if (assignments.length > 0) return manualReplicas(topic, cluster)
   if (replicationFactor < -1 || replicationFactor === 0) {
     const message = 'Replication factor must be larger than 0, or -1 to use the default value.'
-    return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, message)
+    return reject(ErrorCode.INVALID_REPLICATION_FACTOR, message)
   }
   if (numPartitions < -1 || numPartitions === 0) {
     const message = 'Number of partitions was set to an invalid non-positive value.'
-    return refuse(ErrorCode.INVALID_PARTITIONS, message)
+    return reject(ErrorCode.INVALID_PARTITIONS, message)
   }
   const count = numPartitions === -1 ? rules.partitionCount : numPartitions
   const factor = replicationFactor === -1 ? rules.replicationFactor : replicationFactor
-  const refusal = placer.refusal(factor)
+  const refusal = placer.validate(factor)
   if (refusal === undefined) return placeAll(count, factor, cluster, placer)
-  return refuse(refusal.errorCode, `${unplaceable(factor)}: ${refusal.message}`)
+  return reject(refusal.errorCode, `${unplaceable(factor)}: ${refusal.message}`)
 }
 
 const unplaceable = (factor: number): string =>
@@ -49,7 +49,7 @@ export function placeAll(
   cluster: ClusterImage,
   placer: StripedPlacer,
 ): Replicas {
-  const refusal = placer.refusal(replicationFactor)
+  const refusal = placer.validate(replicationFactor)
   if (refusal !== undefined) return failure(refusal)
   const replicas: NodeId[][] = []
   for (let partition = 0; partition < count; partition++) {
@@ -57,32 +57,32 @@ export function placeAll(
     if (!ids.some((id) => isActive(cluster, id))) {
       const why = 'All brokers are currently fenced or in controlled shutdown.'
       const message = `${unplaceable(replicationFactor)}: ${why}`
-      return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, message)
+      return reject(ErrorCode.INVALID_REPLICATION_FACTOR, message)
     }
     replicas.push(ids)
   }
   return success(replicas)
 }
 
-function chosen(topic: CreateTopicsRequestTopic, cluster: ClusterImage): Replicas {
+function manualReplicas(topic: CreateTopicsRequestTopic, cluster: ClusterImage): Replicas {
   const both = 'A manual partition assignment was specified, but'
   if (topic.replicationFactor !== -1) {
-    return refuse(ErrorCode.INVALID_REQUEST, `${both} replication factor was not set to -1.`)
+    return reject(ErrorCode.INVALID_REQUEST, `${both} replication factor was not set to -1.`)
   }
   if (topic.numPartitions !== -1) {
-    return refuse(ErrorCode.INVALID_REQUEST, `${both} numPartitions was not set to -1.`)
+    return reject(ErrorCode.INVALID_REQUEST, `${both} numPartitions was not set to -1.`)
   }
   const byPartition = new Map<number, readonly NodeId[]>()
   let factor: number | undefined
   for (const { partitionIndex, brokerIds } of topic.assignments) {
     if (byPartition.has(partitionIndex)) {
       const message = `Found multiple manual partition assignments for partition ${partitionIndex}`
-      return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
+      return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
     }
     const ids = brokerIds as NodeId[]
     const refusal =
-      manualAssignmentRefusal(cluster, ids, factor) ??
-      nobodyActiveRefusal(cluster, ids, partitionIndex)
+      validateManualAssignment(cluster, ids, factor) ??
+      checkAnyBrokerActive(cluster, ids, partitionIndex)
     if (refusal !== undefined) return failure(refusal)
     factor = ids.length
     byPartition.set(partitionIndex, ids)
@@ -92,7 +92,7 @@ function chosen(topic: CreateTopicsRequestTopic, cluster: ClusterImage): Replica
     const ids = byPartition.get(partition)
     if (ids === undefined) {
       const message = 'partitions should be a consecutive 0-based integer sequence'
-      return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
+      return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
     }
     replicas.push(ids)
   }

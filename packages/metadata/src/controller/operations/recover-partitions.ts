@@ -35,7 +35,7 @@ export function recoverPartitions(
   ): ControllerOperation<readonly RecoveryOutcome[]> => ({
     name: 'recoverPartitions',
     decide(image, context) {
-      const ruled = partitionRules(image, context)
+      const rulesFor = partitionRules(image, context)
       const next = first + TURN_PARTITIONS_MAX
       const records: MetadataRecord[] = []
       const outcomes = [...earlier]
@@ -45,7 +45,7 @@ export function recoverPartitions(
         const partition = topic?.partitions[partitionId]
         if (topic === undefined || partition?.leader !== NO_NODE_ID || seen.has(partition)) continue
         seen.add(partition)
-        const rules = ruled(topic, partitionId)
+        const rules = rulesFor(topic, partitionId)
         if (!rules.usesUncleanRecovery || hasCleanLeader(rules)) continue
         const replicas = reportedReplicas(image, context, rules)
         const outcome = recover(rules, replicas, context, timeoutMs)

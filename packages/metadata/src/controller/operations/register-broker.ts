@@ -13,7 +13,11 @@ import {
   hasDirectoryAssignment,
   registerBrokerRecordVersion,
 } from '../../image/metadata-version.ts'
-import { afterLeaving, isServedBy, type PartitionsEvent } from '../broker-partitions.ts'
+import {
+  updatePartitionsThenWrite,
+  isServedBy,
+  type PartitionsEvent,
+} from '../broker-partitions.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
 
 export interface BrokerRegistration {
@@ -35,7 +39,7 @@ export interface BrokerRegistration {
  */
 export function registerBroker(registration: BrokerRegistration): ControllerOperation<number> {
   const { brokerId, incarnationId } = registration
-  return afterLeaving(
+  return updatePartitionsThenWrite(
     'registerBroker',
     (image) => {
       const before = image.cluster.brokers.get(brokerId)

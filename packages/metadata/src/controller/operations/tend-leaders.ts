@@ -1,10 +1,10 @@
 import type { ClusterImage, PartitionImage } from '../../image/image.ts'
-import { beforePartitions, isLeaderless } from '../broker-partitions.ts'
+import { writeThenUpdatePartitions, isLeaderless } from '../broker-partitions.ts'
 import type { ControllerOperation } from '../controller.ts'
 import { isActive } from '../placement/new-partition.ts'
 
 /** Moves leadership back to each partition's preferred replica, if that replica is active and in the ISR. */
-export const preferLeaders: ControllerOperation<void> = beforePartitions(
+export const electPreferredLeaders: ControllerOperation<void> = writeThenUpdatePartitions(
   'preferLeaders',
   [],
   ({ cluster }) => ({
@@ -17,7 +17,7 @@ export const preferLeaders: ControllerOperation<void> = beforePartitions(
  * Elects leaders for leaderless partitions. A replica outside the ISR is elected only if
  * `unclean.leader.election.enable` allows it.
  */
-export const electWhereNobodyLeads: ControllerOperation<void> = beforePartitions(
+export const electLeaderless: ControllerOperation<void> = writeThenUpdatePartitions(
   'electWhereNobodyLeads',
   [],
   () => ({ event: {}, concerns: isLeaderless }),

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
 import type { MetadataImage } from '../../image/image.ts'
-import { afterLeaving, isServedBy } from '../broker-partitions.ts'
+import { updatePartitionsThenWrite, isServedBy } from '../broker-partitions.ts'
 import type { ControllerOperation } from '../controller.ts'
 
 /**
@@ -29,7 +29,7 @@ export function unregisterBroker(brokerId: NodeId): ControllerOperation<Unregist
       const isSame = ({ cluster }: MetadataImage): boolean =>
         cluster.brokers.get(brokerId)?.epoch === brokerEpoch
       const leaving = { event: { leaving: brokerId }, concerns: isServedBy(brokerId) }
-      return afterLeaving(
+      return updatePartitionsThenWrite(
         'unregisterBroker',
         (latest) => (isSame(latest) ? leaving : undefined),
         (latest) => {

@@ -11,7 +11,7 @@ import {
 } from '@samsa/protocol'
 import { type MetadataRecord, metadataRecord } from '@samsa/raft'
 import {
-  dependencyComplaint,
+  checkFeatureDependency,
   ELIGIBLE_LEADER_REPLICAS_VERSION,
   KRAFT_VERSION,
   knownFeatures,
@@ -20,14 +20,14 @@ import {
 import type { EndpointImage, MetadataImage } from '../../image/image.ts'
 import { losesMetadata } from '../../image/metadata-version.ts'
 import type { ControllerOperation } from '../controller.ts'
-import { levelComplaint, unregisteredComplaint } from '../feature-support.ts'
+import { checkLevelSupported, checkVotersRegistered } from '../feature-support.ts'
 import { minInsyncRecords } from './min-insync-records.ts'
 
 export interface UpdateFeaturesInput {
   readonly request: UpdateFeaturesRequest
   readonly nodeId: NodeId
   /** True if the response lists a result per feature (v0-1). */
-  readonly tellsFeatures: boolean
+  readonly includesFeatureResults: boolean
   /** True if a static voter has not yet sent its directory id to the leader, which blocks a `kraft.version` upgrade. */
   readonly hasUndescribedVoter?: boolean
   /** The quorum's voters. Defaults to this node alone. */
@@ -56,15 +56,15 @@ export function updateFeatures(
       const records: MetadataRecord[] = []
       let finalizedVoter: readonly EndpointImage[] | undefined
       for (const update of updatesOf(request)) {
-        const complaint = complaintAbout(update, image, input)
-        if (complaint !== null) return { records: [], response: refused(complaint) }
+        const problem = validateUpdate(update, image, input)
+        if (problem !== null) return { records: [], response: errorResponse(problem) }
         if (update.feature === ELIGIBLE_LEADER_REPLICAS_VERSION && update.level > 0) {
           records.unshift(...minInsyncRecords(image.configs, electionConfigs))
         }
         records.push(...recordsOf(update))
         if (raisesKraftVersion(update, image)) finalizedVoter = endpointsOf(image, nodeId)
       }
-      const response = accepted(input)
+      const response = successResponse(input)
       return request.validateOnly
         ? { records: [], response }
         : { records, response, finalizedVoter }
@@ -82,25 +82,25 @@ function updatesOf({ featureUpdates }: UpdateFeaturesRequest): Iterable<Update> 
 }
 
 /** Validates one feature update. Returns Kafka's error message, or null if it is valid. */
-function complaintAbout(
+function validateUpdate(
   update: Update,
   image: MetadataImage,
   input: UpdateFeaturesInput,
 ): string | null {
   const { feature, level, upgradeType } = update
-  const why = generalComplaint(update, image, input) ?? unmetCondition(update, image, input)
+  const why = checkUpdateAllowed(update, image, input) ?? unmetCondition(update, image, input)
   if (why !== null) return `Invalid update version ${level} for feature ${feature}. ${why}`
   const current = image.features.metadataVersion
   if (feature !== METADATA_VERSION || level >= current || !losesMetadata(current, level))
     return null
-  const refusal =
+  const reason =
     upgradeType === UNSAFE_DOWNGRADE
       ? 'Unsafe metadata downgrade is not supported in this version.'
       : 'Refusing to perform the requested downgrade because it might delete metadata information.'
-  return `Unsupported metadata.version downgrade from ${current} to ${level}. ${refusal}`
+  return `Unsupported metadata.version downgrade from ${current} to ${level}. ${reason}`
 }
 
-function generalComplaint(
+function checkUpdateAllowed(
   { feature, level, upgradeType }: Update,
   image: MetadataImage,
   { nodeId, voterIds = [] }: UpdateFeaturesInput,
@@ -110,7 +110,8 @@ function generalComplaint(
   }
   if (level < 0) return 'A feature version cannot be less than 0.'
   const unsupported =
-    levelComplaint(image, nodeId, feature, level) ?? unregisteredComplaint(image, nodeId, voterIds)
+    checkLevelSupported(image, nodeId, feature, level) ??
+    checkVotersRegistered(image, nodeId, voterIds)
   if (unsupported !== null) return unsupported
   const current = image.features.levels.get(feature) ?? 0
   if (level < current && upgradeType === UPGRADE) {
@@ -139,9 +140,9 @@ function unmetCondition(
   if (hasUndescribedVoter && raisesKraftVersion(update, image)) {
     return 'Not every voter has reported its directory id to the active controller. Start all controllers and try again.'
   }
-  const asked = request.featureUpdates.findLast(({ feature }) => feature === METADATA_VERSION)
-  const metadataVersion = asked?.maxVersionLevel ?? image.features.metadataVersion
-  return dependencyComplaint(update.feature, update.level, metadataVersion)
+  const requested = request.featureUpdates.findLast(({ feature }) => feature === METADATA_VERSION)
+  const metadataVersion = requested?.maxVersionLevel ?? image.features.metadataVersion
+  return checkFeatureDependency(update.feature, update.level, metadataVersion)
 }
 
 function raisesKraftVersion({ feature, level }: Update, { features }: MetadataImage): boolean {
@@ -165,13 +166,16 @@ function recordsOf({ feature, level, upgradeType }: Update): MetadataRecord[] {
   return upgradeType === UPGRADE ? [metadataRecord(noOpRecordSchema, noOpRecord())] : []
 }
 
-function refused(complaint: string): UpdateFeaturesResponse {
-  const errorMessage = `The update failed for all features since the following feature had an error: ${complaint}`
+function errorResponse(problem: string): UpdateFeaturesResponse {
+  const errorMessage = `The update failed for all features since the following feature had an error: ${problem}`
   return updateFeaturesResponse({ errorCode: ErrorCode.INVALID_UPDATE_VERSION, errorMessage })
 }
 
-function accepted({ request, tellsFeatures }: UpdateFeaturesInput): UpdateFeaturesResponse {
-  const features = tellsFeatures ? request.featureUpdates : []
+function successResponse({
+  request,
+  includesFeatureResults,
+}: UpdateFeaturesInput): UpdateFeaturesResponse {
+  const features = includesFeatureResults ? request.featureUpdates : []
   return updateFeaturesResponse({
     errorMessage: null,
     results: features.map(({ feature }) => ({

@@ -1,10 +1,10 @@
 import { type NodeId, nodeId } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { ClusterImage } from '../../image/image.ts'
-import type { Refusal } from '../refusal.ts'
+import type { ApiError } from '../refusal.ts'
 import { isActive } from './new-partition.ts'
 
-const refused = (message: string): Refusal => ({
+const invalidAssignment = (message: string): ApiError => ({
   errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT,
   message,
 })
@@ -14,37 +14,37 @@ const refused = (message: string): Refusal => ({
  * are all cordoned is allowed, because cordons apply only to automatic placement (KIP-1066). `replicationFactor` is
  * that of the topic's other partitions, or undefined for the first.
  */
-export function manualAssignmentRefusal(
+export function validateManualAssignment(
   cluster: ClusterImage,
   brokerIds: readonly number[],
   replicationFactor: number | undefined,
-): Refusal | undefined {
+): ApiError | undefined {
   const what = 'The manual partition assignment includes'
-  if (brokerIds.length === 0) return refused(`${what} an empty replica list.`)
+  if (brokerIds.length === 0) return invalidAssignment(`${what} an empty replica list.`)
   let previous: number | undefined
   for (const id of [...brokerIds].sort((a, b) => a - b)) {
     const broker = cluster.brokers.get(nodeId(id))
     if (broker === undefined) {
-      return refused(`${what} broker ${id}, but no such broker is registered.`)
+      return invalidAssignment(`${what} broker ${id}, but no such broker is registered.`)
     }
-    if (id === previous) return refused(`${what} the broker ${id} more than once.`)
+    if (id === previous) return invalidAssignment(`${what} the broker ${id} more than once.`)
     previous = id
   }
   if (replicationFactor === undefined || brokerIds.length === replicationFactor) return undefined
-  return refused(
+  return invalidAssignment(
     `${what} a partition with ${brokerIds.length} replica(s), but this is not consistent with ` +
       `previous partitions, which have ${replicationFactor} replica(s).`,
   )
 }
 
 /** Returns an error if none of the manually assigned brokers is active. */
-export function nobodyActiveRefusal(
+export function checkAnyBrokerActive(
   cluster: ClusterImage,
   brokerIds: readonly NodeId[],
   partition: number,
-): Refusal | undefined {
+): ApiError | undefined {
   if (brokerIds.some((id) => isActive(cluster, id))) return undefined
-  return refused(
+  return invalidAssignment(
     `All brokers specified in the manual partition assignment for partition ${partition} are ` +
       'fenced or in controlled shutdown.',
   )

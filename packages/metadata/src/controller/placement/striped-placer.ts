@@ -2,10 +2,10 @@ import { assert, type NodeId } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { hasUncordonedDirectory } from '../../image/directory-ids.ts'
 import type { BrokerRegistrationImage, ClusterImage } from '../../image/image.ts'
-import type { Refusal } from '../refusal.ts'
+import type { ApiError } from '../refusal.ts'
 
 /** Returns a random integer in `0 … below − 1`. */
-export type Draw = (below: number) => number
+export type RandomInteger = (below: number) => number
 
 /**
  * Kafka's striped replica placement (KIP-631). Replicas go round-robin over racks, each partition starting one rack
@@ -16,13 +16,13 @@ export class StripedPlacer {
   readonly #racks: Rack[]
   readonly #brokerCount: number
   readonly #unfencedCount: number
-  readonly #draw: Draw
+  readonly #draw: RandomInteger
   #firstRack: number
   /** Number of partitions placed so far. Each partition is one round. */
   #round: number
   #roundsSinceShuffle: number
 
-  constructor(cluster: ClusterImage, draw: Draw) {
+  constructor(cluster: ClusterImage, draw: RandomInteger) {
     const usable = [...cluster.brokers.values()].filter(
       // A broker stays marked as in controlled shutdown until it registers again. Once it is fenced, treat it like
       // any other fenced broker.
@@ -39,26 +39,28 @@ export class StripedPlacer {
   }
 
   /** Returns an error if this many replicas cannot be placed, else undefined. */
-  refusal(replicationFactor: number): Refusal | undefined {
+  validate(replicationFactor: number): ApiError | undefined {
     if (replicationFactor <= 0) {
       const what = `Invalid replication factor ${replicationFactor}`
-      return refused(`${what}: the replication factor must be positive.`)
+      return invalidReplicationFactor(`${what}: the replication factor must be positive.`)
     }
     if (replicationFactor > this.#brokerCount) {
-      return refused(
+      return invalidReplicationFactor(
         `The target replication factor of ${replicationFactor} cannot be reached because only ` +
           `${this.#brokerCount} broker(s) are registered or some brokers have all their log ` +
           'directories cordoned.',
       )
     }
     if (this.#unfencedCount > 0) return undefined
-    return refused('All brokers are currently fenced, or have all their log directories cordoned.')
+    return invalidReplicationFactor(
+      'All brokers are currently fenced, or have all their log directories cordoned.',
+    )
   }
 
   /** Returns the next partition's replicas, leader first. The replication factor must pass `validate`. */
   place(replicationFactor: number): NodeId[] {
     assert(
-      this.refusal(replicationFactor) === undefined,
+      this.validate(replicationFactor) === undefined,
       'the replication factor must be validated before placement',
     )
     // Shuffle after one partition per unfenced broker, or the same replica lists would repeat.
@@ -96,7 +98,7 @@ export class StripedPlacer {
   }
 }
 
-function refused(message: string): Refusal {
+function invalidReplicationFactor(message: string): ApiError {
   return { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, message }
 }
 
@@ -107,7 +109,7 @@ class BrokerRing {
   #taken: number
   #round: number
 
-  constructor(brokers: readonly NodeId[], draw: Draw) {
+  constructor(brokers: readonly NodeId[], draw: RandomInteger) {
     this.#brokers = [...brokers].sort((a, b) => a - b)
     this.#start = brokers.length === 0 ? 0 : draw(brokers.length)
     this.#taken = 0
@@ -133,7 +135,7 @@ class BrokerRing {
     return broker
   }
 
-  shuffle(draw: Draw): void {
+  shuffle(draw: RandomInteger): void {
     shuffle(this.#brokers, draw)
   }
 }
@@ -142,7 +144,7 @@ class Rack {
   readonly #unfenced: BrokerRing
   readonly #fenced: BrokerRing
 
-  constructor(brokers: readonly BrokerRegistrationImage[], draw: Draw) {
+  constructor(brokers: readonly BrokerRegistrationImage[], draw: RandomInteger) {
     const idsOf = (isFenced: boolean): NodeId[] =>
       brokers.filter((broker) => broker.isFenced === isFenced).map(({ id }) => id)
     this.#fenced = new BrokerRing(idsOf(true), draw)
@@ -161,14 +163,14 @@ class Rack {
     return this.#unfenced.next(round) ?? this.#fenced.next(round)
   }
 
-  shuffle(draw: Draw): void {
+  shuffle(draw: RandomInteger): void {
     this.#fenced.shuffle(draw)
     this.#unfenced.shuffle(draw)
   }
 }
 
 /** Groups brokers into racks, sorted by rack name. Brokers without a rack form the first group. */
-function racksOf(brokers: readonly BrokerRegistrationImage[], draw: Draw): Rack[] {
+function racksOf(brokers: readonly BrokerRegistrationImage[], draw: RandomInteger): Rack[] {
   const byName = Map.groupBy(brokers, ({ rack }) => rack)
   const names = [...byName.keys()].sort(compareRacks)
   return names.map((name) => new Rack(byName.get(name)!, draw))
@@ -180,7 +182,7 @@ function compareRacks(a: string | null, b: string | null): number {
   return a < b ? -1 : 1
 }
 
-function shuffle<Item>(items: Item[], draw: Draw): void {
+function shuffle<Item>(items: Item[], draw: RandomInteger): void {
   for (let last = items.length - 1; last > 0; last--) {
     const other = draw(last + 1)
     const item = items[last]!
