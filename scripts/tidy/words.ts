@@ -105,7 +105,7 @@ const avoidedWords: readonly (readonly [pattern: RegExp, replacement: string])[]
  */
 const avoidedWordCounts: Readonly<Record<string, number>> = {}
 
-/** Splits identifiers too: `isCommitUntold` and `PATIENCE_MS` each contain an avoided word. */
+/** Splits identifiers too: `hasUnsentHighWatermark` and `PATIENCE_MS` each contain an avoided word. */
 const WORD = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
 
 function findAvoidedWords({ path, text }: TextFile): Problem[] {

@@ -51,7 +51,7 @@ export const operationsMutants: readonly Mutant[] = [
     file: `${replica}/partition/local-replica-manager.ts`,
     find: 'await logs.delete(partition.topic, partition.partition)',
     replace:
-      'if (refusal !== ErrorCode.NOT_LEADER_OR_FOLLOWER) await logs.delete(partition.topic, partition.partition)',
+      'if (errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER) await logs.delete(partition.topic, partition.partition)',
   },
   {
     name: 'unregistered-broker-stays',
@@ -92,15 +92,15 @@ export const operationsMutants: readonly Mutant[] = [
   {
     name: 'leader-throttle-is-not-charged',
     file: `${replica}/fetch/fetch-sweep.ts`,
-    find: 'pace.spend(sizeBytes)',
-    replace: 'pace.spend(0)',
+    find: 'throttle.spend(sizeBytes)',
+    replace: 'throttle.spend(0)',
     likeliestSuite: RATES_SUITE,
   },
   {
     name: 'follower-throttle-is-not-charged',
     file: `${replica}/follower/throttled-turns.ts`,
-    find: 'pace.spend(bytes)',
-    replace: 'pace.spend(0)',
+    find: 'throttle.spend(bytes)',
+    replace: 'throttle.spend(0)',
     likeliestSuite: RATES_SUITE,
   },
   {

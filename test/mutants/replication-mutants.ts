@@ -33,13 +33,13 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'deposed-leader-acknowledges',
     file: `${replica}/waiting/commit-waiters.ts`,
-    find: 'for (const waiter of waiters) waiter.onRefused(errorCode)',
+    find: 'for (const waiter of waiters) waiter.onFailed(errorCode)',
     replace: 'void errorCode\n    for (const waiter of waiters) waiter.onCommitted()',
   },
   {
     name: 'consumers-read-what-is-not-committed',
     file: `${replica}/fetch/look.ts`,
-    find: 'return terms.isReadCommitted ? replica.lastStableOffset : replica.highWatermark',
+    find: 'return params.isReadCommitted ? replica.lastStableOffset : replica.highWatermark',
     replace: 'return replica.log.logEndOffset',
   },
   {
@@ -99,7 +99,7 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'fetch-ignores-the-leader-epoch',
     file: `${replica}/fetch/look.ts`,
-    find: 'if (epochRefusal !== ErrorCode.NONE) return epochRefusal',
+    find: 'if (epochError !== ErrorCode.NONE) return epochError',
     replace: '',
   },
   {

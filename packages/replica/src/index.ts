@@ -20,7 +20,7 @@ export {
 } from './follower/create-followers.ts'
 export { fetchSettingsOf } from './follower/settings.ts'
 export type { FollowedPartition, Followers } from './follower/followers.ts'
-export { Gathering } from './partition/gather.ts'
+export { ResponseCollector } from './partition/gather.ts'
 export { HostedTopic, type TopicResource } from './partition/hosted-topic.ts'
 export { LocalPartition } from './partition/local-partition.ts'
 export {
@@ -33,19 +33,28 @@ export {
   isSupportedTimestamp,
   lookUpOffset,
   noOffset,
-  type OffsetTerms,
+  type OffsetLookupParams,
 } from './partition/look-up-offset.ts'
 export type { Partition } from './partition/partition.ts'
 export { PartitionsInRequest } from './partition/partitions-in-request.ts'
-export { codeOfLogFailure, leaderOf, replicaOf } from './partition/read-refusal.ts'
+export {
+  codeOfLogFailure,
+  findLeaderOrError,
+  findReplicaOrError,
+} from './partition/read-refusal.ts'
 export type { ReplicaManager } from './partition/replica-manager.ts'
-export { type Following, type Leading, minInSyncOf, type Role } from './partition/role/role.ts'
+export {
+  type Following,
+  type Leading,
+  minInSyncOf,
+  type ReplicaRole,
+} from './partition/role/role.ts'
 export { TopicTraffic } from './partition/topic-traffic.ts'
 export {
   hasDuplicates,
   lastOfEach,
-  refusalOf,
-  type RequestRefusal,
+  validateProduceRequest,
+  type ProduceRequestError,
 } from './produce/inspect-request.ts'
 export { type BatchWork, PostponedBatches } from './produce/postponed-batches.ts'
 export { ACKS_ALL, ACKS_LEADER, ACKS_NONE, ProduceOperation } from './produce/produce-operation.ts'

@@ -45,14 +45,14 @@ test('no more keys run at once than the limit allows', async () => {
 })
 
 test('a failed task is reported and does not block other tasks', async () => {
-  const told: unknown[] = []
+  const errors: unknown[] = []
   const seen: string[] = []
-  const keyed = new KeyedWork(1, (key, error) => told.push([key, (error as Error).message]))
+  const keyed = new KeyedWork(1, (key, error) => errors.push([key, (error as Error).message]))
   keyed.add('a', () => Promise.reject(new Error('broken')))
   keyed.add('a', () => Promise.resolve(void seen.push('a2')))
   keyed.add('b', () => Promise.resolve(void seen.push('b1')))
   await keyed.whenIdle()
-  expect(told).toEqual([['a', 'broken']])
+  expect(errors).toEqual([['a', 'broken']])
   expect(seen).toEqual(['a2', 'b1'])
 })
 

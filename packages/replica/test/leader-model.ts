@@ -1,7 +1,7 @@
 import { leaderEpoch, type NodeId, nodeId, offset } from '@samsa/base'
 import type { PartitionImage } from '@samsa/metadata'
 import { ErrorCode } from '@samsa/protocol'
-import type { ProposalAnswer } from '../src/in-sync/proposals.ts'
+import type { ProposalResult } from '../src/in-sync/proposals.ts'
 import { PartitionReplicas } from '../src/partition/partition-replicas.ts'
 import type { InSyncProposal, Leading } from '../src/partition/role/role.ts'
 import { brokersOf, imageOf, SELF, UNKNOWN_TOPIC } from './support.ts'
@@ -43,7 +43,7 @@ export class LeaderModel {
   #unheard: PartitionImage[] = []
   #published: PartitionImage = this.#image
   #asked: Asked | undefined
-  #answer: { readonly to: InSyncProposal; readonly says: ProposalAnswer } | undefined
+  #answer: { readonly to: InSyncProposal; readonly says: ProposalResult } | undefined
   readonly #brokers = brokersOf(REPLICAS)
 
   constructor(minInSync: number) {
@@ -53,7 +53,7 @@ export class LeaderModel {
       clock: { monotonicMs: () => this.#nowMs },
       replicaLagMsMax: LAG_MS,
       // The model reads proposals from the role instead.
-      inSyncChanges: { propose: () => {} } as never,
+      alterPartitionSender: { propose: () => {} } as never,
       inSyncCounts: { shrinks: 0, expands: 0, failures: 0 },
       brokers: () => this.#brokers,
     }
@@ -133,7 +133,7 @@ export class LeaderModel {
   #hearAnswer(): void {
     const answer = this.#answer
     this.#answer = undefined
-    if (answer !== undefined) this.#replicas.onProposalAnswer(answer.to, answer.says)
+    if (answer !== undefined) this.#replicas.onProposalResult(answer.to, answer.says)
   }
 
   #hearMetadata(): void {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { Pace } from '../src/throttle/pace.ts'
+import { ReplicationThrottle } from '../src/throttle/pace.ts'
 
 const RATE = 100_000
 
 /** Returns the bytes that callers with these batch sizes get in a minute, each retrying after the wait it is given. */
 function shares(batches: readonly number[], leavesAtMs: number = Infinity): number[] {
   let nowMs = 0
-  const pace = new Pace<number>({ monotonicMs: () => nowMs }, () => RATE)
+  const pace = new ReplicationThrottle<number>({ monotonicMs: () => nowMs }, () => RATE)
   const dueMs = batches.map(() => 0)
   const taken = batches.map(() => 0)
   for (; nowMs < 60_000; nowMs++) {
@@ -14,11 +14,11 @@ function shares(batches: readonly number[], leavesAtMs: number = Infinity): numb
       if (dueMs[taker]! > nowMs || (taker === 0 && nowMs > leavesAtMs)) continue
       dueMs[taker] = nowMs + pace.waitMs(taker)
       if (dueMs[taker] > nowMs) continue
-      const bytes = Math.floor(pace.turnBytes / batch) * batch
+      const bytes = Math.floor(pace.grantBytes / batch) * batch
       if (bytes === 0) pace.saveFor(taker, batch)
       else {
         pace.spend(bytes)
-        pace.endTurn(taker)
+        pace.endGrant(taker)
       }
       taken[taker]! += bytes
     }
@@ -40,15 +40,15 @@ test('callers share one rate, and large batches neither starve nor block the oth
 
 test('time before the first bytes of a copy earns no credit, but later delays do', () => {
   let nowMs = 0
-  const pace = new Pace<number>({ monotonicMs: () => nowMs }, () => RATE)
+  const pace = new ReplicationThrottle<number>({ monotonicMs: () => nowMs }, () => RATE)
   const turnAfterDelay = (): number => {
     nowMs += 400
     expect(pace.waitMs(1)).toBe(0)
-    return pace.turnBytes
+    return pace.grantBytes
   }
   pace.waitMs(1)
   expect(turnAfterDelay()).toBeLessThan(RATE / 10)
-  pace.spend(pace.turnBytes)
+  pace.spend(pace.grantBytes)
   expect(turnAfterDelay()).toBe(RATE * 0.4)
 })
 

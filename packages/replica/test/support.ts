@@ -10,8 +10,8 @@ import {
 import type { BrokerRegistrationImage, PartitionImage } from '@samsa/metadata'
 import { brokerImage, partitionImage } from '@samsa/metadata/test-support'
 import type { Brokers, FollowerProgress } from '../src/partition/role/follower-progress.ts'
-import { unheard } from '../src/partition/role/follower-progress.ts'
-import { begun, type Leading, roleOf, unassigned } from '../src/partition/role/role.ts'
+import { initialProgress } from '../src/partition/role/follower-progress.ts'
+import { beginLeaderEpoch, type Leading, roleOf, unassigned } from '../src/partition/role/role.ts'
 
 export const SELF: NodeId = nodeId(1)
 export const UNKNOWN_TOPIC: Uuid = ZERO_UUID
@@ -39,13 +39,13 @@ export function leadingOf(
   start: number = 0,
 ): Leading {
   const image = imageOf(replicas, { isr: isr.map(nodeId), leaderEpoch: leaderEpoch(3) })
-  return begun(roleOf(image, SELF, unassigned) as Leading, offset(start), 0)
+  return beginLeaderEpoch(roleOf(image, SELF, unassigned) as Leading, offset(start), 0)
 }
 
 /** Returns the same leader role with one follower's progress replaced. */
 export function knowing(role: Leading, id: number, known: Partial<FollowerProgress>): Leading {
   const followers = role.followers.map((follower) =>
-    follower.id === id ? { ...unheard(follower.id), brokerEpoch: 1, ...known } : follower,
+    follower.id === id ? { ...initialProgress(follower.id), brokerEpoch: 1, ...known } : follower,
   )
   return { ...role, followers }
 }

@@ -20,8 +20,8 @@ import {
   type HostedTopic,
   lastOfEach,
   ProduceOperation,
-  refusalOf,
-  type RequestRefusal,
+  validateProduceRequest,
+  type ProduceRequestError,
   type TopicResource,
 } from '@samsa/replica'
 
@@ -51,7 +51,7 @@ export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
   mayExpectNoResponse: true,
 
   admit(request, context) {
-    const refused = refusalOf(request)
+    const refused = validateProduceRequest(request)
     if (refused !== undefined) {
       if (request.acks === ACKS_NONE) return respondWith(CLOSE_CONNECTION)
       return respondWith(refusalOfAll(request, refused))
@@ -113,7 +113,7 @@ function produceTopic(
     if (partition === undefined && !hidesPartitions(refusal)) {
       const known = usesIds ? (replicas.topicName(topicId) ?? '') : name
       errorCode = replicas.absence(known, data.index)
-    } else if (errorCode === ErrorCode.NONE) errorCode = partition!.refusal
+    } else if (errorCode === ErrorCode.NONE) errorCode = partition!.errorCode
     const response = partitionResponse(data.index, errorCode)
     partitionResponses[index] = response
     if (errorCode === ErrorCode.NONE) operation.append(partition!, response, data)
@@ -163,7 +163,7 @@ function partitionResponse(index: number, errorCode: number): ProduceResponseTop
   }
 }
 
-function refusalOfAll(request: ProduceRequest, refused: RequestRefusal): ProduceResponse {
+function refusalOfAll(request: ProduceRequest, refused: ProduceRequestError): ProduceResponse {
   const responses = lastOfEach(request.topicData).map(({ name, topicId, partitionData }) => ({
     name,
     topicId,

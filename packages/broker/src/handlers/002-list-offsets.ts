@@ -13,17 +13,17 @@ import type { NodeContext, NodeHandler } from './services.ts'
 import {
   codeOfLogFailure,
   type FoundOffset,
-  Gathering,
+  ResponseCollector,
   isSupportedTimestamp,
-  leaderOf,
+  findLeaderOrError,
   lookUpOffset,
   noOffset,
-  type OffsetTerms,
+  type OffsetLookupParams,
   PartitionsInRequest,
   READ_COMMITTED,
   READ_UNCOMMITTED,
   replicaLogEnd,
-  replicaOf,
+  findReplicaOrError,
 } from '@samsa/replica'
 import { topicResource } from '../security/authorizer.ts'
 
@@ -52,7 +52,7 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
 
   admit(request, context) {
     const response = listOffsetsResponse()
-    const gathering = new Gathering(response)
+    const gathering = new ResponseCollector(response)
     const asked = new PartitionsInRequest<ListOffsetsRequestTopicPartition>()
     for (const { name, partitions } of request.topics) {
       for (const one of partitions) asked.add(name, one.partitionIndex, one)
@@ -61,7 +61,7 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
       isClient: request.replicaId === CONSUMER,
       isReadCommitted: request.isolationLevel === READ_COMMITTED,
     }
-    const findOne = request.replicaId === DEBUGGER ? replicaOf : leaderOf
+    const findOne = request.replicaId === DEBUGGER ? findReplicaOrError : findLeaderOrError
     const wantsLogEnds = detailsRequestTag.decode(request.unknownTaggedFields) === true
     const isKnownIsolation =
       request.isolationLevel === READ_UNCOMMITTED || request.isolationLevel === READ_COMMITTED
@@ -81,7 +81,7 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
       }
       response.topics.push({ name, partitions, unknownTaggedFields: null })
     }
-    return { effect: undefined, response: gathering.answer() }
+    return { effect: undefined, response: gathering.finish() }
   },
 }
 
@@ -92,10 +92,10 @@ function refusalOfTopic(context: NodeContext, name: string, isKnownIsolation: bo
 
 function find(
   context: NodeContext,
-  findOne: typeof leaderOf,
+  findOne: typeof findLeaderOrError,
   topic: string,
   asked: ListOffsetsRequestTopicPartition,
-  terms: OffsetTerms,
+  terms: OffsetLookupParams,
 ): FoundOffset | Promise<FoundOffset> {
   const { timestamp, partitionIndex, currentLeaderEpoch } = asked
   if (!isSupportedTimestamp(timestamp, context.version)) {

@@ -12,8 +12,8 @@ import {
 import type { NodeContext, NodeHandler } from './services.ts'
 import {
   codeOfLogFailure,
-  Gathering,
-  leaderOf,
+  ResponseCollector,
+  findLeaderOrError,
   type LocalPartition,
   PartitionsInRequest,
 } from '@samsa/replica'
@@ -40,7 +40,7 @@ export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecor
   admit(request, context) {
     const { timeoutMs } = request
     const response = deleteRecordsResponse()
-    const gathering = new Gathering(response)
+    const gathering = new ResponseCollector(response)
     const asked = new PartitionsInRequest<number>()
     for (const { name, partitions } of request.topics) {
       for (const { partitionIndex, offset } of partitions) asked.add(name, partitionIndex, offset)
@@ -59,7 +59,7 @@ export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecor
       }
       response.topics.push({ name, partitions, unknownTaggedFields: null })
     }
-    return admission(gathering.answer())
+    return admission(gathering.finish())
   },
 }
 
@@ -97,7 +97,7 @@ function begin(
   response: DeleteRecordsResponseTopicPartition,
 ): Promise<void> | undefined {
   const { topic, index, offset } = asked
-  const partition = leaderOf(context.services.replicas, topic, index, NO_EPOCH)
+  const partition = findLeaderOrError(context.services.replicas, topic, index, NO_EPOCH)
   const isHere = typeof partition !== 'number'
   response.errorCode = isHere ? refusalOf(partition, offset) : partition
   // Error precedence: unknown partition, then internal topic, then not leader.
@@ -128,7 +128,7 @@ async function cut(
   } catch (error) {
     const { logger } = context.services
     logger.log('warn', 'failed to delete records', { partition: partition.name, error })
-    response.errorCode = partition.appendRefusal(codeOfLogFailure(error))
+    response.errorCode = partition.mapAppendError(codeOfLogFailure(error))
   }
 }
 

@@ -9,7 +9,7 @@ import {
   type OffsetForLeaderEpochResponseTopicPartition,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { leaderOf } from '@samsa/replica'
+import { findLeaderOrError } from '@samsa/replica'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /**
@@ -47,7 +47,7 @@ function endOf(
   asked: OffsetForLeaderEpochRequestTopicPartition,
 ): OffsetForLeaderEpochResponseTopicPartition {
   const { replicas } = context.services
-  const partition = leaderOf(replicas, topic, asked.partition, asked.currentLeaderEpoch)
+  const partition = findLeaderOrError(replicas, topic, asked.partition, asked.currentLeaderEpoch)
   if (typeof partition === 'number') return refused(asked.partition, partition)
   const end = partition.log.endOffsetForEpoch(asked.leaderEpoch as LeaderEpoch)
   return {

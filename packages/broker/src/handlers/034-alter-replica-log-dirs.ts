@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { isCordoned } from '@samsa/metadata'
-import { Gathering, PartitionsInRequest } from '@samsa/replica'
+import { ResponseCollector, PartitionsInRequest } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
 
 /** The future replica's directory name, `topic-partition.<32 hex digits>-future`, must fit this file name limit. */
@@ -38,7 +38,7 @@ export const alterReplicaLogDirsHandler: NodeHandler<
       }
     }
     const response = alterReplicaLogDirsResponse()
-    const gathering = new Gathering(response)
+    const gathering = new ResponseCollector(response)
     for (const [topicName, partitions] of asked.topics) {
       const results = [...partitions].map(([partitionIndex, path]) => {
         const errorCode = isRefused ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : ErrorCode.NONE
@@ -51,7 +51,7 @@ export const alterReplicaLogDirsHandler: NodeHandler<
       })
       response.results.push({ topicName, partitions: results, unknownTaggedFields: null })
     }
-    return respondWith(gathering.answer())
+    return respondWith(gathering.finish())
   },
 }
 
@@ -72,7 +72,7 @@ function targetOf(
   if (isCordoned(self, directory.meta.directoryId)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT
   const hosted = replicas.topic(topic)?.partitions[partition]
   if (hosted === undefined) return asReplica(replicas.absence(topic, partition))
-  return hosted.isOpen && !hosted.log.isOffline ? directory : asReplica(hosted.refusal)
+  return hosted.isOpen && !hosted.log.isOffline ? directory : asReplica(hosted.errorCode)
 }
 
 async function move(

@@ -14,7 +14,7 @@ import {
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { isCordoned } from '@samsa/metadata'
-import { Gathering } from '@samsa/replica'
+import { ResponseCollector } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
 
 /** First version whose response includes the volume's size (KIP-827). */
@@ -42,7 +42,7 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
       const self = metadata.image().cluster.brokers.get(nodeId)
       const topics = topicsByDirectory(request, context)
       const response = describeLogDirsResponse()
-      const gathering = new Gathering(response)
+      const gathering = new ResponseCollector(response)
       for (const directory of logs.directories) {
         const result = describeLogDirsResponseResult({ logDir: directory.absolutePath })
         response.results.push(result)
@@ -57,7 +57,7 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
       if (detailsRequestTag.decode(request.unknownTaggedFields) === true) {
         gathering.wait(addTruncations(response, context))
       }
-      return respondWith(gathering.answer())
+      return respondWith(gathering.finish())
     },
   }
 

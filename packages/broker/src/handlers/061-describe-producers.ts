@@ -91,7 +91,7 @@ function producersOf(
   const hosted = replicas.topic(topic)?.partitions[partitionIndex]
   const response = describeProducersResponseTopicPartition({ partitionIndex })
   if (hosted === undefined) response.errorCode = replicas.absence(topic, partitionIndex)
-  else if (!hosted.isOpen || hosted.log.isOffline) response.errorCode = hosted.refusal
+  else if (!hosted.isOpen || hosted.log.isOffline) response.errorCode = hosted.errorCode
   else {
     const producers = toldOf(hosted.log, room)
     if (producers === undefined) {

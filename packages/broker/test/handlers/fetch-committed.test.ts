@@ -22,7 +22,7 @@ const TIMESTAMP = 1_750_000_000_000
 async function append(node: TestNode, bytes: Uint8Array): Promise<void> {
   const partition = node.partition('t')
   const end = partition.log.logEndOffset
-  partition.appendWritten(bytes, partition.leaderEpoch)
+  partition.appendLocal(bytes, partition.leaderEpoch)
   await until(() => partition.log.logEndOffset > end, 'the batch is written')
 }
 

@@ -143,7 +143,7 @@ test('CreateTopics responds once the partitions that this node leads are open', 
   expect(await made.isMissing()).toBe(true)
   node.opens.release()
   expect(await made.answer).toEqual([0])
-  expect([0, 2].map((index) => node.data.partition('t', index).refusal)).toEqual([0, 0])
+  expect([0, 2].map((index) => node.data.partition('t', index).errorCode)).toEqual([0, 0])
   expect(node.data.wheel.count).toBe(0)
 })
 
@@ -157,7 +157,7 @@ test('CreatePartitions responds once the new partitions are open', async () => {
   expect(await added.isMissing()).toBe(true)
   node.opens.release()
   expect(await added.answer).toEqual([0])
-  expect(node.data.partition('t', 1).refusal).toBe(0)
+  expect(node.data.partition('t', 1).errorCode).toBe(0)
 })
 
 test('partitions on other nodes and validate-only requests do not wait', async () => {
@@ -184,7 +184,7 @@ test('a log that cannot be opened ends the wait', async () => {
     [0, 1],
     [0, 1],
   ])
-  expect(node.data.partition('t').refusal).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+  expect(node.data.partition('t').errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
 })
 
 test('deleting the topic ends the wait', async () => {
@@ -240,5 +240,5 @@ test('an auto-created topic has a leader once it accepts produce requests', asyn
   node.opens.release()
   await node.data.replicas.whenSettled()
   expect(await node.metadata('auto')).toEqual([[0, 1]])
-  expect(node.data.partition('auto').refusal).toBe(0)
+  expect(node.data.partition('auto').errorCode).toBe(0)
 })

@@ -93,7 +93,7 @@ test('internal appends keep their order too', async () => {
   using client = node.client()
   const large = produceAll(client, [['t', 0, largeBatch('first')]])
   await turn()
-  const internal = node.partition('t').appendWritten(batch(['second']), leaderEpoch(0))
+  const internal = node.partition('t').appendLocal(batch(['second']), leaderEpoch(0))
   expect(internal.isSettled).toBe(false)
   await compute.release()
   expect((await large)[0]?.baseOffset).toBe(0)

@@ -26,7 +26,7 @@ test('partitions can be found by name and id once their logs are open', async ()
   await using node = await TestNode.start()
   const opening = node.createTopic('t', { partitions: 2 })
   expect(node.replicas.partition('t', 0)).toBeUndefined()
-  expect(node.partition('t').refusal).toBe(6)
+  expect(node.partition('t').errorCode).toBe(6)
   const id = await opening
   expect(node.replicas.partition('t', 1)).toBe(node.replicas.partitionById(id, 1))
   expect([...node.replicas.partitions()].map(({ name }) => name)).toEqual(['t-0', 't-1'])

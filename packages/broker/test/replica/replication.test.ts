@@ -118,7 +118,7 @@ test('the high watermark does not advance while the ISR is below min.insync.repl
   expect(await errorOf(produceAll(client, [part]))).toBe(19)
   expect(await errorOf(produceAll(client, [part], { acks: 1 }))).toBe(0)
   const partition = node.partition('t')
-  const internal = partition.appendWritten(batch(['b']), partition.leaderEpoch).toPromise()
+  const internal = partition.appendLocal(batch(['b']), partition.leaderEpoch).toPromise()
   expect(await internal).toMatchObject({ errorCode: 19 })
   expect([partition.log.logEndOffset, partition.highWatermark]).toEqual([1, 0])
   expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
@@ -196,11 +196,11 @@ test('a follower that becomes leader is opening until replication has released i
   followers.partition('t-0').followed(2 as never, 1 as never)
   followers.isHolding = true
   node.alterTopic('t', () => ({ leader: nodeId(1), leaderEpoch: leaderEpoch(2) }))
-  expect([partition.isOpening, partition.refusal]).toEqual([true, 6])
+  expect([partition.isOpening, partition.errorCode]).toEqual([true, 6])
   const opened = node.replicas.whenOpened(['t'], node.clock.monotonicMs() + PLENTY_MS)
   expect(opened?.isSettled).toBe(false)
   followers.letGo()
-  expect([opened?.isSettled, partition.isOpening, partition.refusal]).toEqual([true, false, 0])
+  expect([opened?.isSettled, partition.isOpening, partition.errorCode]).toEqual([true, false, 0])
   // The new leader starts from the high watermark that it had as a follower.
   expect([partition.highWatermark, partition.epochStartOffset]).toEqual([2, 3])
 })

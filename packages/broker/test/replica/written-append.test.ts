@@ -10,7 +10,7 @@ test('a local append returns its offsets, and is committed once the ISR has it',
   await using node = await TestNode.start()
   await node.createTopic('t')
   const partition = node.partition('t')
-  const append = () => partition.appendWritten(batch(['a', 'b']), leaderEpoch(0)).toPromise()
+  const append = () => partition.appendLocal(batch(['a', 'b']), leaderEpoch(0)).toPromise()
   expect(await append()).toEqual({ errorCode: 0, baseOffset: 0, lastOffset: 1 })
   expect(partition.highWatermark).toBe(2)
   node.alterTopic('t', () => ({ isr: [nodeId(1), nodeId(2)] }))
@@ -20,7 +20,7 @@ test('a local append returns its offsets, and is committed once the ISR has it',
   partition.whenCommitted({
     awaitedOffset: offset(4),
     onCommitted: () => told.push('committed'),
-    onRefused: (errorCode) => told.push(`refused ${errorCode}`),
+    onFailed: (errorCode) => told.push(`refused ${errorCode}`),
   })
   expect(told).toEqual([])
   node.alterTopic('t', () => ({ isr: [nodeId(1)] }))
@@ -32,7 +32,7 @@ test('a local append that could not be committed is rejected before it is writte
   await node.createTopic('t')
   const partition = node.partition('t')
   const append = (epoch: number) =>
-    partition.appendWritten(batch(['a']), leaderEpoch(epoch)).toPromise()
+    partition.appendLocal(batch(['a']), leaderEpoch(epoch)).toPromise()
   expect(await append(1)).toEqual({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, ...REFUSED })
   node.alterTopic('t', () => ({ isr: [] }))
   expect(await append(0)).toEqual({ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, ...REFUSED })

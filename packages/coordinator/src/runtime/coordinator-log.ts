@@ -13,7 +13,7 @@ export interface CommitWaiter {
   readonly awaitedOffset: Offset
   onCommitted(): void
   /** The high watermark will not reach the awaited offset on this node. */
-  onRefused(errorCode: number): void
+  onFailed(errorCode: number): void
 }
 
 /** A coordinator's view of a partition of its topic that this node leads. */
@@ -28,7 +28,7 @@ export interface CoordinatorLog {
    * committed. Returns an error code if the leader epoch has changed, the batch is too large, the disk has failed,
    * or the ISR is too small.
    */
-  appendWritten(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<AppendOutcome>
+  appendLocal(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<AppendOutcome>
   /** Notifies `waiter` exactly once, immediately if the high watermark has already reached its offset. */
   whenCommitted(waiter: CommitWaiter): void
 }

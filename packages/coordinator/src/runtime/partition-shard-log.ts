@@ -54,7 +54,7 @@ export class PartitionShardLog implements ShardLog {
   }
 
   append(batch: Uint8Array, leaderEpoch: LeaderEpoch): Completion<AppendOutcome> {
-    return this.#partition.appendWritten(batch, leaderEpoch)
+    return this.#partition.appendLocal(batch, leaderEpoch)
   }
 
   whenCommitted(waiter: CommitWaiter): void {

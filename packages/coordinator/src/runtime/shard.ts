@@ -104,7 +104,7 @@ export class Shard<State extends ShardState> {
         this.#isAwaitingCommit = false
         this.#commit()
       },
-      onRefused: (errorCode) => this.close(errorCode),
+      onFailed: (errorCode) => this.close(errorCode),
     }
     this.#phase = 'loading'
     this.#writtenEpoch = 0

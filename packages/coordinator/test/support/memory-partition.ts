@@ -121,7 +121,7 @@ export class MemoryPartition implements CoordinatorLog {
     return baseOffset
   }
 
-  appendWritten(batch: Uint8Array, expected: LeaderEpoch): Completion<AppendOutcome> {
+  appendLocal(batch: Uint8Array, expected: LeaderEpoch): Completion<AppendOutcome> {
     assert(expected === this.leaderEpoch, `an append used the stale leader epoch ${expected}`)
     const completion = new Completion<AppendOutcome>()
     this.#held.push({ batch, completion })

@@ -30,6 +30,6 @@ export class Watermark {
   refuseAll(errorCode: number): void {
     const waiters = this.#waiters
     this.#waiters = []
-    for (const waiter of waiters) waiter.onRefused(errorCode)
+    for (const waiter of waiters) waiter.onFailed(errorCode)
   }
 }

@@ -22,7 +22,7 @@ type AbortedTransactions = NonNullable<FetchResponseTopicPartition['abortedTrans
  * Builds a Fetch response. Partitions keep their order, and consecutive partitions of a topic share one topic
  * entry.
  */
-export class FetchAnswer {
+export class FetchResponseBuilder {
   readonly response: FetchResponse
   readonly #requester: Requester
   readonly #isReadCommitted: boolean
@@ -40,7 +40,7 @@ export class FetchAnswer {
 
   /** Adds a partition to the response and takes ownership of its read. */
   add(partition: FetchPartition): void {
-    this.#place(partition, this.#partitionOf(partition))
+    this.#append(partition, this.#partitionOf(partition))
     const { read } = partition
     if (read === undefined) return
     partition.read = undefined
@@ -60,13 +60,16 @@ export class FetchAnswer {
   }
 
   /** Arrays are created with their first item, because pushing to an empty array allocates room for many. */
-  #place({ topic, topicId }: FetchPartition, answer: FetchResponseTopicPartition): void {
+  #append(
+    { topic, topicId }: FetchPartition,
+    partitionResponse: FetchResponseTopicPartition,
+  ): void {
     const last = this.#topic
     if (last !== undefined && last.topicId === topicId && last.topic === topic) {
-      last.partitions.push(answer)
+      last.partitions.push(partitionResponse)
       return
     }
-    const next = { topic, topicId, partitions: [answer], unknownTaggedFields: null }
+    const next = { topic, topicId, partitions: [partitionResponse], unknownTaggedFields: null }
     if (last === undefined) this.response.responses = [next]
     else this.response.responses.push(next)
     this.#topic = next
@@ -88,11 +91,11 @@ export class FetchAnswer {
       // read_committed fetch.
       abortedTransactions:
         partition.isErroneous || (this.#isReadCommitted && !isError) ? abortedIn(read) : null,
-      preferredReadReplica: partition.nearbyReplica,
+      preferredReadReplica: partition.preferredReadReplica,
       records: recordsOf(read),
       unknownTaggedFields: null,
     }
-    if (isError) this.#explain(partition, response)
+    if (isError) this.#addErrorDetails(partition, response)
     if (divergingEpoch !== undefined) {
       const { leaderEpoch: epoch, endOffset } = divergingEpoch
       response.divergingEpoch = { epoch, endOffset, unknownTaggedFields: null }
@@ -100,7 +103,7 @@ export class FetchAnswer {
     return response
   }
 
-  #explain(partition: FetchPartition, response: FetchResponseTopicPartition): void {
+  #addErrorDetails(partition: FetchPartition, response: FetchResponseTopicPartition): void {
     const { version } = this.#requester
     const { errorCode } = response
     if (errorCode === ErrorCode.KAFKA_STORAGE_ERROR && version < STORAGE_ERROR_VERSION) {

@@ -2,16 +2,16 @@ import { type Clock, Completion, type Timer, type Wheel } from '@samsa/base'
 import { ErrorCode, type FetchRequest, type FetchResponse } from '@samsa/protocol'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import type { Peer, Requester } from '../requester.ts'
-import { FetchAnswer, fetchResponseOf } from './fetch-answer.ts'
+import { FetchResponseBuilder, fetchResponseOf } from './fetch-answer.ts'
 import { type FetchLimits, waitEndMs } from './fetch-limits.ts'
 import type { FetchPartition } from './fetch-partition.ts'
 import type { FetchSession, SessionPoll } from './fetch-session.ts'
 import type { FetchOutcome } from './fetch-sessions.ts'
 import { FetchSweep } from './fetch-sweep.ts'
-import { RequestTerms } from './fetch-terms.ts'
-import { isCounted, type LeaderPace } from './leader-throttle.ts'
-import { endOf, isCommitUntold } from './look.ts'
-import { isServed } from './nearby.ts'
+import { RequestFetchParams } from './fetch-terms.ts'
+import { countsTowardThrottle, type LeaderThrottle } from './leader-throttle.ts'
+import { readLimitOf, hasUnsentHighWatermark } from './look.ts'
+import { canServeFetch } from './nearby.ts'
 
 /** State and services shared by all fetches of a node. */
 export interface FetchEnvironment {
@@ -19,7 +19,7 @@ export interface FetchEnvironment {
   readonly clock: Clock
   readonly wheel: Wheel
   readonly limits: FetchLimits
-  readonly pace: LeaderPace
+  readonly throttle: LeaderThrottle
   /** Whether consumers are redirected to a replica in their rack. */
   readonly selectsByRack: boolean
   /** Number of fetches whose response is pending. */
@@ -27,7 +27,7 @@ export interface FetchEnvironment {
   /** Schedules `operation.onWoken` for the end of the current event loop turn. */
   wake(operation: FetchOperation): void
   /** Returns a sessionless operation to the pool, for reuse by another fetch. */
-  giveBack(operation: FetchOperation): void
+  recycle(operation: FetchOperation): void
   /** Creates a fetch session for these partitions. Returns undefined if the session cache has no room. */
   create(
     replicaId: number,
@@ -67,15 +67,15 @@ export class FetchOperation implements SessionPoll {
   #isQueued: boolean
   #wantsSession: boolean
   #requester: Requester | undefined
-  #terms: RequestTerms | undefined
+  #params: RequestFetchParams | undefined
   #partitions: FetchPartition[]
   #bytesMax: number
   #minBytes: number
   #waitMs: number
   #deadlineMs: number
   #timer: Timer | undefined
-  #turnTimer: Timer | undefined
-  #answer: FetchResponse | undefined
+  #throttleTimer: Timer | undefined
+  #syncResponse: FetchResponse | undefined
   #completion: Completion<FetchResponse> | undefined
   #peer: Peer | undefined
   #stopWatching: (() => void) | undefined
@@ -85,8 +85,8 @@ export class FetchOperation implements SessionPoll {
     this.#session = session
     this.#sweep = new FetchSweep(
       environment.clock,
-      environment.pace,
-      () => this.#swept(),
+      environment.throttle,
+      () => this.#onSwept(),
       (error) => this.#fail(error),
     )
     this.#onDeadline = () => this.#expire()
@@ -96,15 +96,15 @@ export class FetchOperation implements SessionPoll {
     this.#isQueued = false
     this.#wantsSession = false
     this.#requester = undefined
-    this.#terms = undefined
+    this.#params = undefined
     this.#partitions = NOTHING
     this.#bytesMax = 0
     this.#minBytes = 0
     this.#waitMs = 0
     this.#deadlineMs = 0
     this.#timer = undefined
-    this.#turnTimer = undefined
-    this.#answer = undefined
+    this.#throttleTimer = undefined
+    this.#syncResponse = undefined
     this.#completion = undefined
     this.#peer = undefined
     this.#stopWatching = undefined
@@ -133,7 +133,7 @@ export class FetchOperation implements SessionPoll {
     this.#isFinal = false
     this.#wantsSession = wantsSession
     this.#requester = requester
-    this.#terms = new RequestTerms(request, requester, replicas, selectsByRack)
+    this.#params = new RequestFetchParams(request, requester, replicas, selectsByRack)
     this.#partitions = partitions
     this.#bytesMax = Math.min(request.maxBytes, limits.responseBytesMax)
     const { quota } = requester
@@ -143,11 +143,11 @@ export class FetchOperation implements SessionPoll {
     this.#deadlineMs = this.#waitMs > 0 ? waitEndMs(clock.monotonicMs(), this.#waitMs) : 0
     // A session counts its requests itself.
     if (this.#session === undefined) countFetches(partitions)
-    this.#look()
-    const answer = this.#answer
-    if (answer !== undefined) {
-      this.#answer = undefined
-      return answer
+    this.#startSweep()
+    const response = this.#syncResponse
+    if (response !== undefined) {
+      this.#syncResponse = undefined
+      return response
     }
     const completion = new Completion<FetchResponse>()
     this.#completion = completion
@@ -162,7 +162,7 @@ export class FetchOperation implements SessionPoll {
     this.#sweep.stop()
     for (const partition of this.#partitions) {
       partition.dropRead()
-      partition.isAtDoor = true
+      partition.isUnresolved = true
     }
     this.#leavePartitions()
     this.#finish(fetchResponseOf(errorCode, this.#session?.id ?? 0))
@@ -192,37 +192,39 @@ export class FetchOperation implements SessionPoll {
     }
   }
 
-  #look(): void {
+  #startSweep(): void {
     this.#state = 'sweeping'
-    this.#turnTimer?.cancel()
-    this.#turnTimer = undefined
+    this.#throttleTimer?.cancel()
+    this.#throttleTimer = undefined
     sortByOrder(this.#partitions)
-    this.#sweep.start(this.#partitions, this.#terms!, this.#bytesMax)
+    this.#sweep.start(this.#partitions, this.#params!, this.#bytesMax)
   }
 
-  #swept(): void {
-    const { countedBytes, erroneousCount, mustAnswer } = this.#sweep
+  #onSwept(): void {
+    const { countedBytes, erroneousCount, mustRespond } = this.#sweep
     const count = this.#session?.size ?? this.#partitions.length
     // Respond to a follower immediately if any partition was rejected, since it may learn of a new topic before
     // this broker does. It must fetch again: only a fresh request counts as its progress, and appends to a
     // partition that does not exist yet would not wake this fetch.
-    const isFollowerRefused = erroneousCount > 0 && this.#terms!.follower !== undefined
-    const isRefused = isFollowerRefused || erroneousCount === count
-    const isEnough = countedBytes >= this.#minBytes || mustAnswer || isRefused
+    const isFollowerRejected = erroneousCount > 0 && this.#params!.follower !== undefined
+    const isRejected = isFollowerRejected || erroneousCount === count
+    const isEnough = countedBytes >= this.#minBytes || mustRespond || isRejected
     if (this.#isFinal || this.#waitMs <= 0 || isEnough) return this.#respond()
     this.#park()
   }
 
   #park(): void {
     this.#state = 'parked'
-    this.#terms!.isNews = false
-    this.#terms!.forgetRights()
+    this.#params!.isFirstAttempt = false
+    this.#params!.clearAuthorization()
     for (const partition of this.#partitions) partition.dropRead()
     const { clock, wheel } = this.#environment
     this.#timer ??= wheel.schedule(this.#deadlineMs, this.#onDeadline)
-    const { heldMs } = this.#sweep
-    if (heldMs < Infinity) {
-      this.#turnTimer = wheel.schedule(clock.monotonicMs() + heldMs, () => this.#lookAgain())
+    const { throttleDelayMs } = this.#sweep
+    if (throttleDelayMs < Infinity) {
+      this.#throttleTimer = wheel.schedule(clock.monotonicMs() + throttleDelayMs, () =>
+        this.#sweepAgain(),
+      )
     }
     this.#check()
   }
@@ -237,22 +239,22 @@ export class FetchOperation implements SessionPoll {
       return
     }
     this.#isFinal = bytes >= 0
-    this.#look()
+    this.#startSweep()
   }
 
   /** Returns the bytes available now: Infinity if the response cannot wait, or −1 if only a read can determine it. */
   #countNow(): number {
-    const terms = this.#terms!
+    const terms = this.#params!
     let bytes = 0
     let isKnown = true
     for (const partition of this.#partitions) {
       const { replica } = partition
       if (replica === undefined || partition.isErroneous || partition.isForgotten) continue
-      if (!isServed(replica, terms.acceptsFollower)) return Infinity
-      if (isCommitUntold(partition, replica, terms)) return Infinity
-      if (replica.epochRefusal(partition.currentLeaderEpoch) !== ErrorCode.NONE) return Infinity
+      if (!canServeFetch(replica, terms.acceptsFollower)) return Infinity
+      if (hasUnsentHighWatermark(partition, replica, terms)) return Infinity
+      if (replica.checkLeaderEpoch(partition.currentLeaderEpoch) !== ErrorCode.NONE) return Infinity
       if (replica.log.logStartOffset > partition.fetchOffset) return Infinity
-      const more = partition.bytesNow(replica, endOf(replica, terms))
+      const more = partition.bytesNow(replica, readLimitOf(replica, terms))
       if (more < 0) isKnown = false
       else bytes += more
     }
@@ -263,13 +265,13 @@ export class FetchOperation implements SessionPoll {
     this.#timer = undefined
     this.#isFinal = true
     // If a sweep is in progress, it becomes the final one.
-    this.#lookAgain()
+    this.#sweepAgain()
   }
 
-  #lookAgain(): void {
+  #sweepAgain(): void {
     if (this.#state !== 'parked') return
     try {
-      this.#look()
+      this.#startSweep()
     } catch (error) {
       this.#fail(error as Error)
     }
@@ -278,7 +280,7 @@ export class FetchOperation implements SessionPoll {
   #fail(error: Error): void {
     const completion = this.#takeCompletion()
     this.abandon(ErrorCode.UNKNOWN_SERVER_ERROR)
-    this.#answer = undefined
+    this.#syncResponse = undefined
     if (completion?.isSettled === false) completion.reject(error)
   }
 
@@ -297,39 +299,40 @@ export class FetchOperation implements SessionPoll {
       if (session?.isClosed === true) session.unwatchAll()
       return this.abandon(ErrorCode.NONE)
     }
-    if (this.#terms!.follower !== undefined) countUnpaced(this.#partitions, this.#environment.pace)
-    const answer = new FetchAnswer(this.#requester!, this.#terms!.isReadCommitted)
+    if (this.#params!.follower !== undefined)
+      countUnthrottled(this.#partitions, this.#environment.throttle)
+    const response = new FetchResponseBuilder(this.#requester!, this.#params!.isReadCommitted)
     const hasErroneous = this.#sweep.erroneousCount > 0
-    this.#addTo(answer, false)
-    if (hasErroneous) this.#addTo(answer, true)
+    this.#addTo(response, false)
+    if (hasErroneous) this.#addTo(response, true)
     if (session !== undefined) {
       if (session.isClosed) session.unwatchAll()
       else session.settle()
-      return this.#finish(answer.finish(session.id))
+      return this.#finish(response.finish(session.id))
     }
     const created = this.#wantsSession ? this.#createSession(hasErroneous) : undefined
     if (created === undefined) this.#leavePartitions()
-    this.#finish(answer.finish(created?.id ?? 0))
+    this.#finish(response.finish(created?.id ?? 0))
   }
 
   /** Adds either the normal or the erroneous partitions. As in Apache Kafka, the erroneous ones come last. */
-  #addTo(answer: FetchAnswer, isErroneous: boolean): void {
+  #addTo(response: FetchResponseBuilder, isErroneous: boolean): void {
     const session = this.#session
     for (const partition of this.#partitions) {
-      partition.isAtDoor = true
+      partition.isUnresolved = true
       if (partition.isErroneous !== isErroneous || partition.isForgotten) continue
       if (session !== undefined) {
-        if (!partition.hasNews) continue
+        if (!partition.hasChanges) continue
         if (partition.read !== undefined) session.moveToEnd(partition)
       }
-      partition.tell()
-      answer.add(partition)
+      partition.markSent()
+      response.add(partition)
     }
   }
 
   /** Creates a session whose partitions are in the order of the response. */
   #createSession(hasErroneous: boolean): FetchSession | undefined {
-    const { follower, replicaId, usesTopicIds } = this.#terms!
+    const { follower, replicaId, usesTopicIds } = this.#params!
     // A follower's session can evict other sessions, so a client must not get one just by setting a replica ID.
     if (follower !== undefined && !this.#requester!.mayReplicate()) return undefined
     const partitions = this.#partitions
@@ -350,17 +353,17 @@ export class FetchOperation implements SessionPoll {
     this.#state = 'idle'
     this.#timer?.cancel()
     this.#timer = undefined
-    this.#turnTimer?.cancel()
-    this.#turnTimer = undefined
+    this.#throttleTimer?.cancel()
+    this.#throttleTimer = undefined
     this.#partitions = NOTHING
     this.#requester = undefined
-    this.#terms = undefined
+    this.#params = undefined
     if (this.#session === undefined) {
       this.close()
-      if (this.#sweep.isIdle) this.#environment.giveBack(this)
+      if (this.#sweep.isIdle) this.#environment.recycle(this)
     }
     const completion = this.#takeCompletion()
-    if (completion === undefined) this.#answer = response
+    if (completion === undefined) this.#syncResponse = response
     else completion.resolve(response)
   }
 
@@ -391,9 +394,10 @@ function countFetches(partitions: readonly FetchPartition[]): void {
 }
 
 /** In-sync replicas are never throttled, but their bytes count against the rate that the others share. */
-function countUnpaced(partitions: readonly FetchPartition[], pace: LeaderPace): void {
-  for (const { isPaced, read, replica } of partitions) {
-    if (read !== undefined && !isPaced && isCounted(replica!, pace)) pace.count(read.sizeBytes)
+function countUnthrottled(partitions: readonly FetchPartition[], throttle: LeaderThrottle): void {
+  for (const { isThrottled, read, replica } of partitions) {
+    if (read !== undefined && !isThrottled && countsTowardThrottle(replica!, throttle))
+      throttle.count(read.sizeBytes)
   }
 }
 

@@ -3,7 +3,7 @@ import type { NodeId, Offset, Uuid } from '@samsa/base'
 import type { EpochEndOffset, LogRead } from '@samsa/log'
 import { ErrorCode, type FetchRequestTopicPartition } from '@samsa/protocol'
 import { Watcher, type WatchList } from '../waiting/watch-list.ts'
-import { isServed } from './nearby.ts'
+import { canServeFetch } from './nearby.ts'
 import { CONSUMER, readsToEnd } from './replica-id.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 
@@ -39,8 +39,8 @@ export class FetchPartition extends Watcher {
   acceptsFollower: boolean
 
   /** The values last sent to the client; −1 if never sent, or after an error. */
-  toldHighWatermark: Offset
-  toldLogStart: Offset
+  sentHighWatermark: Offset
+  sentLogStart: Offset
   /** Position in the session's partition order, ascending. */
   order: number
   isDirty: boolean
@@ -51,10 +51,10 @@ export class FetchPartition extends Watcher {
   /** Whether the partition was rejected before its log was consulted, because it is unknown or not authorized. */
   isErroneous: boolean
   /** Whether the current request has not found the partition's log yet. It can become erroneous only until then. */
-  isAtDoor: boolean
+  isUnresolved: boolean
   divergingEpoch: EpochEndOffset | undefined
   /** The preferred read replica for the client; −1 to keep reading from this broker. */
-  nearbyReplica: NodeId
+  preferredReadReplica: NodeId
   highWatermark: Offset
   lastStableOffset: Offset
   logStartOffset: Offset
@@ -62,7 +62,7 @@ export class FetchPartition extends Watcher {
   upTo: Offset
   read: LogRead | undefined
   /** Whether the follower's reads of this partition are subject to the leader's replication throttle. */
-  isPaced: boolean
+  isThrottled: boolean
   /** Bytes available at the latest examination, and `LocalPartition.appendedBytes` at that time. */
   availableBytes: number
   appendedBytesThen: number
@@ -72,12 +72,17 @@ export class FetchPartition extends Watcher {
    */
   hadMore: boolean
 
-  constructor(owner: FetchOwner, topic: string, topicId: Uuid, asked: FetchRequestTopicPartition) {
+  constructor(
+    owner: FetchOwner,
+    topic: string,
+    topicId: Uuid,
+    requested: FetchRequestTopicPartition,
+  ) {
     super()
     this.owner = owner
     this.topic = topic
     this.topicId = topicId
-    this.index = asked.partition
+    this.index = requested.partition
     this.replica = undefined
     this.fetchOffset = NO_OFFSET
     this.maxBytes = 0
@@ -86,34 +91,34 @@ export class FetchPartition extends Watcher {
     this.replicaLogStart = NO_OFFSET
     this.replicaId = CONSUMER
     this.acceptsFollower = false
-    this.toldHighWatermark = NO_OFFSET
-    this.toldLogStart = NO_OFFSET
+    this.sentHighWatermark = NO_OFFSET
+    this.sentLogStart = NO_OFFSET
     this.order = 0
     this.isDirty = true
     this.isForgotten = false
     this.errorCode = ErrorCode.NONE
     this.isErroneous = false
-    this.isAtDoor = true
+    this.isUnresolved = true
     this.divergingEpoch = undefined
-    this.nearbyReplica = NO_NODE_ID
+    this.preferredReadReplica = NO_NODE_ID
     this.highWatermark = NO_OFFSET
     this.lastStableOffset = NO_OFFSET
     this.logStartOffset = NO_OFFSET
     this.upTo = NO_OFFSET
     this.read = undefined
-    this.isPaced = false
+    this.isThrottled = false
     this.availableBytes = 0
     this.appendedBytesThen = 0
     this.hadMore = false
-    this.ask(asked)
+    this.update(requested)
   }
 
-  ask(asked: FetchRequestTopicPartition): void {
-    this.fetchOffset = asked.fetchOffset as Offset
-    this.maxBytes = asked.partitionMaxBytes
-    this.currentLeaderEpoch = Math.max(asked.currentLeaderEpoch, NO_LEADER_EPOCH)
-    this.lastFetchedEpoch = Math.max(asked.lastFetchedEpoch, NO_LEADER_EPOCH)
-    this.replicaLogStart = asked.logStartOffset as Offset
+  update(requested: FetchRequestTopicPartition): void {
+    this.fetchOffset = requested.fetchOffset as Offset
+    this.maxBytes = requested.partitionMaxBytes
+    this.currentLeaderEpoch = Math.max(requested.currentLeaderEpoch, NO_LEADER_EPOCH)
+    this.lastFetchedEpoch = Math.max(requested.lastFetchedEpoch, NO_LEADER_EPOCH)
+    this.replicaLogStart = requested.logStartOffset as Offset
   }
 
   override onChange(): void {
@@ -121,11 +126,11 @@ export class FetchPartition extends Watcher {
   }
 
   /** Clears the results of the previous examination. */
-  beginLook(replicaId: number, acceptsFollower: boolean): void {
+  resetResults(replicaId: number, acceptsFollower: boolean): void {
     this.replicaId = replicaId
     this.acceptsFollower = acceptsFollower
-    this.nearbyReplica = NO_NODE_ID
-    this.isPaced = false
+    this.preferredReadReplica = NO_NODE_ID
+    this.isThrottled = false
     this.errorCode = ErrorCode.NONE
     this.isErroneous = false
     this.divergingEpoch = undefined
@@ -161,7 +166,7 @@ export class FetchPartition extends Watcher {
 
   /** Returns the bytes now available below `upTo` without reading the log, or −1 if that cannot be determined. */
   bytesNow(replica: LocalPartition, upTo: Offset): number {
-    if (upTo <= this.fetchOffset || this.isPaced) return 0
+    if (upTo <= this.fetchOffset || this.isThrottled) return 0
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
       // Only bytes appended since the last examination are counted, so they must be exactly the newly readable
@@ -173,14 +178,14 @@ export class FetchPartition extends Watcher {
   }
 
   /** Whether an incremental response must include this partition. */
-  get hasNews(): boolean {
+  get hasChanges(): boolean {
     return (
       this.read !== undefined ||
       this.errorCode !== ErrorCode.NONE ||
       this.divergingEpoch !== undefined ||
-      this.nearbyReplica >= 0 ||
-      this.toldHighWatermark !== this.highWatermark ||
-      this.toldLogStart !== this.logStartOffset
+      this.preferredReadReplica >= 0 ||
+      this.sentHighWatermark !== this.highWatermark ||
+      this.sentLogStart !== this.logStartOffset
     )
   }
 
@@ -189,15 +194,15 @@ export class FetchPartition extends Watcher {
    * ends the wait; otherwise a sessionless follower would never wait. The partition is still included in the
    * response, for its log start offset.
    */
-  assumeTold(highWatermark: Offset): void {
-    if (this.toldHighWatermark === NO_OFFSET) this.toldHighWatermark = highWatermark
+  assumeHighWatermarkSent(highWatermark: Offset): void {
+    if (this.sentHighWatermark === NO_OFFSET) this.sentHighWatermark = highWatermark
   }
 
   /** Records that the results of the latest examination were sent to the client. */
-  tell(): void {
+  markSent(): void {
     const isError = this.errorCode !== ErrorCode.NONE
-    this.toldHighWatermark = isError ? NO_OFFSET : this.highWatermark
-    this.toldLogStart = this.logStartOffset
+    this.sentHighWatermark = isError ? NO_OFFSET : this.highWatermark
+    this.sentLogStart = this.logStartOffset
   }
 
   /**
@@ -209,12 +214,12 @@ export class FetchPartition extends Watcher {
     return (
       this.errorCode === ErrorCode.NONE &&
       this.divergingEpoch === undefined &&
-      this.nearbyReplica < 0 &&
-      isServed(replica, this.acceptsFollower) &&
-      replica.epochRefusal(this.currentLeaderEpoch) === ErrorCode.NONE &&
+      this.preferredReadReplica < 0 &&
+      canServeFetch(replica, this.acceptsFollower) &&
+      replica.checkLeaderEpoch(this.currentLeaderEpoch) === ErrorCode.NONE &&
       this.fetchOffset >= this.#endOf(replica) &&
-      this.toldHighWatermark === replica.highWatermark &&
-      this.toldLogStart === replica.log.logStartOffset &&
+      this.sentHighWatermark === replica.highWatermark &&
+      this.sentLogStart === replica.log.logStartOffset &&
       (this.replicaId < 0 || replica.isInSync(this.replicaId as NodeId))
     )
   }
@@ -224,11 +229,11 @@ export class FetchPartition extends Watcher {
   }
 
   /** Marks the partition as clean and watches it. Only bytes appended from now on count as available. */
-  rest(replica: LocalPartition): void {
+  markClean(replica: LocalPartition): void {
     this.isDirty = false
     this.availableBytes = 0
     this.highWatermark = replica.highWatermark
-    this.noteLog(replica, this.#endOf(replica))
+    this.recordBaseline(replica, this.#endOf(replica))
     this.#watchersOf(replica).add(this)
   }
 
@@ -236,12 +241,12 @@ export class FetchPartition extends Watcher {
    * Records that a follower was fully caught up until its request at `polledMs`, during the time this partition was
    * clean.
    */
-  endRest(polledMs: number): void {
-    if (this.replicaId >= 0) this.replica?.noteRest(this.replicaId as NodeId, polledMs)
+  endCleanPeriod(polledMs: number): void {
+    if (this.replicaId >= 0) this.replica?.noteCaughtUp(this.replicaId as NodeId, polledMs)
   }
 
   /** Records the baseline from which `bytesNow` counts. */
-  noteLog(replica: LocalPartition, upTo: Offset): void {
+  recordBaseline(replica: LocalPartition, upTo: Offset): void {
     this.upTo = upTo
     this.appendedBytesThen = replica.appendedBytes
     this.hadMore = replica.log.logEndOffset > upTo || !replica.isLeader

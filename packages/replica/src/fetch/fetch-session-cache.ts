@@ -2,13 +2,13 @@ import type { Clock, Random, TurnJob, TurnQueue, Wheel } from '@samsa/base'
 import type { FetchRequest } from '@samsa/protocol'
 import type { Requester } from '../requester.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
-import { Pace } from '../throttle/pace.ts'
+import { ReplicationThrottle } from '../throttle/pace.ts'
 import type { FetchLimits } from './fetch-limits.ts'
 import type { FetchPartition } from './fetch-partition.ts'
 import { type FetchEnvironment, FetchOperation } from './fetch-operation.ts'
 import { FetchSession, type SessionPoll } from './fetch-session.ts'
 import type { FetchOutcome, FetchSessions } from './fetch-sessions.ts'
-import type { LeaderPace } from './leader-throttle.ts'
+import type { LeaderThrottle } from './leader-throttle.ts'
 import { openFetch, type SessionStore } from './open-fetch.ts'
 import { SessionTable } from './session-table.ts'
 
@@ -43,7 +43,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   readonly clock: Clock
   readonly wheel: Wheel
   readonly limits: FetchLimits
-  readonly pace: LeaderPace
+  readonly throttle: LeaderThrottle
   readonly selectsByRack: boolean
   /** Number of fetches whose response is pending. */
   waitingCount: number
@@ -64,7 +64,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     this.clock = options.clock
     this.wheel = options.wheel
     this.limits = options.limits
-    this.pace = new Pace(options.clock, options.throttledBytesPerSecond)
+    this.throttle = new ReplicationThrottle(options.clock, options.throttledBytesPerSecond)
     this.selectsByRack = options.selectsByRack ?? false
     this.waitingCount = 0
     this.evictionCount = 0
@@ -179,7 +179,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return this.#idleOperations.pop() ?? new FetchOperation(this, undefined)
   }
 
-  giveBack(operation: FetchOperation): void {
+  recycle(operation: FetchOperation): void {
     if (this.#idleOperations.length < IDLE_OPERATIONS_MAX) this.#idleOperations.push(operation)
   }
 

@@ -142,7 +142,7 @@ export class FetchSession implements FetchOwner {
     for (const partition of dirty) {
       if (partition.isForgotten) continue
       const { replica } = partition
-      if (replica !== undefined && partition.isUpToDate(replica)) partition.rest(replica)
+      if (replica !== undefined && partition.isUpToDate(replica)) partition.markClean(replica)
       else dirty[kept++] = partition
     }
     dirty.length = kept
@@ -154,18 +154,18 @@ export class FetchSession implements FetchOwner {
   }
 
   #unwatch(partition: FetchPartition): void {
-    if (!partition.isDirty) partition.endRest(this.lastUsedMs)
+    if (!partition.isDirty) partition.endCleanPeriod(this.lastUsedMs)
     partition.unwatch()
   }
 
   #updateTopic({ topic: name, topicId, partitions }: FetchRequestTopic): void {
     const topic = this.#topicOf(name, topicId)
     topic.countUpTo(this.#polls)
-    for (const asked of partitions) {
-      const known = topic.get(asked.partition)
-      if (known === undefined) this.#add(topic, new FetchPartition(this, name, topicId, asked))
+    for (const requested of partitions) {
+      const known = topic.get(requested.partition)
+      if (known === undefined) this.#add(topic, new FetchPartition(this, name, topicId, requested))
       else {
-        known.ask(asked)
+        known.update(requested)
         this.#touch(known)
       }
     }
@@ -199,7 +199,7 @@ export class FetchSession implements FetchOwner {
   #touch(partition: FetchPartition): void {
     if (partition.isDirty) return
     partition.isDirty = true
-    partition.endRest(this.lastUsedMs)
+    partition.endCleanPeriod(this.lastUsedMs)
     this.dirty.push(partition)
   }
 

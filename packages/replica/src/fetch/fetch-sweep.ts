@@ -3,8 +3,8 @@ import type { Clock, Offset } from '@samsa/base'
 import type { LogRead, ReadOptions } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { FetchPartition } from './fetch-partition.ts'
-import { isPaced, type LeaderPace } from './leader-throttle.ts'
-import { type FetchTerms, isCommitUntold, lookAt } from './look.ts'
+import { isFollowerThrottled, type LeaderThrottle } from './leader-throttle.ts'
+import { type FetchParams, hasUnsentHighWatermark, examinePartition } from './look.ts'
 
 /** Maximum partitions examined per event loop turn. */
 const TURN_PARTITIONS_MAX = 1024
@@ -32,18 +32,18 @@ export class FetchSweep {
    * Whether the response must not wait: there is a log error, a diverging epoch, a preferred read replica, a new
    * high watermark to send, or throttled data that may go now.
    */
-  mustAnswer: boolean
+  mustRespond: boolean
   /** Time until a throttled partition may send again; Infinity if none was throttled. */
-  heldMs: number
+  throttleDelayMs: number
   readonly #clock: Clock
-  readonly #pace: LeaderPace
+  readonly #throttle: LeaderThrottle
   readonly #onSwept: () => void
   /** Handles an unexpected error in a later event loop turn, where no caller could catch it. */
   readonly #onFailure: (error: Error) => void
   readonly #onRead: (read: LogRead) => void
   readonly #options: SweepRead
   #partitions: FetchPartition[]
-  #terms: FetchTerms | undefined
+  #params: FetchParams | undefined
   #at: number
   /** Index of the first partition that is left for the next event loop turn. */
   #turnEnd: number
@@ -51,60 +51,60 @@ export class FetchSweep {
   #bytesLeft: number
   #hasData: boolean
   #isRunning: boolean
-  #isReadOut: boolean
+  #isReadInFlight: boolean
   #isSuspended: boolean
 
   constructor(
     clock: Clock,
-    pace: LeaderPace,
+    throttle: LeaderThrottle,
     onSwept: () => void,
     onFailure: (error: Error) => void,
   ) {
     this.countedBytes = 0
     this.erroneousCount = 0
-    this.mustAnswer = false
-    this.heldMs = Infinity
+    this.mustRespond = false
+    this.throttleDelayMs = Infinity
     this.#clock = clock
-    this.#pace = pace
+    this.#throttle = throttle
     this.#onSwept = onSwept
     this.#onFailure = onFailure
     this.#onRead = (read) => this.#received(read)
     this.#options = new SweepRead()
     this.#partitions = []
-    this.#terms = undefined
+    this.#params = undefined
     this.#at = 0
     this.#turnEnd = 0
     this.#isBetweenTurns = false
     this.#bytesLeft = 0
     this.#hasData = false
     this.#isRunning = false
-    this.#isReadOut = false
+    this.#isReadInFlight = false
     this.#isSuspended = false
   }
 
   /** False while a read or the next event loop turn is pending, even if the sweep was stopped. */
   get isIdle(): boolean {
-    return !this.#isRunning && !this.#isReadOut && !this.#isBetweenTurns
+    return !this.#isRunning && !this.#isReadInFlight && !this.#isBetweenTurns
   }
 
   /**
    * Starts the pass. `onSwept` is called synchronously unless the pass is suspended. Partitions added meanwhile are
    * examined too.
    */
-  start(partitions: FetchPartition[], terms: FetchTerms, bytesMax: number): void {
+  start(partitions: FetchPartition[], params: FetchParams, bytesMax: number): void {
     assert(this.isIdle, 'a sweep must not start before the previous one has ended')
     this.countedBytes = 0
     this.erroneousCount = 0
-    this.mustAnswer = false
-    this.heldMs = Infinity
+    this.mustRespond = false
+    this.throttleDelayMs = Infinity
     this.#partitions = partitions
-    this.#terms = terms
+    this.#params = params
     this.#at = 0
     this.#turnEnd = TURN_PARTITIONS_MAX
     this.#bytesLeft = bytesMax
     this.#hasData = false
     this.#isRunning = true
-    this.#go()
+    this.#continue()
   }
 
   /** Stops the sweep because its result is no longer needed. */
@@ -114,14 +114,14 @@ export class FetchSweep {
     this.#forget()
   }
 
-  #go(): void {
-    const terms = this.#terms!
+  #continue(): void {
+    const params = this.#params!
     for (; this.#at < this.#partitions.length; this.#at++) {
       if (this.#at === this.#turnEnd) return this.#awaitTurn()
       const partition = this.#partitions[this.#at]!
       partition.dropRead()
       if (partition.isForgotten) continue
-      const hasData = lookAt(partition, terms) && !this.#isHeld(partition)
+      const hasData = examinePartition(partition, params) && !this.#isHeldByThrottle(partition)
       if (hasData && this.#mayReadFrom(partition) && !this.#read(partition)) return
       this.#note(partition)
       // As in Apache Kafka, a negative limit affects only one partition.
@@ -138,7 +138,7 @@ export class FetchSweep {
     this.#clock.afterIo(() => {
       this.#isBetweenTurns = false
       try {
-        if (this.#isRunning) this.#go()
+        if (this.#isRunning) this.#continue()
       } catch (error) {
         this.#onFailure(error as Error)
       }
@@ -147,16 +147,19 @@ export class FetchSweep {
 
   #forget(): void {
     this.#partitions = NOTHING
-    this.#terms = undefined
+    this.#params = undefined
   }
 
-  #isHeld(partition: FetchPartition): boolean {
-    const { follower } = this.#terms!
-    if (follower === undefined || !isPaced(partition.replica!, follower.id, this.#pace))
+  #isHeldByThrottle(partition: FetchPartition): boolean {
+    const { follower } = this.#params!
+    if (
+      follower === undefined ||
+      !isFollowerThrottled(partition.replica!, follower.id, this.#throttle)
+    )
       return false
-    partition.isPaced = true
-    const waitMs = this.#pace.waitMs(follower.id)
-    if (waitMs > 0) this.heldMs = Math.min(this.heldMs, waitMs)
+    partition.isThrottled = true
+    const waitMs = this.#throttle.waitMs(follower.id)
+    if (waitMs > 0) this.throttleDelayMs = Math.min(this.throttleDelayMs, waitMs)
     return waitMs > 0
   }
 
@@ -164,17 +167,17 @@ export class FetchSweep {
    * Charges a read to the throttle. Returns false for a batch larger than one grant, which is sent once enough
    * quota has accumulated.
    */
-  #takeTurn(sizeBytes: number): boolean {
-    const pace = this.#pace
-    const { id } = this.#terms!.follower!
-    if (sizeBytes > pace.turnBytes) {
-      pace.saveFor(id, sizeBytes)
-      this.heldMs = Math.min(this.heldMs, pace.waitMs(id))
+  #takeGrant(sizeBytes: number): boolean {
+    const throttle = this.#throttle
+    const { id } = this.#params!.follower!
+    if (sizeBytes > throttle.grantBytes) {
+      throttle.saveFor(id, sizeBytes)
+      this.throttleDelayMs = Math.min(this.throttleDelayMs, throttle.waitMs(id))
       return false
     }
-    pace.spend(sizeBytes)
-    pace.endTurn(id)
-    this.mustAnswer = true
+    throttle.spend(sizeBytes)
+    throttle.endGrant(id)
+    this.mustRespond = true
     return true
   }
 
@@ -189,18 +192,19 @@ export class FetchSweep {
   #read(partition: FetchPartition): boolean {
     const options = this.#options
     options.maxBytes = Math.min(partition.maxBytes, this.#bytesLeft)
-    if (partition.isPaced) options.maxBytes = Math.min(options.maxBytes, this.#pace.turnBytes)
+    if (partition.isThrottled)
+      options.maxBytes = Math.min(options.maxBytes, this.#throttle.grantBytes)
     options.upTo = partition.upTo
     options.minOneBatch = !this.#hasData
-    options.isCommitted = this.#terms!.isReadCommitted
-    this.#isReadOut = true
+    options.isCommitted = this.#params!.isReadCommitted
+    this.#isReadInFlight = true
     partition.replica!.log.read(partition.fetchOffset, options, this.#onRead)
-    this.#isSuspended = this.#isReadOut
-    return !this.#isReadOut
+    this.#isSuspended = this.#isReadInFlight
+    return !this.#isReadInFlight
   }
 
   #received(read: LogRead): void {
-    this.#isReadOut = false
+    this.#isReadInFlight = false
     if (!this.#isRunning) return read.release()
     const partition = this.#partitions[this.#at]!
     this.#take(partition, read)
@@ -208,15 +212,15 @@ export class FetchSweep {
     this.#isSuspended = false
     this.#note(partition)
     this.#at++
-    this.#go()
+    this.#continue()
   }
 
   #take(partition: FetchPartition, read: LogRead): void {
     const { errorCode, sizeBytes } = read
-    if (partition.isPaced && sizeBytes > 0 && !this.#takeTurn(sizeBytes)) return read.release()
-    const isCut = read.nextOffset < partition.upTo
+    if (partition.isThrottled && sizeBytes > 0 && !this.#takeGrant(sizeBytes)) return read.release()
+    const hasMore = read.nextOffset < partition.upTo
     if (errorCode !== ErrorCode.NONE) partition.fail(errorCode)
-    else if (isCut) partition.availableBytes = Math.max(sizeBytes, this.#options.maxBytes)
+    else if (hasMore) partition.availableBytes = Math.max(sizeBytes, this.#options.maxBytes)
     else partition.availableBytes = sizeBytes
     if (errorCode !== ErrorCode.NONE || sizeBytes === 0) return read.release()
     partition.read = read
@@ -226,13 +230,16 @@ export class FetchSweep {
 
   #note(partition: FetchPartition): void {
     const { errorCode, replica } = partition
-    if (errorCode !== ErrorCode.NONE) replica?.hosted.traffic.refuseFetch(errorCode)
+    if (errorCode !== ErrorCode.NONE) replica?.hosted.traffic.recordFetchError(errorCode)
     this.countedBytes += partition.availableBytes
     if (partition.isErroneous) this.erroneousCount++
     else if (errorCode !== ErrorCode.NONE || partition.divergingEpoch !== undefined) {
-      this.mustAnswer = true
-    } else if (partition.nearbyReplica >= 0 || isCommitUntold(partition, replica!, this.#terms!)) {
-      this.mustAnswer = true
+      this.mustRespond = true
+    } else if (
+      partition.preferredReadReplica >= 0 ||
+      hasUnsentHighWatermark(partition, replica!, this.#params!)
+    ) {
+      this.mustRespond = true
     }
   }
 }

@@ -3,9 +3,9 @@ import type { Requester } from '../requester.ts'
 import type { FetchRequest } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
-import { type FollowerIdentity, UNTOLD_BROKER_EPOCH } from '../partition/role/follower-progress.ts'
-import type { FetchTerms } from './look.ts'
-import { nearbyReplicaOf } from './nearby.ts'
+import { type FollowerIdentity, UNKNOWN_BROKER_EPOCH } from '../partition/role/follower-progress.ts'
+import type { FetchParams } from './look.ts'
+import { selectReadReplica } from './nearby.ts'
 import { readsToEnd } from './replica-id.ts'
 
 /** First Fetch version with the replica ID in the `replicaState` field (KIP-903). */
@@ -26,12 +26,15 @@ export function replicaIdOf(request: FetchRequest, version: number): number {
 function followerOf(request: FetchRequest, version: number): FollowerIdentity | undefined {
   const id = replicaIdOf(request, version) as NodeId
   if (id < 0) return undefined
-  const isTold = version >= REPLICA_STATE_VERSION
-  return { id, brokerEpoch: isTold ? request.replicaState.replicaEpoch : UNTOLD_BROKER_EPOCH }
+  const hasBrokerEpoch = version >= REPLICA_STATE_VERSION
+  return {
+    id,
+    brokerEpoch: hasBrokerEpoch ? request.replicaState.replicaEpoch : UNKNOWN_BROKER_EPOCH,
+  }
 }
 
 /** The `FetchParams` of one request. Authorization is checked once per run of partitions of the same topic. */
-export class RequestTerms implements FetchTerms {
+export class RequestFetchParams implements FetchParams {
   readonly replicas: ReplicaManager
   readonly usesTopicIds: boolean
   readonly replicaId: number
@@ -39,8 +42,8 @@ export class RequestTerms implements FetchTerms {
   readonly isReadCommitted: boolean
   readonly isReadToEnd: boolean
   readonly acceptsFollower: boolean
-  readonly tellsCommits: boolean
-  isNews: boolean
+  readonly sendsHighWatermarkEagerly: boolean
+  isFirstAttempt: boolean
   /** The consumer's rack if it may be redirected to another replica; otherwise ''. */
   readonly #rack: string
   readonly #requester: Requester
@@ -60,8 +63,8 @@ export class RequestTerms implements FetchTerms {
     this.isReadToEnd = readsToEnd(this.replicaId)
     this.isReadCommitted = request.isolationLevel === READ_COMMITTED && !this.isReadToEnd
     this.acceptsFollower = requester.version >= RACK_VERSION && !this.isReadToEnd
-    this.tellsCommits = selectsByRack && this.follower !== undefined
-    this.isNews = true
+    this.sendsHighWatermarkEagerly = selectsByRack && this.follower !== undefined
+    this.isFirstAttempt = true
     this.#rack = selectsByRack && this.acceptsFollower ? request.rackId : ''
     this.#requester = requester
     this.#topic = undefined
@@ -71,22 +74,22 @@ export class RequestTerms implements FetchTerms {
   mayRead(topic: string): boolean {
     if (topic !== this.#topic) {
       this.#topic = topic
-      this.#mayRead = this.#ask(topic)
+      this.#mayRead = this.#authorize(topic)
     }
     return this.#mayRead
   }
 
-  nearbyReplica({ role }: LocalPartition, at: Offset): NodeId {
+  preferredReadReplica({ role }: LocalPartition, at: Offset): NodeId {
     if (this.#rack === '' || role.name !== 'leading') return NO_NODE_ID
-    return nearbyReplicaOf(role, this.#rack, at, this.#requester)
+    return selectReadReplica(role, this.#rack, at, this.#requester)
   }
 
   /** Clears the cached authorization, because permissions may be revoked while a fetch is parked. */
-  forgetRights(): void {
+  clearAuthorization(): void {
     this.#topic = undefined
   }
 
-  #ask(topic: string): boolean {
+  #authorize(topic: string): boolean {
     if (this.follower !== undefined) return this.#requester.mayReplicate()
     const resource = this.replicas.topic(topic)?.resource ?? { type: 'topic', name: topic }
     return this.#requester.mayRead(resource)

@@ -2,22 +2,30 @@ import type { NodeId } from '@samsa/base'
 import { isThrottled } from '@samsa/config'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import { isMaximallyInSync } from '../partition/role/role.ts'
-import type { Pace } from '../throttle/pace.ts'
+import type { ReplicationThrottle } from '../throttle/pace.ts'
 
 /** The throttle for `leader.replication.throttled.rate`, shared by all followers that fetch from this node. */
-export type LeaderPace = Pace<NodeId>
+export type LeaderThrottle = ReplicationThrottle<NodeId>
 
 /** Whether the bytes that followers fetch from this partition count against the throttle rate. */
-export function isCounted(replica: LocalPartition, pace: LeaderPace): boolean {
+export function countsTowardThrottle(replica: LocalPartition, throttle: LeaderThrottle): boolean {
   const { hosted, partition, leader } = replica
-  return isThrottled(hosted.config.leaderThrottled, partition, leader) && pace.isLimited
+  return isThrottled(hosted.config.leaderThrottled, partition, leader) && throttle.isLimited
 }
 
 /**
  * Whether the follower must wait for the throttle. A follower that is in or joining the ISR does not, because
  * commits wait for it.
  */
-export function isPaced(replica: LocalPartition, follower: NodeId, pace: LeaderPace): boolean {
+export function isFollowerThrottled(
+  replica: LocalPartition,
+  follower: NodeId,
+  throttle: LeaderThrottle,
+): boolean {
   const { role } = replica
-  return isCounted(replica, pace) && role.name === 'leading' && !isMaximallyInSync(role, follower)
+  return (
+    countsTowardThrottle(replica, throttle) &&
+    role.name === 'leading' &&
+    !isMaximallyInSync(role, follower)
+  )
 }

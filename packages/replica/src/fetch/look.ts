@@ -4,10 +4,10 @@ import type { FollowerIdentity } from '../partition/role/follower-progress.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import type { FetchPartition } from './fetch-partition.ts'
-import { isServed } from './nearby.ts'
+import { canServeFetch } from './nearby.ts'
 
 /** Parameters of a Fetch request that apply to all its partitions. */
-export interface FetchTerms {
+export interface FetchParams {
   readonly replicas: ReplicaManager
   /** Whether topics are identified by ID. The zero ID then matches no topic. */
   readonly usesTopicIds: boolean
@@ -25,12 +25,12 @@ export interface FetchTerms {
    * Whether a follower is sent a new high watermark immediately. This is enabled only with follower fetching,
    * because it doubles the fetches of a partition with occasional writes.
    */
-  readonly tellsCommits: boolean
+  readonly sendsHighWatermarkEagerly: boolean
   /** Whether the request has just arrived, so that a follower's fetch offset reflects its current progress. */
-  readonly isNews: boolean
+  readonly isFirstAttempt: boolean
   mayRead(topic: string): boolean
   /** Returns the replica that the consumer should read from instead, or −1 for this one. */
-  nearbyReplica(replica: LocalPartition, at: Offset): NodeId
+  preferredReadReplica(replica: LocalPartition, at: Offset): NodeId
 }
 
 /**
@@ -38,65 +38,67 @@ export interface FetchTerms {
  * checked in Apache Kafka's order: unknown, unauthorized, offline, inconsistent topic ID, wrong epoch, not leader,
  * diverged, out of range.
  */
-export function lookAt(partition: FetchPartition, terms: FetchTerms): boolean {
-  partition.beginLook(terms.replicaId, terms.acceptsFollower)
-  const replica = resolve(partition, terms)
+export function examinePartition(partition: FetchPartition, params: FetchParams): boolean {
+  partition.resetResults(params.replicaId, params.acceptsFollower)
+  const replica = resolve(partition, params)
   if (replica === undefined) return false
-  const refusal = refusalOf(partition, replica, terms)
-  if (refusal !== ErrorCode.NONE) {
-    partition.fail(refusal)
+  const errorCode = checkReplica(partition, replica, params)
+  if (errorCode !== ErrorCode.NONE) {
+    partition.fail(errorCode)
     return false
   }
-  const position = positionRefusalOf(partition, replica)
-  if (position !== ErrorCode.NONE) {
-    partition.fail(position)
+  const offsetError = checkFetchOffset(partition, replica)
+  if (offsetError !== ErrorCode.NONE) {
+    partition.fail(offsetError)
     return false
   }
   const isDiverged = partition.divergingEpoch !== undefined
-  if (terms.follower !== undefined && terms.isNews && !isDiverged) {
+  if (params.follower !== undefined && params.isFirstAttempt && !isDiverged) {
     const { fetchOffset, replicaLogStart } = partition
-    if (terms.tellsCommits) partition.assumeTold(replica.highWatermark)
-    if (!replica.noteFetch(terms.follower, fetchOffset, replicaLogStart)) {
+    if (params.sendsHighWatermarkEagerly) partition.assumeHighWatermarkSent(replica.highWatermark)
+    if (!replica.noteFetch(params.follower, fetchOffset, replicaLogStart)) {
       partition.fail(ErrorCode.NOT_LEADER_OR_FOLLOWER)
       return false
     }
   }
-  partition.noteLog(replica, endOf(replica, terms))
+  partition.recordBaseline(replica, readLimitOf(replica, params))
   partition.highWatermark = replica.highWatermark
   partition.lastStableOffset = replica.lastStableOffset
   partition.logStartOffset = replica.log.logStartOffset
   if (isDiverged) return false
-  partition.nearbyReplica = terms.nearbyReplica(replica, partition.fetchOffset)
-  return partition.nearbyReplica < 0 && partition.fetchOffset < partition.upTo
+  partition.preferredReadReplica = params.preferredReadReplica(replica, partition.fetchOffset)
+  return partition.preferredReadReplica < 0 && partition.fetchOffset < partition.upTo
 }
 
 /** Whether an in-sync follower that may serve consumers must be sent the high watermark now. */
-export function isCommitUntold(
+export function hasUnsentHighWatermark(
   partition: FetchPartition,
   replica: LocalPartition,
-  { follower, tellsCommits }: FetchTerms,
+  { follower, sendsHighWatermarkEagerly }: FetchParams,
 ): boolean {
-  if (!tellsCommits || partition.toldHighWatermark === replica.highWatermark) return false
+  if (!sendsHighWatermarkEagerly || partition.sentHighWatermark === replica.highWatermark)
+    return false
   return replica.isInSync(follower!.id)
 }
 
 /** Returns the first offset that this fetch must not read. */
-export function endOf(replica: LocalPartition, terms: FetchTerms): Offset {
-  if (terms.isReadToEnd) return replica.log.logEndOffset
-  return terms.isReadCommitted ? replica.lastStableOffset : replica.highWatermark
+export function readLimitOf(replica: LocalPartition, params: FetchParams): Offset {
+  if (params.isReadToEnd) return replica.log.logEndOffset
+  return params.isReadCommitted ? replica.lastStableOffset : replica.highWatermark
 }
 
 /** Returns the local replica, or undefined after setting the partition's error code. */
-function resolve(partition: FetchPartition, terms: FetchTerms): LocalPartition | undefined {
-  const { replicas } = terms
-  if (partition.topic === '' && terms.usesTopicIds) {
+function resolve(partition: FetchPartition, params: FetchParams): LocalPartition | undefined {
+  const { replicas } = params
+  if (partition.topic === '' && params.usesTopicIds) {
     partition.topic = replicas.topicName(partition.topicId) ?? ''
     // A follower is authorized on the cluster, and that is checked before revealing whether the topic exists.
-    const isUnknown = partition.topic === '' && (terms.follower === undefined || terms.mayRead(''))
-    if (isUnknown) return refuse(partition, ErrorCode.UNKNOWN_TOPIC_ID, true)
+    const isUnknown =
+      partition.topic === '' && (params.follower === undefined || params.mayRead(''))
+    if (isUnknown) return reject(partition, ErrorCode.UNKNOWN_TOPIC_ID, true)
   }
   const { topic } = partition
-  if (!terms.mayRead(topic)) return refuse(partition, ErrorCode.TOPIC_AUTHORIZATION_FAILED, true)
+  if (!params.mayRead(topic)) return reject(partition, ErrorCode.TOPIC_AUTHORIZATION_FAILED, true)
   let { replica } = partition
   if (replica === undefined || replica.isStopped) {
     replica = replicas.topic(topic)?.partitions[partition.index]
@@ -104,35 +106,36 @@ function resolve(partition: FetchPartition, terms: FetchTerms): LocalPartition |
     if (replica === undefined) {
       const errorCode = replicas.absence(topic, partition.index)
       const isUnknown = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-      return refuse(partition, errorCode, isUnknown)
+      return reject(partition, errorCode, isUnknown)
     }
   }
-  partition.isAtDoor = false
+  partition.isUnresolved = false
   const isAnother = partition.topicId !== ZERO_UUID && partition.topicId !== replica.topicId
-  return isAnother ? refuse(partition, ErrorCode.INCONSISTENT_TOPIC_ID, false) : replica
+  return isAnother ? reject(partition, ErrorCode.INCONSISTENT_TOPIC_ID, false) : replica
 }
 
 /**
  * Sets an error. A partition that disappears while the fetch is parked was already resolved, so it counts as a log
  * error and not as erroneous.
  */
-function refuse(partition: FetchPartition, errorCode: number, isAtDoor: boolean): undefined {
+function reject(partition: FetchPartition, errorCode: number, isUnresolved: boolean): undefined {
   partition.fail(errorCode)
-  if (!isAtDoor) partition.isAtDoor = false
-  partition.isErroneous = partition.isAtDoor
+  if (!isUnresolved) partition.isUnresolved = false
+  partition.isErroneous = partition.isUnresolved
   return undefined
 }
 
-function refusalOf(
+function checkReplica(
   partition: FetchPartition,
   replica: LocalPartition,
-  { acceptsFollower, follower }: FetchTerms,
+  { acceptsFollower, follower }: FetchParams,
 ): number {
-  const { refusal } = replica
-  if (refusal !== ErrorCode.NONE && refusal !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return refusal
-  const epochRefusal = replica.epochRefusal(partition.currentLeaderEpoch)
-  if (epochRefusal !== ErrorCode.NONE) return epochRefusal
-  if (!isServed(replica, acceptsFollower)) return refusal
+  const { errorCode } = replica
+  if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    return errorCode
+  const epochError = replica.checkLeaderEpoch(partition.currentLeaderEpoch)
+  if (epochError !== ErrorCode.NONE) return epochError
+  if (!canServeFetch(replica, acceptsFollower)) return errorCode
   if (follower === undefined || replica.isFollowedBy(follower.id)) return ErrorCode.NONE
   // The follower may have learned the current replica set before this broker.
   return partition.currentLeaderEpoch === NO_LEADER_EPOCH
@@ -144,7 +147,7 @@ function refusalOf(
  * Checks that the fetch offset is in the log. If the follower's log has diverged from this one, sets
  * `divergingEpoch` (KIP-595).
  */
-function positionRefusalOf(partition: FetchPartition, { log }: LocalPartition): number {
+function checkFetchOffset(partition: FetchPartition, { log }: LocalPartition): number {
   const { lastFetchedEpoch, fetchOffset } = partition
   const isInLog = fetchOffset >= log.logStartOffset && fetchOffset <= log.logEndOffset
   if (lastFetchedEpoch === NO_LEADER_EPOCH) return isInLog ? ErrorCode.NONE : OUT_OF_RANGE

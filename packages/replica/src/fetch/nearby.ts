@@ -6,10 +6,10 @@ import type { Leading } from '../partition/role/role.ts'
 import type { Requester } from '../requester.ts'
 
 /** Whether this replica can serve a fetch. With `acceptsFollower`, it may do so as a follower. */
-export function isServed(replica: LocalPartition, acceptsFollower: boolean): boolean {
-  const { refusal } = replica
-  if (refusal === ErrorCode.NONE) return true
-  if (!acceptsFollower || refusal !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return false
+export function canServeFetch(replica: LocalPartition, acceptsFollower: boolean): boolean {
+  const { errorCode } = replica
+  if (errorCode === ErrorCode.NONE) return true
+  if (!acceptsFollower || errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return false
   return !replica.isStopped && !replica.isOpening && replica.leader !== NO_NODE_ID
 }
 
@@ -18,7 +18,7 @@ export function isServed(replica: LocalPartition, acceptsFollower: boolean): boo
  * in the ISR, and known to have the offset; the most caught-up one wins. Returns −1 if there is none, or if the
  * leader is in that rack.
  */
-export function nearbyReplicaOf(
+export function selectReadReplica(
   role: Leading,
   rack: string,
   at: Offset,

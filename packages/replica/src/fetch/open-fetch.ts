@@ -107,16 +107,16 @@ function partitionsOf(
   const usesTopicIds = requester.version >= TOPIC_ID_VERSION
   const ticket = store.nextTicket()
   let absent: Map<string, FetchPartition> | undefined
-  for (const { topic, topicId, partitions: asked } of request.topics) {
+  for (const { topic, topicId, partitions: requested } of request.topics) {
     const hosted = usesTopicIds ? replicas.topicById(topicId) : replicas.topic(topic)
     const name = usesTopicIds ? (hosted?.name ?? '') : topic
-    for (const one of asked) {
+    for (const one of requested) {
       const replica = hosted?.partitions[one.partition]
       const isAgain = replica?.fetchTicket === ticket
       const key = replica === undefined ? `${topic} ${topicId} ${one.partition}` : ''
-      const known = isAgain ? partitions[replica.fetchPlace] : absent?.get(key)
+      const known = isAgain ? partitions[replica.fetchIndex] : absent?.get(key)
       if (known !== undefined) {
-        known.ask(one)
+        known.update(one)
         continue
       }
       const partition = new FetchPartition(owner, name, topicId, one)
@@ -127,7 +127,7 @@ function partitionsOf(
         absent.set(key, partition)
       } else {
         replica.fetchTicket = ticket
-        replica.fetchPlace = partitions.length
+        replica.fetchIndex = partitions.length
       }
       partitions.push(partition)
     }

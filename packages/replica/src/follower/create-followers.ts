@@ -10,17 +10,17 @@ import type { NodeConfig } from '@samsa/config'
 import { type Checksum, javaHash } from '@samsa/protocol'
 import type { ClientSecurity } from '@samsa/security'
 import type { Truncator } from '../recovery/truncator.ts'
-import { Pace } from '../throttle/pace.ts'
+import { ReplicationThrottle } from '../throttle/pace.ts'
 import { TombstoneWindow } from './core/tombstone-window.ts'
 import { Fetcher, type FetcherOptions } from './fetcher.ts'
 import type { FollowedPartition, Followers } from './followers.ts'
 import { LogUse } from './log-use.ts'
-import { Mender } from './mender.ts'
-import { type FollowerState, Replication, type ReplicationTools } from './replication.ts'
+import { LogRepairer } from './mender.ts'
+import { type FollowerState, PartitionFetcher, type PartitionFetcherTools } from './replication.ts'
 import { fetchSettingsOf } from './settings.ts'
 
 export interface FollowersOptions extends Pick<
-  ReplicationTools,
+  PartitionFetcherTools,
   'hasUnknownEpochs' | 'isElectable' | 'markIncomplete' | 'needsRecopy'
 > {
   readonly clock: Clock
@@ -36,7 +36,7 @@ export interface FollowersOptions extends Pick<
   brokerEpoch(): number
   /** Returns a node's inter-broker address, or undefined if unknown. Called for every connection attempt. */
   addressOf(nodeId: NodeId): Address | undefined
-  readonly addressConflictOf?: ReplicationTools['addressConflictOf']
+  readonly addressConflictOf?: PartitionFetcherTools['addressConflictOf']
   /** Whether the metadata has this node in the partition's ISR. */
   isInSync(partition: FollowedPartition): boolean
 }
@@ -63,18 +63,18 @@ export function createFollowers(options: FollowersOptions): RunningFollowers {
 }
 
 /** The state of a partition that is followed, or was until just now. */
-interface Place extends FollowerState {
-  replication: Replication | undefined
+interface FollowerEntry extends FollowerState {
+  replication: PartitionFetcher | undefined
 }
 
 class NodeFollowers implements RunningFollowers {
   readonly #config: FollowersOptions['config']
   readonly #fetching: FetcherOptions
-  readonly #tools: ReplicationTools
-  readonly #places: Map<FollowedPartition, Place>
+  readonly #tools: PartitionFetcherTools
+  readonly #entries: Map<FollowedPartition, FollowerEntry>
   /** Fetchers by leader, then by a number derived from the partition name. */
   readonly #fetchers: Map<NodeId, Map<number, Fetcher>>
-  readonly #mender: Mender
+  readonly #repairer: LogRepairer
   readonly #unsubscribe: () => void
   #isClosed: boolean
 
@@ -91,7 +91,9 @@ class NodeFollowers implements RunningFollowers {
       logger,
       nodeId,
       settings,
-      pace: new Pace(clock, () => config.number('follower.replication.throttled.rate')),
+      throttle: new ReplicationThrottle(clock, () =>
+        config.number('follower.replication.throttled.rate'),
+      ),
       isInSync: (partition) => options.isInSync(partition),
       brokerEpoch: () => options.brokerEpoch(),
       addressOf: (id) => options.addressOf(id),
@@ -110,49 +112,49 @@ class NodeFollowers implements RunningFollowers {
       hasUnknownEpochs: (log) => options.hasUnknownEpochs(log),
       needsRecopy: (log) => options.needsRecopy(log),
     }
-    this.#places = new Map()
+    this.#entries = new Map()
     this.#fetchers = new Map()
-    this.#mender = new Mender(this.#fetching, checksum, () =>
-      [...this.#places.values()].flatMap(({ replication }) =>
+    this.#repairer = new LogRepairer(this.#fetching, checksum, () =>
+      [...this.#entries.values()].flatMap(({ replication }) =>
         replication?.isOver === false ? [replication] : [],
       ),
     )
-    this.#unsubscribe = config.onChange([FETCHERS_KEY], () => this.#shareAnew())
+    this.#unsubscribe = config.onChange([FETCHERS_KEY], () => this.#redistribute())
     this.#isClosed = false
   }
 
   follow(partition: FollowedPartition, leader: NodeId): void {
     if (this.#isClosed) return
-    const place = this.#placeOf(partition)
-    const { replication: known } = place
+    const entry = this.#entryFor(partition)
+    const { replication: known } = entry
     const isKnown = known?.leader === leader && known.leaderEpoch === partition.leaderEpoch
     if (isKnown && !known.isOver) return
-    this.#begin(place, partition, leader)
+    this.#begin(entry, partition, leader)
   }
 
   unfollow(partition: FollowedPartition, done: () => void): void {
-    const place = this.#places.get(partition)
-    if (place === undefined) return done()
-    place.replication?.end()
-    place.replication = undefined
-    if (!this.#isClosed) this.#mender.onChange()
-    place.use.whenFree(() => {
-      if (place.replication === undefined) this.#places.delete(partition)
+    const entry = this.#entries.get(partition)
+    if (entry === undefined) return done()
+    entry.replication?.end()
+    entry.replication = undefined
+    if (!this.#isClosed) this.#repairer.onChange()
+    entry.use.whenFree(() => {
+      if (entry.replication === undefined) this.#entries.delete(partition)
       done()
     })
   }
 
   noteLogStart(partition: FollowedPartition): void {
-    this.#places.get(partition)?.replication?.onLogStart()
+    this.#entries.get(partition)?.replication?.onLogStart()
   }
 
   lag(partition: FollowedPartition): number {
-    return this.#places.get(partition)?.replication?.lag ?? -1
+    return this.#entries.get(partition)?.replication?.lag ?? -1
   }
 
   maxLag(): number {
     let lag = 0
-    for (const { replication } of this.#places.values()) {
+    for (const { replication } of this.#entries.values()) {
       if (replication?.isOver === false) lag = Math.max(lag, replication.lag)
     }
     return lag
@@ -165,33 +167,33 @@ class NodeFollowers implements RunningFollowers {
   close(): void {
     this.#isClosed = true
     this.#unsubscribe()
-    for (const { replication } of this.#places.values()) replication?.end()
-    this.#mender.close()
+    for (const { replication } of this.#entries.values()) replication?.end()
+    this.#repairer.close()
     for (const fetchers of this.#fetchers.values()) {
       for (const fetcher of fetchers.values()) fetcher.close()
     }
   }
 
-  #placeOf(partition: FollowedPartition): Place {
-    const known = this.#places.get(partition)
+  #entryFor(partition: FollowedPartition): FollowerEntry {
+    const known = this.#entries.get(partition)
     if (known !== undefined) return known
-    const place = { use: new LogUse(), tombstones: new TombstoneWindow(), replication: undefined }
-    this.#places.set(partition, place)
-    return place
+    const entry = { use: new LogUse(), tombstones: new TombstoneWindow(), replication: undefined }
+    this.#entries.set(partition, entry)
+    return entry
   }
 
   /** Replaces the partition's current fetcher. The new one starts once the old one has released the log. */
-  #begin(place: Place, partition: FollowedPartition, leader: NodeId): void {
-    const replication = new Replication(partition, leader, place, this.#tools)
-    place.replication?.end()
-    place.replication = replication
-    this.#mender.onChange()
-    place.use.whenFree(() => {
+  #begin(entry: FollowerEntry, partition: FollowedPartition, leader: NodeId): void {
+    const replication = new PartitionFetcher(partition, leader, entry, this.#tools)
+    entry.replication?.end()
+    entry.replication = replication
+    this.#repairer.onChange()
+    entry.use.whenFree(() => {
       if (!replication.isOver) this.#fetcherFor(replication).add(replication)
     })
   }
 
-  #fetcherFor({ leader, partition }: Replication): Fetcher {
+  #fetcherFor({ leader, partition }: PartitionFetcher): Fetcher {
     let fetchers = this.#fetchers.get(leader)
     if (fetchers === undefined) this.#fetchers.set(leader, (fetchers = new Map()))
     const hash = Math.imul(31, javaHash(partition.topic)) + partition.partition
@@ -210,10 +212,10 @@ class NodeFollowers implements RunningFollowers {
   }
 
   /** Redistributes the partitions after `num.replica.fetchers` has changed. */
-  #shareAnew(): void {
-    for (const [partition, place] of this.#places) {
-      const { replication } = place
-      if (replication !== undefined) this.#begin(place, partition, replication.leader)
+  #redistribute(): void {
+    for (const [partition, entry] of this.#entries) {
+      const { replication } = entry
+      if (replication !== undefined) this.#begin(entry, partition, replication.leader)
     }
   }
 }

@@ -8,13 +8,13 @@ import {
   type FetchResponse,
 } from '@samsa/protocol'
 import { FollowerSession } from './core/follower-session.ts'
-import { LeaderLine, type LeaderLineOptions } from './leader-line.ts'
-import { askLeaderRanges } from './leader-ranges.ts'
-import { Patience } from './patience.ts'
-import type { Replication, ReplicationOwner } from './replication.ts'
-import { ThrottledTurns, type ThrottledTurnsOptions } from './throttled-turns.ts'
+import { LeaderConnection, type LeaderConnectionOptions } from './leader-line.ts'
+import { requestLeaderRanges } from './leader-ranges.ts'
+import { FetchWatchdog } from './patience.ts'
+import type { PartitionFetcher, PartitionFetcherOwner } from './replication.ts'
+import { ThrottledPartitions, type ThrottledPartitionsOptions } from './throttled-turns.ts'
 
-export interface FetcherOptions extends LeaderLineOptions, ThrottledTurnsOptions {
+export interface FetcherOptions extends LeaderConnectionOptions, ThrottledPartitionsOptions {
   /** Returns −1 before the node has registered. */
   brokerEpoch(): number
 }
@@ -32,26 +32,26 @@ const RETRY_SLACK_MS = 10
 const TURN_BYTES_MAX = 1_048_576
 const PARTITION_COST_BYTES = 2048
 /** Maximum wait of an empty fetch while some partition's log is being truncated. */
-const CUT_WAIT_MS = 25
+const TRUNCATION_WAIT_MS = 25
 
 /**
  * Fetches this node's partitions from one leader, over one connection and fetch session, one request at a time. The
  * next request waits until the previous response is fully written, so at most one response is held in memory.
  */
-export class Fetcher implements ReplicationOwner {
+export class Fetcher implements PartitionFetcherOwner {
   readonly #options: FetcherOptions
-  readonly #line: LeaderLine
-  readonly #session: FollowerSession<Replication>
+  readonly #leaderConnection: LeaderConnection
+  readonly #session: FollowerSession<PartitionFetcher>
   /** All partitions, in the order in which they get their share of a response that cannot hold them all. */
-  readonly #members: Set<Replication>
+  readonly #members: Set<PartitionFetcher>
   /** Partitions that cannot be fetched right now. */
-  readonly #resting: Set<Replication>
+  readonly #inactive: Set<PartitionFetcher>
   /** Partitions that need the leader's log start and end offsets. */
-  readonly #locating: Set<Replication>
+  readonly #locating: Set<PartitionFetcher>
   /** Partitions that may have to be updated in the next request. */
-  readonly #changed: Set<Replication>
-  readonly #patience: Patience
-  readonly #turns: ThrottledTurns
+  readonly #changed: Set<PartitionFetcher>
+  readonly #watchdog: FetchWatchdog
+  readonly #throttled: ThrottledPartitions
   readonly #onEmpty: () => void
   #retryTimer: Timer | undefined
   #retryAtMs: number
@@ -62,14 +62,14 @@ export class Fetcher implements ReplicationOwner {
   /** The fetcher stops when it has no partitions left and calls `onEmpty`. No partitions may be added after that. */
   constructor(leader: NodeId, options: FetcherOptions, onEmpty: () => void) {
     this.#options = options
-    this.#line = new LeaderLine(leader, options)
+    this.#leaderConnection = new LeaderConnection(leader, options)
     this.#session = new FollowerSession(options.settings.partitionBytesMax)
     this.#members = new Set()
-    this.#resting = new Set()
+    this.#inactive = new Set()
     this.#locating = new Set()
     this.#changed = new Set()
-    this.#patience = new Patience(options.clock, options.wheel, options.settings.answerMsMax)
-    this.#turns = new ThrottledTurns(options, (replication) => this.onChange(replication))
+    this.#watchdog = new FetchWatchdog(options.clock, options.wheel, options.settings.responseMsMax)
+    this.#throttled = new ThrottledPartitions(options, (replication) => this.onChange(replication))
     this.#onEmpty = onEmpty
     this.#retryTimer = undefined
     this.#retryAtMs = Infinity
@@ -78,12 +78,12 @@ export class Fetcher implements ReplicationOwner {
     this.#isClosed = false
   }
 
-  add(replication: Replication): void {
+  add(replication: PartitionFetcher): void {
     this.#members.add(replication)
     replication.begin(this)
     this.onChange(replication)
-    this.#line.hurry()
-    this.#patience.onNewcomer(this.#members.size)
+    this.#leaderConnection.resetBackoff()
+    this.#watchdog.onPartitionAdded(this.#members.size)
     if (this.#isRunning) return
     this.#isRunning = true
     void this.#run()
@@ -92,18 +92,18 @@ export class Fetcher implements ReplicationOwner {
   close(): void {
     this.#isClosed = true
     this.#retryTimer?.cancel()
-    this.#patience.end(false)
-    this.#line.close()
+    this.#watchdog.end(false)
+    this.#leaderConnection.close()
     this.#wake?.()
   }
 
-  onChange(replication: Replication): void {
+  onChange(replication: PartitionFetcher): void {
     const { isOver, phase } = replication
     this.#changed.add(replication)
-    this.#turns.note(replication)
+    this.#throttled.update(replication)
     if (isOver) this.#members.delete(replication)
-    if (isOver || phase === 'fetching') this.#resting.delete(replication)
-    else this.#resting.add(replication)
+    if (isOver || phase === 'fetching') this.#inactive.delete(replication)
+    else this.#inactive.add(replication)
     if (phase === 'locating' && !isOver) this.#locating.add(replication)
     else this.#locating.delete(replication)
     if (phase === 'pausing' && !isOver) this.#awaitRetry(replication.retryAtMs)
@@ -115,28 +115,28 @@ export class Fetcher implements ReplicationOwner {
   }
 
   get #hasFetching(): boolean {
-    return this.#members.size > this.#resting.size + this.#turns.heldCount
+    return this.#members.size > this.#inactive.size + this.#throttled.heldCount
   }
 
   async #run(): Promise<void> {
     const isWanted = (): boolean => this.#hasWork
     while (this.#members.size > 0 && !this.#isClosed) {
-      this.#turns.admit()
+      this.#throttled.admit()
       if (!this.#hasWork) {
-        await this.#change()
+        await this.#waitForChange()
         continue
       }
-      const connection = await this.#line.connect(isWanted)
-      this.#turns.settle(connection !== undefined && (await this.#poll(connection)))
+      const connection = await this.#leaderConnection.connect(isWanted)
+      this.#throttled.settle(connection !== undefined && (await this.#poll(connection)))
     }
     this.close()
     this.#onEmpty()
   }
 
   /** Resolves when a partition has changed, or a throttled one may be fetched again. */
-  #change(): Promise<void> {
+  #waitForChange(): Promise<void> {
     const { clock, wheel } = this.#options
-    const { waitMs } = this.#turns
+    const { waitMs } = this.#throttled
     return new Promise((resolve) => {
       const atMs = clock.monotonicMs() + waitMs
       const timer = atMs < Infinity ? wheel.schedule(atMs, () => this.#wake?.()) : undefined
@@ -157,7 +157,7 @@ export class Fetcher implements ReplicationOwner {
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
       this.#session.restart()
-      this.#line.noteFailure(error.message)
+      this.#leaderConnection.noteFailure(error.message)
       return false
     }
   }
@@ -165,40 +165,40 @@ export class Fetcher implements ReplicationOwner {
   async #locate(connection: ClientConnection): Promise<void> {
     const located = [...this.#locating]
     const { nodeId } = this.#options
-    await this.#ask(connection, 0, askLeaderRanges(connection, nodeId, located))
+    await this.#awaitResponse(connection, 0, requestLeaderRanges(connection, nodeId, located))
     for (const replication of located) this.onChange(replication)
   }
 
   async #fetch(connection: ClientConnection): Promise<void> {
     const version = connection.versionOf(fetchApi)
     if (version < TOPIC_ID_VERSION) {
-      return this.#line.noteFailure(`The leader supports Fetch only up to v${version}.`)
+      return this.#leaderConnection.noteFailure(`The leader supports Fetch only up to v${version}.`)
     }
     const request = this.#nextRequest(version)
     const sent = connection.send(fetchApi, version, request)
-    const response = await this.#ask(connection, request.maxWaitMs, sent)
+    const response = await this.#awaitResponse(connection, request.maxWaitMs, sent)
     const problem = this.#session.take(response)
-    if (problem !== '') return this.#line.noteFailure(problem)
-    this.#line.noteAnswer()
+    if (problem !== '') return this.#leaderConnection.noteFailure(problem)
+    this.#leaderConnection.noteResponse()
     await this.#take(response, connection)
-    if (response.throttleTimeMs > 0) await this.#line.pause(response.throttleTimeMs)
+    if (response.throttleTimeMs > 0) await this.#leaderConnection.pause(response.throttleTimeMs)
   }
 
   /** Awaits a response, which the leader may delay by `waitMs`, under the watchdog. */
-  async #ask<Answer>(
+  async #awaitResponse<Result>(
     connection: ClientConnection,
     waitMs: number,
-    answer: Promise<Answer>,
-  ): Promise<Answer> {
-    let isAnswered = false
+    response: Promise<Result>,
+  ): Promise<Result> {
+    let hasResponded = false
     // If the connection was closed meanwhile, the request has already failed.
-    if (connection.isOpen) this.#patience.begin(waitMs, () => connection.close())
+    if (connection.isOpen) this.#watchdog.begin(waitMs, () => connection.close())
     try {
-      const value = await answer
-      isAnswered = true
+      const value = await response
+      hasResponded = true
       return value
     } finally {
-      this.#patience.end(isAnswered)
+      this.#watchdog.end(hasResponded)
     }
   }
 
@@ -229,12 +229,12 @@ export class Fetcher implements ReplicationOwner {
    */
   #waitMs(): number {
     const { clock, settings } = this.#options
-    const waitMsMax = Math.min(settings.waitMsMax, this.#turns.waitMs)
-    if (this.#resting.size === 0) return waitMsMax
+    const waitMsMax = Math.min(settings.waitMsMax, this.#throttled.waitMs)
+    if (this.#inactive.size === 0) return waitMsMax
     const nowMs = clock.monotonicMs()
     let untilMs = nowMs + waitMsMax
-    for (const { phase, retryAtMs } of this.#resting) {
-      untilMs = Math.min(untilMs, phase === 'pausing' ? retryAtMs : nowMs + CUT_WAIT_MS)
+    for (const { phase, retryAtMs } of this.#inactive) {
+      untilMs = Math.min(untilMs, phase === 'pausing' ? retryAtMs : nowMs + TRUNCATION_WAIT_MS)
     }
     return Math.max(0, Math.ceil(untilMs - nowMs))
   }
@@ -249,20 +249,20 @@ export class Fetcher implements ReplicationOwner {
     let turnBytes = 0
     let records: Uint8Array | undefined
     for (const { partitions, topicId } of responses) {
-      for (const answer of partitions) {
-        turnBytes += PARTITION_COST_BYTES + (answer.records?.sizeBytes ?? 0)
+      for (const response of partitions) {
+        turnBytes += PARTITION_COST_BYTES + (response.records?.sizeBytes ?? 0)
         if (turnBytes > TURN_BYTES_MAX) {
           await new Promise<void>((resolve) => clock.afterIo(resolve))
           turnBytes = 0
         }
-        const asked = this.#session.find(topicId, answer.partitionIndex)
-        if (asked === undefined || asked.member.isOver) continue
-        const { member: replication, position } = asked
-        this.#turns.count(replication, answer.records?.sizeBytes ?? 0)
-        const write = replication.onAnswer(position, answer)
+        const requested = this.#session.find(topicId, response.partitionIndex)
+        if (requested === undefined || requested.member.isOver) continue
+        const { member: replication, position } = requested
+        this.#throttled.count(replication, response.records?.sizeBytes ?? 0)
+        const write = replication.onResponse(position, response)
         if (write !== undefined) {
           writes.push(write)
-          records = answer.records?.pieces[0]
+          records = response.records?.pieces[0]
           this.#moveToEnd(replication)
         }
         this.onChange(replication)
@@ -272,7 +272,7 @@ export class Fetcher implements ReplicationOwner {
     if (records !== undefined) connection.recycle(records)
   }
 
-  #moveToEnd(replication: Replication): void {
+  #moveToEnd(replication: PartitionFetcher): void {
     if (this.#members.delete(replication)) this.#members.add(replication)
   }
 
@@ -286,7 +286,7 @@ export class Fetcher implements ReplicationOwner {
   #retry(): void {
     const dueMs = this.#options.clock.monotonicMs() + RETRY_SLACK_MS
     this.#retryAtMs = Infinity
-    for (const replication of [...this.#resting]) {
+    for (const replication of [...this.#inactive]) {
       if (replication.phase !== 'pausing') continue
       if (replication.retryAtMs <= dueMs) replication.onPauseOver()
       this.onChange(replication)

@@ -13,10 +13,10 @@ import {
   ClientError,
 } from '@samsa/client/connection'
 import type { ClientSecurity } from '@samsa/security'
-import { ATTEMPT_MS_MIN, dialTerms } from './core/back-off.ts'
+import { ATTEMPT_MS_MIN, dialTiming } from './core/back-off.ts'
 import type { FetchSettings } from './settings.ts'
 
-export interface LeaderLineOptions {
+export interface LeaderConnectionOptions {
   readonly net: Net
   readonly security?: ClientSecurity | undefined
   readonly clock: Clock
@@ -35,26 +35,26 @@ export interface LeaderLineOptions {
 const RESPONSE_BYTES_MAX = 0x7fffffff
 
 /** An unreachable leader is logged only after this long. A normal failover or restart is shorter. */
-const TELL_AFTER_MS = 5000
+const WARN_AFTER_MS = 5000
 
 /**
  * Manages the single connection to a leader. It connects on demand and retries until the leader responds. A single
  * failure is retried immediately; a persistent one is logged, as is the recovery from it.
  */
-export class LeaderLine {
+export class LeaderConnection {
   readonly #leader: NodeId
-  readonly #options: LeaderLineOptions
+  readonly #options: LeaderConnectionOptions
   readonly #connecting: ClientConnectionOptions
   #connection: ClientConnection | undefined
   /** Monotonic time since which the leader has been failing; −1 while it responds normally. */
-  #awaySinceMs: number
-  #isToldAway: boolean
+  #failingSinceMs: number
+  #hasWarned: boolean
   #isClosed: boolean
   #endPause: (() => void) | undefined
   #giveUpDial: (() => void) | undefined
   #dialledAtMs: number
 
-  constructor(leader: NodeId, options: LeaderLineOptions) {
+  constructor(leader: NodeId, options: LeaderConnectionOptions) {
     const { clock, net, nodeId, settings } = options
     this.#leader = leader
     this.#options = options
@@ -63,12 +63,12 @@ export class LeaderLine {
       security: options.security,
       clock,
       clientId: `broker-${nodeId}-fetcher`,
-      requestMsMax: settings.answerMsMax,
+      requestMsMax: settings.responseMsMax,
       responseBytesMax: RESPONSE_BYTES_MAX,
     }
     this.#connection = undefined
-    this.#awaySinceMs = -1
-    this.#isToldAway = false
+    this.#failingSinceMs = -1
+    this.#hasWarned = false
     this.#isClosed = false
     this.#endPause = undefined
     this.#giveUpDial = undefined
@@ -81,7 +81,10 @@ export class LeaderLine {
    */
   async connect(isWanted: () => boolean): Promise<ClientConnection | undefined> {
     while (!this.#isClosed && isWanted()) {
-      const { attemptMsMax, pauseMs } = dialTerms(this.#awayMs(), this.#options.settings.backOffMs)
+      const { attemptMsMax, pauseMs } = dialTiming(
+        this.#failingMs(),
+        this.#options.settings.backOffMs,
+      )
       if (pauseMs > 0) await this.pause(pauseMs)
       if (this.#isClosed || !isWanted()) break
       if (this.#connection?.isOpen === true) return this.#connection
@@ -92,31 +95,31 @@ export class LeaderLine {
   }
 
   /** Records a valid response from the leader. */
-  noteAnswer(): void {
-    if (this.#awaySinceMs < 0) return
-    this.#awaySinceMs = -1
-    if (!this.#isToldAway) return
-    this.#isToldAway = false
+  noteResponse(): void {
+    if (this.#failingSinceMs < 0) return
+    this.#failingSinceMs = -1
+    if (!this.#hasWarned) return
+    this.#hasWarned = false
     this.#options.logger.log('info', 'fetching from leader has recovered', { leader: this.#leader })
   }
 
   /** Records that the leader is unreachable or sent an invalid response. */
   noteFailure(reason: string): void {
     if (this.#isClosed) return
-    if (this.#awaySinceMs < 0) {
-      this.#awaySinceMs = this.#options.clock.monotonicMs()
+    if (this.#failingSinceMs < 0) {
+      this.#failingSinceMs = this.#options.clock.monotonicMs()
       return
     }
-    if (this.#isToldAway || this.#awayMs() < TELL_AFTER_MS) return
-    this.#isToldAway = true
+    if (this.#hasWarned || this.#failingMs() < WARN_AFTER_MS) return
+    this.#hasWarned = true
     const fields = { leader: this.#leader, reason }
     this.#options.logger.log('warn', 'cannot fetch from leader', fields)
   }
 
   /** Resets the backoff and restarts a slow connection attempt, because the leader is probably back. */
-  hurry(): void {
-    if (this.#awaySinceMs < 0) return
-    this.#awaySinceMs = this.#options.clock.monotonicMs()
+  resetBackoff(): void {
+    if (this.#failingSinceMs < 0) return
+    this.#failingSinceMs = this.#options.clock.monotonicMs()
     this.#endPause?.()
     const { clock } = this.#options
     if (clock.monotonicMs() - this.#dialledAtMs > ATTEMPT_MS_MIN) this.#giveUpDial?.()
@@ -143,8 +146,8 @@ export class LeaderLine {
     this.#endPause?.()
   }
 
-  #awayMs(): number {
-    return this.#awaySinceMs < 0 ? 0 : this.#options.clock.monotonicMs() - this.#awaySinceMs
+  #failingMs(): number {
+    return this.#failingSinceMs < 0 ? 0 : this.#options.clock.monotonicMs() - this.#failingSinceMs
   }
 
   async #dial(msMax: number): Promise<ClientConnection | undefined> {

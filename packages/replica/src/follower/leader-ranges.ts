@@ -9,7 +9,7 @@ import {
   listOffsetsRequestTopicPartition,
   type ListOffsetsResponseTopicPartition,
 } from '@samsa/protocol'
-import type { Replication } from './replication.ts'
+import type { PartitionFetcher } from './replication.ts'
 
 const LATEST = -1n
 const EARLIEST = -2n
@@ -18,22 +18,22 @@ const EARLIEST = -2n
  * Requests the log start and end offsets of these partitions from the leader, and passes the results to them.
  * Rejects with `ClientError`.
  */
-export async function askLeaderRanges(
+export async function requestLeaderRanges(
   connection: ClientConnection,
   nodeId: NodeId,
-  replications: readonly Replication[],
+  replications: readonly PartitionFetcher[],
 ): Promise<void> {
-  const ask = (timestamp: bigint): Promise<OffsetsByName> =>
-    askOffsets(connection, nodeId, replications, timestamp)
+  const requestAt = (timestamp: bigint): Promise<OffsetsByName> =>
+    listOffsets(connection, nodeId, replications, timestamp)
   // Request the end offset first. Within one leader epoch, a log that changes between the two requests can only
   // have grown.
-  const [ends, starts] = await Promise.all([ask(LATEST), ask(EARLIEST)])
+  const [ends, starts] = await Promise.all([requestAt(LATEST), requestAt(EARLIEST)])
   for (const replication of replications) {
     const end = ends.get(replication.name)
     const start = starts.get(replication.name)
     const errorCode = end?.errorCode || start?.errorCode
     if (end === undefined || start === undefined || errorCode !== ErrorCode.NONE) {
-      replication.onNotLocated(errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)
+      replication.onLeaderRangeError(errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)
     } else {
       const [startOffset, endOffset] = [offset(start.offset), offset(end.offset)]
       replication.onLeaderRange({ startOffset, endOffset })
@@ -43,10 +43,10 @@ export async function askLeaderRanges(
 
 type OffsetsByName = ReadonlyMap<string, ListOffsetsResponseTopicPartition>
 
-async function askOffsets(
+async function listOffsets(
   connection: ClientConnection,
   nodeId: NodeId,
-  replications: readonly Replication[],
+  replications: readonly PartitionFetcher[],
   timestamp: bigint,
 ): Promise<OffsetsByName> {
   const topics = new Map<string, ListOffsetsRequestTopic>()

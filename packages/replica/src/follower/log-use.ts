@@ -21,16 +21,16 @@ export class LogUse {
 
   end(): void {
     this.#count--
-    this.#goOn()
+    this.#runWaiters()
   }
 
   /** Runs `next`, possibly synchronously, once no operation is in flight and earlier waiters have run. */
   whenFree(next: () => void): void {
     this.#waiting.push(next)
-    this.#goOn()
+    this.#runWaiters()
   }
 
-  #goOn(): void {
+  #runWaiters(): void {
     while (this.#count === 0 && this.#waiting.length > 0) this.#waiting.shift()!()
   }
 }

@@ -4,7 +4,7 @@ import type { Clock, Timer, Wheel } from '@samsa/base'
  * How long a newly added partition waits for the in-flight response. Most responses come sooner, and those that do
  * not are empty.
  */
-const NEWCOMER_MS = 50
+const NEW_PARTITION_WAIT_MS = 50
 /** Minimum interval between requests that are aborted for newly added partitions. */
 const PAUSE_MS_MIN = 1000
 /** A new session lists every partition, so the more there are, the less often an abort is worthwhile. */
@@ -25,52 +25,52 @@ const DELAY_FACTOR = 4
  * would wait half a second for their first fetch. This abort never happens twice without a response in between, or
  * a slow response would never arrive.
  */
-export class Patience {
+export class FetchWatchdog {
   readonly #clock: Clock
   readonly #wheel: Wheel
-  readonly #answerMsMax: number
-  #giveUp: (() => void) | undefined
+  readonly #responseMsMax: number
+  #abort: (() => void) | undefined
   /** The time by which the leader should have responded. */
   #dueMs: number
   #delayMsMax: number
   #silenceTimer: Timer | undefined
-  #newcomerTimer: Timer | undefined
-  #gaveUpAtMs: number
-  #isAnswerDue: boolean
+  #newPartitionTimer: Timer | undefined
+  #abortedAtMs: number
+  #isResponseDue: boolean
 
-  constructor(clock: Clock, wheel: Wheel, answerMsMax: number) {
+  constructor(clock: Clock, wheel: Wheel, responseMsMax: number) {
     this.#clock = clock
     this.#wheel = wheel
-    this.#answerMsMax = answerMsMax
-    this.#giveUp = undefined
+    this.#responseMsMax = responseMsMax
+    this.#abort = undefined
     this.#dueMs = 0
     this.#delayMsMax = DELAY_MS_MIN
     this.#silenceTimer = undefined
-    this.#newcomerTimer = undefined
-    this.#gaveUpAtMs = -Infinity
-    this.#isAnswerDue = false
+    this.#newPartitionTimer = undefined
+    this.#abortedAtMs = -Infinity
+    this.#isResponseDue = false
   }
 
   /** Starts watching a request that the leader may delay by `waitMs`. `abort` cancels the request. */
-  begin(waitMs: number, giveUp: () => void): void {
+  begin(waitMs: number, abort: () => void): void {
     const nowMs = this.#clock.monotonicMs()
-    const limitMs = Math.min(waitMs + this.#delayMsMax, this.#answerMsMax)
-    this.#giveUp = giveUp
+    const limitMs = Math.min(waitMs + this.#delayMsMax, this.#responseMsMax)
+    this.#abort = abort
     this.#dueMs = nowMs + waitMs
     this.#silenceTimer = this.#wheel.scheduleLiveness(nowMs + limitMs, () => {
-      this.#delayMsMax = Math.min(this.#delayMsMax * 2, this.#answerMsMax)
-      giveUp()
+      this.#delayMsMax = Math.min(this.#delayMsMax * 2, this.#responseMsMax)
+      abort()
     })
   }
 
   /** Called when the request got a response or failed. */
-  end(isAnswered: boolean): void {
-    this.#giveUp = undefined
+  end(hasResponded: boolean): void {
+    this.#abort = undefined
     this.#silenceTimer?.cancel()
-    this.#newcomerTimer?.cancel()
-    this.#newcomerTimer = undefined
-    if (!isAnswered) return
-    this.#isAnswerDue = false
+    this.#newPartitionTimer?.cancel()
+    this.#newPartitionTimer = undefined
+    if (!hasResponded) return
+    this.#isResponseDue = false
     const delayMs = this.#clock.monotonicMs() - this.#dueMs
     this.#delayMsMax = Math.max(DELAY_MS_MIN, this.#delayMsMax / 2, delayMs * DELAY_FACTOR)
   }
@@ -79,14 +79,18 @@ export class Patience {
    * Called when a partition is added that the in-flight request does not include. `count` is the fetcher's number
    * of partitions.
    */
-  onNewcomer(count: number): void {
-    if (this.#giveUp === undefined || this.#newcomerTimer !== undefined || this.#isAnswerDue) return
+  onPartitionAdded(count: number): void {
+    if (this.#abort === undefined || this.#newPartitionTimer !== undefined || this.#isResponseDue)
+      return
     const pauseMs = Math.max(PAUSE_MS_MIN, count * PAUSE_MS_PER_MEMBER)
-    const atMs = Math.max(this.#clock.monotonicMs() + NEWCOMER_MS, this.#gaveUpAtMs + pauseMs)
-    this.#newcomerTimer = this.#wheel.schedule(atMs, () => {
-      this.#gaveUpAtMs = this.#clock.monotonicMs()
-      this.#isAnswerDue = true
-      this.#giveUp?.()
+    const atMs = Math.max(
+      this.#clock.monotonicMs() + NEW_PARTITION_WAIT_MS,
+      this.#abortedAtMs + pauseMs,
+    )
+    this.#newPartitionTimer = this.#wheel.schedule(atMs, () => {
+      this.#abortedAtMs = this.#clock.monotonicMs()
+      this.#isResponseDue = true
+      this.#abort?.()
     })
   }
 }

@@ -25,13 +25,13 @@ import {
   type FetchEffect,
   type FetchState,
   type FetchStep,
-  type FetchTerms,
-  onAnswer,
+  type FollowerFetchParams,
+  onResponse,
   onAppended,
-  onCut,
+  onLogTruncated,
   onError,
   onLeaderRange,
-  onMoved,
+  onLogChanged,
   onPauseOver,
   onRecopyBlocked,
 } from './core/fetch-state.ts'
@@ -48,7 +48,7 @@ const UNKNOWN_EPOCHS = 'this replica has leader epochs that the metadata has los
 const UNFINISHED = 'its log was found unusable at start, or an earlier attempt was interrupted'
 
 /** Services shared by all partition fetchers of a node. */
-export interface ReplicationTools {
+export interface PartitionFetcherTools {
   readonly clock: Clock
   readonly logger: Logger
   readonly checksum: Checksum
@@ -81,9 +81,9 @@ export interface FollowerState {
 }
 
 /** The fetcher that sends a partition's requests to the leader. */
-export interface ReplicationOwner {
+export interface PartitionFetcherOwner {
   /** Called when the partition's phase or log has changed outside `onResponse`. */
-  onChange(replication: Replication): void
+  onChange(replication: PartitionFetcher): void
 }
 
 /**
@@ -91,7 +91,7 @@ export interface ReplicationOwner {
  * this class applies them to the log. Once it has ended it starts no new work, and `use` signals when its in-flight
  * work is done.
  */
-export class Replication implements SessionMember {
+export class PartitionFetcher implements SessionMember {
   readonly partition: FollowedPartition
   readonly leader: NodeId
   readonly leaderEpoch: LeaderEpoch
@@ -101,27 +101,27 @@ export class Replication implements SessionMember {
   /** The leader's high watermark minus the local log end offset; −1 until the leader has responded. */
   lag: number
   isOver: boolean
-  heard: object
+  resendToken: object
   /** Monotonic time at which the backoff ends. */
   retryAtMs: number
   /**
    * Bytes that the throttle allows the next request: 0 while the partition must wait, undefined if it is not
    * throttled.
    */
-  turnBytes: number | undefined
+  grantBytes: number | undefined
   readonly #log: PartitionLog
   readonly #use: LogUse
   readonly #tombstones: TombstoneWindow
-  readonly #tools: ReplicationTools
-  readonly #terms: FetchTerms
-  #owner: ReplicationOwner | undefined
+  readonly #tools: PartitionFetcherTools
+  readonly #params: FollowerFetchParams
+  #owner: PartitionFetcherOwner | undefined
   #state: FetchState
 
   constructor(
     partition: FollowedPartition,
     leader: NodeId,
     { tombstones, use }: FollowerState,
-    tools: ReplicationTools,
+    tools: PartitionFetcherTools,
   ) {
     const { leaderEpoch, log, topic, topicId, partition: index } = partition
     this.partition = partition
@@ -132,14 +132,14 @@ export class Replication implements SessionMember {
     this.index = index
     this.lag = -1
     this.isOver = false
-    this.heard = {}
+    this.resendToken = {}
     this.retryAtMs = 0
-    this.turnBytes = undefined
+    this.grantBytes = undefined
     this.#log = log
     this.#use = use
     this.#tombstones = tombstones
     this.#tools = tools
-    this.#terms = { leaderEpoch, backOffMs: tools.backOffMs, checksum: tools.checksum }
+    this.#params = { leaderEpoch, backOffMs: tools.backOffMs, checksum: tools.checksum }
     this.#owner = undefined
     this.#state = FETCHING
   }
@@ -149,18 +149,18 @@ export class Replication implements SessionMember {
   }
 
   get position(): FetchPosition | undefined {
-    if (this.isOver || this.phase !== 'fetching' || this.turnBytes === 0) return undefined
+    if (this.isOver || this.phase !== 'fetching' || this.grantBytes === 0) return undefined
     const { latestLeaderEpoch, logEndOffset, logStartOffset } = this.#log
     return {
       leaderEpoch: this.leaderEpoch,
       fetchOffset: logEndOffset,
       lastFetchedEpoch: latestLeaderEpoch,
       logStartOffset,
-      bytesMax: this.turnBytes,
+      bytesMax: this.grantBytes,
     }
   }
 
-  begin(owner: ReplicationOwner): void {
+  begin(owner: PartitionFetcherOwner): void {
     const { isOffline, latestLeaderEpoch, logEndOffset, logStartOffset } = this.#log
     this.#owner = owner
     this.#tombstones.onStart(this.#tools.clock.wallMs())
@@ -179,19 +179,19 @@ export class Replication implements SessionMember {
    * Handles a Fetch response. Returns undefined if there is nothing to append; otherwise resolves once the records
    * are written and their buffer is free.
    */
-  onAnswer(
+  onResponse(
     { fetchOffset }: FetchPosition,
-    answer: FetchResponseTopicPartition,
+    response: FetchResponseTopicPartition,
   ): Promise<void> | undefined {
     if (this.isOver || this.phase !== 'fetching') return undefined
     const { appendQueueBytes, logEndOffset } = this.#log
-    const isMoved = logEndOffset !== fetchOffset || appendQueueBytes > 0
-    const step = isMoved
-      ? onMoved(this.#state, this.#terms)
-      : onAnswer(this.#state, this.#log, answer, this.#terms)
+    const hasLogChanged = logEndOffset !== fetchOffset || appendQueueBytes > 0
+    const step = hasLogChanged
+      ? onLogChanged(this.#state, this.#params)
+      : onResponse(this.#state, this.#log, response, this.#params)
     this.#enter(step)
-    if (step.effect.kind === 'append') return this.#append(step.effect, answer)
-    if (step.effect.kind === 'keepUp') this.#keepUp(answer)
+    if (step.effect.kind === 'append') return this.#append(step.effect, response)
+    if (step.effect.kind === 'keepUp') this.#keepUp(response)
     return undefined
   }
 
@@ -199,13 +199,13 @@ export class Replication implements SessionMember {
   onLeaderRange(range: LeaderRange): void {
     if (this.isOver || this.phase !== 'locating') return
     if (this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
-    else this.#enter(onLeaderRange(this.#state, this.#log, range, this.#terms))
+    else this.#enter(onLeaderRange(this.#state, this.#log, range, this.#params))
   }
 
   /** Handles an error in the request for the leader's offsets. */
-  onNotLocated(errorCode: number): void {
+  onLeaderRangeError(errorCode: number): void {
     if (this.isOver || this.phase !== 'locating') return
-    this.#enter(onError(this.#state, errorCode, this.#terms))
+    this.#enter(onError(this.#state, errorCode, this.#params))
   }
 
   onLogStart(): void {
@@ -229,42 +229,42 @@ export class Replication implements SessionMember {
   #enter({ state, effect }: FetchStep): void {
     const { clock, logger } = this.#tools
     const fields = { partition: this.name, leader: this.leader }
-    if (this.#state.told !== '' && state.told === '') {
+    if (this.#state.lastWarning !== '' && state.lastWarning === '') {
       logger.log('info', 'partition replication resumed', fields)
     }
     this.#state = state
-    if (effect.kind !== 'keepUp' && effect.kind !== 'append') this.heard = {}
+    if (effect.kind !== 'keepUp' && effect.kind !== 'append') this.resendToken = {}
     if (effect.kind === 'truncate') void this.#truncate(effect.to)
     if (effect.kind === 'restart') void this.#restart(effect.at)
     if (effect.kind !== 'pause') return
     this.retryAtMs = clock.monotonicMs() + effect.ms
-    if (effect.news === '') return
+    if (effect.warning === '') return
     const cause = this.#tools.addressConflictOf?.(this.leader)
     const message = `cannot replicate partition${cause === undefined ? '' : `: ${cause}`}`
-    logger.log('warn', message, { ...fields, reason: effect.news })
+    logger.log('warn', message, { ...fields, reason: effect.warning })
   }
 
   async #append(
     { bytes, hasGap, restartOffset }: Extract<FetchEffect, { kind: 'append' }>,
-    answer: FetchResponseTopicPartition,
+    response: FetchResponseTopicPartition,
   ): Promise<void> {
     const { leaderEpoch } = this
     await this.#work(async () => {
       if (restartOffset >= 0) await this.#startAt(restartOffset)
       const { config, logEndOffset, logStartOffset } = this.#log
-      const isEmpty = logEndOffset <= Math.max(logStartOffset, answer.logStartOffset)
+      const isEmpty = logEndOffset <= Math.max(logStartOffset, response.logStartOffset)
       this.#tombstones.onRecords(this.leader, isEmpty)
       if (hasGap && config.isCompacted && !isEmpty && (await this.#mayHaveMissedTombstones())) {
-        return this.#recopy(offset(answer.logStartOffset), MISSED_TOMBSTONES)
+        return this.#recopy(offset(response.logStartOffset), MISSED_TOMBSTONES)
       }
       if (this.isOver) return
       const errorCode = await appended(this.#log, { origin: 'replication', leaderEpoch, bytes })
       if (errorCode === ErrorCode.NONE) this.#tools.traffic.bytesIn += bytes.length
       if (this.isOver) return
       if (errorCode === ErrorCode.NONE) this.#enter(onAppended())
-      else this.#refused(errorCode)
+      else this.#onLogError(errorCode)
       // Do this on a full disk too, because applying the leader's deletions frees space.
-      if (!this.isOver) this.#keepUp(answer)
+      if (!this.isOver) this.#keepUp(response)
     })
   }
 
@@ -303,8 +303,8 @@ export class Replication implements SessionMember {
       await this.#log.truncateFullyAndStartAt(startOffset)
       this.#onTruncated()
       await tools.markIncomplete(this.#log, false)
-      if (!this.isOver) this.#enter(onCut(this.#state, true, this.#terms))
-    } else if (!this.isOver) this.#enter(onRecopyBlocked(this.#state, this.#terms))
+      if (!this.isOver) this.#enter(onLogTruncated(this.#state, true, this.#params))
+    } else if (!this.isOver) this.#enter(onRecopyBlocked(this.#state, this.#params))
   }
 
   /**
@@ -335,22 +335,22 @@ export class Replication implements SessionMember {
     const { logStartOffset } = this.#log
     return this.#work(async () => {
       if (logStartOffset < to && to < firstDirtyOffset) {
-        return this.#recopy(logStartOffset, LOST_SUCCESSORS, () => this.#cut(to))
+        return this.#recopy(logStartOffset, LOST_SUCCESSORS, () => this.#truncateLog(to))
       }
-      await this.#cut(to)
+      await this.#truncateLog(to)
       const isChanged = to < end || this.#log.latestLeaderEpoch !== epoch
-      if (!this.isOver) this.#enter(onCut(this.#state, isChanged, this.#terms))
+      if (!this.isOver) this.#enter(onLogTruncated(this.#state, isChanged, this.#params))
     })
   }
 
   #restart(at: Offset): Promise<void> {
     return this.#work(async () => {
       await this.#startAt(at)
-      if (!this.isOver) this.#enter(onCut(this.#state, true, this.#terms))
+      if (!this.isOver) this.#enter(onLogTruncated(this.#state, true, this.#params))
     })
   }
 
-  async #cut(at: Offset): Promise<void> {
+  async #truncateLog(at: Offset): Promise<void> {
     await this.#tools.truncator.truncate(this.partition, at, this.leader, () => this.isOver)
     this.#onTruncated()
   }
@@ -385,7 +385,7 @@ export class Replication implements SessionMember {
       await run()
     } catch (error) {
       if (!(error instanceof BrokerError)) this.#fail(error)
-      else if (!this.isOver) this.#refused(ErrorCode.KAFKA_STORAGE_ERROR)
+      else if (!this.isOver) this.#onLogError(ErrorCode.KAFKA_STORAGE_ERROR)
     }
     this.#use.end()
     if (!this.isOver) this.#owner?.onChange(this)
@@ -410,9 +410,9 @@ export class Replication implements SessionMember {
    * Handles an error from the local log. An offline or closed log is no longer replicated, and reports its own
    * failure.
    */
-  #refused(errorCode: number): void {
+  #onLogError(errorCode: number): void {
     if (this.#log.isOffline) this.end()
-    else this.#enter(onError(this.#state, errorCode, this.#terms))
+    else this.#enter(onError(this.#state, errorCode, this.#params))
   }
 
   /** Handles an unexpected error by stopping only this partition's replication. */
@@ -430,15 +430,15 @@ export class Replication implements SessionMember {
    * The log has not diverged from the leader's, so apply the leader's high watermark and log start offset, up to
    * the local log end.
    */
-  #keepUp(answer: FetchResponseTopicPartition): void {
+  #keepUp(response: FetchResponseTopicPartition): void {
     const log = this.#log
     const { logEndOffset } = log
-    const highWatermark = offset(Math.max(0, Math.min(answer.highWatermark, logEndOffset)))
-    this.lag = Math.max(0, answer.highWatermark - logEndOffset)
+    const highWatermark = offset(Math.max(0, Math.min(response.highWatermark, logEndOffset)))
+    this.lag = Math.max(0, response.highWatermark - logEndOffset)
     if (log.config.isCompacted) {
-      this.#tombstones.onResponse(this.#tools.clock.wallMs(), this.#isCaughtUp(answer))
+      this.#tombstones.onResponse(this.#tools.clock.wallMs(), this.#isCaughtUp(response))
     }
-    const startOffset = offset(Math.min(answer.logStartOffset, highWatermark))
+    const startOffset = offset(Math.min(response.logStartOffset, highWatermark))
     if (startOffset > log.logStartOffset) void this.#deleteBefore(startOffset)
     this.partition.followed(highWatermark, log.logStartOffset)
   }

@@ -11,7 +11,7 @@ export interface FetchSettings {
   /** `replica.fetch.max.bytes`: limit for one partition, unless its first batch is larger. */
   readonly partitionBytesMax: number
   /** `replica.socket.timeout.ms` */
-  readonly answerMsMax: number
+  readonly responseMsMax: number
   /** `replica.fetch.backoff.ms` */
   readonly backOffMs: number
 }
@@ -22,7 +22,7 @@ export function fetchSettingsOf(config: Pick<NodeConfig, 'number'>): FetchSettin
     bytesMin: config.number('replica.fetch.min.bytes'),
     bytesMax: config.number('replica.fetch.response.max.bytes'),
     partitionBytesMax: config.number('replica.fetch.max.bytes'),
-    answerMsMax: config.number('replica.socket.timeout.ms'),
+    responseMsMax: config.number('replica.socket.timeout.ms'),
     backOffMs: config.number('replica.fetch.backoff.ms'),
   }
 }

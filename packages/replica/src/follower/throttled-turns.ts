@@ -1,16 +1,16 @@
 import type { Clock, NodeId } from '@samsa/base'
 import { isThrottled } from '@samsa/config'
-import { ASK_AGAIN_MS_MAX, type Pace } from '../throttle/pace.ts'
+import { RECHECK_MS_MAX, type ReplicationThrottle } from '../throttle/pace.ts'
 import type { FollowedPartition } from './followers.ts'
-import type { Replication } from './replication.ts'
+import type { PartitionFetcher } from './replication.ts'
 import type { FetchSettings } from './settings.ts'
 
-export interface ThrottledTurnsOptions {
+export interface ThrottledPartitionsOptions {
   readonly clock: Clock
   readonly nodeId: NodeId
   readonly settings: FetchSettings
   /** The throttle for `follower.replication.throttled.rate`, shared by the node's fetchers. */
-  readonly pace: Pace<object>
+  readonly throttle: ReplicationThrottle<object>
   /** Whether the metadata has this node in the partition's ISR. */
   isInSync(partition: FollowedPartition): boolean
 }
@@ -30,33 +30,36 @@ export interface ThrottledTurnsOptions {
  * A grant outlasts responses without records, because a batch larger than the grant is sent only once the partition
  * is at the front of the leader's session.
  */
-export class ThrottledTurns {
+export class ThrottledPartitions {
   /** Time until `admit` may have work to do; Infinity while no partition is held. */
   waitMs: number
-  readonly #options: ThrottledTurnsOptions
-  readonly #onChange: (replication: Replication) => void
+  readonly #options: ThrottledPartitionsOptions
+  readonly #onChange: (replication: PartitionFetcher) => void
   /** Partitions that are waiting for a grant, in order. */
-  readonly #held: Set<Replication>
-  readonly #admitted: Set<Replication>
+  readonly #held: Set<PartitionFetcher>
+  readonly #admitted: Set<PartitionFetcher>
   /**
    * Partitions whose latest grant returned records. They wait out that grant even if those were the last records,
    * because it counts as part of the copy.
    */
-  readonly #owing: Set<Replication>
-  #takenBytes: number
-  #hasBrought: boolean
+  readonly #owing: Set<PartitionFetcher>
+  #reservedBytes: number
+  #hasReceivedRecords: boolean
   #reviewAtMs: number
 
   /** `onChange` must call `update`. */
-  constructor(options: ThrottledTurnsOptions, onChange: (replication: Replication) => void) {
+  constructor(
+    options: ThrottledPartitionsOptions,
+    onChange: (replication: PartitionFetcher) => void,
+  ) {
     this.waitMs = Infinity
     this.#options = options
     this.#onChange = onChange
     this.#held = new Set()
     this.#admitted = new Set()
     this.#owing = new Set()
-    this.#takenBytes = 0
-    this.#hasBrought = false
+    this.#reservedBytes = 0
+    this.#hasReceivedRecords = false
     this.#reviewAtMs = 0
   }
 
@@ -66,12 +69,12 @@ export class ThrottledTurns {
   }
 
   /** Re-evaluates a partition after its state has changed. */
-  note(replication: Replication): void {
-    if (replication.isOver || !this.#isPaced(replication)) return this.#free(replication)
+  update(replication: PartitionFetcher): void {
+    if (replication.isOver || !this.#isThrottled(replication)) return this.#free(replication)
     const isFetching = replication.phase === 'fetching'
     if (isFetching && this.#admitted.has(replication)) return
     this.#admitted.delete(replication)
-    replication.turnBytes = 0
+    replication.grantBytes = 0
     if (isFetching) this.#held.add(replication)
     else this.#held.delete(replication)
   }
@@ -82,43 +85,43 @@ export class ThrottledTurns {
     if (this.#held.size === 0) return
     this.#review()
     if (this.#held.size === 0) return
-    const { pace, settings } = this.#options
-    this.waitMs = pace.waitMs(this)
+    const { throttle, settings } = this.#options
+    this.waitMs = throttle.waitMs(this)
     if (this.waitMs > 0) return
-    const bytesMax = Math.min(pace.turnBytes, Math.max(1, settings.bytesMax))
+    const bytesMax = Math.min(throttle.grantBytes, Math.max(1, settings.bytesMax))
     for (const replication of this.#held) {
-      if (this.#takenBytes >= bytesMax) break
+      if (this.#reservedBytes >= bytesMax) break
       this.#owing.delete(replication)
-      if (this.#isPaced(replication)) {
-        const bytes = Math.min(bytesMax - this.#takenBytes, settings.partitionBytesMax)
-        replication.turnBytes = Math.max(1, bytes)
-        this.#takenBytes += replication.turnBytes
+      if (this.#isThrottled(replication)) {
+        const bytes = Math.min(bytesMax - this.#reservedBytes, settings.partitionBytesMax)
+        replication.grantBytes = Math.max(1, bytes)
+        this.#reservedBytes += replication.grantBytes
         this.#held.delete(replication)
         this.#admitted.add(replication)
       }
       this.#onChange(replication)
     }
     // Reserve the bytes before the response arrives, so that other fetchers do not spend them too.
-    pace.reserve(this.#takenBytes)
-    pace.endTurn(this)
+    throttle.reserve(this.#reservedBytes)
+    throttle.endGrant(this)
   }
 
   /** Accounts for the record bytes that a response has for a partition. */
-  count(replication: Replication, bytes: number): void {
+  count(replication: PartitionFetcher, bytes: number): void {
     if (bytes === 0 || !this.#isCounted(replication)) return
-    const { pace } = this.#options
-    if (!this.#admitted.has(replication)) return pace.count(bytes)
-    this.#giveBack()
-    pace.spend(bytes)
+    const { throttle } = this.#options
+    if (!this.#admitted.has(replication)) return throttle.count(bytes)
+    this.#releaseReservation()
+    throttle.spend(bytes)
     this.#owing.add(replication)
-    this.#hasBrought = true
+    this.#hasReceivedRecords = true
   }
 
   /** Call after each request, or after a failed attempt to send one. */
-  settle(isAnswered: boolean): void {
-    this.#giveBack()
-    const isOver = this.#hasBrought || !isAnswered
-    this.#hasBrought = false
+  settle(hasResponded: boolean): void {
+    this.#releaseReservation()
+    const isOver = this.#hasReceivedRecords || !hasResponded
+    this.#hasReceivedRecords = false
     if (!isOver) return
     for (const replication of this.#admitted) {
       this.#admitted.delete(replication)
@@ -126,36 +129,38 @@ export class ThrottledTurns {
     }
   }
 
-  #giveBack(): void {
-    if (this.#takenBytes > 0) this.#options.pace.reserve(-this.#takenBytes)
-    this.#takenBytes = 0
+  #releaseReservation(): void {
+    if (this.#reservedBytes > 0) this.#options.throttle.reserve(-this.#reservedBytes)
+    this.#reservedBytes = 0
   }
 
   /** Frees the partitions that are no longer throttled. This is rate-limited, because there may be thousands. */
   #review(): void {
-    const { clock, pace } = this.#options
+    const { clock, throttle } = this.#options
     const nowMs = clock.monotonicMs()
-    if (nowMs < this.#reviewAtMs && pace.isLimited) return
-    this.#reviewAtMs = nowMs + ASK_AGAIN_MS_MAX
+    if (nowMs < this.#reviewAtMs && throttle.isLimited) return
+    this.#reviewAtMs = nowMs + RECHECK_MS_MAX
     for (const replication of this.#held) {
-      if (!this.#isPaced(replication)) this.#onChange(replication)
+      if (!this.#isThrottled(replication)) this.#onChange(replication)
     }
   }
 
-  #free(replication: Replication): void {
-    if (replication.turnBytes === undefined) return
-    replication.turnBytes = undefined
+  #free(replication: PartitionFetcher): void {
+    if (replication.grantBytes === undefined) return
+    replication.grantBytes = undefined
     this.#held.delete(replication)
     this.#admitted.delete(replication)
     this.#owing.delete(replication)
   }
 
-  #isCounted({ partition, index }: Replication): boolean {
-    const { nodeId, pace } = this.#options
-    return isThrottled(partition.hosted.config.followerThrottled, index, nodeId) && pace.isLimited
+  #isCounted({ partition, index }: PartitionFetcher): boolean {
+    const { nodeId, throttle } = this.#options
+    return (
+      isThrottled(partition.hosted.config.followerThrottled, index, nodeId) && throttle.isLimited
+    )
   }
 
-  #isPaced(replication: Replication): boolean {
+  #isThrottled(replication: PartitionFetcher): boolean {
     if (!this.#isCounted(replication)) return false
     const { lag, partition } = replication
     // A replica that lacks committed records is not in sync, even if this node's metadata still has it in the ISR.

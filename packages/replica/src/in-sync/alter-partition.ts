@@ -6,9 +6,9 @@ import {
   alterPartitionRequestTopicPartition,
   type AlterPartitionResponse,
 } from '@samsa/protocol'
-import { UNTOLD_BROKER_EPOCH } from '../partition/role/follower-progress.ts'
+import { UNKNOWN_BROKER_EPOCH } from '../partition/role/follower-progress.ts'
 import { followerIn, type InSyncProposal, type Leading } from '../partition/role/role.ts'
-import type { ProposalAnswer } from './proposals.ts'
+import type { ProposalResult } from './proposals.ts'
 
 /** An ISR change that a partition's leader proposes. */
 export interface ProposedChange {
@@ -19,14 +19,14 @@ export interface ProposedChange {
 }
 
 /** Builds an AlterPartition request (v3 and later), which lists every ISR member with its broker epoch. */
-export function alterPartitionOf(
+export function buildAlterPartitionRequest(
   brokerId: NodeId,
   brokerEpoch: number,
   changes: readonly ProposedChange[],
 ): AlterPartitionRequest {
   const byTopic = Map.groupBy(changes, ({ topicId }) => topicId)
   const epochIn = (proposal: InSyncProposal, id: NodeId): number =>
-    id === brokerId ? brokerEpoch : (followerIn(proposal, id)?.brokerEpoch ?? UNTOLD_BROKER_EPOCH)
+    id === brokerId ? brokerEpoch : (followerIn(proposal, id)?.brokerEpoch ?? UNKNOWN_BROKER_EPOCH)
   const changeOf = (change: ProposedChange): AlterPartitionRequestTopicPartition => {
     const { partition: partitionIndex, role, proposal } = change
     return alterPartitionRequestTopicPartition({
@@ -52,13 +52,13 @@ export function alterPartitionOf(
  * Indexes an AlterPartition response. The returned function gives a partition's result, or undefined if it has
  * none.
  */
-export function answersIn(
+export function indexResults(
   response: AlterPartitionResponse,
-): (topicId: Uuid, partition: number) => ProposalAnswer | undefined {
-  const answers = new Map<string, ProposalAnswer>()
+): (topicId: Uuid, partition: number) => ProposalResult | undefined {
+  const results = new Map<string, ProposalResult>()
   for (const { topicId, partitions } of response.topics) {
     for (const { partitionIndex, errorCode, leaderEpoch, partitionEpoch, isr } of partitions) {
-      answers.set(`${topicId} ${partitionIndex}`, {
+      results.set(`${topicId} ${partitionIndex}`, {
         errorCode,
         leaderEpoch: leaderEpoch as LeaderEpoch,
         partitionEpoch,
@@ -66,5 +66,5 @@ export function answersIn(
       })
     }
   }
-  return (topicId, partition) => answers.get(`${topicId} ${partition}`)
+  return (topicId, partition) => results.get(`${topicId} ${partition}`)
 }

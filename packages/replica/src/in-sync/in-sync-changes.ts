@@ -2,11 +2,11 @@ import type { Clock, Logger, NodeId, Uuid, Wheel } from '@samsa/base'
 import type { ControllerChannel } from '@samsa/metadata'
 import { alterPartitionApi, type AlterPartitionResponse, ErrorCode } from '@samsa/protocol'
 import type { InSyncProposal, Leading } from '../partition/role/role.ts'
-import { alterPartitionOf, answersIn, type ProposedChange } from './alter-partition.ts'
-import type { ProposalAnswer } from './proposals.ts'
+import { buildAlterPartitionRequest, indexResults, type ProposedChange } from './alter-partition.ts'
+import type { ProposalResult } from './proposals.ts'
 
 /** Retry delay for ISR changes that got no definite result. */
-const AGAIN_MS = 50
+const RETRY_MS = 50
 /** Maximum partitions per request, because both sides process a request or response in one event loop turn. */
 const REQUEST_PARTITIONS_MAX = 1000
 
@@ -20,10 +20,10 @@ export interface ProposingPartition {
    * Applies the controller's result. Returns true if the proposal must be sent again. A proposal that has ended
    * meanwhile is ignored.
    */
-  onProposalAnswer(proposal: InSyncProposal, answer: ProposalAnswer): boolean
+  onProposalResult(proposal: InSyncProposal, result: ProposalResult): boolean
 }
 
-export interface InSyncChangesOptions {
+export interface AlterPartitionSenderOptions {
   readonly nodeId: NodeId
   readonly controller: ControllerChannel
   /** Returns the broker epoch of this node's current registration. */
@@ -37,15 +37,15 @@ export interface InSyncChangesOptions {
  * Sends ISR changes to the active controller (KIP-497), one request at a time, batching the pending changes up to a
  * limit. A change without a result is retried until a metadata update ends it.
  */
-export class InSyncChanges {
-  readonly #options: InSyncChangesOptions
+export class AlterPartitionSender {
+  readonly #options: AlterPartitionSenderOptions
   readonly #due: Set<ProposingPartition>
   /** Whether a request is in flight or scheduled. */
   #isBusy: boolean
   /** Whether a failure was logged. It is not logged again until a request succeeds. */
   #isFailing: boolean
 
-  constructor(options: InSyncChangesOptions) {
+  constructor(options: AlterPartitionSenderOptions) {
     this.#options = options
     this.#due = new Set()
     this.#isBusy = false
@@ -77,9 +77,9 @@ export class InSyncChanges {
     }
     const { controller, nodeId } = this.#options
     const changes = sent.map(([, change]) => change)
-    const request = alterPartitionOf(nodeId, this.#options.brokerEpoch(), changes)
+    const request = buildAlterPartitionRequest(nodeId, this.#options.brokerEpoch(), changes)
     controller.send(alterPartitionApi, request).whenSettled(
-      (response) => this.#answered(sent, response),
+      (response) => this.#onResponse(sent, response),
       (error) => {
         this.#noteFailure({ error })
         this.#repeat(sent)
@@ -87,7 +87,7 @@ export class InSyncChanges {
     )
   }
 
-  #answered(
+  #onResponse(
     sent: readonly [ProposingPartition, ProposedChange][],
     response: AlterPartitionResponse | undefined,
   ): void {
@@ -96,10 +96,10 @@ export class InSyncChanges {
       return this.#repeat(sent)
     }
     this.#isFailing = false
-    const answerTo = answersIn(response)
+    const resultOf = indexResults(response)
     const repeated = sent.filter(([partition, { topicId, partition: index, proposal }]) => {
-      const answer = answerTo(topicId, index)
-      return answer === undefined || partition.onProposalAnswer(proposal, answer)
+      const result = resultOf(topicId, index)
+      return result === undefined || partition.onProposalResult(proposal, result)
     })
     if (repeated.length > 0) this.#repeat(repeated)
     else this.#send()
@@ -108,7 +108,7 @@ export class InSyncChanges {
   #repeat(sent: readonly [ProposingPartition, ProposedChange][]): void {
     const { clock, wheel } = this.#options
     for (const [partition] of sent) this.#due.add(partition)
-    if (!wheel.isClosed) wheel.schedule(clock.monotonicMs() + AGAIN_MS, () => this.#send())
+    if (!wheel.isClosed) wheel.schedule(clock.monotonicMs() + RETRY_MS, () => this.#send())
   }
 
   #noteFailure(fields: { error: Error } | { errorCode: number }): void {

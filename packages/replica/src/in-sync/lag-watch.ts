@@ -1,7 +1,7 @@
 import type { Clock, Wheel } from '@samsa/base'
 
 /** Number of checks per `replica.lag.time.max.ms`, as in Apache Kafka. */
-const LOOKS_PER_LAG = 2
+const CHECKS_PER_LAG = 2
 /** If a check is late by this fraction of the maximum lag, this process is assumed to have stalled. */
 const STALL_PART = 1 / 10
 
@@ -14,7 +14,7 @@ export interface LagWatchOptions {
    * Removes from the ISR the followers that have not caught up since `sinceMs`. Returns false if there are no
    * followers at all, which stops the checks until the next `start`.
    */
-  look(sinceMs: number): boolean
+  check(sinceMs: number): boolean
 }
 
 /**
@@ -25,38 +25,38 @@ export class LagWatch {
   readonly #options: LagWatchOptions
   readonly #periodMs: number
   #isRunning: boolean
-  #lookAtMs: number
-  #judgesFromMs: number
+  #checkAtMs: number
+  #graceUntilMs: number
 
   constructor(options: LagWatchOptions) {
     this.#options = options
-    this.#periodMs = Math.max(1, Math.floor(options.lagMsMax / LOOKS_PER_LAG))
+    this.#periodMs = Math.max(1, Math.floor(options.lagMsMax / CHECKS_PER_LAG))
     this.#isRunning = false
-    this.#lookAtMs = 0
-    this.#judgesFromMs = -Infinity
+    this.#checkAtMs = 0
+    this.#graceUntilMs = -Infinity
   }
 
   /** Starts the checks. Call it when a partition has followers. */
   start(): void {
     if (this.#isRunning) return
     this.#isRunning = true
-    this.#lookLater()
+    this.#scheduleCheck()
   }
 
-  #lookLater(): void {
+  #scheduleCheck(): void {
     const { clock, wheel } = this.#options
     if (wheel.isClosed) return
-    this.#lookAtMs = clock.monotonicMs() + this.#periodMs
-    wheel.schedule(this.#lookAtMs, () => this.#look())
+    this.#checkAtMs = clock.monotonicMs() + this.#periodMs
+    wheel.schedule(this.#checkAtMs, () => this.#check())
   }
 
   /** A late timer lets pending I/O run first, so the followers' latest fetches have been processed by now. */
-  #look(): void {
+  #check(): void {
     const { clock, lagMsMax } = this.#options
     const nowMs = clock.monotonicMs()
-    if (nowMs - this.#lookAtMs > lagMsMax * STALL_PART) this.#judgesFromMs = nowMs + lagMsMax
-    const sinceMs = nowMs < this.#judgesFromMs ? -Infinity : nowMs - lagMsMax
-    if (this.#options.look(sinceMs)) this.#lookLater()
+    if (nowMs - this.#checkAtMs > lagMsMax * STALL_PART) this.#graceUntilMs = nowMs + lagMsMax
+    const sinceMs = nowMs < this.#graceUntilMs ? -Infinity : nowMs - lagMsMax
+    if (this.#options.check(sinceMs)) this.#scheduleCheck()
     else this.#isRunning = false
   }
 }

@@ -8,7 +8,7 @@ import { followerIn, type InSyncProposal, type Leading } from '../partition/role
  * epoch, because records before that may be committed without the leader knowing yet. Only one proposal is pending
  * at a time.
  */
-export function expansionOf(
+export function proposeIsrExpansion(
   role: Leading,
   id: NodeId,
   highWatermark: Offset,
@@ -28,7 +28,7 @@ export function expansionOf(
 }
 
 /** Proposes removing from the ISR the followers that have not caught up since `sinceMs`. */
-export function shrinkOf(
+export function proposeIsrShrink(
   role: Leading,
   logEndOffset: Offset,
   sinceMs: number,
@@ -45,7 +45,7 @@ export function shrinkOf(
  * The controller's result for an ISR proposal. All fields but the error code describe the partition's state at that
  * time.
  */
-export interface ProposalAnswer {
+export interface ProposalResult {
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: number
@@ -68,7 +68,7 @@ export type ProposalOutcome = 'committed' | 'dropped' | 'kept' | 'again'
  * Errors that mean the change was not applied and never will be, because the controller evaluated the latest
  * partition state.
  */
-const refusals: ReadonlySet<number> = new Set([
+const rejections: ReadonlySet<number> = new Set([
   ErrorCode.INELIGIBLE_REPLICA,
   ErrorCode.OPERATION_NOT_ATTEMPTED,
 ])
@@ -82,20 +82,24 @@ const outOfDate: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ])
 
-export function outcomeOf(role: Leading, answer: ProposalAnswer): ProposalOutcome {
-  const { errorCode, leaderEpoch, partitionEpoch } = answer
+export function outcomeOf(role: Leading, result: ProposalResult): ProposalOutcome {
+  const { errorCode, leaderEpoch, partitionEpoch } = result
   if (errorCode === ErrorCode.NONE) {
     const isCurrent = leaderEpoch === role.epoch && partitionEpoch >= role.partitionEpoch
     return isCurrent ? 'committed' : 'kept'
   }
-  if (refusals.has(errorCode)) return 'dropped'
+  if (rejections.has(errorCode)) return 'dropped'
   return outOfDate.has(errorCode) ? 'kept' : 'again'
 }
 
 /** Returns the leader role after applying a proposal's outcome. */
-export function settled(role: Leading, answer: ProposalAnswer, outcome: ProposalOutcome): Leading {
+export function applyProposalOutcome(
+  role: Leading,
+  result: ProposalResult,
+  outcome: ProposalOutcome,
+): Leading {
   if (outcome === 'dropped') return { ...role, proposal: undefined }
   if (outcome !== 'committed') return role
-  const { inSync, partitionEpoch } = answer
+  const { inSync, partitionEpoch } = result
   return { ...role, inSync, partitionEpoch, proposal: undefined }
 }

@@ -1,5 +1,5 @@
 /** An append's slot in a partition's append order, reserved before its bytes are ready for the log. */
-export interface AppendPlace {
+export interface AppendSlot {
   /** False while the bytes are still being validated. */
   readonly isReady: boolean
   readonly bytes: Uint8Array
@@ -8,7 +8,7 @@ export interface AppendPlace {
 }
 
 interface Waiting {
-  readonly place: AppendPlace
+  readonly slot: AppendSlot
   /** Size at submission. The bytes may have been replaced by the time the append enters the log. */
   readonly sizeBytes: number
 }
@@ -31,10 +31,10 @@ export class AppendQueue {
     return this.#waitingBytes
   }
 
-  submit(place: AppendPlace): void {
-    if (this.#waiting.length === 0 && place.isReady) return place.enter()
-    const sizeBytes = place.bytes.length
-    this.#waiting.push({ place, sizeBytes })
+  submit(slot: AppendSlot): void {
+    if (this.#waiting.length === 0 && slot.isReady) return slot.enter()
+    const sizeBytes = slot.bytes.length
+    this.#waiting.push({ slot, sizeBytes })
     this.#waitingBytes += sizeBytes
   }
 
@@ -42,10 +42,10 @@ export class AppendQueue {
   drain(): void {
     for (;;) {
       const first = this.#waiting[0]
-      if (first === undefined || !first.place.isReady) return
+      if (first === undefined || !first.slot.isReady) return
       this.#waiting.shift()
       this.#waitingBytes -= first.sizeBytes
-      first.place.enter()
+      first.slot.enter()
     }
   }
 }

@@ -1,7 +1,7 @@
 import { assert, Completion } from '@samsa/base'
 
 /** Collects per-partition results, some of them asynchronous, into one response. For requests off the hot path. */
-export class Gathering<Response> {
+export class ResponseCollector<Response> {
   readonly #response: Response
   #pending: number
   #completion: Completion<Response> | undefined
@@ -23,7 +23,7 @@ export class Gathering<Response> {
   }
 
   /** Returns the response, or a completion for it if parts are pending. Call only once. */
-  answer(): Response | Completion<Response> {
+  finish(): Response | Completion<Response> {
     if (this.#pending === 0) return this.#response
     this.#completion = new Completion()
     return this.#completion

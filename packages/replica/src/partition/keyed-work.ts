@@ -1,6 +1,6 @@
 /** Runs asynchronous tasks in call order for each key, and concurrently for different keys. */
 export class KeyedWork {
-  readonly #sideBySideMax: number
+  readonly #concurrencyMax: number
   readonly #onError: (key: string, error: unknown) => void
   /** Queued tasks of each key. */
   readonly #waiting: Map<string, (() => Promise<void>)[]>
@@ -10,8 +10,8 @@ export class KeyedWork {
   #running: number
 
   /** At most `concurrencyMax` keys run at once. */
-  constructor(sideBySideMax: number, onError: (key: string, error: unknown) => void) {
-    this.#sideBySideMax = sideBySideMax
+  constructor(concurrencyMax: number, onError: (key: string, error: unknown) => void) {
+    this.#concurrencyMax = concurrencyMax
     this.#onError = onError
     this.#waiting = new Map()
     this.#due = []
@@ -42,7 +42,7 @@ export class KeyedWork {
   }
 
   #start(): void {
-    while (this.#running < this.#sideBySideMax) {
+    while (this.#running < this.#concurrencyMax) {
       const key = this.#due.shift()
       if (key === undefined) return
       this.#running++

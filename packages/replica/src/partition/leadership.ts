@@ -21,7 +21,7 @@ export class Leadership {
     this.#listeners.set(topic, listeners)
     listeners.add(listener)
     for (const partition of hosted?.partitions ?? []) {
-      if (partition?.refusal === ErrorCode.NONE) listener.onLeader(partition)
+      if (partition?.errorCode === ErrorCode.NONE) listener.onLeader(partition)
     }
     return () => {
       listeners.delete(listener)

@@ -14,9 +14,9 @@ import type { TopicConfig } from '@samsa/config'
 import type { PartitionImage } from '@samsa/metadata'
 import type { FollowedPartition } from '../follower/followers.ts'
 import { type CommitWaiter, CommitWaiters } from '../waiting/commit-waiters.ts'
-import { type RemovalOutcome, Removals } from '../waiting/removals.ts'
+import { type DeleteRecordsOutcome, DeleteRecordsWaiters } from '../waiting/removals.ts'
 import { WatchList } from '../waiting/watch-list.ts'
-import { AppendQueue, type AppendPlace } from './append-queue.ts'
+import { AppendQueue, type AppendSlot } from './append-queue.ts'
 import { AppendRulesCache } from './append-rules.ts'
 import { LogHold } from './log-hold.ts'
 import type { OpeningWaiter } from './opening-waiter.ts'
@@ -24,9 +24,9 @@ import type { PartitionEnvironment } from './partition-environment.ts'
 import type { InternalAppend, Partition } from './partition.ts'
 import { PartitionReplicas } from './partition-replicas.ts'
 import type { FollowerIdentity } from './role/follower-progress.ts'
-import { followerIn, minInSyncOf, type Role } from './role/role.ts'
+import { followerIn, minInSyncOf, type ReplicaRole } from './role/role.ts'
 import type { TopicTraffic } from './topic-traffic.ts'
-import { appendWritten } from './written-append.ts'
+import { appendLocal } from './written-append.ts'
 
 /** The state that a topic's partitions on this node share. */
 export interface PartitionTopic {
@@ -59,7 +59,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   readonly partition: number
   /** `topic-partition`. */
   readonly name: string
-  refusal: number
+  errorCode: number
   isStopped: boolean
   highWatermark: Offset
   /** Advances with the high watermark and the log start offset, and never exceeds the high watermark. */
@@ -73,7 +73,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   produceTicket: number
   /** Ticket of the last Fetch request that included this partition, and the partition's index in that request. */
   fetchTicket: number
-  fetchPlace: number
+  fetchIndex: number
   /** Notified of every change except uncommitted appends. */
   readonly watchers: WatchList
   /** Notified of every change, including uncommitted appends. */
@@ -83,14 +83,14 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   readonly #replicas: PartitionReplicas
   readonly #hold: LogHold
   readonly #commits: CommitWaiters
-  readonly #removals: Removals
+  readonly #removals: DeleteRecordsWaiters
   readonly #appends: AppendQueue
   /** Producers that wait for the append queue to drop below its limit. */
   #waitingForRoom: Completion<void>[]
   readonly #openingWaiters: Set<OpeningWaiter>
   #log: PartitionLog | undefined
   #isOffline: boolean
-  #stopRefusal: number
+  #stopErrorCode: number
   /** Whether a state change is waiting for this node's appends from an earlier epoch to be written. */
   #isQueueAwaited: boolean
 
@@ -102,14 +102,14 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.hosted = hosted
     this.partition = partition
     this.name = `${hosted.name}-${partition}`
-    this.refusal = ErrorCode.NOT_LEADER_OR_FOLLOWER
+    this.errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER
     this.isStopped = false
     this.highWatermark = offset(0)
     this.lastStableOffset = offset(0)
     this.appendedBytes = 0
     this.produceTicket = -1
     this.fetchTicket = -1
-    this.fetchPlace = -1
+    this.fetchIndex = -1
     this.watchers = new WatchList()
     this.endWatchers = new WatchList()
     this.rules = new AppendRulesCache(this.name)
@@ -117,13 +117,13 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#replicas = new PartitionReplicas(hosted.id, partition, environment, () => this.recheck())
     this.#hold = new LogHold(environment.followers, this, () => this.#changed(true))
     this.#commits = new CommitWaiters()
-    this.#removals = new Removals()
+    this.#removals = new DeleteRecordsWaiters()
     this.#appends = new AppendQueue()
     this.#waitingForRoom = []
     this.#openingWaiters = new Set()
     this.#log = undefined
     this.#isOffline = false
-    this.#stopRefusal = ErrorCode.NONE
+    this.#stopErrorCode = ErrorCode.NONE
     this.#isQueueAwaited = false
   }
 
@@ -135,7 +135,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.hosted.id
   }
 
-  get role(): Role {
+  get role(): ReplicaRole {
     return this.#replicas.role
   }
 
@@ -169,7 +169,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /** Whether the log is open and neither replication nor an earlier append is writing to it. */
-  get isLogAtRest(): boolean {
+  get isLogIdle(): boolean {
     return this.#log?.appendQueueBytes === 0 && this.#hold.isFree
   }
 
@@ -190,7 +190,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /** Checks a client's `currentLeaderEpoch` (−1 for none) and returns the error code, or NONE if it matches. */
-  epochRefusal(currentLeaderEpoch: number): number {
+  checkLeaderEpoch(currentLeaderEpoch: number): number {
     if (currentLeaderEpoch === NO_LEADER_EPOCH) return ErrorCode.NONE
     const { leaderEpoch } = this
     if (currentLeaderEpoch === leaderEpoch) return ErrorCode.NONE
@@ -221,8 +221,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /** Stops a replica that was deleted or reassigned. Clients get `errorCode`, which distinguishes the two. */
-  stop(refusal: number): void {
-    this.#stopRefusal = refusal
+  stop(errorCode: number): void {
+    this.#stopErrorCode = errorCode
     this.isStopped = true
     this.#log?.setListener(undefined)
     this.#changed(false)
@@ -297,14 +297,14 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /** Records that a caught-up follower kept fetching until `untilMs`. Those fetches were not recorded individually. */
-  noteRest(id: NodeId, untilMs: number): void {
-    this.#replicas.noteRest(id, untilMs)
+  noteCaughtUp(id: NodeId, untilMs: number): void {
+    this.#replicas.noteCaughtUp(id, untilMs)
   }
 
   /** Proposes removing from the ISR the followers that have not caught up since `sinceMs`. */
   dropLagging(sinceMs: number): void {
     const { leading } = this.#replicas
-    if (this.refusal !== ErrorCode.NONE || leading === undefined) return
+    if (this.errorCode !== ErrorCode.NONE || leading === undefined) return
     this.#replicas.dropLagging(leading, this.log.logEndOffset, sinceMs)
     this.recheck()
   }
@@ -319,10 +319,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
    * Deletes the records before `upTo`, which must be committed. Resolves once every live replica has deleted them,
    * or after `timeoutMs`. Rejects with the log's error.
    */
-  async deleteRecords(upTo: Offset, timeoutMs: number): Promise<RemovalOutcome> {
+  async deleteRecords(upTo: Offset, timeoutMs: number): Promise<DeleteRecordsOutcome> {
     await this.log.deleteRecordsBefore(upTo)
     const lowWatermark = this.#lowWatermark()
-    if (lowWatermark === undefined) return { errorCode: this.refusal, lowWatermark: NO_OFFSET }
+    if (lowWatermark === undefined) return { errorCode: this.errorCode, lowWatermark: NO_OFFSET }
     if (lowWatermark >= upTo) return { errorCode: ErrorCode.NONE, lowWatermark }
     const { clock, wheel } = this.#environment
     if (wheel.isClosed) return { errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark }
@@ -333,7 +333,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   /** Returns undefined if this node is not the leader. */
   #lowWatermark(): Offset | undefined {
     const { leading } = this.#replicas
-    if (this.refusal !== ErrorCode.NONE || leading === undefined) return undefined
+    if (this.errorCode !== ErrorCode.NONE || leading === undefined) return undefined
     return this.#replicas.lowWatermark(leading, this.log.logStartOffset)
   }
 
@@ -344,12 +344,12 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   /** Queues an append in arrival order. It goes to the log immediately if nothing is ahead of it. */
-  submit(place: AppendPlace): void {
-    this.#appends.submit(place)
+  submit(slot: AppendSlot): void {
+    this.#appends.submit(slot)
   }
 
   /** Called when a queued append has become ready for the log or has been rejected. */
-  placeReady(): void {
+  onSlotReady(): void {
     this.#appends.drain()
     this.#noteRoom()
   }
@@ -395,7 +395,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
 
   whenCommitted(waiter: CommitWaiter): void {
     // If another node is the leader, that offset may hold a different record by now.
-    if (this.refusal !== ErrorCode.NONE) waiter.onRefused(this.refusal)
+    if (this.errorCode !== ErrorCode.NONE) waiter.onFailed(this.errorCode)
     else if (this.highWatermark >= waiter.awaitedOffset) waiter.onCommitted()
     else this.#commits.add(waiter)
   }
@@ -408,17 +408,17 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
    * Maps a failed append's error code to the one for the client. A deleted log reports a storage error, which is
    * replaced by the reason for stopping.
    */
-  appendRefusal(errorCode: number): number {
+  mapAppendError(errorCode: number): number {
     const isGone = this.isStopped && errorCode === ErrorCode.KAFKA_STORAGE_ERROR
-    return isGone ? this.#stopRefusal : errorCode
+    return isGone ? this.#stopErrorCode : errorCode
   }
 
-  appendWritten(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<InternalAppend> {
-    return appendWritten(this, batch, expectedLeaderEpoch)
+  appendLocal(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<InternalAppend> {
+    return appendLocal(this, batch, expectedLeaderEpoch)
   }
 
-  #refusalNow(): number {
-    if (this.isStopped) return this.#stopRefusal
+  #computeErrorCode(): number {
+    if (this.isStopped) return this.#stopErrorCode
     if (this.#isOffline) return ErrorCode.KAFKA_STORAGE_ERROR
     if (!this.isLeader || this.isOpening) return ErrorCode.NOT_LEADER_OR_FOLLOWER
     return ErrorCode.NONE
@@ -426,18 +426,18 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
 
   /** The only place where the replica's state changes. */
   #changed(isNewEpoch: boolean): void {
-    const wasLeading = this.refusal === ErrorCode.NONE
+    const wasLeading = this.errorCode === ErrorCode.NONE
     if (this.#leaderToFollow() === undefined) this.#hold.release()
-    this.refusal = this.#refusalNow()
-    const isLeading = this.refusal === ErrorCode.NONE
+    this.errorCode = this.#computeErrorCode()
+    const isLeading = this.errorCode === ErrorCode.NONE
     const begins = isLeading && (!wasLeading || isNewEpoch)
     if (begins) this.#beginEpoch()
     if (isLeading) this.#advanceHighWatermark()
     this.#wakeAll()
     if (begins) this.#environment.onLeading(this)
     else if (wasLeading && !isLeading) {
-      this.#commits.refuseAll(this.refusal)
-      this.#removals.refuseAll(this.refusal)
+      this.#commits.failAll(this.errorCode)
+      this.#removals.failAll(this.errorCode)
       this.#environment.onResigned(this)
     }
     if (this.#openingWaiters.size > 0 && !this.isOpening) this.#noteOpened()
@@ -468,7 +468,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
 
   #queueEmptied(): void {
     this.#isQueueAwaited = false
-    if (this.refusal === ErrorCode.NONE) this.#assignEpoch(this.log)
+    if (this.errorCode === ErrorCode.NONE) this.#assignEpoch(this.log)
     else this.#followLeader(false)
   }
 
@@ -495,7 +495,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   /** Advances the high watermark if possible and notifies the commit waiters. Returns whether it moved. */
   #advanceHighWatermark(): boolean {
     const { role } = this.#replicas
-    if (this.refusal !== ErrorCode.NONE || role.name !== 'leading') return false
+    if (this.errorCode !== ErrorCode.NONE || role.name !== 'leading') return false
     const { log } = this
     const end = this.#replicas.committedEnd(
       role,
@@ -514,6 +514,6 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 }
 
-function withinLog({ logStartOffset, logEndOffset }: PartitionLog, told: Offset): Offset {
-  return offset(Math.min(Math.max(told, logStartOffset), logEndOffset))
+function withinLog({ logStartOffset, logEndOffset }: PartitionLog, wanted: Offset): Offset {
+  return offset(Math.min(Math.max(wanted, logStartOffset), logEndOffset))
 }

@@ -21,7 +21,7 @@ import {
   UNASSIGNED_DIRECTORY,
 } from '@samsa/metadata'
 import type { Followers } from '../follower/followers.ts'
-import { InSyncChanges } from '../in-sync/in-sync-changes.ts'
+import { AlterPartitionSender } from '../in-sync/in-sync-changes.ts'
 import { LagWatch } from '../in-sync/lag-watch.ts'
 import { HostedTopic } from './hosted-topic.ts'
 import { KeyedWork } from './keyed-work.ts'
@@ -61,9 +61,9 @@ export interface BrokersController {
 const REPLICA_LAG_MS_MAX = 30_000
 
 /** Maximum number of logs opened or deleted concurrently. */
-const LOGS_SIDE_BY_SIDE_MAX = 16
+const LOG_CONCURRENCY_MAX = 16
 /** Retry delay after a log could not be created for lack of space. */
-const OPEN_AGAIN_MS = 5000
+const OPEN_RETRY_MS = 5000
 
 /**
  * Creates a node's replica manager. Subscribe it to the metadata after the configuration. It applies every delta
@@ -106,9 +106,9 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       clock: options.clock,
       wheel: options.wheel,
       lagMsMax: this.#environment.replicaLagMsMax,
-      look: (sinceMs) => this.#dropLagging(sinceMs),
+      check: (sinceMs) => this.#dropLagging(sinceMs),
     })
-    this.#work = new KeyedWork(LOGS_SIDE_BY_SIDE_MAX, (partition, error) => {
+    this.#work = new KeyedWork(LOG_CONCURRENCY_MAX, (partition, error) => {
       // The log manager has already logged an offline directory or a withheld replica.
       if (error instanceof LogOfflineError || error instanceof LogWithheldError) return
       options.logger.log('error', 'failed to open or delete a partition', { partition, error })
@@ -127,7 +127,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       wheel,
       replicaLagMsMax,
       followers,
-      inSyncChanges: this.#createInSyncChanges(),
+      alterPartitionSender: this.#createAlterPartitionSender(),
       inSyncCounts: this.inSyncCounts,
       brokers: () => this.#image!.cluster.brokers,
       onLeading: (partition) => this.#leadership.onLeading(partition),
@@ -135,10 +135,10 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     }
   }
 
-  #createInSyncChanges(): InSyncChanges | undefined {
+  #createAlterPartitionSender(): AlterPartitionSender | undefined {
     const { clock, controller, logger, nodeId, wheel } = this.#options
     if (controller === undefined) return undefined
-    return new InSyncChanges({
+    return new AlterPartitionSender({
       nodeId,
       controller: controller.channel,
       brokerEpoch: () => controller.brokerEpoch(),
@@ -248,7 +248,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   publish(delta: MetadataDelta, image: MetadataImage): void {
     const isFirst = this.#image === undefined
     this.#image = image
-    if (isFirst) this.#deleteMovedAway(image)
+    if (isFirst) this.#deleteReassigned(image)
     for (const { id } of delta.topics.deleted) this.#deleteTopic(id)
     for (const { topic, partitions } of delta.topics.changed) {
       this.#applyTopic(topic, partitions, !isFirst)
@@ -258,7 +258,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   }
 
   /** Deletes the logs that were reassigned to other brokers between loading and the first metadata image. */
-  #deleteMovedAway({ topics }: MetadataImage): void {
+  #deleteReassigned({ topics }: MetadataImage): void {
     const { logs, nodeId } = this.#options
     for (const { name, partition, topic, topicId } of [...logs.all()]) {
       const replicas = topics.byId(topicId)?.partitions[partition]?.replicas
@@ -331,8 +331,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   }
 
   /** Stops the partition now, and deletes its log once in-flight work has ended. */
-  #abandon(partition: LocalPartition, refusal: number): void {
-    partition.stop(refusal)
+  #abandon(partition: LocalPartition, errorCode: number): void {
+    partition.stop(errorCode)
     this.#awaited.delete(partition)
     const { logs } = this.#options
     this.#work.add(partition.name, async () => {
@@ -342,7 +342,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   }
 
   /** `isRetry` means that the failure to create this log has already been logged. */
-  #open(partition: LocalPartition, placement: LogPlacement, isAgain: boolean = false): void {
+  #open(partition: LocalPartition, placement: LogPlacement, isRetry: boolean = false): void {
     const { logs } = this.#options
     const { topic, topicId, partition: index, name } = partition
     const log = this.#work.has(name) ? undefined : logs.get(topic, index)
@@ -364,7 +364,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       } catch (error) {
         if (!partition.isStopped) this.#failed(partition, placement, error)
         if (!(error instanceof LogPostponedError)) throw error
-        if (!isAgain) this.#options.logger.log('error', error.message, { partition: name })
+        if (!isRetry) this.#options.logger.log('error', error.message, { partition: name })
         this.#openLater(partition, placement)
       }
     })
@@ -384,7 +384,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   #openLater(partition: LocalPartition, placement: LogPlacement): void {
     const { clock, wheel } = this.#options
     if (wheel.isClosed) return
-    wheel.schedule(clock.monotonicMs() + OPEN_AGAIN_MS, () => {
+    wheel.schedule(clock.monotonicMs() + OPEN_RETRY_MS, () => {
       if (!partition.isStopped) this.#open(partition, placement, true)
     })
   }

@@ -26,7 +26,7 @@ export function isSupportedTimestamp(timestamp: bigint, version: number): boolea
 }
 
 /** Properties of a ListOffsets caller that determine how far it may read. */
-export interface OffsetTerms {
+export interface OffsetLookupParams {
   readonly isClient: boolean
   readonly isReadCommitted: boolean
 }
@@ -46,15 +46,16 @@ export interface FoundOffset {
 export function lookUpOffset(
   partition: LocalPartition,
   timestamp: bigint,
-  terms: OffsetTerms,
+  params: OffsetLookupParams,
 ): FoundOffset | Promise<FoundOffset> {
   const { log, leaderEpoch } = partition
-  const isBehind = terms.isClient && partition.epochStartOffset > partition.highWatermark
+  const isHighWatermarkStale =
+    params.isClient && partition.epochStartOffset > partition.highWatermark
   switch (timestamp) {
     case BigInt(LATEST):
       // A new leader does not yet know how much the previous one had committed.
-      if (isBehind) return NOT_AVAILABLE
-      return at(fetchableEnd(partition, terms), leaderEpoch)
+      if (isHighWatermarkStale) return NOT_AVAILABLE
+      return at(fetchableEnd(partition, params), leaderEpoch)
     case BigInt(EARLIEST):
     case BigInt(EARLIEST_LOCAL):
       return at(log.logStartOffset, log.epochForOffset(log.logStartOffset))
@@ -62,27 +63,27 @@ export function lookUpOffset(
     case BigInt(EARLIEST_PENDING_UPLOAD):
       return NOTHING
     default:
-      return search(partition, timestamp, fetchableEnd(partition, terms), isBehind)
+      return search(partition, timestamp, fetchableEnd(partition, params), isHighWatermarkStale)
   }
 }
 
-function fetchableEnd(partition: LocalPartition, terms: OffsetTerms): Offset {
-  if (!terms.isClient) return partition.log.logEndOffset
-  return terms.isReadCommitted ? partition.lastStableOffset : partition.highWatermark
+function fetchableEnd(partition: LocalPartition, params: OffsetLookupParams): Offset {
+  if (!params.isClient) return partition.log.logEndOffset
+  return params.isReadCommitted ? partition.lastStableOffset : partition.highWatermark
 }
 
 async function search(
   partition: LocalPartition,
   timestamp: bigint,
   upTo: Offset,
-  isBehind: boolean,
+  isHighWatermarkStale: boolean,
 ): Promise<FoundOffset> {
   const { log } = partition
   const found =
     timestamp === BigInt(MAX_TIMESTAMP)
       ? below(await log.maxTimestampOffset(), upTo)
       : await log.offsetForTimestamp(timestamp, upTo)
-  if (found === null) return isBehind ? NOT_AVAILABLE : NOTHING
+  if (found === null) return isHighWatermarkStale ? NOT_AVAILABLE : NOTHING
   return { errorCode: ErrorCode.NONE, ...found }
 }
 

@@ -1,6 +1,6 @@
 import type { Clock, NodeId, Wheel } from '@samsa/base'
 import type { Followers } from '../follower/followers.ts'
-import type { InSyncChanges } from '../in-sync/in-sync-changes.ts'
+import type { AlterPartitionSender } from '../in-sync/in-sync-changes.ts'
 import type { Brokers } from './role/follower-progress.ts'
 
 /** ISR change counters for the partitions that this node leads. */
@@ -19,7 +19,7 @@ export interface ReplicaEnvironment {
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax: number
   /** Undefined if this node never changes an ISR. */
-  readonly inSyncChanges: InSyncChanges | undefined
+  readonly alterPartitionSender: AlterPartitionSender | undefined
   readonly inSyncCounts: InSyncCounts
   /** Returns the current broker registrations. */
   readonly brokers: () => Brokers

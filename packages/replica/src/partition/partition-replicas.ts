@@ -2,29 +2,29 @@ import { NO_OFFSET, type NodeId, type Offset, type Uuid } from '@samsa/base'
 import type { PartitionImage } from '@samsa/metadata'
 import type { ProposingPartition } from '../in-sync/in-sync-changes.ts'
 import {
-  expansionOf,
+  proposeIsrExpansion,
   outcomeOf,
-  type ProposalAnswer,
-  settled,
-  shrinkOf,
+  type ProposalResult,
+  applyProposalOutcome,
+  proposeIsrShrink,
 } from '../in-sync/proposals.ts'
 import type { ReplicaEnvironment } from './partition-environment.ts'
 import { committedEndOf } from './role/committed-end.ts'
 import {
-  fetched,
+  progressAfterFetch,
   type FollowerIdentity,
   type FollowerProgress,
-  isStaleLife,
-  rested,
+  hasStaleBrokerEpoch,
+  caughtUpUntil,
 } from './role/follower-progress.ts'
 import { lowWatermarkOf } from './role/low-watermark.ts'
 import {
-  begun,
+  beginLeaderEpoch,
   followerIn,
   type InSyncProposal,
   type Leading,
   minInSyncOf,
-  type Role,
+  type ReplicaRole,
   roleOf,
   unassigned,
   withProgress,
@@ -47,24 +47,24 @@ export class PartitionReplicas implements ProposingPartition {
   readonly topicId: Uuid
   readonly partition: number
   readonly #environment: ReplicaEnvironment
-  readonly #onInSyncAnswer: () => void
-  #role: Role
+  readonly #onIsrResult: () => void
+  #role: ReplicaRole
 
   /** `onIsrResult` is called when the controller has responded, so the ISR may have changed. */
   constructor(
     topicId: Uuid,
     partition: number,
     environment: ReplicaEnvironment,
-    onInSyncAnswer: () => void,
+    onIsrResult: () => void,
   ) {
     this.topicId = topicId
     this.partition = partition
     this.#environment = environment
-    this.#onInSyncAnswer = onInSyncAnswer
+    this.#onIsrResult = onIsrResult
     this.#role = unassigned
   }
 
-  get role(): Role {
+  get role(): ReplicaRole {
     return this.#role
   }
 
@@ -82,7 +82,7 @@ export class PartitionReplicas implements ProposingPartition {
 
   /** Starts leading, with the log at `logEndOffset`. */
   begin(role: Leading, logEndOffset: Offset): void {
-    this.#role = begun(role, logEndOffset, this.#environment.clock.monotonicMs())
+    this.#role = beginLeaderEpoch(role, logEndOffset, this.#environment.clock.monotonicMs())
   }
 
   /**
@@ -110,48 +110,48 @@ export class PartitionReplicas implements ProposingPartition {
     const { id, brokerEpoch } = follower
     const role = this.leading
     const known = role && followerIn(role, id)
-    if (role === undefined || known === undefined || isStaleLife(follower, brokers())) {
+    if (role === undefined || known === undefined || hasStaleBrokerEpoch(follower, brokers())) {
       return undefined
     }
     const { at, logStartOffset, logEndOffset, highWatermark } = log
     const nowMs = clock.monotonicMs()
     const fetch = { brokerEpoch, at, logStartOffset, logEndOffset, nowMs }
-    const next = withProgress(role, fetched(known, fetch))
+    const next = withProgress(role, progressAfterFetch(known, fetch))
     this.#role = next
-    this.#propose(next, expansionOf(next, id, highWatermark, brokers()))
+    this.#propose(next, proposeIsrExpansion(next, id, highWatermark, brokers()))
     return known
   }
 
   /** Records that a caught-up follower kept fetching until `untilMs`. Those fetches were not recorded individually. */
-  noteRest(id: NodeId, untilMs: number): void {
+  noteCaughtUp(id: NodeId, untilMs: number): void {
     const role = this.leading
     const known = role && followerIn(role, id)
-    if (role && known) this.#role = withProgress(role, rested(known, untilMs))
+    if (role && known) this.#role = withProgress(role, caughtUpUntil(known, untilMs))
   }
 
   /** Proposes removing from the ISR the followers that have not caught up since `sinceMs`. */
   dropLagging(role: Leading, logEndOffset: Offset, sinceMs: number): void {
-    this.#propose(role, shrinkOf(role, logEndOffset, sinceMs))
+    this.#propose(role, proposeIsrShrink(role, logEndOffset, sinceMs))
   }
 
-  onProposalAnswer(proposal: InSyncProposal, answer: ProposalAnswer): boolean {
+  onProposalResult(proposal: InSyncProposal, result: ProposalResult): boolean {
     const role = this.leading
     if (role?.proposal !== proposal) return false
-    const outcome = outcomeOf(role, answer)
-    this.#become(settled(role, answer, outcome))
+    const outcome = outcomeOf(role, result)
+    this.#become(applyProposalOutcome(role, result, outcome))
     if (outcome !== 'committed') this.#environment.inSyncCounts.failures++
-    this.#onInSyncAnswer()
+    this.#onIsrResult()
     return outcome === 'again'
   }
 
   #propose(role: Leading, proposal: InSyncProposal | undefined): void {
-    const { inSyncChanges } = this.#environment
-    if (proposal === undefined || inSyncChanges === undefined) return
+    const { alterPartitionSender } = this.#environment
+    if (proposal === undefined || alterPartitionSender === undefined) return
     this.#role = { ...role, proposal }
-    inSyncChanges.propose(this)
+    alterPartitionSender.propose(this)
   }
 
-  #become(role: Role): void {
+  #become(role: ReplicaRole): void {
     const before = this.#role
     this.#role = role
     if (before.name !== 'leading' || role.name !== 'leading') return

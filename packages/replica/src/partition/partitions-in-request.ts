@@ -1,6 +1,6 @@
 /** The partitions of a request, grouped by topic in order of first appearance. */
-export class PartitionsInRequest<Asked> {
-  readonly #topics: Map<string, Map<number, Asked>>
+export class PartitionsInRequest<Requested> {
+  readonly #topics: Map<string, Map<number, Requested>>
   readonly #repeated: Map<string, Set<number>>
 
   constructor() {
@@ -9,14 +9,14 @@ export class PartitionsInRequest<Asked> {
   }
 
   /** Adds a partition. If it is listed again, the last value wins. */
-  add(topic: string, partition: number, asked: Asked): void {
+  add(topic: string, partition: number, requested: Requested): void {
     let partitions = this.#topics.get(topic)
     if (partitions === undefined) {
       partitions = new Map()
       this.#topics.set(topic, partitions)
     }
     if (partitions.has(partition)) this.#repeat(topic, partition)
-    partitions.set(partition, asked)
+    partitions.set(partition, requested)
   }
 
   #repeat(topic: string, partition: number): void {
@@ -29,7 +29,7 @@ export class PartitionsInRequest<Asked> {
     return this.#repeated.get(topic)?.has(partition) === true
   }
 
-  get topics(): ReadonlyMap<string, ReadonlyMap<number, Asked>> {
+  get topics(): ReadonlyMap<string, ReadonlyMap<number, Requested>> {
     return this.#topics
   }
 }

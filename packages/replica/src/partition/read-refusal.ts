@@ -3,19 +3,19 @@ import type { LocalPartition } from './local-partition.ts'
 import type { ReplicaManager } from './replica-manager.ts'
 
 /** Returns the partition if this node can serve it as leader, or else the error code. */
-export function leaderOf(
+export function findLeaderOrError(
   replicas: ReplicaManager,
   topic: string,
   index: number,
   currentLeaderEpoch: number,
 ): LocalPartition | number {
-  const partition = replicaOf(replicas, topic, index, currentLeaderEpoch)
+  const partition = findReplicaOrError(replicas, topic, index, currentLeaderEpoch)
   if (typeof partition === 'number') return partition
-  return partition.refusal === ErrorCode.NONE ? partition : partition.refusal
+  return partition.errorCode === ErrorCode.NONE ? partition : partition.errorCode
 }
 
 /** Returns the partition if this node has its log open as leader or follower, or else the error code. */
-export function replicaOf(
+export function findReplicaOrError(
   replicas: ReplicaManager,
   topic: string,
   index: number,
@@ -23,11 +23,12 @@ export function replicaOf(
 ): LocalPartition | number {
   const partition = replicas.topic(topic)?.partitions[index]
   if (partition === undefined) return replicas.absence(topic, index)
-  const { refusal } = partition
-  if (refusal !== ErrorCode.NONE && refusal !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return refusal
-  const epochRefusal = partition.epochRefusal(currentLeaderEpoch)
-  if (epochRefusal !== ErrorCode.NONE) return epochRefusal
-  return partition.isOpen ? partition : refusal
+  const { errorCode } = partition
+  if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    return errorCode
+  const epochError = partition.checkLeaderEpoch(currentLeaderEpoch)
+  if (epochError !== ErrorCode.NONE) return epochError
+  return partition.isOpen ? partition : errorCode
 }
 
 /** Maps an exception from a log operation to the error code for the client. */

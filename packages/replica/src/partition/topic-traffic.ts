@@ -45,13 +45,13 @@ export class TopicTraffic {
   }
 
   /** Records that a batch of `bytes` was rejected. */
-  refuseProduce(errorCode: number, bytes: number): void {
+  recordProduceError(errorCode: number, bytes: number): void {
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) this.bytesRejected += bytes
-    if (!ordinary.has(errorCode)) this.failedProduceRequests++
+    if (!expectedErrors.has(errorCode)) this.failedProduceRequests++
   }
 
-  refuseFetch(errorCode: number): void {
-    if (!ordinary.has(errorCode)) this.failedFetchRequests++
+  recordFetchError(errorCode: number): void {
+    if (!expectedErrors.has(errorCode)) this.failedFetchRequests++
   }
 }
 
@@ -59,7 +59,7 @@ export class TopicTraffic {
  * Errors that occur in a healthy cluster. As in Apache Kafka they do not count as failures, or every leader change
  * would trigger alerts.
  */
-const ordinary: ReadonlySet<number> = new Set([
+const expectedErrors: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.FENCED_LEADER_EPOCH,
   ErrorCode.INCONSISTENT_TOPIC_ID,

@@ -2,49 +2,49 @@ import { Completion, NO_OFFSET } from '@samsa/base'
 import type { LeaderEpoch } from '@samsa/base'
 import type { AppendEntry, AppendOutcome, PartitionLog } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
-import type { AppendPlace } from './append-queue.ts'
+import type { AppendSlot } from './append-queue.ts'
 import type { InternalAppend } from './partition.ts'
 import type { TopicTraffic } from './topic-traffic.ts'
 
 /** The partition that receives a coordinator's append. */
-export interface WrittenAppendTarget {
+export interface LocalAppendTarget {
   /** NONE while this node is the leader. */
-  readonly refusal: number
+  readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
   readonly isUnderMinInSync: boolean
   readonly log: PartitionLog
   readonly hosted: { readonly traffic: TopicTraffic }
-  submit(place: AppendPlace): void
+  submit(slot: AppendSlot): void
   /** Called when an append of `bytes` has left the log's queue, whether or not it was written. */
   noteAppended(outcome: AppendOutcome, bytes: number): void
   /** Maps a failed append's error code to the one for the caller. */
-  appendRefusal(errorCode: number): number
+  mapAppendError(errorCode: number): number
 }
 
 /**
  * Appends one batch of a coordinator. Settles once it is in the local log; use `whenCommitted` to wait for its
  * commit. Fails with NOT_ENOUGH_REPLICAS below min ISR, as for a producer with acks=all.
  */
-export function appendWritten(
-  partition: WrittenAppendTarget,
+export function appendLocal(
+  partition: LocalAppendTarget,
   batch: Uint8Array,
   expectedLeaderEpoch: LeaderEpoch,
 ): Completion<InternalAppend> {
-  const append = new WrittenAppendPlace(partition, batch, expectedLeaderEpoch)
+  const append = new LocalAppend(partition, batch, expectedLeaderEpoch)
   partition.submit(append)
   return append.completion
 }
 
 /** One pending append of a coordinator's batch. */
-class WrittenAppendPlace implements AppendEntry, AppendPlace {
+class LocalAppend implements AppendEntry, AppendSlot {
   readonly origin = 'coordinator'
   readonly isReady = true
   readonly leaderEpoch: LeaderEpoch
   readonly bytes: Uint8Array
   readonly completion: Completion<InternalAppend>
-  readonly #partition: WrittenAppendTarget
+  readonly #partition: LocalAppendTarget
 
-  constructor(partition: WrittenAppendTarget, bytes: Uint8Array, leaderEpoch: LeaderEpoch) {
+  constructor(partition: LocalAppendTarget, bytes: Uint8Array, leaderEpoch: LeaderEpoch) {
     this.leaderEpoch = leaderEpoch
     this.bytes = bytes
     this.completion = new Completion()
@@ -53,10 +53,10 @@ class WrittenAppendPlace implements AppendEntry, AppendPlace {
 
   enter(): void {
     const partition = this.#partition
-    const { refusal, leaderEpoch, isUnderMinInSync } = partition
-    if (refusal !== ErrorCode.NONE) return this.#refuse(refusal)
-    if (leaderEpoch !== this.leaderEpoch) return this.#refuse(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-    if (isUnderMinInSync) return this.#refuse(ErrorCode.NOT_ENOUGH_REPLICAS)
+    const { errorCode, leaderEpoch, isUnderMinInSync } = partition
+    if (errorCode !== ErrorCode.NONE) return this.#reject(errorCode)
+    if (leaderEpoch !== this.leaderEpoch) return this.#reject(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    if (isUnderMinInSync) return this.#reject(ErrorCode.NOT_ENOUGH_REPLICAS)
     partition.hosted.traffic.produceRequests++
     partition.log.append(this, (outcome) => this.#appended(outcome))
   }
@@ -65,11 +65,11 @@ class WrittenAppendPlace implements AppendEntry, AppendPlace {
     const partition = this.#partition
     partition.noteAppended(outcome, this.bytes.length)
     const { errorCode, baseOffset, lastOffset } = outcome
-    if (errorCode !== ErrorCode.NONE) return this.#refuse(partition.appendRefusal(errorCode))
+    if (errorCode !== ErrorCode.NONE) return this.#reject(partition.mapAppendError(errorCode))
     this.completion.resolve({ errorCode, baseOffset, lastOffset })
   }
 
-  #refuse(errorCode: number): void {
+  #reject(errorCode: number): void {
     this.completion.resolve({ errorCode, baseOffset: NO_OFFSET, lastOffset: NO_OFFSET })
   }
 }

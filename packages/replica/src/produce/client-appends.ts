@@ -47,11 +47,11 @@ export class ClientAppends {
   }
 
   /** Validates a batch's records in a worker thread, off the event loop. */
-  judgeElsewhere(
+  validateInWorker(
     input: ValidationInput,
-    onVerdict: (verdict: RecordsValidationResult) => void,
+    onResult: (result: RecordsValidationResult) => void,
     onError: (error: Error) => void,
   ): void {
-    this.#compute.run(this.#task, input).then(onVerdict, onError)
+    this.#compute.run(this.#task, input).then(onResult, onError)
   }
 }

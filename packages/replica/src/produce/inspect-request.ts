@@ -18,7 +18,7 @@ import type { TopicResource } from '../partition/hosted-topic.ts'
 const ATTRIBUTES_END = 23
 
 /** An error that rejects a whole Produce request before any of it is appended. */
-export interface RequestRefusal {
+export interface ProduceRequestError {
   readonly errorCode: number
   readonly message: string | null
 }
@@ -28,7 +28,7 @@ export interface RequestRefusal {
  * hits it while scanning for transactional batches. A transactional batch needs authorization for the request's
  * transactional ID, which is always denied because transactions are not supported yet.
  */
-export function refusalOf(request: ProduceRequest): RequestRefusal | undefined {
+export function validateProduceRequest(request: ProduceRequest): ProduceRequestError | undefined {
   let view: BatchView | undefined
   for (const topic of request.topicData) {
     for (const { records } of topic.partitionData) {
@@ -46,7 +46,7 @@ export function refusalOf(request: ProduceRequest): RequestRefusal | undefined {
   return undefined
 }
 
-const NO_TRANSACTIONS: RequestRefusal = {
+const NO_TRANSACTIONS: ProduceRequestError = {
   errorCode: TRANSACTIONS_UNSERVED,
   message: null,
 }

@@ -11,7 +11,7 @@ import {
   type ValidationOutcome,
 } from '@samsa/protocol'
 import type { CommitWaiter } from '../waiting/commit-waiters.ts'
-import type { AppendPlace } from '../partition/append-queue.ts'
+import type { AppendSlot } from '../partition/append-queue.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ClientAppends } from './client-appends.ts'
 import { type BatchWork, takesSteps } from './postponed-batches.ts'
@@ -28,7 +28,7 @@ export interface ProduceParts {
 }
 
 /** Handles one partition's batch of a Produce request: validation, ordering, append and commit. */
-export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter {
+export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   readonly origin = 'client'
   readonly partition: LocalPartition
   /** The partition's response, filled in as the append progresses. */
@@ -40,7 +40,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
   readonly #parts: ProduceParts
   readonly #done: AppendDone
   /** Whether the batch was rejected after it had reserved its slot in the append order. */
-  #isRefused: boolean
+  #isRejected: boolean
 
   constructor(
     parts: ProduceParts,
@@ -56,7 +56,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
     this.awaitedOffset = NO_OFFSET
     this.#parts = parts
     this.#done = (outcome) => this.#appended(outcome)
-    this.#isRefused = false
+    this.#isRejected = false
   }
 
   /** Starts the append, which may complete synchronously. With `isPostponed`, only its slot is reserved now. */
@@ -65,19 +65,19 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
     const { traffic } = partition.hosted
     traffic.produceRequests++
     if (this.#parts.awaitsCommit && partition.isUnderMinInSync) {
-      traffic.refuseProduce(ErrorCode.NOT_ENOUGH_REPLICAS, this.bytes.length)
+      traffic.recordProduceError(ErrorCode.NOT_ENOUGH_REPLICAS, this.bytes.length)
       this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS
       return this.#parts.partAppended()
     }
     const rules = partition.rules.of(partition.hosted.config, apiVersion)
     if (isPostponed) {
-      this.#takePlace()
-      return appends.postponed.add(this.bytes.length, this.#judgeLater(appends, rules, nowMs))
+      this.#reserveSlot()
+      return appends.postponed.add(this.bytes.length, this.#validateLater(appends, rules, nowMs))
     }
     const outcome = appends.validator.begin(this.bytes, rules, nowMs)
     if (outcome.kind === 'deferred') {
-      this.#takePlace()
-      return this.#judgeElsewhere(appends, outcome)
+      this.#reserveSlot()
+      return this.#validateInWorker(appends, outcome)
     }
     if (outcome.kind === 'rejected') {
       this.#reject(outcome)
@@ -88,65 +88,65 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
   }
 
   /** Reserves the batch's slot before validation, so that later appends to this partition wait for it. */
-  #takePlace(): void {
+  #reserveSlot(): void {
     this.isReady = false
     this.partition.submit(this)
   }
 
-  *#judgeLater(appends: ClientAppends, rules: AppendRules, nowMs: number): BatchWork {
+  *#validateLater(appends: ClientAppends, rules: AppendRules, nowMs: number): BatchWork {
     const { bytes } = this
     const { validator } = appends
     const outcome = takesSteps(bytes.length)
       ? yield* validator.beginInSteps(bytes, rules, nowMs)
       : validator.begin(bytes, rules, nowMs)
-    if (outcome.kind === 'deferred') this.#judgeElsewhere(appends, outcome)
-    else this.#judged(outcome)
+    if (outcome.kind === 'deferred') this.#validateInWorker(appends, outcome)
+    else this.#onValidated(outcome)
   }
 
-  #judgeElsewhere(appends: ClientAppends, { input }: DeferredValidation): void {
-    appends.judgeElsewhere(
+  #validateInWorker(appends: ClientAppends, { input }: DeferredValidation): void {
+    appends.validateInWorker(
       input,
-      (verdict: RecordsValidationResult) =>
-        this.#judged(appends.validator.finish(this.bytes, input, verdict)),
-      (error) => this.#notJudged(appends, error),
+      (result: RecordsValidationResult) =>
+        this.#onValidated(appends.validator.finish(this.bytes, input, result)),
+      (error) => this.#onValidationFailed(appends, error),
     )
   }
 
-  #judged(outcome: ValidationOutcome): void {
+  #onValidated(outcome: ValidationOutcome): void {
     if (outcome.kind === 'rejected') {
       this.#reject(outcome)
-      this.#isRefused = true
+      this.#isRejected = true
     } else this.bytes = outcome.bytes
     this.#ready()
   }
 
   /** Validation did not run, because the node is stopping or the workers are overloaded. The client will retry. */
-  #notJudged(appends: ClientAppends, error: Error): void {
+  #onValidationFailed(appends: ClientAppends, error: Error): void {
     appends.logger.log('warn', 'failed to validate a batch', {
       partition: this.partition.name,
       error,
     })
     this.response.errorCode = ErrorCode.REQUEST_TIMED_OUT
-    this.#isRefused = true
+    this.#isRejected = true
     this.#ready()
   }
 
   #ready(): void {
     this.isReady = true
-    this.partition.placeReady()
+    this.partition.onSlotReady()
   }
 
   enter(): void {
     const { partition } = this
-    if (!this.#isRefused) {
+    if (!this.#isRejected) {
       // The leader may have changed while a worker thread was validating the batch.
       const isStale = partition.leaderEpoch !== this.leaderEpoch
-      const refusal = isStale ? ErrorCode.NOT_LEADER_OR_FOLLOWER : partition.refusal
-      if (refusal === ErrorCode.NONE) {
+      const errorCode = isStale ? ErrorCode.NOT_LEADER_OR_FOLLOWER : partition.errorCode
+      if (errorCode === ErrorCode.NONE) {
         partition.log.append(this, this.#done)
         return
       }
-      this.response.errorCode = refusal
+      this.response.errorCode = errorCode
     }
     this.#parts.partAppended()
   }
@@ -157,8 +157,8 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
     response.logStartOffset = outcome.logStartOffset
     partition.noteAppended(outcome, this.bytes.length)
     if (errorCode !== ErrorCode.NONE) {
-      partition.hosted.traffic.refuseProduce(errorCode, this.bytes.length)
-      this.#fail(partition.appendRefusal(errorCode))
+      partition.hosted.traffic.recordProduceError(errorCode, this.bytes.length)
+      this.#fail(partition.mapAppendError(errorCode))
       return this.#parts.partAppended()
     }
     response.baseOffset = outcome.baseOffset
@@ -183,7 +183,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
   }
 
   /** The commit failed after the append. The response keeps the base offset. */
-  onRefused(errorCode: number): void {
+  onFailed(errorCode: number): void {
     this.response.errorCode = errorCode
     this.#parts.partCommitted(this)
   }
@@ -194,19 +194,19 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
     this.response.errorCode = ErrorCode.REQUEST_TIMED_OUT
   }
 
-  #reject(refused: RejectedBatch): void {
+  #reject(rejected: RejectedBatch): void {
     const { response } = this
-    this.partition.hosted.traffic.refuseProduce(refused.errorCode, this.bytes.length)
-    response.errorMessage = refused.message
-    if (refused.recordErrors.length > 0) {
-      response.recordErrors = refused.recordErrors.map(({ batchIndex, message }) => ({
+    this.partition.hosted.traffic.recordProduceError(rejected.errorCode, this.bytes.length)
+    response.errorMessage = rejected.message
+    if (rejected.recordErrors.length > 0) {
+      response.recordErrors = rejected.recordErrors.map(({ batchIndex, message }) => ({
         batchIndex,
         batchIndexErrorMessage: message,
         unknownTaggedFields: null,
       }))
     }
-    response.logStartOffset = refused.isMalformed ? NO_OFFSET : this.partition.log.logStartOffset
-    this.#fail(refused.errorCode)
+    response.logStartOffset = rejected.isMalformed ? NO_OFFSET : this.partition.log.logStartOffset
+    this.#fail(rejected.errorCode)
   }
 
   #fail(errorCode: number): void {

@@ -42,7 +42,7 @@ export class ProduceOperation implements ProduceParts {
   #waiting: Set<PartitionProduce> | undefined
   #timer: Timer | undefined
   #effect: Completion<void> | undefined
-  #answer: Completion<RequestOutcome<ProduceResponse>> | undefined
+  #pendingResponse: Completion<RequestOutcome<ProduceResponse>> | undefined
 
   constructor(
     requester: Requester,
@@ -64,7 +64,7 @@ export class ProduceOperation implements ProduceParts {
     this.#waiting = undefined
     this.#timer = undefined
     this.#effect = undefined
-    this.#answer = undefined
+    this.#pendingResponse = undefined
   }
 
   append(
@@ -85,16 +85,16 @@ export class ProduceOperation implements ProduceParts {
   /** Call once, after the last `append`. */
   admission(): Admission<RequestOutcome<ProduceResponse>> {
     const readAfter = this.#rooms
-    if (this.#isOver()) return { effect: undefined, response: this.#finalAnswer(), readAfter }
+    if (this.#isOver()) return { effect: undefined, response: this.#finalResponse(), readAfter }
     if (this.#appendsPending > 0) this.#effect = new Completion()
-    this.#answer = new Completion()
+    this.#pendingResponse = new Completion()
     this.#startTimer()
-    return { effect: this.#effect, response: this.#answer, readAfter }
+    return { effect: this.#effect, response: this.#pendingResponse, readAfter }
   }
 
   partAppended(): void {
     this.#appendsPending--
-    if (this.#appendsPending > 0 || this.#answer === undefined) return
+    if (this.#appendsPending > 0 || this.#pendingResponse === undefined) return
     this.#startTimer()
     // Settle the response first, because the connection may start its next request as soon as the effect settles.
     this.#settle()
@@ -117,9 +117,10 @@ export class ProduceOperation implements ProduceParts {
   }
 
   #settle(): void {
-    if (this.#answer === undefined || this.#answer.isSettled || !this.#isOver()) return
+    if (this.#pendingResponse === undefined || this.#pendingResponse.isSettled || !this.#isOver())
+      return
     this.#endTimer()
-    this.#answer.resolve(this.#finalAnswer())
+    this.#pendingResponse.resolve(this.#finalResponse())
   }
 
   /** `timeout.ms` limits the wait for replication, not the local write. */
@@ -144,15 +145,15 @@ export class ProduceOperation implements ProduceParts {
     this.#settle()
   }
 
-  #finalAnswer(): RequestOutcome<ProduceResponse> {
+  #finalResponse(): RequestOutcome<ProduceResponse> {
     const { response } = this
-    const hasError = this.#explainErrors()
+    const hasError = this.#addLeaderHints()
     if (this.#acks !== ACKS_NONE) return response
     return hasError ? CLOSE_CONNECTION : NO_RESPONSE
   }
 
   /** Adds the current leader to NOT_LEADER_OR_FOLLOWER errors. Returns whether any partition has an error. */
-  #explainErrors(): boolean {
+  #addLeaderHints(): boolean {
     const { responses, nodeEndpoints } = this.response
     let hasError = false
     for (const topic of responses) {

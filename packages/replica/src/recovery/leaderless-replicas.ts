@@ -111,7 +111,7 @@ export class LeaderlessReplicas implements MetadataPublisher {
   #logEnd(partition: LocalPartition, image: PartitionImage): ReplicaLogEnd | undefined {
     const { incomplete, nodeId } = this.#options
     if (!isOffline(partition)) {
-      return partition.isLogAtRest ? replicaLogEnd(partition, incomplete) : undefined
+      return partition.isLogIdle ? replicaLogEnd(partition, incomplete) : undefined
     }
     const directoryId = image.directories[image.replicas.indexOf(nodeId)]!
     const isGone =
@@ -126,7 +126,7 @@ export class LeaderlessReplicas implements MetadataPublisher {
       let hasChanged = false
       for (const partition of this.#unannounced) {
         const isLeaderless = this.#leaderless.has(partition) && !partition.isStopped
-        if (isLeaderless && !partition.isLogAtRest && !isOffline(partition)) continue
+        if (isLeaderless && !partition.isLogIdle && !isOffline(partition)) continue
         this.#unannounced.delete(partition)
         hasChanged ||= isLeaderless
       }
@@ -139,5 +139,5 @@ export class LeaderlessReplicas implements MetadataPublisher {
 const keyOf = ({ topicId, partition }: Pick<WithheldReplica, 'topicId' | 'partition'>): string =>
   `${topicId} ${partition}`
 
-const isOffline = ({ refusal }: LocalPartition): boolean =>
-  refusal === ErrorCode.KAFKA_STORAGE_ERROR
+const isOffline = ({ errorCode }: LocalPartition): boolean =>
+  errorCode === ErrorCode.KAFKA_STORAGE_ERROR

@@ -1,10 +1,10 @@
 import type { Clock } from '@samsa/base'
 
 /** A throttled caller rechecks at least this often, because rates and throttled replica lists can change. */
-export const ASK_AGAIN_MS_MAX = 100
+export const RECHECK_MS_MAX = 100
 
 /** A grant is worth this much time at the configured rate, plus the saved balance. */
-const TURN_MS = 50
+const GRANT_MS = 50
 /** Maximum unused time, such as round trips and writes, that is saved as credit. */
 const SAVED_MS_MAX = 500
 /** How long a grant is reserved for the next caller in the queue. */
@@ -19,7 +19,7 @@ const COUNTED_MS_MAX = 10_000
  * a queue of callers that wait for a grant. Apache Kafka measures the rate over a window, which lets a whole
  * window's worth through when a copy starts; a bucket that starts empty does not.
  */
-export class Pace<Taker> {
+export class ReplicationThrottle<Taker> {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #bytesPerSecond: () => number
   /** Waiting callers in arrival order, each with the balance that it needs. */
@@ -27,7 +27,7 @@ export class Pace<Taker> {
   #bytesPerMs: number
   #balanceBytes: number
   #balancedAtMs: number
-  #askedAtMs: number
+  #lastCallMs: number
   /**
    * Whether a grant has transferred bytes yet. Earlier time, such as for connecting, earns no credit, which would
    * cause a burst.
@@ -47,7 +47,7 @@ export class Pace<Taker> {
     this.#bytesPerMs = 0
     this.#balanceBytes = 0
     this.#balancedAtMs = 0
-    this.#askedAtMs = -Infinity
+    this.#lastCallMs = -Infinity
     this.#hasBegun = false
     this.#batchBytes = 0
   }
@@ -57,8 +57,8 @@ export class Pace<Taker> {
   }
 
   /** Bytes that the current grant allows; at least 1. */
-  get turnBytes(): number {
-    return Math.max(1, Math.floor(this.#balanceBytes + TURN_MS * this.#bytesPerMs))
+  get grantBytes(): number {
+    return Math.max(1, Math.floor(this.#balanceBytes + GRANT_MS * this.#bytesPerMs))
   }
 
   /**
@@ -68,21 +68,21 @@ export class Pace<Taker> {
   waitMs(taker: Taker): number {
     const nowMs = this.#update()
     const batchMs = this.#batchBytes === 0 ? 0 : this.#batchBytes / this.#bytesPerMs
-    if (nowMs - this.#askedAtMs > IDLE_MS + batchMs) {
+    if (nowMs - this.#lastCallMs > IDLE_MS + batchMs) {
       this.#queue.clear()
       this.#hasBegun = false
       this.#batchBytes = 0
       this.#balanceBytes = Math.min(this.#balanceBytes, 0)
     }
-    this.#askedAtMs = nowMs
-    if (this.#bytesPerMs === 0) return ASK_AGAIN_MS_MAX
+    this.#lastCallMs = nowMs
+    if (this.#bytesPerMs === 0) return RECHECK_MS_MAX
     const [next = taker] = this.#queue.keys()
     const lackingMs = (this.#neededBytes() - this.#balanceBytes) / this.#bytesPerMs
     if (lackingMs <= (next === taker ? 0 : -GRACE_MS)) return 0
     if (!this.#queue.has(taker)) this.#queue.set(taker, 0)
     // Retry well within the grace period, because this caller may be next in a moment.
     const waitMs = lackingMs > 0 ? lackingMs : GRACE_MS / 4
-    return Math.min(Math.ceil(waitMs), ASK_AGAIN_MS_MAX)
+    return Math.min(Math.ceil(waitMs), RECHECK_MS_MAX)
   }
 
   /**
@@ -96,7 +96,7 @@ export class Pace<Taker> {
   }
 
   /** Removes a caller that has used its grant from the queue. */
-  endTurn(taker: Taker): void {
+  endGrant(taker: Taker): void {
     this.#dropLate(taker)
     this.#queue.delete(taker)
   }

@@ -5,7 +5,7 @@ export interface CommitWaiter {
   readonly awaitedOffset: Offset
   onCommitted(): void
   /** Called if the high watermark will not reach the offset on this node. */
-  onRefused(errorCode: number): void
+  onFailed(errorCode: number): void
 }
 
 /**
@@ -47,9 +47,9 @@ export class CommitWaiters {
     for (let index = 0; index < count; index++) waiters[index]!.onCommitted()
   }
 
-  refuseAll(errorCode: number): void {
+  failAll(errorCode: number): void {
     const waiters = this.#waiters
     this.#waiters = []
-    for (const waiter of waiters) waiter.onRefused(errorCode)
+    for (const waiter of waiters) waiter.onFailed(errorCode)
   }
 }

@@ -3,7 +3,7 @@ import type { Offset, Timer, Wheel } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 
 /** The result of DeleteRecords for one partition. */
-export interface RemovalOutcome {
+export interface DeleteRecordsOutcome {
   readonly errorCode: number
   /** The smallest log start offset among the live replicas; −1 if it is no longer known. */
   readonly lowWatermark: Offset
@@ -11,12 +11,12 @@ export interface RemovalOutcome {
 
 interface Removal {
   readonly upTo: Offset
-  readonly completion: Completion<RemovalOutcome>
+  readonly completion: Completion<DeleteRecordsOutcome>
   readonly timer: Timer
 }
 
 /** A partition's DeleteRecords requests that the leader has applied, but not yet every live replica. */
-export class Removals {
+export class DeleteRecordsWaiters {
   #waiting: Removal[]
 
   constructor() {
@@ -36,8 +36,8 @@ export class Removals {
     lowWatermark: Offset,
     wheel: Wheel,
     deadlineMs: number,
-  ): Completion<RemovalOutcome> {
-    const completion = new Completion<RemovalOutcome>()
+  ): Completion<DeleteRecordsOutcome> {
+    const completion = new Completion<DeleteRecordsOutcome>()
     const timer = wheel.schedule(deadlineMs, () => {
       this.#waiting = this.#waiting.filter((other) => other !== removal)
       completion.resolve({ errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark })
@@ -52,11 +52,11 @@ export class Removals {
     this.#end(isOver, { errorCode: ErrorCode.NONE, lowWatermark })
   }
 
-  refuseAll(errorCode: number): void {
+  failAll(errorCode: number): void {
     this.#end(() => true, { errorCode, lowWatermark: NO_OFFSET })
   }
 
-  #end(isOver: (removal: Removal) => boolean, outcome: RemovalOutcome): void {
+  #end(isOver: (removal: Removal) => boolean, outcome: DeleteRecordsOutcome): void {
     const ended = this.#waiting.filter(isOver)
     if (ended.length === 0) return
     this.#waiting = this.#waiting.filter((removal) => !isOver(removal))

@@ -35,7 +35,7 @@ test('replication releases a log before it becomes leader, and other replicas fo
 })
 
 test('partitions are redistributed when num.replica.fetchers changes', async () => {
-  const tell = async ({ brokers: [leader, follower], until }: Cluster): Promise<void> => {
+  const scenario = async ({ brokers: [leader, follower], until }: Cluster): Promise<void> => {
     const sessionsBegun = (): number =>
       leader!.service.fetches.filter(({ sessionEpoch }) => sessionEpoch === 0).length
     const catchUp = async (): Promise<void> => {
@@ -53,5 +53,5 @@ test('partitions are redistributed when num.replica.fetchers changes', async () 
     await catchUp()
     expect(sessionsBegun()).toBe(3)
   }
-  await inCluster(2, tell, { partitions: 6 })
+  await inCluster(2, scenario, { partitions: 6 })
 })

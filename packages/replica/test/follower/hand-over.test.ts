@@ -11,7 +11,7 @@ const slowly: ClusterOptions = {
 /** Runs `meanwhile` at many different moments while a follower is writing or truncating its log. */
 async function atAnyMoment(meanwhile: (cluster: Cluster) => Promise<void>): Promise<void> {
   for (let delayMs = 0; delayMs < 60; delayMs += 2) {
-    const tell = async (cluster: Cluster): Promise<void> => {
+    const scenario = async (cluster: Cluster): Promise<void> => {
       const [leader, follower] = [cluster.brokers[0]!, cluster.brokers[1]!]
       await leader.fill(1, 3)
       await follower.fill(1, 2)
@@ -24,7 +24,7 @@ async function atAnyMoment(meanwhile: (cluster: Cluster) => Promise<void>): Prom
       await cluster.pass(delayMs)
       await meanwhile(cluster)
     }
-    await inCluster(2, tell, { ...slowly, seed: delayMs })
+    await inCluster(2, scenario, { ...slowly, seed: delayMs })
   }
 }
 
@@ -64,13 +64,13 @@ test('a log that is followed again before its release is released first', async 
   await atAnyMoment(async ({ brokers, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     const { followers, partition } = follower
-    const told: string[] = []
-    followers.unfollow(partition, () => told.push('one'))
+    const released: string[] = []
+    followers.unfollow(partition, () => released.push('one'))
     followers.follow(partition, leader.id)
-    followers.unfollow(partition, () => told.push('two'))
+    followers.unfollow(partition, () => released.push('two'))
     followers.follow(partition, leader.id)
     await until(() => partition.highWatermark === leader.log.logEndOffset)
-    expect(told).toEqual(['one', 'two'])
+    expect(released).toEqual(['one', 'two'])
     expect(await follower.content()).toEqual(await leader.content())
   })
 })

@@ -103,19 +103,19 @@ class History {
 const isUp = ({ host }: TestBroker): boolean => host.state === 'running'
 
 /** Runs and checks one random history per seed. */
-async function liveThrough(
+async function runHistories(
   killModes: readonly KillMode[],
-  judge: (history: History, cluster: Cluster) => Promise<void>,
+  check: (history: History, cluster: Cluster) => Promise<void>,
 ): Promise<void> {
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const tell = async (cluster: Cluster): Promise<void> => {
+    const scenario = async (cluster: Cluster): Promise<void> => {
       const history = new History(cluster, Prng.of(seed, 'history'), killModes)
       for (let left = STEPS; left > 0; left--) await history.happen()
       await history.end()
-      await judge(history, cluster)
+      await check(history, cluster)
     }
     try {
-      await inCluster(REPLICAS, tell, { seed })
+      await inCluster(REPLICAS, scenario, { seed })
     } catch (error) {
       throw new Error(`seed ${seed}: ${String(error)}`, { cause: error })
     }
@@ -123,7 +123,7 @@ async function liveThrough(
 }
 
 test("after any leaders and crashes, all logs end up equal to the last leader's", async () => {
-  await liveThrough(['process', ...crashModes], async (_history, { brokers }) => {
+  await runHistories(['process', ...crashModes], async (_history, { brokers }) => {
     const [first, ...others] = await Promise.all(brokers.map((broker) => broker.content()))
     for (const content of others) expect(content).toEqual(first)
   })
@@ -131,7 +131,7 @@ test("after any leaders and crashes, all logs end up equal to the last leader's"
 
 test('records that all replicas have are never lost, whichever replica leads next', async () => {
   let count = 0
-  await liveThrough(['process'], async ({ committed }, { brokers }) => {
+  await runHistories(['process'], async ({ committed }, { brokers }) => {
     count += committed.length
     const content = new Set(await brokers[0]!.content())
     expect(committed.filter((line) => !content.has(line))).toEqual([])

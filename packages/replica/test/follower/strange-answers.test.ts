@@ -14,7 +14,7 @@ const SEEDS = 30
 const numbers = [-(2 ** 53 - 1), -5, -1, 0, 1, 7, 1000, 2 ** 31, 2 ** 53 - 1]
 
 /** Randomly corrupts some responses. */
-class Muddler {
+class ResponseCorrupter {
   readonly #random: Prng
   isOver = false
 
@@ -22,7 +22,7 @@ class Muddler {
     this.#random = random
   }
 
-  muddle(response: FetchResponse): void {
+  corrupt(response: FetchResponse): void {
     const random = this.#random
     if (this.isOver || random.integer(3) > 0) return
     if (random.integer(10) === 0) response.errorCode = random.integer(130)
@@ -59,17 +59,17 @@ class Muddler {
 
 test('whatever a leader responds, the follower gets its log once the responses are valid again', async () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const tell = async ({ brokers, logger, pass, until }: Cluster): Promise<void> => {
+    const scenario = async ({ brokers, logger, pass, until }: Cluster): Promise<void> => {
       const [leader, follower] = [brokers[0]!, brokers[1]!]
-      const muddler = new Muddler(Prng.of(seed, 'muddler'))
-      leader.service.onResponse = (response) => muddler.muddle(response)
+      const corrupter = new ResponseCorrupter(Prng.of(seed, 'muddler'))
+      leader.service.onResponse = (response) => corrupter.corrupt(response)
       leader.lead(2)
       follower.follow(leader, 2)
       for (let left = 50; left > 0; left--) {
         for (const partition of leader.partitions) await leader.write(2, partition)
         await pass(10)
       }
-      muddler.isOver = true
+      corrupter.isOver = true
       // A value that was corrupted is sent again only once it changes.
       for (const partition of leader.partitions) await leader.write(1, partition)
       for (const [index, { log }] of leader.partitions.entries()) {
@@ -83,7 +83,7 @@ test('whatever a leader responds, the follower gets its log once the responses a
       expect(logger.lines.filter((line) => /^error (?!truncated log)/.test(line))).toEqual([])
     }
     try {
-      await inCluster(2, tell, { seed, partitions: 2 })
+      await inCluster(2, scenario, { seed, partitions: 2 })
     } catch (error) {
       throw new Error(`seed ${seed}: ${String(error)}`, { cause: error })
     }

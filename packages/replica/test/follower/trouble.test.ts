@@ -26,9 +26,9 @@ test.each([500, 3000, 9000])(
       await leader.write(1)
       expect(await cluster.until(() => follower.log.logEndOffset === 11)).toBeLessThan(100)
       const lines = ['warn cannot fetch from leader', 'info fetching from leader has recovered']
-      const told = awayMs > 5000 ? lines : []
-      await cluster.until(() => cluster.logger.lines.length === told.length)
-      expect(cluster.logger.lines).toEqual(told)
+      const expectedLines = awayMs > 5000 ? lines : []
+      await cluster.until(() => cluster.logger.lines.length === expectedLines.length)
+      expect(cluster.logger.lines).toEqual(expectedLines)
     })
   },
 )
@@ -90,7 +90,7 @@ test('a slow response gets a longer timeout with each retry', async () => {
 })
 
 test('transient leader change errors are retried quickly and not logged', async () => {
-  const tell = async (cluster: Cluster): Promise<void> => {
+  const scenario = async (cluster: Cluster): Promise<void> => {
     const { logger, pass, until } = cluster
     const [leader, follower] = await caughtUp(cluster)
     const [, led] = leader.partitions
@@ -103,7 +103,7 @@ test('transient leader change errors are retried quickly and not logged', async 
     expect(await until(() => follower.partitions[1]!.log.logEndOffset === 1)).toBeLessThan(150)
     expect(logger.lines).toEqual([])
   }
-  await inCluster(2, tell, { partitions: 2 })
+  await inCluster(2, scenario, { partitions: 2 })
 })
 
 test('a broker that persistently is not the leader is logged once, and so is the recovery', async () => {
@@ -195,7 +195,7 @@ test('an idle session lists no partitions', async () => {
 })
 
 test('at most one response is held: the next request waits until the last response is written', async () => {
-  const tell = async (cluster: Cluster): Promise<void> => {
+  const scenario = async (cluster: Cluster): Promise<void> => {
     const [leader, follower] = [cluster.brokers[0]!, cluster.brokers[1]!]
     leader.lead(1)
     for (const partition of leader.partitions) await leader.write(50, partition)
@@ -208,7 +208,7 @@ test('at most one response is held: the next request waits until the last respon
     expect(fetches.length).toBeGreaterThan(10)
     expect(fetches.flatMap(({ forgottenTopicsData }) => forgottenTopicsData)).toEqual([])
   }
-  await inCluster(2, tell, {
+  await inCluster(2, scenario, {
     partitions: 3,
     config: { 'replica.fetch.response.max.bytes': 1000 },
     logLimits: { writeNowBytesMax: 0 },

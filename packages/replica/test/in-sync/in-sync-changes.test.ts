@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { ManualClock, testUuid, until } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import { InSyncChanges } from '../../src/in-sync/in-sync-changes.ts'
+import { AlterPartitionSender } from '../../src/in-sync/in-sync-changes.ts'
 import { leadingOf } from '../support.ts'
 
 test('thousands of ISR proposals reach the controller in requests of a thousand, each exactly once', async () => {
@@ -26,7 +26,7 @@ test('thousands of ISR proposals reach the controller in requests of a thousand,
     return Completion.of(alterPartitionResponse({ topics: [{ ...topic, partitions }] }))
   }
   const clock = new ManualClock()
-  const changes = new InSyncChanges({
+  const changes = new AlterPartitionSender({
     nodeId: nodeId(1),
     controller: { send: ask } as unknown as ControllerChannel,
     brokerEpoch: () => 1,
@@ -38,7 +38,7 @@ test('thousands of ISR proposals reach the controller in requests of a thousand,
   const leading = { ...role, proposal: { inSync: [1, 2].map(nodeId), followers: role.followers } }
   const all = Array.from({ length: 2500 }, (_, partition) => partition)
   for (const partition of all) {
-    changes.propose({ topicId: testUuid(1), partition, leading, onProposalAnswer: () => false })
+    changes.propose({ topicId: testUuid(1), partition, leading, onProposalResult: () => false })
   }
   await until(() => asked.flat().length >= all.length, 'all are asked for')
   expect(asked.map(({ length }) => length)).toEqual([1000, 1000, 500])

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest'
 import { leaderEpoch, nodeId, offset } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import {
-  expansionOf,
+  proposeIsrExpansion,
   outcomeOf,
-  type ProposalAnswer,
-  settled,
-  shrinkOf,
+  type ProposalResult,
+  applyProposalOutcome,
+  proposeIsrShrink,
 } from '../../src/in-sync/proposals.ts'
 import { at, brokersOf, knowing, leadingOf } from '../support.ts'
 
@@ -20,23 +20,25 @@ test.each([
 ])('a follower that %s', (_what, end, proposal, joins) => {
   const role = { ...knowing(leadingOf([1, 2, 3], [1], 5), 2, at(end)), proposal }
   const expected = joins ? { inSync: [1, 2], followers: role.followers } : undefined
-  expect(expansionOf(role, nodeId(2), offset(8), brokers)).toEqual(expected)
+  expect(proposeIsrExpansion(role, nodeId(2), offset(8), brokers)).toEqual(expected)
 })
 
 test('a proposed ISR is sorted by ID, regardless of which replica joined last', () => {
   const role = knowing(leadingOf([3, 1, 2], [1, 3], 5), 2, at(10))
-  expect(expansionOf(role, nodeId(2), offset(8), brokers)).toMatchObject({ inSync: [1, 2, 3] })
+  expect(proposeIsrExpansion(role, nodeId(2), offset(8), brokers)).toMatchObject({
+    inSync: [1, 2, 3],
+  })
 })
 
 test('a follower does not join the ISR before it reaches the start of the leader epoch', () => {
   const role = knowing(leadingOf([1, 2], [1], 5), 2, at(4))
-  expect(expansionOf(role, nodeId(2), offset(0), brokers)).toBeUndefined()
+  expect(proposeIsrExpansion(role, nodeId(2), offset(0), brokers)).toBeUndefined()
 })
 
 test('no expansion is proposed for an ISR member or a non-replica', () => {
   const role = knowing(leadingOf([1, 2], [1, 2]), 2, at(9))
-  expect(expansionOf(role, nodeId(2), offset(0), brokers)).toBeUndefined()
-  expect(expansionOf(role, nodeId(3), offset(0), brokers)).toBeUndefined()
+  expect(proposeIsrExpansion(role, nodeId(2), offset(0), brokers)).toBeUndefined()
+  expect(proposeIsrExpansion(role, nodeId(3), offset(0), brokers)).toBeUndefined()
 })
 
 test('all lagging followers leave the ISR together, and one that has everything never leaves', () => {
@@ -44,13 +46,13 @@ test('all lagging followers leave the ISR together, and one that has everything 
   role = knowing(role, 2, { ...at(10), caughtUpMs: 0 })
   role = knowing(role, 3, { ...at(9), caughtUpMs: 49 })
   role = knowing(role, 4, { ...at(9), caughtUpMs: 50 })
-  expect(shrinkOf(role, offset(10), 50)).toMatchObject({ inSync: [1, 2, 4] })
-  expect(shrinkOf(role, offset(10), 49)).toBeUndefined()
+  expect(proposeIsrShrink(role, offset(10), 50)).toMatchObject({ inSync: [1, 2, 4] })
+  expect(proposeIsrShrink(role, offset(10), 49)).toBeUndefined()
   const proposal = { inSync: [nodeId(1)], followers: [] }
-  expect(shrinkOf({ ...role, proposal }, offset(10), 50)).toBeUndefined()
+  expect(proposeIsrShrink({ ...role, proposal }, offset(10), 50)).toBeUndefined()
 })
 
-const answer: ProposalAnswer = {
+const answer: ProposalResult = {
   errorCode: ErrorCode.NONE,
   leaderEpoch: leaderEpoch(3),
   partitionEpoch: 1,
@@ -79,10 +81,10 @@ test.each([
 
 test('only a committed proposal changes the ISR', () => {
   const role = { ...leadingOf([1, 2], [1]), proposal: { inSync: answer.inSync, followers: [] } }
-  expect(settled(role, answer, 'kept')).toBe(role)
-  expect(settled(role, answer, 'dropped')).toEqual({ ...role, proposal: undefined })
+  expect(applyProposalOutcome(role, answer, 'kept')).toBe(role)
+  expect(applyProposalOutcome(role, answer, 'dropped')).toEqual({ ...role, proposal: undefined })
   const { inSync, partitionEpoch } = answer
-  expect(settled(role, answer, 'committed')).toEqual({
+  expect(applyProposalOutcome(role, answer, 'committed')).toEqual({
     ...role,
     inSync,
     partitionEpoch,

@@ -2,16 +2,21 @@ import { expect, test } from 'vitest'
 import { leaderEpoch, nodeId, offset } from '@samsa/base'
 import {
   type FollowerFetch,
-  fetched,
+  progressAfterFetch,
   isCaughtUp,
   isEligible,
-  isStaleLife,
-  rested,
-  unheard,
+  hasStaleBrokerEpoch,
+  caughtUpUntil,
+  initialProgress,
 } from '../../src/partition/role/follower-progress.ts'
 import { committedEndOf } from '../../src/partition/role/committed-end.ts'
 import { lowWatermarkOf } from '../../src/partition/role/low-watermark.ts'
-import { begun, type Leading, roleOf, unassigned } from '../../src/partition/role/role.ts'
+import {
+  beginLeaderEpoch,
+  type Leading,
+  roleOf,
+  unassigned,
+} from '../../src/partition/role/role.ts'
 import { at, brokersOf, imageOf, knowing, leadingOf, SELF } from '../support.ts'
 
 const brokers = brokersOf([1, 2, 3])
@@ -58,7 +63,7 @@ test('a proposal ends with the next partition epoch, not with the current one', 
 })
 
 test('when an epoch starts, ISR members count as caught up and other followers do not', () => {
-  const role = begun(leadingOf([1, 2, 3], [1, 2]), offset(9), 500)
+  const role = beginLeaderEpoch(leadingOf([1, 2, 3], [1, 2]), offset(9), 500)
   expect(role.epochStartOffset).toBe(9)
   expect(role.followers.map(({ caughtUpMs }) => caughtUpMs)).toEqual([500, -Infinity])
 })
@@ -76,15 +81,24 @@ test.each([
   ['has what there was at its last fetch', { at: 8, logEndOffset: 12 }, 50],
   ['has less than that', { at: 7, logEndOffset: 12 }, 20],
 ])('the caught-up time of a follower that %s', (_what, { at: from, logEndOffset }, expected) => {
-  const known = { ...unheard(nodeId(2)), leaderEndOffset: offset(8), fetchedMs: 50, caughtUpMs: 20 }
-  const next = fetched(known, { ...fetch, at: offset(from), logEndOffset: offset(logEndOffset) })
+  const known = {
+    ...initialProgress(nodeId(2)),
+    leaderEndOffset: offset(8),
+    fetchedMs: 50,
+    caughtUpMs: 20,
+  }
+  const next = progressAfterFetch(known, {
+    ...fetch,
+    at: offset(from),
+    logEndOffset: offset(logEndOffset),
+  })
   expect(next).toMatchObject({ logEndOffset: from, fetchedMs: 100, caughtUpMs: expected })
 })
 
 test('a follower that kept fetching counts as caught up until its last request', () => {
-  const known = fetched(unheard(nodeId(2)), fetch)
-  expect(rested(known, 400)).toMatchObject({ fetchedMs: 400, caughtUpMs: 400 })
-  expect(rested(known, 50)).toBe(known)
+  const known = progressAfterFetch(initialProgress(nodeId(2)), fetch)
+  expect(caughtUpUntil(known, 400)).toMatchObject({ fetchedMs: 400, caughtUpMs: 400 })
+  expect(caughtUpUntil(known, 50)).toBe(known)
   expect(isCaughtUp(known, offset(10), 999)).toBe(true)
   expect(isCaughtUp(known, offset(11), 100)).toBe(true)
   expect(isCaughtUp(known, offset(11), 101)).toBe(false)
@@ -98,16 +112,16 @@ test.each([
   ['is fenced', { isFenced: true }, 1, false],
   ['shuts down', { inControlledShutdown: true }, 1, false],
 ])('ISR eligibility of a broker that %s', (_what, change, brokerEpoch, expected) => {
-  const follower = { ...unheard(nodeId(2)), brokerEpoch }
+  const follower = { ...initialProgress(nodeId(2)), brokerEpoch }
   expect(isEligible(follower, brokersOf([1, 2], { 2: change }))).toBe(expected)
 })
 
 test('a request is stale if its broker has re-registered since, but not if the metadata is the older one', () => {
   const stale = [-1, 4, 5, 6].map((brokerEpoch) =>
-    isStaleLife({ id: nodeId(2), brokerEpoch }, brokersOf([2], { 2: { epoch: 5 } })),
+    hasStaleBrokerEpoch({ id: nodeId(2), brokerEpoch }, brokersOf([2], { 2: { epoch: 5 } })),
   )
   expect(stale).toEqual([false, true, false, false])
-  expect(isStaleLife({ id: nodeId(9), brokerEpoch: 1 }, brokers)).toBe(false)
+  expect(hasStaleBrokerEpoch({ id: nodeId(9), brokerEpoch: 1 }, brokers)).toBe(false)
 })
 
 test.each([

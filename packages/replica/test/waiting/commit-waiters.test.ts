@@ -5,7 +5,7 @@ import { type CommitWaiter, CommitWaiters } from '../../src/waiting/commit-waite
 const waiterAt = (at: number, heard: string[]): CommitWaiter => ({
   awaitedOffset: offset(at),
   onCommitted: () => void heard.push(`${at} committed`),
-  onRefused: (errorCode) => void heard.push(`${at} refused ${errorCode}`),
+  onFailed: (errorCode) => void heard.push(`${at} refused ${errorCode}`),
 })
 
 test('waiters up to the high watermark are notified, lowest offset first', () => {
@@ -26,7 +26,7 @@ test('a removed waiter is not notified, and a failure reaches all remaining ones
   for (const waiter of [first, second, third]) waiters.add(waiter!)
   waiters.remove(second!)
   waiters.remove(second!)
-  waiters.refuseAll(6)
+  waiters.failAll(6)
   expect(heard).toEqual(['5 refused 6', '9 refused 6'])
   expect(waiters.length).toBe(0)
 })

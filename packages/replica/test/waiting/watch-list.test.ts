@@ -45,7 +45,7 @@ test('after any adds and removes, exactly the watchers in the list are notified,
       const list = new WatchList()
       const watchers = Array.from({ length: 6 }, (_, name) => new Named(name, woken))
       let expected: number[] = []
-      const told: number[] = []
+      const notified: number[] = []
       for (const [what, name] of history) {
         if (what === 'add') {
           list.add(watchers[name]!)
@@ -55,12 +55,12 @@ test('after any adds and removes, exactly the watchers in the list are notified,
           expected = expected.filter((other) => other !== name)
         } else {
           list.wakeAll()
-          told.push(...expected)
+          notified.push(...expected)
           expected = []
         }
         expect(list.size).toBe(expected.length)
       }
-      expect(woken).toEqual(told)
+      expect(woken).toEqual(notified)
     }),
   )
 })

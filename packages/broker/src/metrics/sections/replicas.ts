@@ -28,7 +28,7 @@ function countReplicas(manager: LocalReplicaManager): ReplicaCounts {
   }
   for (const partition of manager.all()) {
     counts.partitions++
-    if (partition.refusal === ErrorCode.KAFKA_STORAGE_ERROR) counts.offline++
+    if (partition.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) counts.offline++
     if (!partition.isLeader) continue
     counts.led++
     if (isUnderReplicated(partition)) counts.underReplicated++

@@ -14,7 +14,7 @@ export function retryPauseMs(failures: number, backOffMs: number): number {
 }
 
 /** Timing of a connection attempt to an unreachable leader. */
-export interface DialTerms {
+export interface DialTiming {
   readonly pauseMs: number
   /** Timeout for the attempt, whose packets may be going to a machine that no longer exists. */
   readonly attemptMsMax: number
@@ -30,10 +30,10 @@ const ATTEMPT_MS_MAX = 5000
  * proportion to it. A leader that restarts within ten seconds is found within 50 ms of its port opening, and one
  * that stays down costs less and less.
  */
-export function dialTerms(awayMs: number, backOffMs: number): DialTerms {
-  const pauseMs = Math.min(Math.max(DIAL_PAUSE_MS, awayMs * DIAL_PAUSE_PART), backOffMs)
+export function dialTiming(unreachableMs: number, backOffMs: number): DialTiming {
+  const pauseMs = Math.min(Math.max(DIAL_PAUSE_MS, unreachableMs * DIAL_PAUSE_PART), backOffMs)
   return {
-    pauseMs: awayMs === 0 ? 0 : Math.max(PAUSE_MS_MIN, pauseMs),
-    attemptMsMax: Math.min(Math.max(ATTEMPT_MS_MIN, awayMs), ATTEMPT_MS_MAX),
+    pauseMs: unreachableMs === 0 ? 0 : Math.max(PAUSE_MS_MIN, pauseMs),
+    attemptMsMax: Math.min(Math.max(ATTEMPT_MS_MIN, unreachableMs), ATTEMPT_MS_MAX),
   }
 }

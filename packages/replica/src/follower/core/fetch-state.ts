@@ -30,7 +30,7 @@ export interface FetchState {
   /** Number of consecutive failed attempts. */
   readonly failures: number
   /** The last problem that was logged for this partition; '' if there is none outstanding. */
-  readonly told: string
+  readonly lastWarning: string
 }
 
 /** The action to take in response to an event. */
@@ -44,7 +44,7 @@ export type FetchEffect =
   /** Requests the leader's log start and end offsets. */
   | { readonly kind: 'locate' }
   /** `warning` is the problem to log; '' if it was already logged or is not worth logging. */
-  | { readonly kind: 'pause'; readonly ms: number; readonly news: string }
+  | { readonly kind: 'pause'; readonly ms: number; readonly warning: string }
 
 export interface FetchStep {
   readonly state: FetchState
@@ -52,13 +52,13 @@ export interface FetchStep {
 }
 
 /** The inputs of the fetch state machine, apart from the log. */
-export interface FetchTerms {
+export interface FollowerFetchParams {
   readonly leaderEpoch: LeaderEpoch
   readonly backOffMs: number
   readonly checksum: Checksum
 }
 
-export const FETCHING: FetchState = { phase: 'fetching', failures: 0, told: '' }
+export const FETCHING: FetchState = { phase: 'fetching', failures: 0, lastWarning: '' }
 /** Initial state of a log that must first find its last leader epoch. */
 export const FINDING: FetchState = { ...FETCHING, phase: 'writing' }
 const KEEP_UP: FetchEffect = { kind: 'keepUp' }
@@ -69,7 +69,7 @@ const LOCATE: FetchEffect = { kind: 'locate' }
  * Errors that occur briefly at every leader change, because brokers learn of it at different times. They are logged
  * only if they persist.
  */
-const passing: ReadonlySet<number> = new Set([
+const transientErrors: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.LEADER_NOT_AVAILABLE,
   ErrorCode.REPLICA_NOT_AVAILABLE,
@@ -80,39 +80,39 @@ const passing: ReadonlySet<number> = new Set([
   ErrorCode.OFFSET_NOT_AVAILABLE,
 ])
 /** Number of failures after which a transient error counts as persistent: about 1.5 s by default. */
-const LASTING_FAILURES = 7
+const PERSISTENT_FAILURES = 7
 
 /**
  * Handles a response for a log that changed after the request was sent, because appends from this node's time as
  * leader were still in flight. The response may no longer apply.
  */
-export function onMoved(state: FetchState, terms: FetchTerms): FetchStep {
-  return failed(state, '', terms)
+export function onLogChanged(state: FetchState, params: FollowerFetchParams): FetchStep {
+  return failed(state, '', params)
 }
 
 /** Handles the leader's Fetch response for one partition. */
-export function onAnswer(
+export function onResponse(
   state: FetchState,
   log: FollowerLog,
-  answer: FetchResponseTopicPartition,
-  terms: FetchTerms,
+  response: FetchResponseTopicPartition,
+  params: FollowerFetchParams,
 ): FetchStep {
-  const { errorCode, divergingEpoch, records } = answer
+  const { errorCode, divergingEpoch, records } = response
   if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
     return { state: { ...state, phase: 'locating' }, effect: LOCATE }
   }
-  if (errorCode !== ErrorCode.NONE) return onError(state, errorCode, terms)
+  if (errorCode !== ErrorCode.NONE) return onError(state, errorCode, params)
   if (divergingEpoch.epoch >= 0) {
     const end = {
       epoch: leaderEpoch(divergingEpoch.epoch),
       endOffset: offset(divergingEpoch.endOffset),
     }
     if (end.endOffset < 0)
-      return failed(state, 'The leader reported diverging logs without an end offset.', terms)
+      return failed(state, 'The leader reported diverging logs without an end offset.', params)
     return written(state, { kind: 'truncate', to: truncationOffset(log, end) })
   }
   if (records === null || records.sizeBytes === 0) return KEPT_UP
-  return onRecords(state, log, bytesOf(records), offset(answer.logStartOffset), terms)
+  return onRecords(state, log, bytesOf(records), offset(response.logStartOffset), params)
 }
 
 function onRecords(
@@ -120,19 +120,19 @@ function onRecords(
   log: FollowerLog,
   records: Uint8Array,
   leaderStartOffset: Offset,
-  terms: FetchTerms,
+  params: FollowerFetchParams,
 ): FetchStep {
   // A log that has only records which its leader has deleted counts as empty.
   const logStartOffset = offset(Math.max(log.logStartOffset, leaderStartOffset))
   const { bytes, fault, hasGap, restartOffset } = checkFetched(
     records,
     { logStartOffset, logEndOffset: log.logEndOffset },
-    terms.leaderEpoch,
-    terms.checksum,
+    params.leaderEpoch,
+    params.checksum,
   )
   if (bytes.length > 0) return written(state, { kind: 'append', bytes, restartOffset, hasGap })
   // Without a fault, the response had only part of a batch, because other partitions used up its size limit.
-  return fault === '' ? KEPT_UP : failed(state, fault, terms)
+  return fault === '' ? KEPT_UP : failed(state, fault, params)
 }
 
 /** Handles the leader's log start and end offsets. */
@@ -140,25 +140,29 @@ export function onLeaderRange(
   state: FetchState,
   log: FollowerLog,
   range: LeaderRange,
-  terms: FetchTerms,
+  params: FollowerFetchParams,
 ): FetchStep {
   const change = realignment(log, range)
   if (change !== undefined) return written(state, change)
   const { startOffset, endOffset } = range
   const what = `The leader rejects offset ${log.logEndOffset} as out of range, although its log spans ${startOffset} to ${endOffset}.`
   // The offset may have come into range in the meantime.
-  return failed(state, state.failures < LASTING_FAILURES ? '' : what, terms)
+  return failed(state, state.failures < PERSISTENT_FAILURES ? '' : what, params)
 }
 
 const NOT_AUTHORIZED =
   "The leader denies ClusterAction to this node's principal: add it to super.users on all nodes."
 
 /** Handles an error from the leader or from the local disk. */
-export function onError(state: FetchState, errorCode: number, terms: FetchTerms): FetchStep {
+export function onError(
+  state: FetchState,
+  errorCode: number,
+  params: FollowerFetchParams,
+): FetchStep {
   if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-    return failed(state, NOT_AUTHORIZED, terms)
-  const isPassing = passing.has(errorCode) && state.failures < LASTING_FAILURES
-  return failed(state, isPassing ? '' : errorName(errorCode), terms)
+    return failed(state, NOT_AUTHORIZED, params)
+  const isTransient = transientErrors.has(errorCode) && state.failures < PERSISTENT_FAILURES
+  return failed(state, isTransient ? '' : errorName(errorCode), params)
 }
 
 const STILL_ELECTABLE =
@@ -168,8 +172,8 @@ const STILL_ELECTABLE =
  * Handles a log that must be discarded while the controller could still elect it. The local metadata may just be
  * stale.
  */
-export function onRecopyBlocked(state: FetchState, terms: FetchTerms): FetchStep {
-  return failed(state, state.failures < LASTING_FAILURES ? '' : STILL_ELECTABLE, terms)
+export function onRecopyBlocked(state: FetchState, params: FollowerFetchParams): FetchStep {
+  return failed(state, state.failures < PERSISTENT_FAILURES ? '' : STILL_ELECTABLE, params)
 }
 
 /** Called after the fetched batches were appended. */
@@ -181,9 +185,13 @@ export function onAppended(): FetchStep {
  * Called after the log was truncated or restarted. If that changed nothing, the leader would send the same response
  * again, so back off.
  */
-export function onCut(state: FetchState, isChanged: boolean, terms: FetchTerms): FetchStep {
+export function onLogTruncated(
+  state: FetchState,
+  isChanged: boolean,
+  params: FollowerFetchParams,
+): FetchStep {
   if (isChanged) return { state: onPauseOver(state), effect: KEEP_UP }
-  return failed(state, 'The leader requested a truncation that does not change the log.', terms)
+  return failed(state, 'The leader requested a truncation that does not change the log.', params)
 }
 
 /** Called when the backoff has elapsed. */
@@ -195,12 +203,16 @@ function written(state: FetchState, effect: FetchEffect): FetchStep {
   return { state: { ...state, phase: 'writing' }, effect }
 }
 
-function failed(state: FetchState, what: string, { backOffMs }: FetchTerms): FetchStep {
+function failed(state: FetchState, what: string, { backOffMs }: FollowerFetchParams): FetchStep {
   const failures = state.failures + 1
-  const isNews = what !== '' && what !== state.told
+  const isNewWarning = what !== '' && what !== state.lastWarning
   return {
-    state: { phase: 'pausing', failures, told: isNews ? what : state.told },
-    effect: { kind: 'pause', ms: retryPauseMs(failures, backOffMs), news: isNews ? what : '' },
+    state: { phase: 'pausing', failures, lastWarning: isNewWarning ? what : state.lastWarning },
+    effect: {
+      kind: 'pause',
+      ms: retryPauseMs(failures, backOffMs),
+      warning: isNewWarning ? what : '',
+    },
   }
 }
 

@@ -30,7 +30,7 @@ export interface SessionMember {
    * A token that is replaced whenever a response for the partition was not applied. The leader does not send the
    * same information twice unless the partition is removed from the session and added again.
    */
-  readonly heard: object
+  readonly resendToken: object
   /** Undefined while the partition should not be fetched. */
   readonly position: FetchPosition | undefined
 }
@@ -50,9 +50,9 @@ export interface SessionStep<Member> {
 }
 
 /** A partition, and the fetch position last sent to the leader for it. */
-export interface Asked<Member> {
+export interface RequestedPartition<Member> {
   readonly member: Member
-  readonly heard: object
+  readonly resendToken: object
   readonly position: FetchPosition
 }
 
@@ -62,7 +62,7 @@ const EPOCH_MAX = 0x7fffffff
  * Maximum partitions that one request adds to a session, because both sides process a request in one event loop
  * turn.
  */
-export const NEWCOMERS_MAX = 1000
+export const NEW_PARTITIONS_MAX = 1000
 
 /**
  * The follower's side of a fetch session with a leader (KIP-227). The first request lists every partition, and
@@ -77,12 +77,12 @@ export const NEWCOMERS_MAX = 1000
  */
 export class FollowerSession<Member extends SessionMember> {
   readonly #partitionBytesMax: number
-  readonly #topics: Map<Uuid, Map<number, Asked<Member>>>
+  readonly #topics: Map<Uuid, Map<number, RequestedPartition<Member>>>
   #id: number
   #epoch: number
   /** Number of partitions that the response to the current request must include. */
   #awaitedCount: number
-  #newcomersMax: number
+  #newPartitionsMax: number
 
   constructor(partitionBytesMax: number) {
     this.#partitionBytesMax = partitionBytesMax
@@ -90,7 +90,7 @@ export class FollowerSession<Member extends SessionMember> {
     this.#id = 0
     this.#epoch = FIRST_EPOCH
     this.#awaitedCount = 0
-    this.#newcomersMax = NEWCOMERS_MAX
+    this.#newPartitionsMax = NEW_PARTITIONS_MAX
   }
 
   /** Whether the next request is a full fetch. */
@@ -108,7 +108,7 @@ export class FollowerSession<Member extends SessionMember> {
     const left: Member[] = []
     const postponed: Member[] = []
     this.#awaitedCount = 0
-    let room = this.#newcomersMax
+    let room = this.#newPartitionsMax
     for (const member of members) {
       const { index, topicId } = member
       const known = this.find(topicId, index)
@@ -118,12 +118,12 @@ export class FollowerSession<Member extends SessionMember> {
       }
       const { position } = member
       if (position === undefined) left.push(member)
-      else if (known !== undefined && known.heard !== member.heard) {
+      else if (known !== undefined && known.resendToken !== member.resendToken) {
         left.push(known.member)
         postponed.push(member)
       } else if (known === undefined || !isSamePosition(known.position, position)) {
         this.#note(member, position)
-        topicOf(topics, topicId).partitions.push(this.#line(member, position))
+        topicOf(topics, topicId).partitions.push(this.#toRequestPartition(member, position))
         if (this.isNew) this.#awaitedCount++
         if (known === undefined) room--
       }
@@ -138,7 +138,7 @@ export class FollowerSession<Member extends SessionMember> {
   }
 
   /** Returns what was last requested for a partition, or undefined if it is not in the session. */
-  find(topicId: Uuid, index: number): Asked<Member> | undefined {
+  find(topicId: Uuid, index: number): RequestedPartition<Member> | undefined {
     return this.#topics.get(topicId)?.get(index)
   }
 
@@ -148,16 +148,16 @@ export class FollowerSession<Member extends SessionMember> {
    */
   take(response: FetchResponse): string {
     const { errorCode, responses, sessionId, throttleTimeMs } = response
-    const wrong =
-      errorCode === ErrorCode.NONE ? this.#strangenessOf(response) : errorName(errorCode)
+    const problem =
+      errorCode === ErrorCode.NONE ? this.#validateResponse(response) : errorName(errorCode)
     const isNew = this.isNew
-    if (wrong !== '' || (isNew && sessionId === 0)) this.#newcomersMax = Infinity
-    else if (!isNew) this.#newcomersMax = NEWCOMERS_MAX
-    if (wrong !== '') {
+    if (problem !== '' || (isNew && sessionId === 0)) this.#newPartitionsMax = Infinity
+    else if (!isNew) this.#newPartitionsMax = NEW_PARTITIONS_MAX
+    if (problem !== '') {
       this.restart()
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#id = 0
       // A leader that throttles sends an empty response (KIP-219).
-      return isNew && responses.length === 0 && throttleTimeMs > 0 ? '' : wrong
+      return isNew && responses.length === 0 && throttleTimeMs > 0 ? '' : problem
     }
     this.#id = sessionId
     if (sessionId === 0) this.#epoch = FIRST_EPOCH
@@ -170,7 +170,7 @@ export class FollowerSession<Member extends SessionMember> {
     this.#epoch = FIRST_EPOCH
   }
 
-  #strangenessOf({ responses, sessionId }: FetchResponse): string {
+  #validateResponse({ responses, sessionId }: FetchResponse): string {
     let count = 0
     for (const { topicId, partitions } of responses) {
       for (const { partitionIndex } of partitions) {
@@ -189,7 +189,7 @@ export class FollowerSession<Member extends SessionMember> {
   #note(member: Member, position: FetchPosition): void {
     let topic = this.#topics.get(member.topicId)
     if (topic === undefined) this.#topics.set(member.topicId, (topic = new Map()))
-    topic.set(member.index, { member, heard: member.heard, position })
+    topic.set(member.index, { member, resendToken: member.resendToken, position })
   }
 
   /** Removes the partitions that left, unless a new member has replaced them, and returns them as forgotten topics. */
@@ -210,7 +210,7 @@ export class FollowerSession<Member extends SessionMember> {
     return [...forgotten.values()]
   }
 
-  #line({ index }: Member, position: FetchPosition): FetchRequestTopicPartition {
+  #toRequestPartition({ index }: Member, position: FetchPosition): FetchRequestTopicPartition {
     return fetchRequestTopicPartition({
       partition: index,
       currentLeaderEpoch: position.leaderEpoch,

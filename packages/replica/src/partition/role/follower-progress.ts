@@ -5,7 +5,7 @@ import type { BrokerRegistrationImage } from '@samsa/metadata'
 export type Brokers = ReadonlyMap<NodeId, BrokerRegistrationImage>
 
 /** Broker epoch of a follower that does not send one (Fetch before v15). It is not checked. */
-export const UNTOLD_BROKER_EPOCH = -1
+export const UNKNOWN_BROKER_EPOCH = -1
 
 /** What a leader knows about a follower from its fetches. Times are monotonic. */
 export interface FollowerProgress {
@@ -22,7 +22,7 @@ export interface FollowerProgress {
   readonly brokerEpoch: number | null
 }
 
-export function unheard(id: NodeId): FollowerProgress {
+export function initialProgress(id: NodeId): FollowerProgress {
   return {
     id,
     logEndOffset: NO_OFFSET,
@@ -52,7 +52,10 @@ export interface FollowerFetch {
   readonly nowMs: number
 }
 
-export function fetched(known: FollowerProgress, fetch: FollowerFetch): FollowerProgress {
+export function progressAfterFetch(
+  known: FollowerProgress,
+  fetch: FollowerFetch,
+): FollowerProgress {
   const { brokerEpoch, at, logStartOffset, logEndOffset, nowMs } = fetch
   return {
     id: known.id,
@@ -80,7 +83,7 @@ function caughtUpMs(known: FollowerProgress, fetch: FollowerFetch): number {
 }
 
 /** Records that a follower stayed caught up and kept fetching until `untilMs`. */
-export function rested(known: FollowerProgress, untilMs: number): FollowerProgress {
+export function caughtUpUntil(known: FollowerProgress, untilMs: number): FollowerProgress {
   if (untilMs <= known.fetchedMs) return known
   return { ...known, fetchedMs: untilMs, caughtUpMs: untilMs }
 }
@@ -106,8 +109,11 @@ export function isLive(brokers: Brokers, id: NodeId): boolean {
 }
 
 /** Whether the request comes from an earlier incarnation of the follower's broker. */
-export function isStaleLife({ id, brokerEpoch }: FollowerIdentity, brokers: Brokers): boolean {
-  if (brokerEpoch === UNTOLD_BROKER_EPOCH) return false
+export function hasStaleBrokerEpoch(
+  { id, brokerEpoch }: FollowerIdentity,
+  brokers: Brokers,
+): boolean {
+  if (brokerEpoch === UNKNOWN_BROKER_EPOCH) return false
   const epoch = liveEpochOf(brokers, id)
   return epoch !== undefined && epoch > brokerEpoch
 }
@@ -120,5 +126,5 @@ export function isStaleLife({ id, brokerEpoch }: FollowerIdentity, brokers: Brok
 export function isEligible({ id, brokerEpoch }: FollowerProgress, brokers: Brokers): boolean {
   const epoch = liveEpochOf(brokers, id)
   if (epoch === undefined || brokers.get(id)!.inControlledShutdown) return false
-  return brokerEpoch === UNTOLD_BROKER_EPOCH || brokerEpoch === epoch
+  return brokerEpoch === UNKNOWN_BROKER_EPOCH || brokerEpoch === epoch
 }

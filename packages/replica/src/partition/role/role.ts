@@ -1,7 +1,7 @@
 import { NO_LEADER_EPOCH, NO_NODE_ID, NO_OFFSET } from '@samsa/base'
 import type { LeaderEpoch, NodeId, Offset } from '@samsa/base'
 import type { PartitionImage } from '@samsa/metadata'
-import { type FollowerProgress, unheard } from './follower-progress.ts'
+import { type FollowerProgress, initialProgress } from './follower-progress.ts'
 
 /** The role of a replica whose partition has another leader, or none. */
 export interface Following {
@@ -43,7 +43,7 @@ export interface Leading {
 }
 
 /** This node's role for one of its partitions. */
-export type Role = Leading | Following
+export type ReplicaRole = Leading | Following
 
 /** The role before any metadata has been applied. */
 export const unassigned: Following = {
@@ -58,11 +58,12 @@ export const unassigned: Following = {
  * other node can have led in between, since their logs might have been truncated. A pending ISR proposal ends with
  * the next partition epoch.
  */
-export function roleOf(image: PartitionImage, self: NodeId, before: Role): Role {
+export function roleOf(image: PartitionImage, self: NodeId, before: ReplicaRole): ReplicaRole {
   const { addingReplicas, leader, leaderEpoch: epoch, partitionEpoch, replicas } = image
   if (leader !== self) return { name: 'following', leader, epoch, partitionEpoch }
   const led = before.name === 'leading' && epoch - before.epoch <= 1 ? before : undefined
-  const progressOf = (id: NodeId): FollowerProgress => (led && followerIn(led, id)) ?? unheard(id)
+  const progressOf = (id: NodeId): FollowerProgress =>
+    (led && followerIn(led, id)) ?? initialProgress(id)
   return {
     name: 'leading',
     leader,
@@ -78,14 +79,14 @@ export function roleOf(image: PartitionImage, self: NodeId, before: Role): Role 
 }
 
 /** Starts a leader epoch at `logEndOffset`. Each ISR member gets the full `replica.lag.time.max.ms` from now on. */
-export function begun(role: Leading, logEndOffset: Offset, nowMs: number): Leading {
+export function beginLeaderEpoch(role: Leading, logEndOffset: Offset, nowMs: number): Leading {
   const followers = role.followers.map((follower) => {
-    const heardMs = role.inSync.includes(follower.id) ? nowMs : -Infinity
+    const lastContactMs = role.inSync.includes(follower.id) ? nowMs : -Infinity
     return {
       ...follower,
       leaderEndOffset: logEndOffset,
-      fetchedMs: heardMs,
-      caughtUpMs: heardMs,
+      fetchedMs: lastContactMs,
+      caughtUpMs: lastContactMs,
     }
   })
   return { ...role, epochStartOffset: logEndOffset, followers }

@@ -11,8 +11,8 @@ import {
   FETCHING,
   type FetchState,
   type FetchStep,
-  onAnswer,
-  onCut,
+  onResponse,
+  onLogTruncated,
   onError,
   onLeaderRange,
   onPauseOver,
@@ -27,7 +27,7 @@ for (let count = 10; count > 0; count--) log.append(2, '')
 const answered = (
   answer: Parameters<typeof fetchResponseTopicPartition>[0],
   state: FetchState = FETCHING,
-): FetchStep => onAnswer(state, log, fetchResponseTopicPartition(answer), terms)
+): FetchStep => onResponse(state, log, fetchResponseTopicPartition(answer), terms)
 
 test('records that continue the log are appended, and nothing else happens meanwhile', () => {
   const batch = buildBatch(tools, { baseOffset: 10, leaderEpoch: 3 }, [
@@ -48,8 +48,8 @@ test('a diverging log is truncated, and a truncation that changes nothing causes
   const divergingEpoch = fetchResponseTopicPartitionDivergingEpoch({ epoch: 2, endOffset: 4 })
   const { effect, state } = answered({ divergingEpoch })
   expect(effect).toEqual({ kind: 'truncate', to: 4 })
-  expect(onCut(state, true, terms).state.phase).toBe('fetching')
-  expect(onCut(state, false, terms).effect).toMatchObject({ kind: 'pause', ms: 25 })
+  expect(onLogTruncated(state, true, terms).state.phase).toBe('fetching')
+  expect(onLogTruncated(state, false, terms).effect).toMatchObject({ kind: 'pause', ms: 25 })
 })
 
 test("OFFSET_OUT_OF_RANGE requests the leader's range, and the log is adjusted if its end is outside", () => {
@@ -59,27 +59,27 @@ test("OFFSET_OUT_OF_RANGE requests the leader's range, and the log is adjusted i
     onLeaderRange(state, log, { startOffset: offset(start), endOffset: offset(end) }, terms)
   expect(locate(20, 30).effect).toEqual({ kind: 'restart', at: 20 })
   expect(locate(0, 5).effect).toEqual({ kind: 'truncate', to: 5 })
-  expect(locate(0, 30).effect).toEqual({ kind: 'pause', ms: 25, news: '' })
+  expect(locate(0, 30).effect).toEqual({ kind: 'pause', ms: 25, warning: '' })
 })
 
 test('a transient leader change error is logged once it persists, other errors immediately, and each only once', () => {
-  const told = (errorCode: number): string[] => {
+  const warningsFor = (errorCode: number): string[] => {
     let state = FETCHING
-    const news: string[] = []
+    const warnings: string[] = []
     for (let count = 20; count > 0; count--) {
       const step = onError(state, errorCode, terms)
       state = onPauseOver(step.state)
-      if (step.effect.kind === 'pause') news.push(step.effect.news)
+      if (step.effect.kind === 'pause') warnings.push(step.effect.warning)
     }
-    return news
+    return warnings
   }
   const silence = Array.from({ length: 12 }, () => '')
-  expect(told(ErrorCode.UNKNOWN_LEADER_EPOCH)).toEqual([
+  expect(warningsFor(ErrorCode.UNKNOWN_LEADER_EPOCH)).toEqual([
     ...silence.slice(5),
     'UNKNOWN_LEADER_EPOCH',
     ...silence,
   ])
-  const [first, ...rest] = told(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+  const [first, ...rest] = warningsFor(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
   expect(first).toMatch(/denies ClusterAction .* super\.users/)
   expect(new Set(rest)).toEqual(new Set(['']))
 })

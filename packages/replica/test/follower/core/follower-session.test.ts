@@ -11,7 +11,7 @@ import { expect, test } from 'vitest'
 import {
   type FetchPosition,
   FollowerSession,
-  NEWCOMERS_MAX,
+  NEW_PARTITIONS_MAX,
   type SessionMember,
   type SessionRequest,
 } from '../../../src/follower/core/follower-session.ts'
@@ -20,7 +20,7 @@ const topicIds = ['EjRWeJCrze9-3LoJh2VDIQ', '7WJ-YhEzT66Lqf3izY_5PQ'].map(uuid)
 
 interface Member extends SessionMember {
   position: FetchPosition | undefined
-  heard: object
+  resendToken: object
 }
 
 const at = (fetchOffset: number): FetchPosition => ({
@@ -34,16 +34,16 @@ const memberAt = (place: number, from: number): Member => ({
   topicId: topicIds[place % 2]!,
   index: place >> 1,
   position: at(from),
-  heard: {},
+  resendToken: {},
 })
 
 /** Builds a response for a request's partitions, unless `init` overrides them. */
 function answer(request: SessionRequest, init: Partial<FetchResponse> = {}): FetchResponse {
   const responses = request.topics.map(({ partitions, topicId }) => {
-    const told = partitions.map(({ partition: partitionIndex }) =>
+    const results = partitions.map(({ partition: partitionIndex }) =>
       fetchResponseTopicPartition({ partitionIndex }),
     )
-    return fetchResponseTopic({ topicId, partitions: told })
+    return fetchResponseTopic({ topicId, partitions: results })
   })
   return fetchResponse({ sessionId: 77, responses, ...init })
 }
@@ -94,7 +94,7 @@ test('after each request the leader has the right partitions and offsets, and is
         const member = members.get(place)
         if (member !== undefined) {
           if (what === 'move') member.position = at(step)
-          if (what === 'mishear') member.heard = {}
+          if (what === 'mishear') member.resendToken = {}
           changed.add(member)
         }
         if (!isAsked) continue
@@ -152,7 +152,7 @@ test('a response for other partitions or another session is rejected', () => {
 })
 
 const thousands = (): Member[] =>
-  Array.from({ length: NEWCOMERS_MAX * 2.5 }, (_, place) => memberAt(place, 1))
+  Array.from({ length: NEW_PARTITIONS_MAX * 2.5 }, (_, place) => memberAt(place, 1))
 
 const countIn = ({ topics }: SessionRequest): number =>
   topics.flatMap(({ partitions }) => partitions).length
@@ -170,7 +170,7 @@ test('thousands of partitions join a session over several requests, while existi
     counts.push(countIn(request))
     waiting = postponed
   }
-  expect(counts).toEqual([NEWCOMERS_MAX, NEWCOMERS_MAX + 1, NEWCOMERS_MAX / 2 + 1])
+  expect(counts).toEqual([NEW_PARTITIONS_MAX, NEW_PARTITIONS_MAX + 1, NEW_PARTITIONS_MAX / 2 + 1])
   expect(leader.offsets.size).toBe(members.length)
 })
 

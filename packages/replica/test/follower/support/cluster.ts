@@ -3,7 +3,7 @@ import { Simulation, type SimulationSettings } from '@samsa/testkit'
 import { TestBroker, type TestBrokerOptions } from './test-broker.ts'
 
 /** A logger that records its lines. */
-export class HeardLogger implements Logger {
+export class RecordingLogger implements Logger {
   readonly lines: string[] = []
   /** The fields of each line. */
   readonly fields: LogFields[] = []
@@ -31,7 +31,7 @@ export interface Cluster {
   readonly clock: Clock
   readonly brokers: readonly TestBroker[]
   /** The combined log output of all brokers. */
-  readonly logger: HeardLogger
+  readonly logger: RecordingLogger
   readonly pass: (ms: number) => Promise<void>
   /** Polls every millisecond until the condition holds, and returns the elapsed time. */
   readonly until: (holds: () => boolean) => Promise<number>
@@ -45,11 +45,11 @@ export interface ClusterOptions extends TestBrokerOptions {
 /** Runs a scenario on `count` simulated brokers with empty logs. */
 export async function inCluster(
   count: number,
-  tell: (cluster: Cluster) => Promise<void>,
+  scenario: (cluster: Cluster) => Promise<void>,
   { seed = 1, settings = {}, ...options }: ClusterOptions = {},
 ): Promise<void> {
   const simulation = new Simulation({ seed, settings })
-  const logger = new HeardLogger()
+  const logger = new RecordingLogger()
   const { clock } = simulation.host('test').doors
   const brokers = Array.from(
     { length: count },
@@ -64,6 +64,6 @@ export async function inCluster(
   }
   await simulation.complete(async () => {
     for (const broker of brokers) await broker.start()
-    await tell({ simulation, clock, brokers, logger, pass, until })
+    await scenario({ simulation, clock, brokers, logger, pass, until })
   })
 }

@@ -15,8 +15,8 @@ import {
   listOffsetsResponseTopic,
   listOffsetsResponseTopicPartition,
 } from '@samsa/protocol'
-import { answerOf, epochRefusal, type LedLog } from './led-log.ts'
-import type { HeardRequest, ServedVersions } from './plain-server.ts'
+import { buildPartitionResponse, epochRefusal, type LedLog } from './led-log.ts'
+import type { DecodedRequest, ServedVersions } from './plain-server.ts'
 
 /** The partitions that a broker leads. */
 export interface LedLogs {
@@ -29,8 +29,8 @@ export interface LedLogs {
 interface Asked {
   readonly topicId: Uuid
   line: FetchRequestTopicPartition
-  toldHighWatermark: number
-  toldStart: number
+  sentHighWatermark: number
+  sentStart: number
 }
 
 interface Session {
@@ -81,7 +81,7 @@ export class FetchService {
     this.#sessions.clear()
   }
 
-  async answer({ api, message, isAwaited }: HeardRequest): Promise<unknown> {
+  async answer({ api, message, isAwaited }: DecodedRequest): Promise<unknown> {
     if (api.key === listOffsetsApi.key) return this.#offsets(message as ListOffsetsRequest)
     const request = message as FetchRequest
     this.fetches.push(request)
@@ -120,7 +120,7 @@ export class FetchService {
       const responses = await this.#look(session, request.maxBytes, isNew)
       const isDue = this.#clock.monotonicMs() >= untilMs || responses.some(isUrgent)
       if (isDue || !isAwaited()) {
-        this.#noteTold(session, responses)
+        this.#recordSent(session, responses)
         return fetchResponse({ sessionId: id, responses })
       }
       await this.#change(untilMs)
@@ -133,7 +133,7 @@ export class FetchService {
         const key = `${topicId} ${line.partition}`
         const known = partitions.get(key)
         if (known === undefined) {
-          partitions.set(key, { topicId, line, toldHighWatermark: -1, toldStart: -1 })
+          partitions.set(key, { topicId, line, sentHighWatermark: -1, sentStart: -1 })
         } else known.line = line
       }
     }
@@ -149,7 +149,7 @@ export class FetchService {
     for (const asked of [...session.partitions.values()]) {
       const { line, topicId } = asked
       const led = this.#logs.byId(topicId, line.partition)
-      const answer = await answerOf(
+      const answer = await buildPartitionResponse(
         led,
         line,
         Math.max(1, Math.min(bytesLeft, line.partitionMaxBytes)),
@@ -157,8 +157,8 @@ export class FetchService {
       bytesLeft -= answer.records?.sizeBytes ?? 0
       const isNews =
         isUrgentPartition(answer) ||
-        answer.highWatermark !== asked.toldHighWatermark ||
-        answer.logStartOffset !== asked.toldStart
+        answer.highWatermark !== asked.sentHighWatermark ||
+        answer.logStartOffset !== asked.sentStart
       if (!isNew && !isNews) continue
       let topic = topics.get(topicId)
       if (topic === undefined) topics.set(topicId, (topic = fetchResponseTopic({ topicId })))
@@ -167,12 +167,12 @@ export class FetchService {
     return [...topics.values()]
   }
 
-  #noteTold({ partitions }: Session, responses: readonly FetchResponseTopic[]): void {
-    for (const { partitions: told, topicId } of responses) {
-      for (const { highWatermark, logStartOffset, partitionIndex } of told) {
+  #recordSent({ partitions }: Session, responses: readonly FetchResponseTopic[]): void {
+    for (const { partitions: results, topicId } of responses) {
+      for (const { highWatermark, logStartOffset, partitionIndex } of results) {
         const asked = partitions.get(`${topicId} ${partitionIndex}`)!
-        asked.toldHighWatermark = highWatermark
-        asked.toldStart = logStartOffset
+        asked.sentHighWatermark = highWatermark
+        asked.sentStart = logStartOffset
       }
     }
   }

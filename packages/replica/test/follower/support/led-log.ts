@@ -17,7 +17,7 @@ export interface LedLog {
 }
 
 /** Builds the response to a follower's fetch of one partition. */
-export async function answerOf(
+export async function buildPartitionResponse(
   led: LedLog | undefined,
   asked: FetchRequestTopicPartition,
   bytesMax: number,

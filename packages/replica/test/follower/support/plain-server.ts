@@ -10,7 +10,7 @@ import {
 } from '@samsa/protocol'
 
 /** A decoded request. */
-export interface HeardRequest {
+export interface DecodedRequest {
   readonly api: AnyApi
   readonly version: number
   readonly message: unknown
@@ -19,7 +19,7 @@ export interface HeardRequest {
 }
 
 /** Resolves with the response message, or with undefined to close the connection instead. */
-export type Answering = (request: HeardRequest) => Promise<unknown>
+export type RequestHandler = (request: DecodedRequest) => Promise<unknown>
 
 export interface ServedVersions {
   readonly api: AnyApi
@@ -33,7 +33,7 @@ export async function servePlainly(
   { net }: Pick<Doors, 'net'>,
   port: number,
   served: readonly ServedVersions[],
-  answer: Answering,
+  handle: RequestHandler,
 ): Promise<void> {
   const keys = [{ api: apiVersionsApi, versionMax: 4 }, ...served]
   const versions = apiVersionsResponse({
@@ -41,8 +41,8 @@ export async function servePlainly(
       apiVersionsResponseApiKey({ apiKey: api.key, minVersion: api.versionMin, maxVersion }),
     ),
   })
-  const answerAny: Answering = async (request) =>
-    request.api.key === apiVersionsApi.key ? versions : answer(request)
+  const answerAny: RequestHandler = async (request) =>
+    request.api.key === apiVersionsApi.key ? versions : handle(request)
   await net.listen(
     { host: '', port, backlog: 16 },
     (socket) => new PlainConnection(socket, answerAny),
@@ -51,14 +51,14 @@ export async function servePlainly(
 
 class PlainConnection {
   readonly #socket: Socket
-  readonly #answer: Answering
+  readonly #answer: RequestHandler
   #received: Buffer
   #last: Promise<void>
   #isOpen: boolean
 
-  constructor(socket: Socket, answer: Answering) {
+  constructor(socket: Socket, handle: RequestHandler) {
     this.#socket = socket
-    this.#answer = answer
+    this.#answer = handle
     this.#received = Buffer.alloc(0)
     this.#last = Promise.resolve()
     this.#isOpen = true
