@@ -1,17 +1,17 @@
-export { joinRefusal, syncRefusal } from './group/classic/responses.ts'
+export { joinErrorResponse, syncErrorResponse } from './group/classic/responses.ts'
 export { createGroupCoordinator } from './group/create-group-coordinator.ts'
-export { describeRefusal } from './group/describe.ts'
+export { describeErrorResponse } from './group/describe.ts'
 export { GroupConfig } from './group/group-config.ts'
 export type {
   GroupClient,
   GroupCoordinator,
   GroupCounts,
-  Later,
+  MaybeCompletion,
   RunningGroupCoordinator,
 } from './group/group-coordinator.ts'
-export { allLater, mapAdmission, mapLater } from './group/later.ts'
-export { refuseCommit } from './group/offsets/commit.ts'
-export { nothingOf } from './group/offsets/fetch.ts'
+export { allCompletions, mapAdmission, mapCompletion } from './group/later.ts'
+export { commitErrorResponse } from './group/offsets/commit.ts'
+export { offsetFetchTopicError } from './group/offsets/fetch.ts'
 export {
   blocksFromController,
   blocksThroughChannel,

@@ -52,8 +52,8 @@ describe('data written by Apache Kafka 4.3.1', () => {
       }
       for (const [groupId, { type, protocol, state, offsets }] of Object.entries(expected)) {
         const bench = seen.get(groupId)!
-        const told = Object.entries(offsets).map(([name, { offset }]) => [name, offset])
-        expect(bench.offsets(groupId).now).toEqual(Object.fromEntries(told))
+        const fetched = Object.entries(offsets).map(([name, { offset }]) => [name, offset])
+        expect(bench.offsets(groupId).now).toEqual(Object.fromEntries(fetched))
         const described = bench.coordinator.describeGroup(groupId, 6)
         if (type === 'Classic') {
           expect(described).toMatchObject({ groupState: state, protocolType: protocol })

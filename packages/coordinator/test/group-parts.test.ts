@@ -2,7 +2,7 @@ import { buildBatch, javaHash, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { mostVotes } from '../src/group/classic/most-votes.ts'
-import { clientHostOf } from '../src/group/client-host.ts'
+import { formatClientHost } from '../src/group/client-host.ts'
 import { isOtherTopic } from '../src/group/group-records.ts'
 import { recordBytesMax } from '../src/runtime/record-size.ts'
 import { tools, topicIdOf } from './support/group-bench.ts'
@@ -15,7 +15,7 @@ test.each([
   ['fe80::0a:1%eth0', '/fe80:0:0:0:0:0:a:1%eth0'],
   ['2001:db8:0:0:1::', '/2001:db8:0:0:1:0:0:0'],
 ])('the address %s is stored as %s', (host, text) => {
-  expect(clientHostOf(host)).toBe(text)
+  expect(formatClientHost(host)).toBe(text)
 })
 
 test('a tie is broken the same way regardless of vote order', () => {

@@ -94,18 +94,18 @@ test.each([
   [ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NOT_COORDINATOR],
   [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
   [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.UNKNOWN_SERVER_ERROR],
-])('log error %i is returned to clients as %i, and nothing changes', async (refusal, told) => {
+])('log error %i is returned to clients as %i, and nothing changes', async (refusal, expected) => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   bench.commit('g', { id: a, gen: 1, values: [1] })
-  bench.partition.refusal = refusal
-  expect(bench.commit('g', { id: a, gen: 1, values: [2] }).now).toEqual([told])
+  bench.partition.appendError = refusal
+  expect(bench.commit('g', { id: a, gen: 1, values: [2] }).now).toEqual([expected])
   expect(bench.offsets('g').now).toEqual({ 't-0': 1 })
   const again = bench.join('g', { id: a })
   const { generationId } = again.now
-  expect(bench.sync('g', a, generationId, { [a]: 'B' }).now.errorCode).toBe(told)
+  expect(bench.sync('g', a, generationId, { [a]: 'B' }).now.errorCode).toBe(expected)
   expect(bench.state('g')).toBe('PreparingRebalance')
-  bench.partition.refusal = 0
+  bench.partition.appendError = 0
   const third = bench.join('g', { id: a })
   expect(bench.sync('g', a, third.now.generationId, { [a]: 'B' }).now.errorCode).toBe(0)
   expect(bench.state('g')).toBe('Stable')
@@ -116,12 +116,12 @@ test('if a group’s first record cannot be written, the group is dropped and al
   bench.partition.isHolding = true
   const first = bench.join('g')
   const second = bench.join('g')
-  bench.partition.refusal = ErrorCode.NOT_ENOUGH_REPLICAS
+  bench.partition.appendError = ErrorCode.NOT_ENOUGH_REPLICAS
   bench.partition.release()
   expect(first.now.errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
   expect(second.now.errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE)
   expect(bench.groups()).toEqual([])
-  bench.partition.refusal = 0
+  bench.partition.appendError = 0
   bench.partition.isHolding = false
   const third = bench.join('g')
   await bench.clock.advance(3000)
@@ -278,13 +278,13 @@ test('members of a group that cannot be stored get an error and can retry', asyn
   const early = bench.join('g', { v: 9 })
   const joined = bench.join('g')
   await bench.clock.advance(1000)
-  bench.partition.refusal = ErrorCode.KAFKA_STORAGE_ERROR
+  bench.partition.appendError = ErrorCode.KAFKA_STORAGE_ERROR
   bench.partition.release()
   expect([early, joined].map(({ now }) => now.errorCode)).toEqual([
     ErrorCode.NOT_COORDINATOR,
     ErrorCode.NOT_COORDINATOR,
   ])
-  bench.partition.refusal = 0
+  bench.partition.appendError = 0
   bench.partition.isHolding = false
   const again = bench.join('g')
   await bench.clock.advance(1000)

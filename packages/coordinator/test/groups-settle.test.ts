@@ -84,7 +84,7 @@ class World {
       case 'wait':
         return bench.clock.advance(given.ms)
       case 'fault':
-        bench.partition.refusal = given.errorCode
+        bench.partition.appendError = given.errorCode
         return undefined
       case 'hold':
         bench.partition.isHolding = true
@@ -107,9 +107,9 @@ class World {
   async #begin(next: () => MemoryPartition): Promise<void> {
     const { bench } = this
     for (const each of this.clients) each.disconnect()
-    const { refusal } = bench.partition
+    const { appendError } = bench.partition
     await bench.restart(next())
-    bench.partition.refusal = refusal
+    bench.partition.appendError = appendError
   }
 
   release(): void {
@@ -120,7 +120,7 @@ class World {
   /** Clears all faults and lets the clients run until the group settles. */
   async heal(): Promise<void> {
     const { bench } = this
-    bench.partition.refusal = 0
+    bench.partition.appendError = 0
     bench.partition.catchUp()
     this.release()
     for (let turns = 0; turns < 200; turns++) {

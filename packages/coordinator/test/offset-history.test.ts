@@ -105,7 +105,7 @@ class History {
         await bench.restart(partition.failedOver({ uncommitted: given.uncommitted, known }))
       }
     }
-    this.#hear()
+    this.#collectResponses()
   }
 
   #commit(): void {
@@ -120,17 +120,17 @@ class History {
   }
 
   /** Processes completed responses. Their offsets become the lower bound for later fetches. */
-  #hear(): void {
+  #collectResponses(): void {
     for (const { call, value } of this.#commits) {
       if (call.value?.[0] === 0) this.#known = Math.max(this.#known, value)
     }
     for (const { call, atLeast, atMost } of this.#fetches) {
       if (call.value === undefined || typeof call.value === 'number') continue
-      const told = call.value['t-0'] ?? 0
-      if (told > atMost || told < atLeast) {
-        this.contradictions.push(`${told} is not within ${atLeast} and ${atMost}`)
+      const fetched = call.value['t-0'] ?? 0
+      if (fetched > atMost || fetched < atLeast) {
+        this.contradictions.push(`${fetched} is not within ${atLeast} and ${atMost}`)
       }
-      this.#known = Math.max(this.#known, told)
+      this.#known = Math.max(this.#known, fetched)
     }
     this.#commits = this.#commits.filter(({ call }) => call.value === undefined)
     this.#fetches = this.#fetches.filter(({ call }) => call.value === undefined)
@@ -143,7 +143,7 @@ class History {
     partition.release()
     partition.catchUp()
     this.#fetch(true)
-    this.#hear()
+    this.#collectResponses()
     return this.#commits.length + this.#fetches.length
   }
 }

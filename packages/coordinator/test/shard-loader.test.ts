@@ -1,7 +1,7 @@
 import { buildBatch, buildEndMarker, createChecksum, createCompression } from '@samsa/protocol'
 import type { BatchFields, BatchTools } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import type { RecordPlace } from '../src/runtime/operation.ts'
+import type { CoordinatorRecordPosition } from '../src/runtime/operation.ts'
 import { ShardLoader, type LoadOutcome } from '../src/runtime/shard-loader.ts'
 import { ManualClock } from '@samsa/testkit/by-hand'
 import { MemoryPartition } from './support/memory-partition.ts'
@@ -21,7 +21,7 @@ function batchOf(keys: readonly string[], fields: BatchFields = {}, valueBytes: 
 interface Load {
   readonly outcome: LoadOutcome
   readonly keys: readonly string[]
-  readonly places: readonly RecordPlace[]
+  readonly places: readonly CoordinatorRecordPosition[]
   readonly markers: readonly (readonly [number, boolean])[]
   readonly skipped: readonly (readonly [number, number])[]
   readonly turns: number
@@ -41,7 +41,7 @@ function load(
   options: { readonly readBytesMax?: number; readonly isWanted?: () => boolean } = {},
 ): Promise<Load> {
   const keys: string[] = []
-  const places: RecordPlace[] = []
+  const places: CoordinatorRecordPosition[] = []
   const markers: [number, boolean][] = []
   const skipped: [number, number][] = []
   const clock = new CountingClock()

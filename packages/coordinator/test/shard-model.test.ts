@@ -4,7 +4,12 @@ import { expect, test } from 'vitest'
 import { ErrorCode } from '@samsa/protocol'
 import type { BatchTransaction, WriteOperation } from '../src/runtime/operation.ts'
 import { ScriptedLog, textRecord, type TextRecord } from './support/scripted-log.ts'
-import { ask, textShard, type Answer, type TextState } from './support/text-shard.ts'
+import {
+  submitOperation,
+  textShard,
+  type OperationOutcome,
+  type TextState,
+} from './support/text-shard.ts'
 
 /** A batch holds three of the test records, so that writes are split. */
 const BATCH_RECORDS_MAX = 3
@@ -69,7 +74,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 )
 
 interface Pending {
-  readonly answer: Answer
+  readonly answer: OperationOutcome
   readonly start: number
   /** The operation completes once all records below this offset are committed. */
   readonly end: number
@@ -93,7 +98,7 @@ class Model {
     return this.batchEnds.at(-1) ?? 0
   }
 
-  decided(answer: Answer, records: readonly TextRecord[], isAtomic: boolean): void {
+  decided(answer: OperationOutcome, records: readonly TextRecord[], isAtomic: boolean): void {
     const start = this.records.length
     this.records.push(...records)
     const end = this.records.length
@@ -132,7 +137,10 @@ class Model {
     )
   }
 
-  #answer(answers: readonly Answer[], expected: (answer: Answer) => string): void {
+  #answer(
+    answers: readonly OperationOutcome[],
+    expected: (answer: OperationOutcome) => string,
+  ): void {
     for (const answer of answers) {
       same(answer.value, expected(answer))
       ok(answer.hasTakenEffect)
@@ -181,7 +189,7 @@ function operationOf(
       const isAtomic = given.kind !== 'write' || given.isAtomic
       return { records: written, response: name, isAtomic, transaction: transactionOf(given) }
     },
-    refused: (errorCode) => `${name} refused ${errorCode}`,
+    errorResponse: (errorCode) => `${name} refused ${errorCode}`,
   }
 }
 
@@ -202,7 +210,7 @@ class World {
 
   ask(given: Operation, name: string): void {
     const records: TextRecord[] = []
-    const answer = ask(this.#shard, operationOf(given, name, records), this.answered)
+    const answer = submitOperation(this.#shard, operationOf(given, name, records), this.answered)
     const isAtomic = given.kind !== 'write' || given.isAtomic
     const refusal = this.#model.isOver ? ErrorCode.NOT_COORDINATOR : ErrorCode.MESSAGE_TOO_LARGE
     if (this.#model.isOver || (records.length > BATCH_RECORDS_MAX && isAtomic)) {
@@ -242,8 +250,8 @@ class World {
   /** The partition reports an error only to commit waiters. The runtime closes the shard in either case. */
   #end(kind: 'lost' | 'closed'): void {
     const model = this.#model
-    const isToldFirst = kind === 'lost' && model.writtenCount > model.committedCount
-    const errorCode = isToldFirst ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_COORDINATOR
+    const isNotifiedFirst = kind === 'lost' && model.writtenCount > model.committedCount
+    const errorCode = isNotifiedFirst ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_COORDINATOR
     if (kind === 'lost') this.#log.lose(errorCode)
     this.#shard.close()
     model.undone(model.committedCount, errorCode)

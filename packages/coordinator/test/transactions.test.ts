@@ -38,7 +38,7 @@ class Transactions {
           logger: silentLogger,
           settings: { initialRebalanceDelayMs: 0, groupSizeMax: 10 },
           writer: this.#writer,
-          forgetter: { forgetTopics: () => {} },
+          topicsCleaner: { forgetTopics: () => {} },
         }),
     })
   }
@@ -80,7 +80,7 @@ class Transactions {
     const { response } = this.#runtime.write<number>(0, {
       name: 'transaction',
       decide: () => ({ records, response: ErrorCode.NONE, transaction }),
-      refused: (errorCode) => errorCode,
+      errorResponse: (errorCode) => errorCode,
     })
     let value: number | undefined
     if (!(response instanceof Completion)) return response
@@ -150,10 +150,10 @@ test('a marker that cannot be written leaves the transaction open', async () => 
   const here = await Transactions.on()
   here.commit(1)
   here.commit(2, 7)
-  here.partition.refusal = ErrorCode.NOT_ENOUGH_REPLICAS
+  here.partition.appendError = ErrorCode.NOT_ENOUGH_REPLICAS
   expect(here.end(7, true)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
   expect(here.offset).toBe(PENDING)
-  here.partition.refusal = 0
+  here.partition.appendError = 0
   here.end(7, false)
   expect(here.offset).toBe('1')
 })

@@ -9,7 +9,7 @@ import {
   type OffsetCommitResponseTopic,
 } from '@samsa/protocol'
 import { groupClientOf } from '../answers/group-client.ts'
-import { mapAdmission, refuseCommit } from '@samsa/coordinator'
+import { mapAdmission, commitErrorResponse } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 
@@ -27,7 +27,7 @@ export const offsetCommitHandler: NodeHandler<OffsetCommitRequest, OffsetCommitR
 
   admit(request, context) {
     if (!context.may('read', groupResource(request.groupId))) {
-      return respondWith(refuseCommit(request, ErrorCode.GROUP_AUTHORIZATION_FAILED))
+      return respondWith(commitErrorResponse(request, ErrorCode.GROUP_AUTHORIZATION_FAILED))
     }
     const { topics, refused } = sortedOut(request.topics, context)
     if (topics.length === 0) return respondWith(offsetCommitResponse({ topics: refused }))
@@ -62,7 +62,7 @@ function sortedOut(requested: readonly OffsetCommitRequestTopic[], context: Node
     if (there.length > 0) topics.push({ ...topic, name, topicId, partitions: there })
     if (others.length === 0) continue
     const errorCode = refusal === ErrorCode.NONE ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : refusal
-    const answers = refuseCommit(
+    const answers = commitErrorResponse(
       { topics: [{ ...topic, name, topicId, partitions: others }] },
       errorCode,
     )

@@ -13,7 +13,12 @@ import {
   type OffsetFetchResponseGroup,
   type OffsetFetchResponseGroupTopic,
 } from '@samsa/protocol'
-import { allLater, type Later, mapLater, nothingOf } from '@samsa/coordinator'
+import {
+  allCompletions,
+  type MaybeCompletion,
+  mapCompletion,
+  offsetFetchTopicError,
+} from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 
@@ -39,7 +44,7 @@ export const offsetFetchHandler: NodeHandler<OffsetFetchRequest, OffsetFetchResp
     const groups = version < GROUPS_VERSION ? [onlyGroup(request)] : request.groups
     const { requireStable } = request
     const wholes = new Set<string>()
-    const answers = allLater(
+    const answers = allCompletions(
       groups.map((group) => {
         const { groupId, topics } = group
         if (topics === null && wholes.has(groupId)) {
@@ -49,7 +54,7 @@ export const offsetFetchHandler: NodeHandler<OffsetFetchRequest, OffsetFetchResp
         return fetchGroup(group, requireStable, context)
       }),
     )
-    const response = mapLater(answers, (found) =>
+    const response = mapCompletion(answers, (found) =>
       version < GROUPS_VERSION
         ? onlyAnswer(groups[0]!, found[0]!, version)
         : offsetFetchResponse({ groups: found }),
@@ -75,7 +80,7 @@ function onlyAnswer(
     return offsetFetchResponse({ topics, errorCode })
   }
   const refused = (asked.topics ?? []).map(({ name, topicId, partitionIndexes }) =>
-    nothingOf(name, topicId, partitionIndexes, errorCode),
+    offsetFetchTopicError(name, topicId, partitionIndexes, errorCode),
   )
   return offsetFetchResponse({ topics: refused })
 }
@@ -84,7 +89,7 @@ function fetchGroup(
   group: OffsetFetchRequestGroup,
   requireStable: boolean,
   context: NodeContext,
-): Later<OffsetFetchResponseGroup> {
+): MaybeCompletion<OffsetFetchResponseGroup> {
   const { groupId } = group
   if (!context.may('describe', groupResource(groupId))) {
     const errorCode = ErrorCode.GROUP_AUTHORIZATION_FAILED
@@ -92,14 +97,14 @@ function fetchGroup(
   }
   const { groups } = context.services
   if (group.topics === null) {
-    return mapLater(groups.fetchOffsets(group, requireStable), (found) => ({
+    return mapCompletion(groups.fetchOffsets(group, requireStable), (found) => ({
       ...found,
       topics: found.topics.flatMap((topic) => visible(topic, context)),
     }))
   }
   const { topics, refused } = sortedOut(group.topics, context)
   const found = groups.fetchOffsets({ ...group, topics }, requireStable)
-  return mapLater(found, (answer) =>
+  return mapCompletion(found, (answer) =>
     answer.errorCode === ErrorCode.NONE
       ? { ...answer, topics: [...answer.topics, ...refused] }
       : answer,
@@ -140,10 +145,12 @@ function sortedOut(
     const name = known?.name ?? topic.name
     const topicId = known?.id ?? (usesIds ? topic.topicId : ZERO_UUID)
     if (usesIds && known === undefined) {
-      refused.push(nothingOf(name, topicId, partitionIndexes, ErrorCode.UNKNOWN_TOPIC_ID))
+      refused.push(
+        offsetFetchTopicError(name, topicId, partitionIndexes, ErrorCode.UNKNOWN_TOPIC_ID),
+      )
     } else if (!context.may('describe', topicResource(name))) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
-      refused.push(nothingOf(name, topicId, partitionIndexes, errorCode))
+      refused.push(offsetFetchTopicError(name, topicId, partitionIndexes, errorCode))
     } else topics.push({ ...topic, name, topicId })
   }
   return { topics, refused }

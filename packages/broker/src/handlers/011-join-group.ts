@@ -5,7 +5,7 @@ import {
   type JoinGroupRequest,
   type JoinGroupResponse,
 } from '@samsa/protocol'
-import { joinRefusal, mapAdmission } from '@samsa/coordinator'
+import { joinErrorResponse, mapAdmission } from '@samsa/coordinator'
 import { groupClientOf } from '../answers/group-client.ts'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
@@ -25,7 +25,9 @@ export const joinGroupHandler: NodeHandler<JoinGroupRequest, JoinGroupResponse> 
   admit(request, context) {
     const { version, services } = context
     if (!context.may('read', groupResource(request.groupId))) {
-      return respondWith(fitting(joinRefusal(ErrorCode.GROUP_AUTHORIZATION_FAILED, ''), version))
+      return respondWith(
+        fitting(joinErrorResponse(ErrorCode.GROUP_AUTHORIZATION_FAILED, ''), version),
+      )
     }
     const joined = services.groups.joinGroup(request, groupClientOf(context))
     return mapAdmission(joined, (response) => fitting(response, version))

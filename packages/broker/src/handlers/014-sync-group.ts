@@ -5,7 +5,7 @@ import {
   type SyncGroupRequest,
   type SyncGroupResponse,
 } from '@samsa/protocol'
-import { syncRefusal } from '@samsa/coordinator'
+import { syncErrorResponse } from '@samsa/coordinator'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
@@ -23,10 +23,10 @@ export const syncGroupHandler: NodeHandler<SyncGroupRequest, SyncGroupResponse> 
   admit(request, context) {
     const { protocolType, protocolName } = request
     if (context.version >= PROTOCOL_VERSION && (protocolType === null || protocolName === null)) {
-      return respondWith(syncRefusal(ErrorCode.INCONSISTENT_GROUP_PROTOCOL))
+      return respondWith(syncErrorResponse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL))
     }
     if (!context.may('read', groupResource(request.groupId))) {
-      return respondWith(syncRefusal(ErrorCode.GROUP_AUTHORIZATION_FAILED))
+      return respondWith(syncErrorResponse(ErrorCode.GROUP_AUTHORIZATION_FAILED))
     }
     return context.services.groups.syncGroup(request)
   },

@@ -7,7 +7,7 @@ import {
   type DescribeGroupsResponse,
   type DescribeGroupsResponseGroup,
 } from '@samsa/protocol'
-import { describeRefusal } from '@samsa/coordinator'
+import { describeErrorResponse } from '@samsa/coordinator'
 import { groupAuthorizedOperations } from '../answers/authorized-operations.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
@@ -25,7 +25,7 @@ export const describeGroupsHandler: NodeHandler<DescribeGroupsRequest, DescribeG
     const { includeAuthorizedOperations } = request
     const told = new Set<string>()
     const groups = request.groups.map((groupId) => {
-      if (told.has(groupId)) return describeRefusal(groupId, ErrorCode.INVALID_REQUEST)
+      if (told.has(groupId)) return describeErrorResponse(groupId, ErrorCode.INVALID_REQUEST)
       told.add(groupId)
       const group = describe(groupId, context)
       if (includeAuthorizedOperations && group.errorCode === ErrorCode.NONE) {
@@ -40,5 +40,5 @@ export const describeGroupsHandler: NodeHandler<DescribeGroupsRequest, DescribeG
 function describe(groupId: string, context: NodeContext): DescribeGroupsResponseGroup {
   return context.may('describe', groupResource(groupId))
     ? context.services.groups.describeGroup(groupId, context.version)
-    : describeRefusal(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED)
+    : describeErrorResponse(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED)
 }

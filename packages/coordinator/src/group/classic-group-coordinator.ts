@@ -30,27 +30,27 @@ import {
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { CoordinatorLog } from '../runtime/coordinator-log.ts'
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
-import { coordinatorRefusal } from '../runtime/refusal.ts'
-import { joinRefusal, syncRefusal } from './classic/responses.ts'
+import { toCoordinatorError } from '../runtime/refusal.ts'
+import { joinErrorResponse, syncErrorResponse } from './classic/responses.ts'
 import { countGroups } from './count-groups.ts'
 import { joinCommand, syncCommand } from './commands.ts'
-import { describeGroup, describeRefusal, listGroups } from './describe.ts'
+import { describeGroup, describeErrorResponse, listGroups } from './describe.ts'
 import { GroupConfig } from './group-config.ts'
 import type {
   GroupClient,
   GroupCoordinatorOptions,
   GroupCounts,
-  Later,
+  MaybeCompletion,
   RunningGroupCoordinator,
 } from './group-coordinator.ts'
 import { GroupJobs } from './group-jobs.ts'
 import { allAdmissions, mapAdmission } from './later.ts'
-import { commitOffsets, refuseCommit } from './offsets/commit.ts'
+import { commitOffsets, commitErrorResponse } from './offsets/commit.ts'
 import { deleteOffsets } from './offsets/delete.ts'
 import { fetchOffsets } from './offsets/fetch.ts'
 import { LATEST } from './offsets/offset-store.ts'
 import { GroupShard } from './shard/group-shard.ts'
-import { isGroupIdTooLong, unstorable } from './text-limits.ts'
+import { isGroupIdTooLong, validateMemberSizes } from './text-limits.ts'
 
 /** Initial buffer size, enough for the records of a typical write. The writer grows as needed. */
 const WRITER_CHUNK_BYTES = 16 * 1024
@@ -90,7 +90,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
           logger,
           settings: config,
           writer,
-          forgetter: jobs,
+          topicsCleaner: jobs,
         }),
     })
     this.#jobs = jobs
@@ -131,37 +131,37 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   joinGroup(request: JoinGroupRequest, client: GroupClient): Admission<JoinGroupResponse> {
     const { groupId, memberId, sessionTimeoutMs } = request
     const { sessionTimeoutMsMin, sessionTimeoutMsMax } = this.#config
-    const refusal = this.#groupRefusal(groupId)
-    if (refusal !== ErrorCode.NONE) return respondWith(joinRefusal(refusal, memberId))
+    const refusal = this.#validateGroupId(groupId)
+    if (refusal !== ErrorCode.NONE) return respondWith(joinErrorResponse(refusal, memberId))
     if (sessionTimeoutMs < sessionTimeoutMsMin || sessionTimeoutMs > sessionTimeoutMsMax) {
-      return respondWith(joinRefusal(ErrorCode.INVALID_SESSION_TIMEOUT, memberId))
+      return respondWith(joinErrorResponse(ErrorCode.INVALID_SESSION_TIMEOUT, memberId))
     }
-    const unstorableWhy = unstorable(request, client.clientId)
-    if (unstorableWhy !== ErrorCode.NONE) return respondWith(joinRefusal(unstorableWhy, memberId))
+    const sizeError = validateMemberSizes(request, client.clientId)
+    if (sizeError !== ErrorCode.NONE) return respondWith(joinErrorResponse(sizeError, memberId))
     const waiter = new Completion<JoinGroupResponse>()
     const command = joinCommand(request, client, this.#options.random, waiter)
     return this.#runtime.write(this.partitionFor(groupId), {
       name: 'joinGroup',
       decide: (shard) => shard.join(groupId, command, waiter),
-      refused: (errorCode) => joinRefusal(coordinatorRefusal(errorCode), ''),
+      errorResponse: (errorCode) => joinErrorResponse(toCoordinatorError(errorCode), ''),
     })
   }
 
   syncGroup(request: SyncGroupRequest): Admission<SyncGroupResponse> {
     const { groupId } = request
-    const refusal = this.#groupRefusal(groupId)
-    if (refusal !== ErrorCode.NONE) return respondWith(syncRefusal(refusal))
+    const refusal = this.#validateGroupId(groupId)
+    if (refusal !== ErrorCode.NONE) return respondWith(syncErrorResponse(refusal))
     const waiter = new Completion<SyncGroupResponse>()
     const command = syncCommand(request, waiter)
     return this.#runtime.write(this.partitionFor(groupId), {
       name: 'syncGroup',
       decide: (shard) => shard.sync(groupId, command, waiter),
-      refused: (errorCode) => syncRefusal(coordinatorRefusal(errorCode)),
+      errorResponse: (errorCode) => syncErrorResponse(toCoordinatorError(errorCode)),
     })
   }
 
   heartbeat({ groupId, memberId, groupInstanceId, generationId }: HeartbeatRequest): number {
-    const refusal = this.#groupRefusal(groupId)
+    const refusal = this.#validateGroupId(groupId)
     if (refusal !== ErrorCode.NONE) return refusal
     const shard = this.#runtime.shard(this.partitionFor(groupId))
     if (shard === undefined) return ErrorCode.NOT_COORDINATOR
@@ -174,12 +174,13 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   }
 
   leaveGroup(request: LeaveGroupRequest): Admission<LeaveGroupResponse> {
-    const refusal = this.#groupRefusal(request.groupId)
+    const refusal = this.#validateGroupId(request.groupId)
     if (refusal !== ErrorCode.NONE) return respondWith(leaveGroupResponse({ errorCode: refusal }))
     return this.#runtime.write(this.partitionFor(request.groupId), {
       name: 'leaveGroup',
       decide: (shard) => shard.leave(request),
-      refused: (errorCode) => leaveGroupResponse({ errorCode: coordinatorRefusal(errorCode) }),
+      errorResponse: (errorCode) =>
+        leaveGroupResponse({ errorCode: toCoordinatorError(errorCode) }),
     })
   }
 
@@ -188,27 +189,27 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     { version }: GroupClient,
   ): Admission<OffsetCommitResponse> {
     if (this.#isClosed) {
-      return respondWith(refuseCommit(request, ErrorCode.COORDINATOR_NOT_AVAILABLE))
+      return respondWith(commitErrorResponse(request, ErrorCode.COORDINATOR_NOT_AVAILABLE))
     }
     if (isGroupIdTooLong(request.groupId)) {
-      return respondWith(refuseCommit(request, ErrorCode.INVALID_GROUP_ID))
+      return respondWith(commitErrorResponse(request, ErrorCode.INVALID_GROUP_ID))
     }
     const limits = { version, metadataCharactersMax: this.#config.offsetMetadataCharactersMax }
     return this.#runtime.write(this.partitionFor(request.groupId), {
       name: 'commitOffsets',
       decide: (shard, nowMs) => commitOffsets(shard, request, limits, nowMs),
-      refused: (errorCode) => refuseCommit(request, coordinatorRefusal(errorCode)),
+      errorResponse: (errorCode) => commitErrorResponse(request, toCoordinatorError(errorCode)),
     })
   }
 
   fetchOffsets(
     group: OffsetFetchRequestGroup,
     requireStable: boolean,
-  ): Later<OffsetFetchResponseGroup> {
+  ): MaybeCompletion<OffsetFetchResponseGroup> {
     const { groupId } = group
     const partition = this.partitionFor(groupId)
     const refused = (errorCode: number): OffsetFetchResponseGroup =>
-      offsetFetchResponseGroup({ groupId, errorCode: fetchRefusal(errorCode) })
+      offsetFetchResponseGroup({ groupId, errorCode: toOffsetFetchError(errorCode) })
     if (this.#isClosed) return refused(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     if (!requireStable && !this.#mayHaveStaleOffsets(partition, groupId)) {
       return this.#runtime.read(
@@ -221,7 +222,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     const { response } = this.#runtime.write(partition, {
       name: 'fetchOffsets',
       decide: (shard) => ({ records: [], response: fetchOffsets(shard, group, view) }),
-      refused,
+      errorResponse: refused,
     })
     return response
   }
@@ -244,16 +245,16 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     return this.#runtime.write(this.partitionFor(groupId), {
       name: 'deleteOffsets',
       decide: (shard) => deleteOffsets(shard, request),
-      refused: (errorCode) => refused(coordinatorRefusal(errorCode)),
+      errorResponse: (errorCode) => refused(toCoordinatorError(errorCode)),
     })
   }
 
   describeGroup(groupId: string, version: number): DescribeGroupsResponseGroup {
-    if (this.#isClosed) return describeRefusal(groupId, ErrorCode.COORDINATOR_NOT_AVAILABLE)
+    if (this.#isClosed) return describeErrorResponse(groupId, ErrorCode.COORDINATOR_NOT_AVAILABLE)
     return this.#runtime.read(
       this.partitionFor(groupId),
       (shard, epoch) => describeGroup(shard, groupId, version, epoch),
-      (errorCode) => describeRefusal(groupId, errorCode),
+      (errorCode) => describeErrorResponse(groupId, errorCode),
     )
   }
 
@@ -285,12 +286,12 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     return this.#runtime.write<number>(this.partitionFor(groupId), {
       name: 'deleteGroup',
       decide: (shard) => shard.deleteGroup(groupId),
-      refused: coordinatorRefusal,
+      errorResponse: toCoordinatorError,
     })
   }
 
   /** The empty group id is valid only in offset requests, because old clients stored offsets under it. */
-  #groupRefusal(groupId: string): number {
+  #validateGroupId(groupId: string): number {
     if (this.#isClosed) return ErrorCode.COORDINATOR_NOT_AVAILABLE
     const isValid = groupId !== '' && !isGroupIdTooLong(groupId)
     return isValid ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
@@ -313,8 +314,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
  * Consumers before 3.9 treat COORDINATOR_NOT_AVAILABLE in an OffsetFetch response as fatal, so write errors map to
  * NOT_COORDINATOR instead.
  */
-function fetchRefusal(errorCode: number): number {
-  const refusal = coordinatorRefusal(errorCode)
+function toOffsetFetchError(errorCode: number): number {
+  const refusal = toCoordinatorError(errorCode)
   const isWriting = errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE
   return isWriting && refusal === ErrorCode.COORDINATOR_NOT_AVAILABLE
     ? ErrorCode.NOT_COORDINATOR

@@ -8,7 +8,7 @@ import type {
 import type { JoinCommand } from './classic/join-command.ts'
 import type { MemberProtocol } from './classic/member.ts'
 import type { SyncCommand } from './classic/sync.ts'
-import { clientHostOf } from './client-host.ts'
+import { formatClientHost } from './client-host.ts'
 import type { GroupClient } from './group-coordinator.ts'
 
 /** First JoinGroup version that uses MEMBER_ID_REQUIRED (KIP-394). */
@@ -28,12 +28,12 @@ export function joinCommand(
     newMemberId: request.memberId === '' ? newMemberId(groupInstanceId ?? clientId, random) : '',
     groupInstanceId,
     clientId: clientId ?? '',
-    clientHost: clientHostOf(host),
+    clientHost: formatClientHost(host),
     // JoinGroup v0 uses the session timeout as the rebalance timeout (KIP-62).
     rebalanceTimeoutMs: version === 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs,
     sessionTimeoutMs,
     protocolType: request.protocolType,
-    protocols: eachOnce(request.protocols),
+    protocols: dedupeProtocols(request.protocols),
     requiresMemberId: version >= MEMBER_ID_REQUIRED_SINCE,
     canSkipAssignment: version >= SKIP_ASSIGNMENT_SINCE,
     reason: request.reason,
@@ -75,7 +75,7 @@ function newMemberId(name: string | null, random: Random): string {
 }
 
 /** Removes duplicate protocols, which would otherwise count as support from two members. */
-function eachOnce(protocols: JoinGroupRequest['protocols']): MemberProtocol[] {
+function dedupeProtocols(protocols: JoinGroupRequest['protocols']): MemberProtocol[] {
   const names = new Set<string>()
   const once: MemberProtocol[] = []
   for (const { name, metadata } of protocols) {

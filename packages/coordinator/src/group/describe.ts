@@ -28,10 +28,10 @@ export function describeGroup(
 ): DescribeGroupsResponseGroup {
   const stored = shard.groups.getAt(groupId, committedEpoch)
   if (stored === undefined) return unknownGroup(groupId, 'not found', version)
-  if (shard.others.getAt(groupId, committedEpoch) !== undefined) {
+  if (shard.unsupportedGroups.getAt(groupId, committedEpoch) !== undefined) {
     return unknownGroup(groupId, 'is not a classic group', version)
   }
-  const group = toldOf(shard, groupId, stored)
+  const group = visibleGroup(shard, groupId, stored)
   const protocolType = (group ?? stored).protocolType ?? ''
   if (group === undefined) {
     return describeGroupsResponseGroup({ groupId, groupState: 'Empty', protocolType })
@@ -55,7 +55,10 @@ export function describeGroup(
   })
 }
 
-export function describeRefusal(groupId: string, errorCode: number): DescribeGroupsResponseGroup {
+export function describeErrorResponse(
+  groupId: string,
+  errorCode: number,
+): DescribeGroupsResponseGroup {
   return describeGroupsResponseGroup({ groupId, errorCode })
 }
 
@@ -70,8 +73,8 @@ export function listGroups(
   const states = new Set(statesFilter.map((state) => state.trim().toLowerCase()))
   const listed: ListGroupsResponseGroup[] = []
   for (const [groupId, stored] of shard.groups.entriesAt(committedEpoch)) {
-    if (shard.others.getAt(groupId, committedEpoch) !== undefined) continue
-    const group = toldOf(shard, groupId, stored)
+    if (shard.unsupportedGroups.getAt(groupId, committedEpoch) !== undefined) continue
+    const group = visibleGroup(shard, groupId, stored)
     const groupState = group?.state ?? 'Empty'
     if (states.size > 0 && !states.has(groupState.toLowerCase())) continue
     const { protocolType } = group ?? stored
@@ -91,7 +94,7 @@ export function listGroups(
  * Returns the group state to report to clients; undefined if the group has no members. An uncommitted group record
  * may still be lost, so until it commits the `committed` state is reported.
  */
-function toldOf(
+function visibleGroup(
   shard: GroupShard,
   groupId: string,
   committed: StoredGroup,

@@ -35,7 +35,7 @@ export interface GroupClient {
 }
 
 /** A value that is available now or completes later. The completion is rejected only on an internal bug. */
-export type Later<Response> = Response | Completion<Response>
+export type MaybeCompletion<Response> = Response | Completion<Response>
 
 /**
  * Coordinates the groups whose `__consumer_offsets` partition this node leads: classic group membership and
@@ -62,7 +62,7 @@ export interface GroupCoordinator extends MetadataPublisher {
   fetchOffsets(
     group: OffsetFetchRequestGroup,
     requireStable: boolean,
-  ): Later<OffsetFetchResponseGroup>
+  ): MaybeCompletion<OffsetFetchResponseGroup>
 
   /** The request's topics must exist. */
   deleteOffsets(request: OffsetDeleteRequest): Admission<OffsetDeleteResponse>

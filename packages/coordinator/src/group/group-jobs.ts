@@ -3,20 +3,20 @@ import { ErrorCode } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../runtime/operation.ts'
 import { isOtherTopic } from './group-records.ts'
 import { expireGroup, forgetTopic } from './offsets/expiry.ts'
-import type { GroupShard, TopicsForgetter } from './shard/group-shard.ts'
+import type { GroupShard, DeletedTopicsCleaner } from './shard/group-shard.ts'
 
 /** Maximum number of groups processed per event loop turn. */
 const TURN_GROUPS_MAX = 200
 /** An event loop turn also ends once it has produced this many records. */
 const TURN_RECORDS_MAX = 1000
 
-type Look = (groupId: string, nowMs: number) => CoordinatorRecord[]
+type GroupVisitor = (groupId: string, nowMs: number) => CoordinatorRecord[]
 
 /**
  * Runs long jobs over all groups of a shard, a few groups per event loop turn. Each group is processed in the state
  * it has at that moment. The records may span several batches.
  */
-export class GroupJobs implements TopicsForgetter {
+export class GroupJobs implements DeletedTopicsCleaner {
   readonly #clock: Clock
   readonly #logger: Logger
 
@@ -44,7 +44,12 @@ export class GroupJobs implements TopicsForgetter {
     )
   }
 
-  #run({ context }: GroupShard, name: string, groupIds: Iterable<string>, look: Look): void {
+  #run(
+    { context }: GroupShard,
+    name: string,
+    groupIds: Iterable<string>,
+    visit: GroupVisitor,
+  ): void {
     const ids = [...groupIds]
     let next = 0
     let recordsCount = 0
@@ -55,12 +60,12 @@ export class GroupJobs implements TopicsForgetter {
           const records: CoordinatorRecord[] = []
           const end = Math.min(next + TURN_GROUPS_MAX, ids.length)
           while (next < end && records.length < TURN_RECORDS_MAX) {
-            for (const record of look(ids[next++] as string, nowMs)) records.push(record)
+            for (const record of visit(ids[next++] as string, nowMs)) records.push(record)
           }
           recordsCount += records.length
           return { records, response: undefined, isAtomic: false }
         },
-        refused: (errorCode) => {
+        errorResponse: (errorCode) => {
           if (errorCode === ErrorCode.NOT_COORDINATOR) next = ids.length
         },
       })

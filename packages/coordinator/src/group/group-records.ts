@@ -103,13 +103,13 @@ export function groupRecord(
     ),
   })
   return {
-    key: keyOf(writer, GROUP_KEY, { group: groupId }),
+    key: encodeKey(writer, GROUP_KEY, { group: groupId }),
     value: groupRecords.encodeValue(GROUP_KEY, GROUP_VALUE_VERSION, message, writer),
   }
 }
 
 export function groupTombstone(groupId: string, writer: Writer): CoordinatorRecord {
-  return { key: keyOf(writer, GROUP_KEY, { group: groupId }), value: null }
+  return { key: encodeKey(writer, GROUP_KEY, { group: groupId }), value: null }
 }
 
 export function offsetRecord(
@@ -130,7 +130,7 @@ export function offsetRecord(
   const version =
     stored.expireTimestampMs < 0 ? OFFSET_VALUE_VERSION : EXPIRING_OFFSET_VALUE_VERSION
   return {
-    key: keyOf(writer, OFFSET_KEY, { group: groupId, topic, partition }),
+    key: encodeKey(writer, OFFSET_KEY, { group: groupId, topic, partition }),
     value: groupRecords.encodeValue(OFFSET_KEY, version, message, writer),
   }
 }
@@ -141,12 +141,12 @@ export function offsetTombstone(
   partition: number,
   writer: Writer,
 ): CoordinatorRecord {
-  const key = keyOf(writer, OFFSET_KEY, { group: groupId, topic, partition })
+  const key = encodeKey(writer, OFFSET_KEY, { group: groupId, topic, partition })
   return { key, value: null }
 }
 
 /** Resets `writer` first, because a failed encode may have left a partial record in it. */
-function keyOf<Type extends 1 | 2>(
+function encodeKey<Type extends 1 | 2>(
   writer: Writer,
   type: Type,
   key: GroupCoordinatorKeyMessages[Type],

@@ -1,11 +1,14 @@
 import { type Admission, Completion } from '@samsa/base'
-import type { Later } from './group-coordinator.ts'
+import type { MaybeCompletion } from './group-coordinator.ts'
 
 /** Maps a value, immediately or when it completes. */
-export function mapLater<From, To>(later: Later<From>, change: (value: From) => To): Later<To> {
-  if (!(later instanceof Completion)) return change(later)
+export function mapCompletion<From, To>(
+  input: MaybeCompletion<From>,
+  change: (value: From) => To,
+): MaybeCompletion<To> {
+  if (!(input instanceof Completion)) return change(input)
   const changed = new Completion<To>()
-  later.whenSettled(
+  input.whenSettled(
     (value) => changed.resolve(change(value)),
     (error) => changed.reject(error),
   )
@@ -13,18 +16,20 @@ export function mapLater<From, To>(later: Later<From>, change: (value: From) => 
 }
 
 /** Collects all values in input order, completing when the last one does. */
-export function allLater<Value>(laters: readonly Later<Value>[]): Later<Value[]> {
+export function allCompletions<Value>(
+  inputs: readonly MaybeCompletion<Value>[],
+): MaybeCompletion<Value[]> {
   const values: Value[] = []
-  let left = laters.length
+  let left = inputs.length
   if (left === 0) return values
   const all = new Completion<Value[]>()
-  for (const [index, later] of laters.entries()) {
+  for (const [index, input] of inputs.entries()) {
     const arrived = (value: Value): void => {
       values[index] = value
       if (--left === 0) all.resolve(values)
     }
-    if (later instanceof Completion) later.whenSettled(arrived, (error) => all.reject(error))
-    else arrived(later)
+    if (input instanceof Completion) input.whenSettled(arrived, (error) => all.reject(error))
+    else arrived(input)
   }
   return all
 }
@@ -34,15 +39,15 @@ export function mapAdmission<From, To>(
   admission: Admission<From>,
   change: (value: From) => To,
 ): Admission<To> {
-  return { ...admission, response: mapLater(admission.response, change) }
+  return { ...admission, response: mapCompletion(admission.response, change) }
 }
 
 /** Combines several writes into one admission, which takes effect once all of them have. */
 export function allAdmissions<Value>(written: readonly Admission<Value>[]): Admission<Value[]> {
   const effects = written.flatMap(({ effect }) => effect ?? [])
-  const effect = mapLater(allLater<void>(effects), () => undefined)
+  const effect = mapCompletion(allCompletions<void>(effects), () => undefined)
   return {
     effect: effect instanceof Completion ? effect : undefined,
-    response: allLater(written.map(({ response }) => response)),
+    response: allCompletions(written.map(({ response }) => response)),
   }
 }

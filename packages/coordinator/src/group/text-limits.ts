@@ -12,7 +12,7 @@ export function isGroupIdTooLong(groupId: string): boolean {
 }
 
 /** Returns an error code if the member's strings are too long to store in a record, else NONE. */
-export function unstorable(request: JoinGroupRequest, clientId: string | null): number {
+export function validateMemberSizes(request: JoinGroupRequest, clientId: string | null): number {
   const { protocolType, protocols, groupInstanceId } = request
   const nameBytesMax = TEXT_BYTES_MAX - MEMBER_ID_SUFFIX_BYTES
   if (!fits(groupInstanceId ?? clientId ?? '', nameBytesMax)) return ErrorCode.INVALID_REQUEST

@@ -2,7 +2,7 @@ import type { Clock, Completion, LeaderEpoch, Logger } from '@samsa/base'
 import { ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { AppendOutcome } from './coordinator-log.ts'
 import type { BatchTransaction, CoordinatorRecord } from './operation.ts'
-import type { Part } from './parts.ts'
+import type { BatchPart } from './parts.ts'
 
 /** The log that a shard writes its records to. */
 export interface BatchLog {
@@ -21,13 +21,13 @@ export interface BatchLog {
 export interface BatchListener {
   /** A batch was appended, and the log end offset is now `epoch`. */
   onWritten(epoch: number): void
-  onRefused(errorCode: number): void
+  onRejected(errorCode: number): void
   /** A batch was appended at an unexpected offset, because another writer appended before it. */
-  onOutOfStep(): void
+  onUnexpectedOffset(): void
 }
 
 /** A replayed part of a write and the epoch it ends at. */
-interface Piece extends Part {
+interface QueuedPart extends BatchPart {
   readonly epoch: number
 }
 
@@ -41,7 +41,7 @@ export class BatchWriter {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #listener: BatchListener
-  #gathered: Piece[]
+  #queued: QueuedPart[]
   #isWriting: boolean
   #isFlushing: boolean
 
@@ -56,19 +56,19 @@ export class BatchWriter {
     this.#clock = clock
     this.#logger = logger
     this.#listener = listener
-    this.#gathered = []
+    this.#queued = []
     this.#isWriting = false
     this.#isFlushing = false
   }
 
   /** Queues a part. The log will end at `epoch` after it, unless an earlier batch is rejected. */
-  add({ records, bytesMax, transaction }: Part, epoch: number): void {
-    this.#gathered.push({ records, bytesMax, transaction, epoch })
+  add({ records, bytesMax, transaction }: BatchPart, epoch: number): void {
+    this.#queued.push({ records, bytesMax, transaction, epoch })
   }
 
   /** Discards the queued parts. */
   drop(): void {
-    this.#gathered = []
+    this.#queued = []
   }
 
   /** Appends the queued parts. If an append is in flight, its completion triggers the next one. */
@@ -76,7 +76,7 @@ export class BatchWriter {
     if (this.#isFlushing) return
     this.#isFlushing = true
     try {
-      while (!this.#isWriting && this.#gathered.length > 0) this.#writeNext()
+      while (!this.#isWriting && this.#queued.length > 0) this.#writeNext()
     } finally {
       this.#isFlushing = false
     }
@@ -84,40 +84,40 @@ export class BatchWriter {
 
   #writeNext(): void {
     const pieces = this.#takeForBatch()
-    const { epoch, transaction } = pieces.at(-1) as Piece
+    const { epoch, transaction } = pieces.at(-1) as QueuedPart
     this.#isWriting = true
     const records =
       pieces.length === 1 ? pieces[0]!.records : pieces.flatMap((piece) => piece.records)
     const batch = this.#log.buildBatch(records, this.#clock.wallMs(), transaction)
     this.#log.append(batch, this.leaderEpoch).whenSettled(
-      ({ errorCode, lastOffset }) => this.#ended(epoch, errorCode, lastOffset),
+      ({ errorCode, lastOffset }) => this.#onAppended(epoch, errorCode, lastOffset),
       (error) => {
         this.#logger.log('error', 'coordinator write failed unexpectedly', { error: error.message })
-        this.#ended(epoch, ErrorCode.UNKNOWN_SERVER_ERROR, -1)
+        this.#onAppended(epoch, ErrorCode.UNKNOWN_SERVER_ERROR, -1)
       },
     )
   }
 
   /** Takes as many queued parts as fit in one batch, and at least one. A transactional part gets its own batch. */
-  #takeForBatch(): Piece[] {
+  #takeForBatch(): QueuedPart[] {
     const room = this.#log.batchBytesMax - RECORD_BATCH_OVERHEAD
     let count = 0
     let bytes = 0
-    for (const { bytesMax, transaction } of this.#gathered) {
+    for (const { bytesMax, transaction } of this.#queued) {
       const isAlone = transaction !== undefined
       if (count > 0 && (isAlone || bytes + bytesMax > room)) break
       count++
       bytes += bytesMax
       if (isAlone) break
     }
-    return this.#gathered.splice(0, count)
+    return this.#queued.splice(0, count)
   }
 
-  #ended(epoch: number, errorCode: number, lastOffset: number): void {
+  #onAppended(epoch: number, errorCode: number, lastOffset: number): void {
     this.#isWriting = false
-    if (errorCode !== ErrorCode.NONE) this.#listener.onRefused(errorCode)
+    if (errorCode !== ErrorCode.NONE) this.#listener.onRejected(errorCode)
     else if (lastOffset + 1 === epoch) this.#listener.onWritten(epoch)
-    else this.#listener.onOutOfStep()
+    else this.#listener.onUnexpectedOffset()
     this.flush()
   }
 }

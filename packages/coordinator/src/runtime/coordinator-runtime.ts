@@ -30,7 +30,7 @@ export interface CoordinatorRuntimeOptions<State extends ShardState> {
 }
 
 /** A shard and the partition that stores its state. */
-interface Served<State extends ShardState> {
+interface ShardEntry<State extends ShardState> {
   readonly log: CoordinatorLog
   readonly shard: Shard<State>
   /** Set after a failed load. The shard is closed, and this timer retries the load with a new shard. */
@@ -43,11 +43,11 @@ interface Served<State extends ShardState> {
  */
 export class CoordinatorRuntime<State extends ShardState> {
   readonly #options: CoordinatorRuntimeOptions<State>
-  readonly #served: Map<number, Served<State>>
+  readonly #shards: Map<number, ShardEntry<State>>
 
   constructor(options: CoordinatorRuntimeOptions<State>) {
     this.#options = options
-    this.#served = new Map()
+    this.#shards = new Map()
   }
 
   /**
@@ -56,7 +56,7 @@ export class CoordinatorRuntime<State extends ShardState> {
    */
   onLeader(log: CoordinatorLog): void {
     const { partition, leaderEpoch } = log
-    const current = this.#served.get(partition)
+    const current = this.#shards.get(partition)
     if (current !== undefined) {
       const { shard } = current
       if (shard.leaderEpoch >= leaderEpoch) return
@@ -75,17 +75,17 @@ export class CoordinatorRuntime<State extends ShardState> {
       wheel,
       logger,
       commitTimeoutMs: this.#options.commitTimeoutMsNow,
-      onOutOfStep: () => this.#reload(log),
+      onUnexpectedOffset: () => this.#reload(log),
     })
-    const served: Served<State> = { log, shard, retry: undefined }
-    this.#served.set(partition, served)
+    const entry: ShardEntry<State> = { log, shard, retry: undefined }
+    this.#shards.set(partition, entry)
     const startMs = clock.monotonicMs()
     const loader = new ShardLoader(log, {
       tools,
       clock,
       readBytesMax: this.#options.loadReadBytesMax,
       onBatch: (nextOffset) => shard.beginLoaded(nextOffset),
-      replay: (record, place) => shard.replayLoaded(record, place),
+      replay: (record, position) => shard.replayLoaded(record, position),
       replayMarker: (producerId, isCommitted) => shard.replayLoadedMarker(producerId, isCommitted),
       onSkipped: (from, to) => {
         const fields = { partition: this.#nameOf(partition), from, to }
@@ -99,7 +99,7 @@ export class CoordinatorRuntime<State extends ShardState> {
         outcome: outcome.kind,
         ms: Math.round(clock.monotonicMs() - startMs),
       })
-      this.#loaded(served, outcome, retryMs)
+      this.#loaded(entry, outcome, retryMs)
     })
   }
 
@@ -124,30 +124,30 @@ export class CoordinatorRuntime<State extends ShardState> {
 
   /** Closes the shard of a partition that this node no longer leads. */
   onResigned(partition: number): void {
-    const served = this.#served.get(partition)
-    if (served === undefined) return
-    this.#served.delete(partition)
-    served.retry?.cancel()
-    served.shard.close()
+    const entry = this.#shards.get(partition)
+    if (entry === undefined) return
+    this.#shards.delete(partition)
+    entry.retry?.cancel()
+    entry.shard.close()
   }
 
   close(): void {
-    for (const partition of [...this.#served.keys()]) this.onResigned(partition)
+    for (const partition of [...this.#shards.keys()]) this.onResigned(partition)
   }
 
   /** Returns a partition's shard in any state; undefined if this node does not lead the partition. */
   shard(partition: number): Shard<State> | undefined {
-    return this.#served.get(partition)?.shard
+    return this.#shards.get(partition)?.shard
   }
 
   /** Returns a copy of the list, because an operation on one shard may close others. */
   activeShards(): readonly Shard<State>[] {
-    return [...this.#served.values()].map(({ shard }) => shard).filter(({ isActive }) => isActive)
+    return [...this.#shards.values()].map(({ shard }) => shard).filter(({ isActive }) => isActive)
   }
 
   /** True while at least one shard is loading, which would make a listing incomplete. */
   get isLoading(): boolean {
-    return [...this.#served.values()].some(
+    return [...this.#shards.values()].some(
       ({ shard }) => shard.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     )
   }
@@ -163,7 +163,7 @@ export class CoordinatorRuntime<State extends ShardState> {
   ): Admission<Response> {
     const shard = this.shard(partition)
     if (shard === undefined) {
-      return { effect: undefined, response: operation.refused(ErrorCode.NOT_COORDINATOR) }
+      return { effect: undefined, response: operation.errorResponse(ErrorCode.NOT_COORDINATOR) }
     }
     return shard.write(operation)
   }
@@ -171,17 +171,17 @@ export class CoordinatorRuntime<State extends ShardState> {
   /** Reads the committed state. Returns the error response if the shard is not on this node or is still loading. */
   read<Response>(
     partition: number,
-    look: (state: State, committedEpoch: number) => Response,
+    readState: (state: State, committedEpoch: number) => Response,
     refused: (errorCode: number) => Response,
   ): Response {
     const shard = this.shard(partition)
     if (shard === undefined) return refused(ErrorCode.NOT_COORDINATOR)
     if (!shard.isActive) return refused(shard.errorCode)
-    return look(shard.state, shard.registry.committedEpoch)
+    return readState(shard.state, shard.registry.committedEpoch)
   }
 
-  #loaded(served: Served<State>, outcome: LoadOutcome, retryMs: number): void {
-    const { log, shard } = served
+  #loaded(entry: ShardEntry<State>, outcome: LoadOutcome, retryMs: number): void {
+    const { log, shard } = entry
     if (shard.isClosed) return
     if (outcome.kind === 'loaded') return this.#start(shard, shard.start(outcome.endOffset))
     if (outcome.kind === 'abandoned') return this.onResigned(shard.partition)
@@ -194,7 +194,7 @@ export class CoordinatorRuntime<State extends ShardState> {
     shard.close()
     // Retry, because no other node can serve these groups while this one is leader, and a shortage of file
     // descriptors or memory is usually temporary.
-    served.retry = wheel.schedule(clock.monotonicMs() + retryMs, () =>
+    entry.retry = wheel.schedule(clock.monotonicMs() + retryMs, () =>
       this.#load(log, Math.min(2 * retryMs, RETRY_MS_MAX)),
     )
   }

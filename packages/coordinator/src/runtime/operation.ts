@@ -9,7 +9,7 @@ export interface CoordinatorRecord {
 }
 
 /** The log position that a record has, or will have once it is written. */
-export interface RecordPlace {
+export interface CoordinatorRecordPosition {
   readonly offset: number
   /** −1 for a non-transactional record. */
   readonly producerId: number
@@ -30,7 +30,7 @@ export interface TransactionEnd {
 }
 
 /** The result of a write operation. Durable state changes only when its records are replayed. */
-export interface Decided<Response> {
+export interface WriteResult<Response> {
   readonly records: readonly CoordinatorRecord[]
   /**
    * A plain value is sent once these and all earlier records are committed. A `Completion` is a parked response
@@ -62,12 +62,12 @@ export interface Decided<Response> {
 export interface WriteOperation<State, Response> {
   /** Operation name for logs and metrics. */
   readonly name: string
-  decide(state: State, nowMs: number): Decided<Response>
+  decide(state: State, nowMs: number): WriteResult<Response>
   /**
    * Builds the error response for a shard that is not on this node, is still loading, or failed to write the
    * records.
    */
-  refused(errorCode: number): Response
+  errorResponse(errorCode: number): Response
 }
 
 /** The durable and in-memory state of one partition of a coordinator's topic. */
@@ -77,7 +77,7 @@ export interface ShardState {
    * loading. Key and value are views that are valid only during the call. Throws only if the record cannot be
    * decoded; unknown record types are skipped.
    */
-  replay(record: CoordinatorRecord, place: RecordPlace): void
+  replay(record: CoordinatorRecord, position: CoordinatorRecordPosition): void
   /** Applies a transaction marker, which commits or discards the transaction's records. The rules of `replay` apply. */
   replayMarker(producerId: number, isCommitted: boolean): void
   /**

@@ -1,9 +1,9 @@
 import { RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
-import type { BatchTransaction, CoordinatorRecord, Decided } from './operation.ts'
+import type { BatchTransaction, CoordinatorRecord, WriteResult } from './operation.ts'
 import { recordBytesMax } from './record-size.ts'
 
 /** Records that must stay in the same batch. */
-export interface Part {
+export interface BatchPart {
   readonly records: CoordinatorRecord[]
   bytesMax: number
   readonly transaction: BatchTransaction | undefined
@@ -13,11 +13,14 @@ export interface Part {
  * Splits an operation's records into parts that each fit in one batch. Returns undefined if a record or an atomic
  * write is too large.
  */
-export function partsOf(decided: Decided<unknown>, batchBytesMax: number): Part[] | undefined {
+export function splitIntoParts(
+  decided: WriteResult<unknown>,
+  batchBytesMax: number,
+): BatchPart[] | undefined {
   const { records, transaction, isAtomic = true } = decided
   if (records.length === 0 && transaction?.end === undefined) return []
   const room = batchBytesMax - RECORD_BATCH_OVERHEAD
-  let part: Part = { records: [], bytesMax: 0, transaction }
+  let part: BatchPart = { records: [], bytesMax: 0, transaction }
   const parts = [part]
   for (const record of records) {
     const size = recordBytesMax(record)
@@ -34,6 +37,6 @@ export function partsOf(decided: Decided<unknown>, batchBytesMax: number): Part[
 }
 
 /** Number of log offsets that the part uses. A transaction marker uses one. */
-export function offsetsOf({ records }: Part): number {
+export function countOffsets({ records }: BatchPart): number {
   return Math.max(records.length, 1)
 }

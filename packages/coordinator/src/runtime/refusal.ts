@@ -4,7 +4,7 @@ import { ErrorCode } from '@samsa/protocol'
  * Maps a log write error to an error that a coordinator's client understands. Transient errors make the client
  * retry; loss of the partition makes it rediscover its coordinator.
  */
-export function coordinatorRefusal(errorCode: number): number {
+export function toCoordinatorError(errorCode: number): number {
   switch (errorCode) {
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
     case ErrorCode.NOT_ENOUGH_REPLICAS:

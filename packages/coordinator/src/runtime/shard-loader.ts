@@ -12,7 +12,7 @@ import {
 } from '@samsa/protocol'
 import type { LogRead } from '@samsa/log'
 import type { CoordinatorLog } from './coordinator-log.ts'
-import type { CoordinatorRecord, RecordPlace } from './operation.ts'
+import type { CoordinatorRecord, CoordinatorRecordPosition } from './operation.ts'
 
 /**
  * The result of loading a shard. `loaded`: replayed to the log end. `abandoned`: leadership was lost, and the log
@@ -30,7 +30,7 @@ export interface LoadOptions {
   readonly readBytesMax: number
   /** Called before each batch. The records replayed until the next call have offsets below `nextOffset`. */
   onBatch(nextOffset: Offset): void
-  replay(record: CoordinatorRecord, place: RecordPlace): void
+  replay(record: CoordinatorRecord, position: CoordinatorRecordPosition): void
   replayMarker(producerId: number, isCommitted: boolean): void
   /** Called with the offset range of a corrupt batch that was skipped. */
   onSkipped(from: Offset, to: Offset): void
@@ -81,13 +81,13 @@ export class ShardLoader {
     }
     log.read(from, options, (read) => {
       if (read.errorCode !== ErrorCode.NONE || read.nextOffset <= from) {
-        return this.#notRead(from, read, done)
+        return this.#onReadFailed(from, read, done)
       }
-      this.#turn(read, this.#replaying(read), done)
+      this.#replayStep(read, this.#replaying(read), done)
     })
   }
 
-  #notRead(from: Offset, read: LogRead, done: Done): void {
+  #onReadFailed(from: Offset, read: LogRead, done: Done): void {
     const { errorCode, nextOffset } = read
     read.release()
     if (!this.#options.isWanted()) return done({ kind: 'abandoned' })
@@ -100,7 +100,7 @@ export class ShardLoader {
   }
 
   /** Replays records for one event loop turn, then schedules the next turn or the next read. */
-  #turn(read: LogRead, steps: Iterator<void>, done: Done): void {
+  #replayStep(read: LogRead, steps: Iterator<void>, done: Done): void {
     let isOver = true
     try {
       if (!this.#options.isWanted()) return done({ kind: 'abandoned' })
@@ -111,7 +111,7 @@ export class ShardLoader {
       if (isOver) read.release()
     }
     this.#options.clock.afterIo(() => {
-      if (!isOver) this.#turn(read, steps, done)
+      if (!isOver) this.#replayStep(read, steps, done)
       else this.#readFrom(read.nextOffset, done)
     })
   }

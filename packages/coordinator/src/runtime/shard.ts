@@ -14,15 +14,15 @@ import { type BatchLog, BatchWriter } from './batch-writer.ts'
 import type { CommitWaiter } from './coordinator-log.ts'
 import type {
   CoordinatorRecord,
-  Decided,
-  RecordPlace,
+  WriteResult,
+  CoordinatorRecordPosition,
   ShardFactory,
   ShardState,
   WriteOperation,
 } from './operation.ts'
-import { offsetsOf, type Part, partsOf } from './parts.ts'
+import { countOffsets, type BatchPart, splitIntoParts } from './parts.ts'
 import { SnapshotRegistry } from './snapshot-registry.ts'
-import { WaitingList } from './waiting-list.ts'
+import { PendingOperations } from './waiting-list.ts'
 
 export interface ShardLog extends BatchLog {
   readonly highWatermark: Offset
@@ -37,7 +37,7 @@ export interface ShardServices {
   /** How long a response waits for its records to commit (`offsets.commit.timeout.ms`). */
   readonly commitTimeoutMs: () => number
   /** Called when another writer has appended to the log. The state lacks those records and must be reloaded. */
-  readonly onOutOfStep: () => void
+  readonly onUnexpectedOffset: () => void
 }
 
 /**
@@ -68,7 +68,7 @@ export class Shard<State extends ShardState> {
   readonly #clock: Clock
   readonly #log: ShardLog
   readonly #writer: BatchWriter
-  readonly #waiting: WaitingList
+  readonly #waiting: PendingOperations
   readonly #commitWaiter: { awaitedOffset: Offset } & CommitWaiter
   #phase: 'loading' | 'starting' | 'active' | 'closed'
   /** The log end offset, based on what this shard has loaded and appended. */
@@ -92,12 +92,12 @@ export class Shard<State extends ShardState> {
     this.#log = log
     this.#writer = new BatchWriter(log, leaderEpoch, services, {
       onWritten: (epoch) => this.#written(epoch),
-      onRefused: (errorCode) => this.#refused(errorCode),
-      onOutOfStep: () => {
-        if (!this.isClosed) services.onOutOfStep()
+      onRejected: (errorCode) => this.#onRejected(errorCode),
+      onUnexpectedOffset: () => {
+        if (!this.isClosed) services.onUnexpectedOffset()
       },
     })
-    this.#waiting = new WaitingList(wheel, () => clock.monotonicMs(), commitTimeoutMs)
+    this.#waiting = new PendingOperations(wheel, () => clock.monotonicMs(), commitTimeoutMs)
     this.#commitWaiter = {
       awaitedOffset: offset(0),
       onCommitted: () => {
@@ -156,8 +156,8 @@ export class Shard<State extends ShardState> {
     this.#commit()
   }
 
-  replayLoaded(record: CoordinatorRecord, place: RecordPlace): void {
-    this.state.replay(record, place)
+  replayLoaded(record: CoordinatorRecord, position: CoordinatorRecordPosition): void {
+    this.state.replay(record, position)
   }
 
   /** Replays a transaction marker found while loading. */
@@ -189,22 +189,22 @@ export class Shard<State extends ShardState> {
   write<Response>(operation: WriteOperation<State, Response>): Admission<Response> {
     const { errorCode } = this
     if (errorCode !== ErrorCode.NONE) {
-      return { effect: undefined, response: operation.refused(errorCode) }
+      return { effect: undefined, response: operation.errorResponse(errorCode) }
     }
     const decided = operation.decide(this.state, this.#clock.wallMs())
-    const parts = partsOf(decided, this.#log.batchBytesMax)
-    if (parts === undefined) return refuseTooLarge(operation, decided)
+    const parts = splitIntoParts(decided, this.#log.batchBytesMax)
+    if (parts === undefined) return rejectTooLarge(operation, decided)
     for (const part of parts) this.#apply(part)
-    const written = this.#writtenBy(operation, decided)
+    const written = this.#admit(operation, decided)
     decided.onDecided?.()
     this.#writer.flush()
     return written
   }
 
-  #apply(part: Part): void {
+  #apply(part: BatchPart): void {
     const { records, transaction } = part
     let next = this.registry.writingEpoch
-    const epoch = next + offsetsOf(part)
+    const epoch = next + countOffsets(part)
     this.registry.begin(epoch)
     const producerId = transaction?.producerId ?? -1
     if (transaction?.end !== undefined) {
@@ -214,9 +214,9 @@ export class Shard<State extends ShardState> {
     this.#writer.add(part, epoch)
   }
 
-  #writtenBy<Response>(
+  #admit<Response>(
     operation: WriteOperation<State, Response>,
-    decided: Decided<Response>,
+    decided: WriteResult<Response>,
   ): Admission<Response> {
     const { writingEpoch, committedEpoch } = this.registry
     if (writingEpoch > committedEpoch) return this.#waiting.add(writingEpoch, operation, decided)
@@ -231,7 +231,7 @@ export class Shard<State extends ShardState> {
   }
 
   /** Rolls back all unwritten operations, because they may depend on the rejected batch. */
-  #refused(errorCode: number): void {
+  #onRejected(errorCode: number): void {
     if (!this.isClosed) this.#undoAfter(this.#writtenEpoch, errorCode)
   }
 
@@ -269,9 +269,9 @@ export class Shard<State extends ShardState> {
   }
 }
 
-function refuseTooLarge<State, Response>(
+function rejectTooLarge<State, Response>(
   operation: WriteOperation<State, Response>,
-  decided: Decided<Response>,
+  decided: WriteResult<Response>,
 ): Admission<Response> {
   decided.onDecided?.()
   decided.onFailed?.(ErrorCode.MESSAGE_TOO_LARGE)
@@ -280,6 +280,6 @@ function refuseTooLarge<State, Response>(
   const isParked = response instanceof Completion
   return {
     effect: undefined,
-    response: isParked ? response : operation.refused(ErrorCode.MESSAGE_TOO_LARGE),
+    response: isParked ? response : operation.errorResponse(ErrorCode.MESSAGE_TOO_LARGE),
   }
 }

@@ -1,8 +1,8 @@
 import { type Admission, Completion, type Timer, type Wheel } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
-import type { Decided, WriteOperation } from './operation.ts'
+import type { WriteResult, WriteOperation } from './operation.ts'
 
-interface Waiting {
+interface PendingOperation {
   /** Epoch of the operation's last record or, if it has no records, of the state it read. */
   readonly epoch: number
   readonly deadlineMs: number
@@ -15,11 +15,11 @@ interface Waiting {
  * Operations that are waiting for their commit, in order, with one shared timer. An operation that waits longer
  * than `timeoutMs` gets REQUEST_TIMED_OUT, but its records are not rolled back.
  */
-export class WaitingList {
+export class PendingOperations {
   readonly #wheel: Wheel
   readonly #nowMs: () => number
   readonly #timeoutMs: () => number
-  #entries: Waiting[]
+  #entries: PendingOperation[]
   #timer: Timer | undefined
 
   constructor(wheel: Wheel, nowMs: () => number, timeoutMs: () => number) {
@@ -41,7 +41,7 @@ export class WaitingList {
   add<State, Response>(
     epoch: number,
     operation: WriteOperation<State, Response>,
-    decided: Decided<Response>,
+    decided: WriteResult<Response>,
   ): Admission<Response> {
     const { response } = decided
     const effect = new Completion<void>()
@@ -56,27 +56,31 @@ export class WaitingList {
       })
       return { effect, response }
     }
-    const answer = new Completion<Response>()
+    const completion = new Completion<Response>()
     this.#push({
       epoch,
       deadlineMs,
       effect,
       committed: () => {
         decided.onCommitted?.()
-        answer.resolve(response)
+        completion.resolve(response)
       },
       failed: (errorCode) => {
         decided.onFailed?.(errorCode)
-        answer.resolve(operation.refused(errorCode))
+        completion.resolve(operation.errorResponse(errorCode))
       },
     })
-    return { effect, response: answer }
+    return { effect, response: completion }
   }
 
   /** Completes all operations up to `epoch`. */
   committed(epoch: number): void {
     let count = 0
-    while (count < this.#entries.length && (this.#entries[count] as Waiting).epoch <= epoch) count++
+    while (
+      count < this.#entries.length &&
+      (this.#entries[count] as PendingOperation).epoch <= epoch
+    )
+      count++
     const entries = this.#entries.splice(0, count)
     for (const entry of entries) entry.committed()
     settleEffects(entries)
@@ -85,7 +89,7 @@ export class WaitingList {
   /** Fails all operations after `epoch`, which have been rolled back. */
   failAfter(epoch: number, errorCode: number): void {
     let from = this.#entries.length
-    while (from > 0 && (this.#entries[from - 1] as Waiting).epoch > epoch) from--
+    while (from > 0 && (this.#entries[from - 1] as PendingOperation).epoch > epoch) from--
     const entries = this.#entries.splice(from)
     for (const entry of entries) entry.failed(errorCode)
     settleEffects(entries)
@@ -96,7 +100,7 @@ export class WaitingList {
     this.#timer = undefined
   }
 
-  #push(waiting: Waiting): void {
+  #push(waiting: PendingOperation): void {
     this.#entries.push(waiting)
     this.#timer ??= this.#wheel.schedule(waiting.deadlineMs, () => this.#expire())
   }
@@ -105,7 +109,10 @@ export class WaitingList {
     this.#timer = undefined
     const nowMs = this.#nowMs()
     let count = 0
-    while (count < this.#entries.length && (this.#entries[count] as Waiting).deadlineMs <= nowMs) {
+    while (
+      count < this.#entries.length &&
+      (this.#entries[count] as PendingOperation).deadlineMs <= nowMs
+    ) {
       count++
     }
     const overdue = this.#entries.splice(0, count)
@@ -122,6 +129,6 @@ export class WaitingList {
  * Effects are resolved last. Resolving one admits the connection's next request, which must see the complete
  * outcome of the write.
  */
-function settleEffects(entries: readonly Waiting[]): void {
+function settleEffects(entries: readonly PendingOperation[]): void {
   for (const { effect } of entries) effect.resolve()
 }

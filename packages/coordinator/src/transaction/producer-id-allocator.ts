@@ -8,7 +8,7 @@ import {
   noProducerIds,
   type ProducerIdsBlock,
 } from '@samsa/metadata'
-import { mapLater } from '../group/later.ts'
+import { mapCompletion } from '../group/later.ts'
 import type { NextProducerId, ProducerIds } from './producer-ids.ts'
 
 export interface ProducerIdAllocatorOptions {
@@ -25,7 +25,7 @@ export function blocksThroughChannel(
   return {
     allocateBlock() {
       const request = allocateProducerIdsRequest({ brokerId, brokerEpoch: brokerEpoch() })
-      return mapLater(channel.send(allocateProducerIdsApi, request), (response) => {
+      return mapCompletion(channel.send(allocateProducerIdsApi, request), (response) => {
         if (response === undefined) return noProducerIds(ErrorCode.REQUEST_TIMED_OUT)
         const { errorCode, producerIdStart, producerIdLen } = response
         return { errorCode, first: producerIdStart, size: producerIdLen }
@@ -62,7 +62,7 @@ export class ProducerIdAllocator implements ProducerIds {
   /** The producer id at which the next block is requested. */
   #prefetchAt: number
   #prefetched: ProducerIdsBlock | undefined
-  #isAsking: boolean
+  #isRequesting: boolean
 
   constructor(options: ProducerIdAllocatorOptions) {
     this.#options = options
@@ -71,18 +71,18 @@ export class ProducerIdAllocator implements ProducerIds {
     this.#end = 0
     this.#prefetchAt = 0
     this.#prefetched = undefined
-    this.#isAsking = false
+    this.#isRequesting = false
   }
 
   next(): Completion<NextProducerId> {
     const id = this.#take()
     if (id !== undefined) {
-      if (this.#next >= this.#prefetchAt) this.#ask()
+      if (this.#next >= this.#prefetchAt) this.#requestBlock()
       return Completion.of({ errorCode: ErrorCode.NONE, producerId: id })
     }
     const completion = new Completion<NextProducerId>()
     this.#waiting.push(completion)
-    this.#ask()
+    this.#requestBlock()
     return completion
   }
 
@@ -98,9 +98,9 @@ export class ProducerIdAllocator implements ProducerIds {
     return producerId(this.#next++)
   }
 
-  #ask(): void {
-    if (this.#isAsking || this.#prefetched !== undefined) return
-    this.#isAsking = true
+  #requestBlock(): void {
+    if (this.#isRequesting || this.#prefetched !== undefined) return
+    this.#isRequesting = true
     const block = this.#options.allocateBlock()
     if (!(block instanceof Completion)) return this.#received(block)
     block.whenSettled(
@@ -110,18 +110,18 @@ export class ProducerIdAllocator implements ProducerIds {
   }
 
   #received(block: ProducerIdsBlock): void {
-    this.#isAsking = false
-    if (block.errorCode !== ErrorCode.NONE || block.size <= 0) return this.#refuseWaiting()
+    this.#isRequesting = false
+    if (block.errorCode !== ErrorCode.NONE || block.size <= 0) return this.#failWaiting()
     this.#prefetched = block
     while (this.#waiting.length > 0) {
       const id = this.#take()
-      if (id === undefined) return this.#ask()
+      if (id === undefined) return this.#requestBlock()
       this.#waiting.shift()!.resolve({ errorCode: ErrorCode.NONE, producerId: id })
     }
   }
 
   /** Fails the waiting requests with COORDINATOR_LOAD_IN_PROGRESS, which clients retry. */
-  #refuseWaiting(): void {
+  #failWaiting(): void {
     const errorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
     for (const completion of this.#waiting.splice(0)) {
       completion.resolve({ errorCode, producerId: NO_PRODUCER_ID })

@@ -28,8 +28,8 @@ import type {
 } from '@samsa/protocol'
 import type { NodeConfig } from '@samsa/config'
 import { createGroupCoordinator } from '../../src/group/create-group-coordinator.ts'
-import type { Later, RunningGroupCoordinator } from '../../src/group/group-coordinator.ts'
-import { mapLater } from '../../src/group/later.ts'
+import type { MaybeCompletion, RunningGroupCoordinator } from '../../src/group/group-coordinator.ts'
+import { mapCompletion } from '../../src/group/later.ts'
 import {
   emptyImage,
   type MetadataDelta,
@@ -109,7 +109,7 @@ const IDS_EACH = 1_000_000
 export class Call<Response> {
   value: Response | undefined
 
-  constructor(later: Later<Response>) {
+  constructor(later: MaybeCompletion<Response>) {
     if (!(later instanceof Completion)) {
       this.value = later
       return
@@ -299,7 +299,7 @@ export class GroupBench {
     const client = { version: v, clientId: 'client', host: '127.0.0.1' }
     const committed = this.coordinator.commitOffsets(request, client)
     return new Call(
-      mapLater(committed.response, ({ topics }) =>
+      mapCompletion(committed.response, ({ topics }) =>
         topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
       ),
     )
@@ -313,7 +313,7 @@ export class GroupBench {
     const topics = [offsetDeleteRequestTopic({ name: topic, partitions })]
     const deleted = this.coordinator.deleteOffsets(offsetDeleteRequest({ groupId, topics }))
     return new Call(
-      mapLater(deleted.response, ({ errorCode, topics: results }) => [
+      mapCompletion(deleted.response, ({ errorCode, topics: results }) => [
         errorCode,
         ...results.flatMap((it) => it.partitions.map((partition) => partition.errorCode)),
       ]),
@@ -325,7 +325,7 @@ export class GroupBench {
     const group = offsetFetchRequestGroup({ groupId, topics: null })
     const fetched = this.coordinator.fetchOffsets(group, requireStable)
     return new Call(
-      mapLater(fetched, ({ errorCode, topics }) => {
+      mapCompletion(fetched, ({ errorCode, topics }) => {
         if (errorCode !== 0) return errorCode
         const entries = topics.flatMap(({ name, partitions }) =>
           partitions.map(

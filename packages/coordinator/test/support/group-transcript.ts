@@ -8,14 +8,18 @@ import { ClassicGroup } from '../../src/group/classic/classic-group.ts'
 import type {
   AfterStore,
   GroupEffect,
-  GroupTurn,
+  GroupStep,
   InitialDelay,
 } from '../../src/group/classic/effects.ts'
-import { commitRefusal, heartbeat } from '../../src/group/classic/heartbeat.ts'
+import { validateOffsetCommit, heartbeat } from '../../src/group/classic/heartbeat.ts'
 import { joinGroup } from '../../src/group/classic/join.ts'
 import { leaveGroup } from '../../src/group/classic/leave.ts'
-import { joinTimerEnded, sessionEnded, syncTimerEnded } from '../../src/group/classic/rebalance.ts'
-import { storeEnded, syncGroup } from '../../src/group/classic/sync.ts'
+import {
+  onJoinTimeout,
+  onSessionTimeout,
+  onSyncTimeout,
+} from '../../src/group/classic/rebalance.ts'
+import { onStoreCompleted, syncGroup } from '../../src/group/classic/sync.ts'
 import { unloadGroup } from '../../src/group/classic/unload.ts'
 import type { StoredGroup } from '../../src/group/group-records.ts'
 
@@ -65,12 +69,12 @@ class Run {
   #stored: StoredGroup | undefined
 
   command(name: string, label: string, fields: Fields): string[] {
-    const turn: GroupTurn = { nowMs: this.nowMs, settings: this.settings, effects: [] }
+    const turn: GroupStep = { nowMs: this.nowMs, settings: this.settings, effects: [] }
     const answers = this.#decide(name, label, fields, turn)
     return [...answers, ...turn.effects.map((effect) => this.#shown(effect)), this.#state()]
   }
 
-  #decide(name: string, label: string, fields: Fields, turn: GroupTurn): string[] {
+  #decide(name: string, label: string, fields: Fields, turn: GroupStep): string[] {
     const { group } = this
     const { id = '', instance = null, gen = group.generation } = fields
     switch (name) {
@@ -101,26 +105,26 @@ class Run {
       case 'heartbeat':
         return [`< ${heartbeat(group, id, instance, gen)}`]
       case 'commit':
-        return [`< ${commitRefusal(group, id, instance, gen)}`]
+        return [`< ${validateOffsetCommit(group, id, instance, gen)}`]
       default:
         this.#event(name, label, fields, turn)
         return []
     }
   }
 
-  #event(name: string, label: string, fields: Fields, turn: GroupTurn): void {
+  #event(name: string, label: string, fields: Fields, turn: GroupStep): void {
     switch (name) {
       case 'joinTimer':
-        return joinTimerEnded(this.group, this.#initial, turn)
+        return onJoinTimeout(this.group, this.#initial, turn)
       case 'syncTimer':
-        return syncTimerEnded(this.group, fields.gen ?? this.group.generation, turn)
+        return onSyncTimeout(this.group, fields.gen ?? this.group.generation, turn)
       case 'session':
-        return sessionEnded(this.group, label, turn)
+        return onSessionTimeout(this.group, label, turn)
       case 'stored': {
         const store = this.#stores.shift()!
         const error = fields.error ?? 0
         if (error === 0) this.#stored = store.group
-        return storeEnded(this.group, store.after, error, turn)
+        return onStoreCompleted(this.group, store.after, error, turn)
       }
       case 'unload':
         return unloadGroup(this.group, turn)
@@ -133,7 +137,7 @@ class Run {
     }
   }
 
-  #join(label: string, fields: Fields, turn: GroupTurn): void {
+  #join(label: string, fields: Fields, turn: GroupStep): void {
     const waiter = new Completion<JoinGroupResponse>()
     this.#joins.set(waiter, label)
     const { v = 9, protocols = ['range'], session = 10_000, topics = ['t'] } = fields
@@ -158,7 +162,7 @@ class Run {
     )
   }
 
-  #sync(label: string, fields: Fields, turn: GroupTurn): void {
+  #sync(label: string, fields: Fields, turn: GroupStep): void {
     const waiter = new Completion<SyncGroupResponse>()
     this.#joins.set(waiter, label)
     const { id = '', instance = null, gen, protocol = null, type = null, assign = {} } = fields

@@ -29,7 +29,7 @@ export class MemoryPartition implements CoordinatorLog {
   readonly partition: number
   leaderEpoch: LeaderEpoch = leaderEpoch(0)
   /** Error code for the next appends; 0 for none. */
-  refusal = 0
+  appendError = 0
   /** If true, appends wait until `release`. */
   isHolding = false
   /** If true, writes are not committed until `catchUp`. */
@@ -81,9 +81,9 @@ export class MemoryPartition implements CoordinatorLog {
     partition.#endBefore = committedEnd
     partition.leaderEpoch = leaderEpoch(this.leaderEpoch + 1)
     partition.isLagging = true
-    this.refusal = ErrorCode.NOT_LEADER_OR_FOLLOWER
+    this.appendError = ErrorCode.NOT_LEADER_OR_FOLLOWER
     this.release()
-    this.#watermark.refuseAll(this.refusal)
+    this.#watermark.refuseAll(this.appendError)
     return partition
   }
 
@@ -146,7 +146,7 @@ export class MemoryPartition implements CoordinatorLog {
     const held = this.#held
     this.#held = []
     for (const { batch, completion } of held) {
-      const errorCode = this.refusal
+      const errorCode = this.appendError
       if (errorCode === 0) this.append(batch)
       const lastOffset = errorCode === 0 ? offset(this.logEndOffset - 1) : NO_OFFSET
       completion.resolve({ errorCode, lastOffset })

@@ -1,7 +1,7 @@
 import { Completion, leaderEpoch, offset, silentLogger, Wheel } from '@samsa/base'
 import type {
   CoordinatorRecord,
-  RecordPlace,
+  CoordinatorRecordPosition,
   ShardContext,
   ShardState,
   WriteOperation,
@@ -15,7 +15,7 @@ import { ScriptedLog, textOf } from './scripted-log.ts'
 export class TextState implements ShardState {
   readonly texts: TimelineMap<string, string>
   readonly context: ShardContext<TextState>
-  readonly places: RecordPlace[] = []
+  readonly places: CoordinatorRecordPosition[] = []
   isActive = false
 
   constructor(context: ShardContext<TextState>) {
@@ -23,7 +23,7 @@ export class TextState implements ShardState {
     this.texts = new TimelineMap(context.registry)
   }
 
-  replay(record: CoordinatorRecord, place: RecordPlace): void {
+  replay(record: CoordinatorRecord, place: CoordinatorRecordPosition): void {
     const { key, value } = textOf(record)
     this.places.push(place)
     if (value === null) this.texts.delete(key)
@@ -84,14 +84,14 @@ export function textShard(
     wheel,
     logger: silentLogger,
     commitTimeoutMs: () => COMMIT_TIMEOUT_MS,
-    onOutOfStep: () => outOfStepCount++,
+    onUnexpectedOffset: () => outOfStepCount++,
   })
   if (isLoaded) start(shard)
   return { shard, log, clock, wheel, outOfStep: () => outOfStepCount }
 }
 
 /** The outcome of an operation; `value` is undefined while it is pending. */
-export interface Answer {
+export interface OperationOutcome {
   readonly name: string
   value: string | undefined
   /** True once the operation admits its connection's next request. */
@@ -99,26 +99,26 @@ export interface Answer {
 }
 
 /** Runs the operation and records its outcome. Its name is appended to `responded` when it responds. */
-export function ask(
+export function submitOperation(
   shard: Shard<TextState>,
   operation: WriteOperation<TextState, string>,
-  answered: string[] = [],
-): Answer {
+  responded: string[] = [],
+): OperationOutcome {
   const { effect, response } = shard.write(operation)
   const { name } = operation
-  const answer: Answer = { name, value: undefined, hasTakenEffect: effect === undefined }
+  const outcome: OperationOutcome = { name, value: undefined, hasTakenEffect: effect === undefined }
   effect?.whenSettled(
-    () => (answer.hasTakenEffect = true),
-    (error) => (answer.value = `broken: ${error.message}`),
+    () => (outcome.hasTakenEffect = true),
+    (error) => (outcome.value = `broken: ${error.message}`),
   )
-  const told = (value: string): void => {
-    answer.value = value
-    answered.push(name)
+  const onResponse = (value: string): void => {
+    outcome.value = value
+    responded.push(name)
   }
   if (response instanceof Completion) {
-    response.whenSettled(told, (error) => told(`broken: ${error.message}`))
-  } else told(response)
-  return answer
+    response.whenSettled(onResponse, (error) => onResponse(`broken: ${error.message}`))
+  } else onResponse(response)
+  return outcome
 }
 
 /** An operation that writes `records` and responds with `done`. */
@@ -130,6 +130,6 @@ export function writing(
   return {
     name,
     decide: () => ({ records, response: `${name} done`, ...options }),
-    refused: (errorCode) => `${name} refused ${errorCode}`,
+    errorResponse: (errorCode) => `${name} refused ${errorCode}`,
   }
 }

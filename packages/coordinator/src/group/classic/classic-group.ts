@@ -1,7 +1,7 @@
 import { assert } from '@samsa/base'
 import type { StoredGroup } from '../group-records.ts'
 import { assertTransition, type GroupState } from './group-state.ts'
-import { Member, type MemberTerms } from './member.ts'
+import { Member, type MemberSettings } from './member.ts'
 import { mostVotes } from './most-votes.ts'
 import { subscribedTopics } from './subscribed-topics.ts'
 
@@ -48,7 +48,7 @@ export class ClassicGroup {
   /** Topics subscribed to by the members of this generation; null if the subscriptions are unknown. */
   topics: ReadonlySet<string> | null
   /** Number of members that support each protocol. */
-  readonly #speakers: Map<string, number>
+  readonly #supportCounts: Map<string, number>
 
   constructor(groupId: string, nowMs: number) {
     this.groupId = groupId
@@ -68,7 +68,7 @@ export class ClassicGroup {
     this.isJoinDue = false
     this.hasNewMember = false
     this.topics = null
-    this.#speakers = new Map()
+    this.#supportCounts = new Map()
   }
 
   static from(groupId: string, stored: StoredGroup): ClassicGroup {
@@ -81,8 +81,8 @@ export class ClassicGroup {
     for (const member of stored.members) {
       const { rebalanceTimeoutMs, sessionTimeoutMs, subscription, assignment } = member
       const protocols = [{ name: stored.protocol ?? '', metadata: subscription }]
-      const terms = { rebalanceTimeoutMs, sessionTimeoutMs, protocols }
-      group.add(new Member(member, terms, assignment))
+      const settings = { rebalanceTimeoutMs, sessionTimeoutMs, protocols }
+      group.add(new Member(member, settings, assignment))
     }
     group.topics = subscribedTopics(group)
     return group
@@ -149,7 +149,7 @@ export class ClassicGroup {
     }
     this.leaderId ??= memberId
     this.members.set(memberId, member)
-    this.#count(member, 1)
+    this.#countProtocols(member, 1)
     if (member.awaitingJoin !== undefined) this.awaitingJoinCount++
     this.pendingJoin.delete(memberId)
   }
@@ -159,7 +159,7 @@ export class ClassicGroup {
     const member = this.members.get(memberId)
     if (member !== undefined) {
       this.members.delete(memberId)
-      this.#count(member, -1)
+      this.#countProtocols(member, -1)
       if (member.awaitingJoin !== undefined) this.awaitingJoinCount--
       if (member.groupInstanceId !== null) this.staticMembers.delete(member.groupInstanceId)
     }
@@ -171,12 +171,12 @@ export class ClassicGroup {
     this.pendingSync.delete(memberId)
   }
 
-  update(member: Member, terms: MemberTerms): void {
-    this.#count(member, -1)
-    member.protocols = terms.protocols
-    member.rebalanceTimeoutMs = terms.rebalanceTimeoutMs
-    member.sessionTimeoutMs = terms.sessionTimeoutMs
-    this.#count(member, 1)
+  update(member: Member, settings: MemberSettings): void {
+    this.#countProtocols(member, -1)
+    member.protocols = settings.protocols
+    member.rebalanceTimeoutMs = settings.rebalanceTimeoutMs
+    member.sessionTimeoutMs = settings.sessionTimeoutMs
+    this.#countProtocols(member, 1)
   }
 
   /** Sets or clears the member's parked JoinGroup request. */
@@ -187,7 +187,7 @@ export class ClassicGroup {
   }
 
   /** Gives a static member a new member id. The caller must first respond to requests parked under the old id. */
-  renameStatic(old: Member, memberId: string): Member {
+  replaceStaticMemberId(old: Member, memberId: string): Member {
     const { groupInstanceId, clientId, clientHost } = old
     assert(groupInstanceId !== null, `${old.memberId} is not a static member`)
     const member = new Member(
@@ -198,26 +198,26 @@ export class ClassicGroup {
     const wasLeader = this.leaderId === old.memberId
     if (wasLeader) this.leaderId = memberId
     this.pendingSync.delete(old.memberId)
-    this.#count(old, -1)
+    this.#countProtocols(old, -1)
     this.members.delete(old.memberId)
     this.members.set(memberId, member)
-    this.#count(member, 1)
+    this.#countProtocols(member, 1)
     this.staticMembers.set(groupInstanceId, memberId)
     return member
   }
 
   /** Whether a member with these protocols is compatible with the group. */
-  accepts(protocolType: string, protocols: MemberTerms['protocols']): boolean {
+  accepts(protocolType: string, protocols: MemberSettings['protocols']): boolean {
     if (this.state === 'Empty') return protocolType !== '' && protocols.length > 0
     if (this.protocolType !== protocolType) return false
-    return protocols.some(({ name }) => this.#isSpokenByAll(name))
+    return protocols.some(({ name }) => this.#isSupportedByAll(name))
   }
 
   /** Selects the protocol that most members prefer among those that all members support. */
   selectProtocol(): string {
     const votes = new Map<string, number>()
     for (const { protocols } of this.members.values()) {
-      const choice = protocols.find(({ name }) => this.#isSpokenByAll(name))
+      const choice = protocols.find(({ name }) => this.#isSupportedByAll(name))
       if (choice !== undefined) votes.set(choice.name, (votes.get(choice.name) ?? 0) + 1)
     }
     const best = mostVotes(votes)
@@ -256,15 +256,15 @@ export class ClassicGroup {
     return false
   }
 
-  #isSpokenByAll(protocol: string): boolean {
-    return (this.#speakers.get(protocol) ?? 0) === this.members.size
+  #isSupportedByAll(protocol: string): boolean {
+    return (this.#supportCounts.get(protocol) ?? 0) === this.members.size
   }
 
-  #count(member: Member, by: 1 | -1): void {
+  #countProtocols(member: Member, by: 1 | -1): void {
     for (const { name } of member.protocols) {
-      const count = (this.#speakers.get(name) ?? 0) + by
-      if (count === 0) this.#speakers.delete(name)
-      else this.#speakers.set(name, count)
+      const count = (this.#supportCounts.get(name) ?? 0) + by
+      if (count === 0) this.#supportCounts.delete(name)
+      else this.#supportCounts.set(name, count)
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { Completion } from '@samsa/base'
 import type { JoinGroupResponse, SyncGroupResponse } from '@samsa/protocol'
 import type { StoredGroup } from '../group-records.ts'
-import type { MemberTerms } from './member.ts'
+import type { MemberSettings } from './member.ts'
 
 /** State of the initial rebalance delay, which is extended while new members keep joining. */
 export interface InitialDelay {
@@ -25,7 +25,7 @@ export type AfterStore =
       readonly kind: 'renamed'
       readonly memberId: string
       readonly oldMemberId: string
-      readonly oldTerms: MemberTerms
+      readonly oldSettings: MemberSettings
       /**
        * The group leader before the id change. Clients that cannot skip assignment get this id instead of the new
        * one.
@@ -73,12 +73,12 @@ export interface GroupSettings {
 }
 
 /** One step of the group state machine: its inputs and the effects it has produced. */
-export interface GroupTurn {
+export interface GroupStep {
   readonly nowMs: number
   readonly settings: GroupSettings
   readonly effects: GroupEffect[]
 }
 
-export function note(turn: GroupTurn, text: string): void {
-  turn.effects.push({ kind: 'note', text })
+export function logDebug(step: GroupStep, text: string): void {
+  step.effects.push({ kind: 'note', text })
 }

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { ClassicGroup } from './classic-group.ts'
-import { generationRefusal } from './validate-member.ts'
+import { validateGeneration } from './validate-member.ts'
 
 /**
  * Returns the error code for a member's heartbeat. After NONE or REBALANCE_IN_PROGRESS the caller extends the
@@ -13,8 +13,8 @@ export function heartbeat(
   generation: number,
 ): number {
   if (group.state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE
-  const refusal = generationRefusal(group, memberId, groupInstanceId, generation)
-  if (refusal !== ErrorCode.NONE) return refusal
+  const errorCode = validateGeneration(group, memberId, groupInstanceId, generation)
+  if (errorCode !== ErrorCode.NONE) return errorCode
   return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
 }
 
@@ -22,7 +22,7 @@ export function heartbeat(
  * Checks whether a client may commit offsets for this group now. A consumer with manual partition assignment
  * (generation −1) may commit only while the group has no members.
  */
-export function commitRefusal(
+export function validateOffsetCommit(
   group: ClassicGroup,
   memberId: string,
   groupInstanceId: string | null,
@@ -33,7 +33,7 @@ export function commitRefusal(
   if (generation < 0 && memberId === '' && groupInstanceId === null) {
     return ErrorCode.UNKNOWN_MEMBER_ID
   }
-  const refusal = generationRefusal(group, memberId, groupInstanceId, generation)
-  if (refusal !== ErrorCode.NONE) return refusal
+  const errorCode = validateGeneration(group, memberId, groupInstanceId, generation)
+  if (errorCode !== ErrorCode.NONE) return errorCode
   return group.state === 'CompletingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
 }

@@ -1,12 +1,12 @@
 import type { Completion } from '@samsa/base'
 import { ErrorCode, type JoinGroupResponse } from '@samsa/protocol'
 import type { ClassicGroup } from './classic-group.ts'
-import type { GroupTurn } from './effects.ts'
-import type { Member, MemberIdentity, MemberTerms } from './member.ts'
-import { joinRefusal } from './responses.ts'
+import type { GroupStep } from './effects.ts'
+import type { Member, MemberIdentity, MemberSettings } from './member.ts'
+import { joinErrorResponse } from './responses.ts'
 
 /** A JoinGroup request from a new or existing member. */
-export interface JoinCommand extends MemberIdentity, MemberTerms {
+export interface JoinCommand extends MemberIdentity, MemberSettings {
   /** Empty if the member has no id yet; it then gets `newMemberId`. */
   readonly memberId: string
   readonly newMemberId: string
@@ -21,21 +21,21 @@ export interface JoinCommand extends MemberIdentity, MemberTerms {
 }
 
 /** Updates the member's timeouts and protocols and parks this JoinGroup request in place of any earlier one. */
-export function takeOver(
+export function updateAndParkJoin(
   group: ClassicGroup,
   member: Member,
   command: JoinCommand,
-  turn: GroupTurn,
+  step: GroupStep,
 ): void {
   if (member.awaitingJoin !== undefined) {
     // The member resent JoinGroup on another connection, so fail the earlier, abandoned request.
-    const response = joinRefusal(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId)
-    turn.effects.push({ kind: 'joinResponse', to: member.awaitingJoin, response })
+    const response = joinErrorResponse(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId)
+    step.effects.push({ kind: 'joinResponse', to: member.awaitingJoin, response })
   }
   group.update(member, command)
   group.setAwaitingJoin(member, command.waiter)
 }
 
-export function because({ reason }: JoinCommand): string {
+export function reasonSuffix({ reason }: JoinCommand): string {
   return reason === null || reason === '' ? '' : ` (${reason})`
 }

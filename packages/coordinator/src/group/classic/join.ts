@@ -1,12 +1,12 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { ClassicGroup } from './classic-group.ts'
-import type { GroupTurn } from './effects.ts'
-import { because, takeOver, type JoinCommand } from './join-command.ts'
+import type { GroupStep } from './effects.ts'
+import { reasonSuffix, updateAndParkJoin, type JoinCommand } from './join-command.ts'
 import { Member } from './member.ts'
 import { completeJoinIfReady, rebalance, removeMember } from './rebalance.ts'
-import { joined, joinRefusal } from './responses.ts'
+import { joinSuccessResponse, joinErrorResponse } from './responses.ts'
 import { replaceStaticMember } from './static-member.ts'
-import { memberRefusal } from './validate-member.ts'
+import { validateMember } from './validate-member.ts'
 
 /**
  * Session timeout of a new member while its JoinGroup is parked. The member cannot send heartbeats yet and may have
@@ -14,21 +14,21 @@ import { memberRefusal } from './validate-member.ts'
  */
 export const NEW_MEMBER_SESSION_MS = 300_000
 
-export function joinGroup(group: ClassicGroup, command: JoinCommand, turn: GroupTurn): void {
-  if (!hasRoom(group, command.memberId, turn)) {
-    refuse(command, ErrorCode.GROUP_MAX_SIZE_REACHED, '', turn)
-    turnAway(group, command.memberId, turn)
+export function joinGroup(group: ClassicGroup, command: JoinCommand, step: GroupStep): void {
+  if (!hasRoom(group, command.memberId, step)) {
+    rejectJoin(command, ErrorCode.GROUP_MAX_SIZE_REACHED, '', step)
+    evictMember(group, command.memberId, step)
   } else if (group.state === 'Dead') {
-    refuse(command, ErrorCode.COORDINATOR_NOT_AVAILABLE, command.memberId, turn)
+    rejectJoin(command, ErrorCode.COORDINATOR_NOT_AVAILABLE, command.memberId, step)
   } else if (!group.accepts(command.protocolType, command.protocols)) {
-    refuse(command, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, command.memberId, turn)
-  } else if (command.memberId === '') joinWithoutId(group, command, turn)
-  else joinWithId(group, command, turn)
+    rejectJoin(command, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, command.memberId, step)
+  } else if (command.memberId === '') joinWithoutId(group, command, step)
+  else joinWithId(group, command, step)
 }
 
 /** Checks `group.max.size`. Existing members do not count as additions. */
-function hasRoom(group: ClassicGroup, memberId: string, turn: GroupTurn): boolean {
-  const { groupSizeMax } = turn.settings
+function hasRoom(group: ClassicGroup, memberId: string, step: GroupStep): boolean {
+  const { groupSizeMax } = step.settings
   switch (group.state) {
     case 'Empty':
     case 'Dead':
@@ -47,62 +47,64 @@ function hasRoom(group: ClassicGroup, memberId: string, turn: GroupTurn): boolea
 }
 
 /** Removes a member that tried to rejoin a full group. */
-function turnAway(group: ClassicGroup, memberId: string, turn: GroupTurn): void {
+function evictMember(group: ClassicGroup, memberId: string, step: GroupStep): void {
   const member = group.members.get(memberId)
-  if (member !== undefined) removeMember(group, member, turn)
+  if (member !== undefined) removeMember(group, member, step)
   else if (group.pendingJoin.has(memberId)) {
     group.remove(memberId)
-    turn.effects.push({ kind: 'endSession', memberId })
+    step.effects.push({ kind: 'endSession', memberId })
   } else return
-  completeJoinIfReady(group, turn)
+  completeJoinIfReady(group, step)
 }
 
-function joinWithoutId(group: ClassicGroup, command: JoinCommand, turn: GroupTurn): void {
+function joinWithoutId(group: ClassicGroup, command: JoinCommand, step: GroupStep): void {
   const { groupInstanceId, newMemberId, requiresMemberId } = command
   if (groupInstanceId !== null) {
     const oldMemberId = group.staticMembers.get(groupInstanceId)
     const old = oldMemberId === undefined ? undefined : group.members.get(oldMemberId)
-    if (old === undefined) addMember(group, command, newMemberId, turn)
-    else replaceStaticMember(group, old, command, turn)
+    if (old === undefined) addMember(group, command, newMemberId, step)
+    else replaceStaticMember(group, old, command, step)
   } else if (requiresMemberId) {
     group.pendingJoin.add(newMemberId)
-    turn.effects.push({
+    step.effects.push({
       kind: 'session',
       memberId: newMemberId,
       timeoutMs: command.sessionTimeoutMs,
     })
-    refuse(command, ErrorCode.MEMBER_ID_REQUIRED, newMemberId, turn)
-  } else addMember(group, command, newMemberId, turn)
+    rejectJoin(command, ErrorCode.MEMBER_ID_REQUIRED, newMemberId, step)
+  } else addMember(group, command, newMemberId, step)
 }
 
-function joinWithId(group: ClassicGroup, command: JoinCommand, turn: GroupTurn): void {
+function joinWithId(group: ClassicGroup, command: JoinCommand, step: GroupStep): void {
   const { memberId, groupInstanceId } = command
   if (group.pendingJoin.has(memberId) && groupInstanceId === null) {
-    addMember(group, command, memberId, turn)
+    addMember(group, command, memberId, step)
     return
   }
-  const refusal = memberRefusal(group, memberId, groupInstanceId)
+  const errorCode = validateMember(group, memberId, groupInstanceId)
   const member = group.members.get(memberId)
-  if (refusal !== ErrorCode.NONE || member === undefined) {
-    refuse(command, refusal, memberId, turn)
+  if (errorCode !== ErrorCode.NONE || member === undefined) {
+    rejectJoin(command, errorCode, memberId, step)
     return
   }
   switch (group.state) {
     case 'PreparingRebalance':
-      return rejoin(group, member, command, 'rejoined', turn)
+      return rejoin(group, member, command, 'rejoined', step)
     case 'CompletingRebalance':
       // The response to the member's earlier JoinGroup may have been lost.
-      if (member.speaks(command.protocols)) return tell(group, command, turn)
-      return rejoin(group, member, command, 'rejoined with changed metadata', turn)
+      if (member.hasSameProtocols(command.protocols))
+        return respondWithCurrentGeneration(group, command, step)
+      return rejoin(group, member, command, 'rejoined with changed metadata', step)
     case 'Stable':
       // A JoinGroup from the group leader always triggers a rebalance, even if its metadata is unchanged.
       if (group.isLeader(memberId))
-        return rejoin(group, member, command, 'rejoined as group leader', turn)
-      if (member.speaks(command.protocols)) return tell(group, command, turn)
-      return rejoin(group, member, command, 'rejoined with changed metadata', turn)
+        return rejoin(group, member, command, 'rejoined as group leader', step)
+      if (member.hasSameProtocols(command.protocols))
+        return respondWithCurrentGeneration(group, command, step)
+      return rejoin(group, member, command, 'rejoined with changed metadata', step)
     case 'Empty':
     case 'Dead':
-      return refuse(command, ErrorCode.UNKNOWN_MEMBER_ID, memberId, turn)
+      return rejectJoin(command, ErrorCode.UNKNOWN_MEMBER_ID, memberId, step)
   }
 }
 
@@ -110,7 +112,7 @@ function addMember(
   group: ClassicGroup,
   command: JoinCommand,
   memberId: string,
-  turn: GroupTurn,
+  step: GroupStep,
 ): void {
   if (group.state === 'PreparingRebalance' && group.previousState === 'Empty') {
     group.hasNewMember = true
@@ -124,27 +126,36 @@ function addMember(
   member.isNew = true
   member.awaitingJoin = command.waiter
   group.add(member, command.protocolType)
-  turn.effects.push({ kind: 'session', memberId, timeoutMs: NEW_MEMBER_SESSION_MS })
-  rebalance(group, `member ${memberId} joined${because(command)}`, turn)
+  step.effects.push({ kind: 'session', memberId, timeoutMs: NEW_MEMBER_SESSION_MS })
+  rebalance(group, `member ${memberId} joined${reasonSuffix(command)}`, step)
 }
 
 function rejoin(
   group: ClassicGroup,
   member: Member,
   command: JoinCommand,
-  what: string,
-  turn: GroupTurn,
+  action: string,
+  step: GroupStep,
 ): void {
-  takeOver(group, member, command, turn)
-  rebalance(group, `member ${member.memberId} ${what}${because(command)}`, turn)
+  updateAndParkJoin(group, member, command, step)
+  rebalance(group, `member ${member.memberId} ${action}${reasonSuffix(command)}`, step)
 }
 
-function tell(group: ClassicGroup, command: JoinCommand, turn: GroupTurn): void {
-  const response = joined(group, command.memberId)
-  turn.effects.push({ kind: 'joinResponse', to: command.waiter, response })
+function respondWithCurrentGeneration(
+  group: ClassicGroup,
+  command: JoinCommand,
+  step: GroupStep,
+): void {
+  const response = joinSuccessResponse(group, command.memberId)
+  step.effects.push({ kind: 'joinResponse', to: command.waiter, response })
 }
 
-function refuse(command: JoinCommand, errorCode: number, memberId: string, turn: GroupTurn): void {
-  const response = joinRefusal(errorCode, memberId)
-  turn.effects.push({ kind: 'joinResponse', to: command.waiter, response })
+function rejectJoin(
+  command: JoinCommand,
+  errorCode: number,
+  memberId: string,
+  step: GroupStep,
+): void {
+  const response = joinErrorResponse(errorCode, memberId)
+  step.effects.push({ kind: 'joinResponse', to: command.waiter, response })
 }

@@ -16,7 +16,7 @@ export interface MemberIdentity {
   readonly clientHost: string
 }
 
-export interface MemberTerms {
+export interface MemberSettings {
   readonly rebalanceTimeoutMs: number
   readonly sessionTimeoutMs: number
   readonly protocols: readonly MemberProtocol[]
@@ -42,14 +42,14 @@ export class Member implements MemberIdentity {
   /** The parked SyncGroup request, waiting for the leader's assignments. */
   awaitingSync: Completion<SyncGroupResponse> | undefined
 
-  constructor(identity: MemberIdentity, terms: MemberTerms, assignment: Uint8Array) {
+  constructor(identity: MemberIdentity, settings: MemberSettings, assignment: Uint8Array) {
     this.memberId = identity.memberId
     this.groupInstanceId = identity.groupInstanceId
     this.clientId = identity.clientId
     this.clientHost = identity.clientHost
-    this.rebalanceTimeoutMs = terms.rebalanceTimeoutMs
-    this.sessionTimeoutMs = terms.sessionTimeoutMs
-    this.protocols = terms.protocols
+    this.rebalanceTimeoutMs = settings.rebalanceTimeoutMs
+    this.sessionTimeoutMs = settings.sessionTimeoutMs
+    this.protocols = settings.protocols
     this.assignment = assignment
     this.isNew = false
     this.awaitingJoin = undefined
@@ -72,7 +72,7 @@ export class Member implements MemberIdentity {
   }
 
   /** Whether the protocols and their metadata equal those of the member's last join, in the same order. */
-  speaks(protocols: readonly MemberProtocol[]): boolean {
+  hasSameProtocols(protocols: readonly MemberProtocol[]): boolean {
     return (
       protocols.length === this.protocols.length &&
       protocols.every(({ name, metadata }, index) => {

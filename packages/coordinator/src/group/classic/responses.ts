@@ -8,9 +8,9 @@ import {
 import type { ClassicGroup } from './classic-group.ts'
 import { NO_ASSIGNMENT } from './classic-group.ts'
 import type { Member } from './member.ts'
-import type { GroupTurn } from './effects.ts'
+import type { GroupStep } from './effects.ts'
 
-export function joinRefusal(errorCode: number, memberId: string): JoinGroupResponse {
+export function joinErrorResponse(errorCode: number, memberId: string): JoinGroupResponse {
   return joinGroupResponse({ errorCode, memberId, protocolName: null })
 }
 
@@ -18,7 +18,7 @@ export function joinRefusal(errorCode: number, memberId: string): JoinGroupRespo
  * Builds the JoinGroup response for the current generation. Only the leader's response lists the members and their
  * metadata.
  */
-export function joined(group: ClassicGroup, memberId: string): JoinGroupResponse {
+export function joinSuccessResponse(group: ClassicGroup, memberId: string): JoinGroupResponse {
   const response = joinGroupResponse({
     generationId: group.generation,
     protocolType: group.protocolType,
@@ -38,11 +38,11 @@ export function joined(group: ClassicGroup, memberId: string): JoinGroupResponse
   return response
 }
 
-export function syncRefusal(errorCode: number): SyncGroupResponse {
+export function syncErrorResponse(errorCode: number): SyncGroupResponse {
   return syncGroupResponse({ errorCode })
 }
 
-export function synced(group: ClassicGroup, member: Member): SyncGroupResponse {
+export function syncSuccessResponse(group: ClassicGroup, member: Member): SyncGroupResponse {
   return syncGroupResponse({
     protocolType: group.protocolType,
     protocolName: group.protocol,
@@ -51,23 +51,27 @@ export function synced(group: ClassicGroup, member: Member): SyncGroupResponse {
 }
 
 /** Responds to the member's parked JoinGroup request, if there is one. */
-export function answerJoin(
+export function respondToJoin(
   group: ClassicGroup,
   member: Member,
   response: JoinGroupResponse,
-  turn: GroupTurn,
+  step: GroupStep,
 ): void {
   const { awaitingJoin } = member
   if (awaitingJoin === undefined) return
   group.setAwaitingJoin(member, undefined)
-  turn.effects.push({ kind: 'joinResponse', to: awaitingJoin, response })
+  step.effects.push({ kind: 'joinResponse', to: awaitingJoin, response })
 }
 
 /** Responds to the member's parked SyncGroup request. Returns false if there is none. */
-export function answerSync(member: Member, response: SyncGroupResponse, turn: GroupTurn): boolean {
+export function respondToSync(
+  member: Member,
+  response: SyncGroupResponse,
+  step: GroupStep,
+): boolean {
   const { awaitingSync } = member
   if (awaitingSync === undefined) return false
   member.awaitingSync = undefined
-  turn.effects.push({ kind: 'syncResponse', to: awaitingSync, response })
+  step.effects.push({ kind: 'syncResponse', to: awaitingSync, response })
   return true
 }

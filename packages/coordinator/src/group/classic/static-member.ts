@@ -1,10 +1,16 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { ClassicGroup } from './classic-group.ts'
-import type { AfterStore, GroupTurn } from './effects.ts'
-import { because, takeOver, type JoinCommand } from './join-command.ts'
+import type { AfterStore, GroupStep } from './effects.ts'
+import { reasonSuffix, updateAndParkJoin, type JoinCommand } from './join-command.ts'
 import type { Member } from './member.ts'
 import { completeJoinIfReady, extendSession, prepareRebalance, rebalance } from './rebalance.ts'
-import { answerJoin, answerSync, joined, joinRefusal, syncRefusal } from './responses.ts'
+import {
+  respondToJoin,
+  respondToSync,
+  joinSuccessResponse,
+  joinErrorResponse,
+  syncErrorResponse,
+} from './responses.ts'
 
 type Renamed = AfterStore & { readonly kind: 'renamed' }
 
@@ -17,30 +23,30 @@ export function replaceStaticMember(
   group: ClassicGroup,
   old: Member,
   command: JoinCommand,
-  turn: GroupTurn,
+  step: GroupStep,
 ): void {
   const { rebalanceTimeoutMs, sessionTimeoutMs, protocols } = old
-  const oldTerms = { rebalanceTimeoutMs, sessionTimeoutMs, protocols }
+  const oldSettings = { rebalanceTimeoutMs, sessionTimeoutMs, protocols }
   const oldLeaderId = group.leaderId
-  const member = rename(group, old, command.newMemberId, turn)
-  takeOver(group, member, command, turn)
-  extendSession(member, turn)
+  const member = rename(group, old, command.newMemberId, step)
+  updateAndParkJoin(group, member, command, step)
+  extendSession(member, step)
   const reason = `static member ${member.groupInstanceId} rejoined as ${member.memberId}`
   if (group.state === 'CompletingRebalance') {
     // The leader may know only the old member id, so its assignment would omit the new one.
-    prepareRebalance(group, `${reason}${because(command)}`, turn)
-  } else if (group.state !== 'Stable') completeJoinIfReady(group, turn)
+    prepareRebalance(group, `${reason}${reasonSuffix(command)}`, step)
+  } else if (group.state !== 'Stable') completeJoinIfReady(group, step)
   else if (group.selectProtocol() !== group.protocol) {
-    rebalance(group, `${reason} and changed the group protocol${because(command)}`, turn)
+    rebalance(group, `${reason} and changed the group protocol${reasonSuffix(command)}`, step)
   } else {
-    turn.effects.push({
+    step.effects.push({
       kind: 'store',
       group: group.toStored(({ assignment }) => assignment),
       after: {
         kind: 'renamed',
         memberId: member.memberId,
         oldMemberId: old.memberId,
-        oldTerms,
+        oldSettings,
         oldLeaderId,
         canSkipAssignment: command.canSkipAssignment,
       },
@@ -52,19 +58,19 @@ export function replaceStaticMember(
  * Finishes a static member's id change: responds if the new id was stored, or restores the old id if the write
  * failed.
  */
-export function renameStored(
+export function onMemberIdStored(
   group: ClassicGroup,
   after: Renamed,
-  refusal: number,
-  turn: GroupTurn,
+  errorCode: number,
+  step: GroupStep,
 ): void {
   const member = group.members.get(after.memberId)
   if (member === undefined) return
-  if (refusal !== ErrorCode.NONE) {
-    undo(group, member, after, refusal, turn)
+  if (errorCode !== ErrorCode.NONE) {
+    undo(group, member, after, errorCode, step)
     return
   }
-  const response = joined(group, after.memberId)
+  const response = joinSuccessResponse(group, after.memberId)
   if (after.canSkipAssignment) {
     response.skipAssignment = group.isLeader(after.memberId)
   } else {
@@ -72,29 +78,29 @@ export function renameStored(
     response.leader = after.oldLeaderId ?? ''
     response.members = []
   }
-  answerJoin(group, member, response, turn)
+  respondToJoin(group, member, response, step)
 }
 
 function undo(
   group: ClassicGroup,
   member: Member,
-  { oldMemberId, oldTerms, oldLeaderId }: Renamed,
-  refusal: number,
-  turn: GroupTurn,
+  { oldMemberId, oldSettings, oldLeaderId }: Renamed,
+  errorCode: number,
+  step: GroupStep,
 ): void {
-  const response = joined(group, '')
-  response.errorCode = refusal
+  const response = joinSuccessResponse(group, '')
+  response.errorCode = errorCode
   response.leader = oldLeaderId ?? ''
-  answerJoin(group, member, response, turn)
-  group.update(member, oldTerms)
-  extendSession(rename(group, member, oldMemberId, turn), turn)
+  respondToJoin(group, member, response, step)
+  group.update(member, oldSettings)
+  extendSession(rename(group, member, oldMemberId, step), step)
 }
 
 /** Changes a static member's id. Requests parked under the old id get FENCED_INSTANCE_ID. */
-function rename(group: ClassicGroup, old: Member, memberId: string, turn: GroupTurn): Member {
+function rename(group: ClassicGroup, old: Member, memberId: string, step: GroupStep): Member {
   const fenced = ErrorCode.FENCED_INSTANCE_ID
-  answerJoin(group, old, joinRefusal(fenced, old.memberId), turn)
-  answerSync(old, syncRefusal(fenced), turn)
-  turn.effects.push({ kind: 'endSession', memberId: old.memberId })
-  return group.renameStatic(old, memberId)
+  respondToJoin(group, old, joinErrorResponse(fenced, old.memberId), step)
+  respondToSync(old, syncErrorResponse(fenced), step)
+  step.effects.push({ kind: 'endSession', memberId: old.memberId })
+  return group.replaceStaticMemberId(old, memberId)
 }

@@ -1,11 +1,23 @@
 import type { Completion } from '@samsa/base'
 import { ErrorCode, type SyncGroupResponse } from '@samsa/protocol'
 import { NO_ASSIGNMENT, type ClassicGroup } from './classic-group.ts'
-import type { AfterStore, GroupTurn } from './effects.ts'
-import { assign, completeJoin, dropAssignments, rebalance, syncArrived } from './rebalance.ts'
-import { answerJoin, answerSync, joinRefusal, synced, syncRefusal } from './responses.ts'
-import { renameStored } from './static-member.ts'
-import { generationRefusal } from './validate-member.ts'
+import type { AfterStore, GroupStep } from './effects.ts'
+import {
+  applyAssignments,
+  completeJoin,
+  dropAssignments,
+  rebalance,
+  recordSync,
+} from './rebalance.ts'
+import {
+  respondToJoin,
+  respondToSync,
+  joinErrorResponse,
+  syncSuccessResponse,
+  syncErrorResponse,
+} from './responses.ts'
+import { onMemberIdStored } from './static-member.ts'
+import { validateGeneration } from './validate-member.ts'
 
 /** A SyncGroup request. The group leader's request carries the assignments of all members. */
 export interface SyncCommand {
@@ -19,32 +31,36 @@ export interface SyncCommand {
   readonly waiter: Completion<SyncGroupResponse>
 }
 
-export function syncGroup(group: ClassicGroup, command: SyncCommand, turn: GroupTurn): void {
+export function syncGroup(group: ClassicGroup, command: SyncCommand, step: GroupStep): void {
   const { memberId, waiter } = command
-  const refusal = syncRefusalOf(group, command)
+  const errorCode = validateSync(group, command)
   const member = group.members.get(memberId)
-  if (refusal !== ErrorCode.NONE || member === undefined) {
-    turn.effects.push({ kind: 'syncResponse', to: waiter, response: syncRefusal(refusal) })
+  if (errorCode !== ErrorCode.NONE || member === undefined) {
+    step.effects.push({ kind: 'syncResponse', to: waiter, response: syncErrorResponse(errorCode) })
     return
   }
   if (group.state === 'Stable') {
-    syncArrived(group, memberId, turn)
-    turn.effects.push({ kind: 'syncResponse', to: waiter, response: synced(group, member) })
+    recordSync(group, memberId, step)
+    step.effects.push({
+      kind: 'syncResponse',
+      to: waiter,
+      response: syncSuccessResponse(group, member),
+    })
     return
   }
   if (member.awaitingSync !== undefined) {
     // The member resent SyncGroup on another connection, so fail the earlier, abandoned request.
-    const response = syncRefusal(ErrorCode.REBALANCE_IN_PROGRESS)
-    turn.effects.push({ kind: 'syncResponse', to: member.awaitingSync, response })
+    const response = syncErrorResponse(ErrorCode.REBALANCE_IN_PROGRESS)
+    step.effects.push({ kind: 'syncResponse', to: member.awaitingSync, response })
   }
   member.awaitingSync = waiter
-  syncArrived(group, memberId, turn)
+  recordSync(group, memberId, step)
   if (!group.isLeader(memberId)) return
   const assignments = new Map<string, Uint8Array>()
   for (const id of group.members.keys()) {
     assignments.set(id, command.assignments.get(id) ?? NO_ASSIGNMENT)
   }
-  turn.effects.push({
+  step.effects.push({
     kind: 'store',
     group: group.toStored((one) => assignments.get(one.memberId) ?? NO_ASSIGNMENT),
     after: { kind: 'assigned', generation: group.generation, assignments },
@@ -55,52 +71,54 @@ export function syncGroup(group: ClassicGroup, command: SyncCommand, turn: Group
  * Continues after the write of a group record has committed (`errorCode` is NONE) or failed. Does nothing if the
  * group's state has changed in the meantime.
  */
-export function storeEnded(
+export function onStoreCompleted(
   group: ClassicGroup,
   after: AfterStore,
-  refusal: number,
-  turn: GroupTurn,
+  errorCode: number,
+  step: GroupStep,
 ): void {
   switch (after.kind) {
     case 'created':
       group.isBeingCreated = false
-      return refusal === ErrorCode.NONE ? created(group, turn) : notCreated(group, refusal, turn)
+      return errorCode === ErrorCode.NONE
+        ? onCreated(group, step)
+        : onCreateFailed(group, errorCode, step)
     case 'emptied':
       // If the write failed, the log keeps an older generation. That is harmless: no member is waiting, and after a
       // reload its sessions expire too.
       return
     case 'renamed':
-      return renameStored(group, after, refusal, turn)
+      return onMemberIdStored(group, after, errorCode, step)
     case 'assigned': {
       if (group.state !== 'CompletingRebalance' || group.generation !== after.generation) return
-      if (refusal === ErrorCode.NONE) return assign(group, after.assignments, turn)
-      dropAssignments(group, refusal, turn)
-      rebalance(group, `storing the assignments failed with error ${refusal}`, turn)
+      if (errorCode === ErrorCode.NONE) return applyAssignments(group, after.assignments, step)
+      dropAssignments(group, errorCode, step)
+      rebalance(group, `storing the assignments failed with error ${errorCode}`, step)
     }
   }
 }
 
 /** The group's first record is committed. The initial rebalance delay may already have ended. */
-function created(group: ClassicGroup, turn: GroupTurn): void {
+function onCreated(group: ClassicGroup, step: GroupStep): void {
   const isDue = group.isJoinDue
   group.isJoinDue = false
-  if (isDue && group.state === 'PreparingRebalance') completeJoin(group, turn)
+  if (isDue && group.state === 'PreparingRebalance') completeJoin(group, step)
 }
 
 /** Writing the group's first record failed. Fails all parked JoinGroup and SyncGroup requests. */
-function notCreated(group: ClassicGroup, refusal: number, turn: GroupTurn): void {
+function onCreateFailed(group: ClassicGroup, errorCode: number, step: GroupStep): void {
   for (const member of group.members.values()) {
-    answerJoin(group, member, joinRefusal(refusal, ''), turn)
-    answerSync(member, syncRefusal(refusal), turn)
+    respondToJoin(group, member, joinErrorResponse(errorCode, ''), step)
+    respondToSync(member, syncErrorResponse(errorCode), step)
   }
-  group.transitionTo('Dead', turn.nowMs)
+  group.transitionTo('Dead', step.nowMs)
 }
 
-function syncRefusalOf(group: ClassicGroup, command: SyncCommand): number {
+function validateSync(group: ClassicGroup, command: SyncCommand): number {
   const { memberId, groupInstanceId, generation, protocolType, protocol } = command
   if (group.state === 'Dead') return ErrorCode.COORDINATOR_NOT_AVAILABLE
-  const refusal = generationRefusal(group, memberId, groupInstanceId, generation)
-  if (refusal !== ErrorCode.NONE) return refusal
+  const errorCode = validateGeneration(group, memberId, groupInstanceId, generation)
+  if (errorCode !== ErrorCode.NONE) return errorCode
   if (differs(protocolType, group.protocolType) || differs(protocol, group.protocol)) {
     return ErrorCode.INCONSISTENT_GROUP_PROTOCOL
   }

@@ -1,13 +1,18 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { ClassicGroup } from './classic-group.ts'
-import type { GroupTurn } from './effects.ts'
-import { answerJoin, answerSync, joinRefusal, syncRefusal } from './responses.ts'
+import type { GroupStep } from './effects.ts'
+import { respondToJoin, respondToSync, joinErrorResponse, syncErrorResponse } from './responses.ts'
 
 /** Unloads a group that has moved to another coordinator. Parked requests get NOT_COORDINATOR. */
-export function unloadGroup(group: ClassicGroup, turn: GroupTurn): void {
+export function unloadGroup(group: ClassicGroup, step: GroupStep): void {
   for (const member of group.members.values()) {
-    answerJoin(group, member, joinRefusal(ErrorCode.NOT_COORDINATOR, member.memberId), turn)
-    answerSync(member, syncRefusal(ErrorCode.NOT_COORDINATOR), turn)
+    respondToJoin(
+      group,
+      member,
+      joinErrorResponse(ErrorCode.NOT_COORDINATOR, member.memberId),
+      step,
+    )
+    respondToSync(member, syncErrorResponse(ErrorCode.NOT_COORDINATOR), step)
   }
-  if (group.state !== 'Dead') group.transitionTo('Dead', turn.nowMs)
+  if (group.state !== 'Dead') group.transitionTo('Dead', step.nowMs)
 }

@@ -5,7 +5,7 @@ import type { ClassicGroup } from './classic-group.ts'
  * Returns NONE for a current member, and FENCED_INSTANCE_ID if its group instance id now belongs to another member
  * id (KIP-345).
  */
-export function memberRefusal(
+export function validateMember(
   group: ClassicGroup,
   memberId: string,
   groupInstanceId: string | null,
@@ -19,13 +19,13 @@ export function memberRefusal(
 }
 
 /** Like `validateMember`, but also returns ILLEGAL_GENERATION if the generation is not the group's current one. */
-export function generationRefusal(
+export function validateGeneration(
   group: ClassicGroup,
   memberId: string,
   groupInstanceId: string | null,
   generation: number,
 ): number {
-  const refusal = memberRefusal(group, memberId, groupInstanceId)
-  if (refusal !== ErrorCode.NONE || generation === group.generation) return refusal
+  const errorCode = validateMember(group, memberId, groupInstanceId)
+  if (errorCode !== ErrorCode.NONE || generation === group.generation) return errorCode
   return ErrorCode.ILLEGAL_GENERATION
 }

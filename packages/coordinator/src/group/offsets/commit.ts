@@ -7,8 +7,8 @@ import {
   type OffsetCommitResponse,
   type OffsetCommitResponseTopic,
 } from '@samsa/protocol'
-import type { CoordinatorRecord, Decided } from '../../runtime/operation.ts'
-import { commitRefusal } from '../classic/heartbeat.ts'
+import type { CoordinatorRecord, WriteResult } from '../../runtime/operation.ts'
+import { validateOffsetCommit } from '../classic/heartbeat.ts'
 import { type CommittedOffset, offsetRecord } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 
@@ -32,15 +32,16 @@ export function commitOffsets(
   request: OffsetCommitRequest,
   { version, metadataCharactersMax }: CommitLimits,
   nowMs: number,
-): Decided<OffsetCommitResponse> {
+): WriteResult<OffsetCommitResponse> {
   const { groupId, memberId } = request
-  const refusal = refusalOf(shard, request, version)
-  if (refusal !== ErrorCode.NONE) return { records: [], response: refuseCommit(request, refusal) }
+  const commitError = validateCommitter(shard, request, version)
+  if (commitError !== ErrorCode.NONE)
+    return { records: [], response: commitErrorResponse(request, commitError) }
   const live = shard.live.get(groupId)
   if (live?.group.state === 'Stable' || live?.group.state === 'PreparingRebalance') {
     shard.extendSession(live, memberId)
   }
-  const expireTimestampMs = expiryOf(request.retentionTimeMs, nowMs)
+  const expireTimestampMs = computeExpiry(request.retentionTimeMs, nowMs)
   const records: CoordinatorRecord[] = []
   const topics: OffsetCommitResponseTopic[] = []
   for (const { name, topicId, partitions } of request.topics) {
@@ -60,7 +61,7 @@ export function commitOffsets(
 }
 
 /** Builds a response with the same error for every partition. */
-export function refuseCommit(
+export function commitErrorResponse(
   request: Pick<OffsetCommitRequest, 'topics'>,
   errorCode: number,
 ): OffsetCommitResponse {
@@ -78,12 +79,17 @@ export function refuseCommit(
   })
 }
 
-function refusalOf(shard: GroupShard, request: OffsetCommitRequest, version: number): number {
+function validateCommitter(
+  shard: GroupShard,
+  request: OffsetCommitRequest,
+  version: number,
+): number {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
   // This coordinator does not track the members of unsupported group types.
-  if (shard.others.has(groupId)) return ErrorCode.UNKNOWN_MEMBER_ID
+  if (shard.unsupportedGroups.has(groupId)) return ErrorCode.UNKNOWN_MEMBER_ID
   const live = shard.live.get(groupId)
-  if (live !== undefined) return commitRefusal(live.group, memberId, groupInstanceId, generation)
+  if (live !== undefined)
+    return validateOffsetCommit(live.group, memberId, groupInstanceId, generation)
   if (generation < 0) return ErrorCode.NONE
   if (shard.groups.has(groupId)) return ErrorCode.UNKNOWN_MEMBER_ID
   return version >= GROUP_ID_NOT_FOUND_SINCE
@@ -111,7 +117,7 @@ function toStore(
  * Returns the expiry timestamp, or −1 for the broker's default retention. Clamps the result, because clients may
  * send any int64.
  */
-function expiryOf(retentionTimeMs: bigint, nowMs: number): number {
+function computeExpiry(retentionTimeMs: bigint, nowMs: number): number {
   if (retentionTimeMs === DEFAULT_RETENTION_MS) return -1
   const expiryMs = nowMs + Number(retentionTimeMs)
   return Math.min(Math.max(expiryMs, 0), Number.MAX_SAFE_INTEGER)

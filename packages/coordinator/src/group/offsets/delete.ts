@@ -4,7 +4,7 @@ import {
   type OffsetDeleteResponse,
   offsetDeleteResponse,
 } from '@samsa/protocol'
-import type { CoordinatorRecord, Decided } from '../../runtime/operation.ts'
+import type { CoordinatorRecord, WriteResult } from '../../runtime/operation.ts'
 import { offsetTombstone } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 import { LATEST } from './offset-store.ts'
@@ -17,10 +17,10 @@ import { LATEST } from './offset-store.ts'
 export function deleteOffsets(
   shard: GroupShard,
   { groupId, topics }: OffsetDeleteRequest,
-): Decided<OffsetDeleteResponse> {
-  const refusal = refusalOf(shard, groupId)
-  if (refusal !== ErrorCode.NONE) {
-    return { records: [], response: offsetDeleteResponse({ errorCode: refusal }) }
+): WriteResult<OffsetDeleteResponse> {
+  const groupError = validateOffsetDelete(shard, groupId)
+  if (groupError !== ErrorCode.NONE) {
+    return { records: [], response: offsetDeleteResponse({ errorCode: groupError }) }
   }
   const records: CoordinatorRecord[] = []
   const results = topics.map(({ name, partitions }) => {
@@ -38,9 +38,9 @@ export function deleteOffsets(
   return { records, response: offsetDeleteResponse({ topics: results }) }
 }
 
-function refusalOf(shard: GroupShard, groupId: string): number {
+function validateOffsetDelete(shard: GroupShard, groupId: string): number {
   if (!shard.groups.has(groupId)) return ErrorCode.GROUP_ID_NOT_FOUND
-  if (shard.others.has(groupId)) return ErrorCode.NON_EMPTY_GROUP
+  if (shard.unsupportedGroups.has(groupId)) return ErrorCode.NON_EMPTY_GROUP
   const isEmpty = shard.stateOf(groupId) === 'Empty'
   const isKnown = isEmpty || shard.live.get(groupId)?.group.isConsumerGroup === true
   return isKnown ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP

@@ -11,7 +11,7 @@ import { LATEST } from './offset-store.ts'
 type RetentionStart = ((stored: StoredOffset) => number) | null
 
 /** The group state that offset expiry depends on. */
-interface Expiring {
+interface ExpiryState {
   readonly isEmpty: boolean
   readonly retentionStart: RetentionStart
   /** Subscribed topics, whose offsets do not expire. */
@@ -38,7 +38,7 @@ export function expireGroup(
   retentionMs: number,
 ): CoordinatorRecord[] {
   const { offsets, transactions, writer } = shard
-  const group = expiring(shard, groupId)
+  const group = expiryStateOf(shard, groupId)
   if (group === undefined) return []
   const records: CoordinatorRecord[] = []
   let isOffsetLeft = false
@@ -73,7 +73,7 @@ export function forgetTopic(
 }
 
 function isExpired(
-  { retentionStart, topics }: Expiring,
+  { retentionStart, topics }: ExpiryState,
   topic: string,
   stored: StoredOffset,
   nowMs: number,
@@ -84,9 +84,9 @@ function isExpired(
   return nowMs - retentionStart(stored) >= retentionMs
 }
 
-function expiring(shard: GroupShard, groupId: string): Expiring | undefined {
+function expiryStateOf(shard: GroupShard, groupId: string): ExpiryState | undefined {
   const stored = shard.groups.get(groupId)
-  if (stored === undefined || shard.others.has(groupId)) return undefined
+  if (stored === undefined || shard.unsupportedGroups.has(groupId)) return undefined
   const group = shard.live.get(groupId)?.group
   const { protocolType, stateTimestampMs } = group ?? stored
   const state = group?.state ?? 'Empty'

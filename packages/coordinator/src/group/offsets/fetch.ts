@@ -11,7 +11,7 @@ import { isOtherTopic, type StoredOffset } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 
 /** Which version of the offsets an OffsetFetch request reads. */
-export interface FetchView {
+export interface OffsetFetchView {
   /** The committed epoch, or `LATEST` if the response is held until the state it read is committed. */
   readonly epoch: number
   /** KIP-447: report offsets of open transactions as UNSTABLE_OFFSET_COMMIT. */
@@ -22,7 +22,7 @@ export interface FetchView {
 export function fetchOffsets(
   shard: GroupShard,
   { groupId, topics }: OffsetFetchRequestGroup,
-  view: FetchView,
+  view: OffsetFetchView,
 ): OffsetFetchResponseGroup {
   if (topics === null) {
     return offsetFetchResponseGroup({ groupId, topics: allOffsets(shard, groupId, view) })
@@ -33,8 +33,10 @@ export function fetchOffsets(
     partitions: partitionIndexes.map((partition) => {
       const stored = shard.offsets.get(groupId, name, partition, view.epoch)
       const isOther = stored !== undefined && isOtherTopic(stored.topicId, topicId)
-      if (isPending(shard, groupId, name, partition, view)) return unstable(partition)
-      return stored === undefined || isOther ? nothing(partition) : told(partition, stored)
+      if (isPending(shard, groupId, name, partition, view)) return unstableResult(partition)
+      return stored === undefined || isOther
+        ? noOffsetResult(partition)
+        : offsetResult(partition, stored)
     }),
     unknownTaggedFields: null,
   }))
@@ -44,7 +46,7 @@ export function fetchOffsets(
 function allOffsets(
   shard: GroupShard,
   groupId: string,
-  view: FetchView,
+  view: OffsetFetchView,
 ): OffsetFetchResponseGroupTopic[] {
   const topics: OffsetFetchResponseGroupTopic[] = []
   let last: OffsetFetchResponseGroupTopic | undefined
@@ -56,8 +58,8 @@ function allOffsets(
     }
     last.partitions.push(
       isPending(shard, groupId, topic, partition, view)
-        ? unstable(partition)
-        : told(partition, stored),
+        ? unstableResult(partition)
+        : offsetResult(partition, stored),
     )
   }
   return topics
@@ -68,12 +70,12 @@ function isPending(
   groupId: string,
   topic: string,
   partition: number,
-  { requireStable }: FetchView,
+  { requireStable }: OffsetFetchView,
 ): boolean {
   return requireStable && transactions.isPending(groupId, topic, partition)
 }
 
-function told(
+function offsetResult(
   partitionIndex: number,
   stored: StoredOffset,
 ): OffsetFetchResponseGroupTopicPartition {
@@ -88,7 +90,7 @@ function told(
 }
 
 /** The result for a partition without an offset, with an optional error code. */
-export function nothing(
+export function noOffsetResult(
   partitionIndex: number,
   errorCode: number = ErrorCode.NONE,
 ): OffsetFetchResponseGroupTopicPartition {
@@ -102,12 +104,12 @@ export function nothing(
   }
 }
 
-function unstable(partitionIndex: number): OffsetFetchResponseGroupTopicPartition {
-  return nothing(partitionIndex, ErrorCode.UNSTABLE_OFFSET_COMMIT)
+function unstableResult(partitionIndex: number): OffsetFetchResponseGroupTopicPartition {
+  return noOffsetResult(partitionIndex, ErrorCode.UNSTABLE_OFFSET_COMMIT)
 }
 
 /** The result for a topic whose partitions all have no offset and the same error code. */
-export function nothingOf(
+export function offsetFetchTopicError(
   name: string,
   topicId: Uuid,
   partitionIndexes: readonly number[],
@@ -116,7 +118,7 @@ export function nothingOf(
   return {
     name,
     topicId,
-    partitions: partitionIndexes.map((partition) => nothing(partition, errorCode)),
+    partitions: partitionIndexes.map((partition) => noOffsetResult(partition, errorCode)),
     unknownTaggedFields: null,
   }
 }

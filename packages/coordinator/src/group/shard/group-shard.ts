@@ -14,22 +14,22 @@ import {
 } from '@samsa/protocol'
 import type {
   CoordinatorRecord,
-  Decided,
-  RecordPlace,
+  WriteResult,
+  CoordinatorRecordPosition,
   ShardContext,
   ShardState,
 } from '../../runtime/operation.ts'
 import type { SnapshotRegistry } from '../../runtime/snapshot-registry.ts'
 import { TimelineMap } from '../../runtime/timeline-map.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
-import type { GroupSettings, GroupTurn } from '../classic/effects.ts'
+import type { GroupSettings, GroupStep } from '../classic/effects.ts'
 import type { GroupState } from '../classic/group-state.ts'
 import { heartbeat } from '../classic/heartbeat.ts'
 import type { JoinCommand } from '../classic/join-command.ts'
 import { joinGroup } from '../classic/join.ts'
-import { leaveGroup, leaveNobody } from '../classic/leave.ts'
+import { leaveGroup, unknownMemberResults } from '../classic/leave.ts'
 import { extendSession, prepareRebalance } from '../classic/rebalance.ts'
-import { joinRefusal, syncRefusal } from '../classic/responses.ts'
+import { joinErrorResponse, syncErrorResponse } from '../classic/responses.ts'
 import { syncGroup, type SyncCommand } from '../classic/sync.ts'
 import {
   CONSUMER_GROUP_KEY,
@@ -50,7 +50,7 @@ import { OpenTransactions } from '../offsets/open-transactions.ts'
 import { LiveGroups, type LiveGroup } from './live-groups.ts'
 
 /** Writes tombstones for the offsets of deleted topics. */
-export interface TopicsForgetter {
+export interface DeletedTopicsCleaner {
   forgetTopics(
     shard: GroupShard,
     topics: readonly { readonly name: string; readonly id: Uuid }[],
@@ -64,7 +64,7 @@ export interface GroupShardOptions {
   readonly settings: GroupSettings
   /** Buffer for encoding records. Shards may share one. */
   readonly writer: Writer
-  readonly forgetter: TopicsForgetter
+  readonly topicsCleaner: DeletedTopicsCleaner
 }
 
 /** Maximum number of members restored per event loop turn after a load. */
@@ -85,7 +85,7 @@ export class GroupShard implements ShardState {
    * Groups of unsupported types (KIP-848 consumer groups, share groups, streams groups). Their records stay in the
    * log, and only their offsets are served.
    */
-  readonly others: TimelineMap<string, true>
+  readonly unsupportedGroups: TimelineMap<string, true>
   readonly writer: Writer
   readonly context: ShardContext<GroupShard>
   readonly #registry: SnapshotRegistry
@@ -97,22 +97,22 @@ export class GroupShard implements ShardState {
     this.#registry = registry
     this.#options = options
     this.groups = new TimelineMap(registry)
-    this.others = new TimelineMap(registry)
+    this.unsupportedGroups = new TimelineMap(registry)
     this.offsets = new OffsetStore(registry)
     this.transactions = new OpenTransactions(registry)
     this.writer = options.writer
     this.live = new LiveGroups({
       ...options,
-      submit: (name, decide) => context.submit({ name, decide, refused: () => undefined }),
+      submit: (name, decide) => context.submit({ name, decide, errorResponse: () => undefined }),
       settled: (groupId) => (this.#isSettled(groupId) ? this.groups.get(groupId) : undefined),
     })
   }
 
-  replay({ key, value }: CoordinatorRecord, place: RecordPlace): void {
+  replay({ key, value }: CoordinatorRecord, position: CoordinatorRecordPosition): void {
     const decoded = groupRecords.decodeKey(key)
     if (decoded === null) return
     if (decoded.type === OFFSET_KEY || decoded.type === LEGACY_OFFSET_KEY) {
-      this.#replayOffset(decoded.message, value, place)
+      this.#replayOffset(decoded.message, value, position)
     } else if (decoded.type === GROUP_KEY) {
       this.#replayGroup(decoded.message.group, value)
     } else if (
@@ -142,7 +142,7 @@ export class GroupShard implements ShardState {
   }
 
   onMetadata({ topics }: MetadataDelta): void {
-    if (topics.deleted.length > 0) this.#options.forgetter.forgetTopics(this, topics.deleted)
+    if (topics.deleted.length > 0) this.#options.topicsCleaner.forgetTopics(this, topics.deleted)
   }
 
   onClosed(): void {
@@ -153,14 +153,14 @@ export class GroupShard implements ShardState {
     groupId: string,
     command: JoinCommand,
     waiter: Completion<JoinGroupResponse>,
-  ): Decided<JoinGroupResponse> {
-    if (this.others.has(groupId)) {
-      return { records: [], response: joinRefusal(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, '') }
+  ): WriteResult<JoinGroupResponse> {
+    if (this.unsupportedGroups.has(groupId)) {
+      return { records: [], response: joinErrorResponse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, '') }
     }
-    const turn = this.live.newTurn()
-    const live = this.#open(groupId, command.memberId === '', turn.nowMs)
+    const step = this.live.newStep()
+    const live = this.#open(groupId, command.memberId === '', step.nowMs)
     if (live === undefined) {
-      const response = joinRefusal(ErrorCode.UNKNOWN_MEMBER_ID, command.memberId)
+      const response = joinErrorResponse(ErrorCode.UNKNOWN_MEMBER_ID, command.memberId)
       return { records: [], response }
     }
     const { group } = live
@@ -168,30 +168,30 @@ export class GroupShard implements ShardState {
     if (isNew) {
       group.isBeingCreated = true
       const stored = this.groups.get(groupId) ?? OFFSETS_ONLY
-      turn.effects.push({
+      step.effects.push({
         kind: 'store',
-        group: { ...stored, stateTimestampMs: turn.nowMs },
+        group: { ...stored, stateTimestampMs: step.nowMs },
         after: { kind: 'created' },
       })
     }
-    const isOnItsWay = isNew || this.#isStableSoon(group)
-    joinGroup(group, command, turn)
-    return this.live.decided(live, turn, this.#answerOf(turn, waiter, isOnItsWay))
+    const dependsOnUncommitted = isNew || this.#isStableUncommitted(group)
+    joinGroup(group, command, step)
+    return this.live.decided(live, step, this.#deferResponse(step, waiter, dependsOnUncommitted))
   }
 
   sync(
     groupId: string,
     command: SyncCommand,
     waiter: Completion<SyncGroupResponse>,
-  ): Decided<SyncGroupResponse> {
+  ): WriteResult<SyncGroupResponse> {
     const live = this.live.get(groupId)
     if (live === undefined) {
-      return { records: [], response: syncRefusal(ErrorCode.UNKNOWN_MEMBER_ID) }
+      return { records: [], response: syncErrorResponse(ErrorCode.UNKNOWN_MEMBER_ID) }
     }
-    const turn = this.live.newTurn()
-    const isOnItsWay = this.#isStableSoon(live.group)
-    syncGroup(live.group, command, turn)
-    return this.live.decided(live, turn, this.#answerOf(turn, waiter, isOnItsWay))
+    const step = this.live.newStep()
+    const dependsOnUncommitted = this.#isStableUncommitted(live.group)
+    syncGroup(live.group, command, step)
+    return this.live.decided(live, step, this.#deferResponse(step, waiter, dependsOnUncommitted))
   }
 
   heartbeat(
@@ -215,20 +215,23 @@ export class GroupShard implements ShardState {
     if (member !== undefined) timers.startSession(memberId, member.sessionTimeoutMs)
   }
 
-  leave({ groupId, members }: LeaveGroupRequest): Decided<LeaveGroupResponse> {
+  leave({ groupId, members }: LeaveGroupRequest): WriteResult<LeaveGroupResponse> {
     const live = this.live.get(groupId)
     if (live === undefined) {
-      return { records: [], response: leaveGroupResponse({ members: leaveNobody(members) }) }
+      return {
+        records: [],
+        response: leaveGroupResponse({ members: unknownMemberResults(members) }),
+      }
     }
-    const turn = this.live.newTurn()
-    const results = leaveGroup(live.group, members, turn)
-    return this.live.decided(live, turn, leaveGroupResponse({ members: results }))
+    const step = this.live.newStep()
+    const results = leaveGroup(live.group, members, step)
+    return this.live.decided(live, step, leaveGroupResponse({ members: results }))
   }
 
   /** Deletes an empty group and all of its offsets. */
-  deleteGroup(groupId: string): Decided<number> {
+  deleteGroup(groupId: string): WriteResult<number> {
     if (!this.groups.has(groupId)) return { records: [], response: ErrorCode.GROUP_ID_NOT_FOUND }
-    if (this.others.has(groupId) || this.stateOf(groupId) !== 'Empty') {
+    if (this.unsupportedGroups.has(groupId) || this.stateOf(groupId) !== 'Empty') {
       return { records: [], response: ErrorCode.NON_EMPTY_GROUP }
     }
     const records = [...this.#offsetTombstones(groupId), groupTombstone(groupId, this.writer)]
@@ -254,17 +257,17 @@ export class GroupShard implements ShardState {
   #restore(groupId: string, stored: StoredGroup): void {
     if (stored.members.length === 0) return
     const live = this.live.add(ClassicGroup.from(groupId, stored))
-    const turn = this.live.newTurn()
-    for (const member of live.group.members.values()) extendSession(member, turn)
+    const step = this.live.newStep()
+    for (const member of live.group.members.values()) extendSession(member, step)
     const { groupSizeMax } = this.#options.settings
     if (live.group.members.size > groupSizeMax) {
       prepareRebalance(
         live.group,
         `the group has more than ${groupSizeMax} members (group.max.size)`,
-        turn,
+        step,
       )
     }
-    this.live.perform(live, turn)
+    this.live.perform(live, step)
   }
 
   #replayGroup(groupId: string, value: Uint8Array | null): void {
@@ -277,14 +280,14 @@ export class GroupShard implements ShardState {
   }
 
   #replayOther(groupId: string, value: Uint8Array | null): void {
-    if (value === null) this.others.delete(groupId)
-    else this.others.set(groupId, true)
+    if (value === null) this.unsupportedGroups.delete(groupId)
+    else this.unsupportedGroups.set(groupId, true)
   }
 
   #replayOffset(
     key: { readonly group: string; readonly topic: string; readonly partition: number },
     value: Uint8Array | null,
-    { offset, producerId }: RecordPlace,
+    { offset, producerId }: CoordinatorRecordPosition,
   ): void {
     const { group, topic, partition } = key
     if (value === null) {
@@ -318,12 +321,12 @@ export class GroupShard implements ShardState {
    * If `dependsOnUncommitted`, removes the member's immediate response from the effects and returns it, so that it
    * is sent only after the commit. The uncommitted record is the group's first or one left by the previous leader.
    */
-  #answerOf<Response>(
-    { effects }: GroupTurn,
+  #deferResponse<Response>(
+    { effects }: GroupStep,
     waiter: Completion<Response>,
-    isOnItsWay: boolean,
+    dependsOnUncommitted: boolean,
   ): Response | Completion<Response> {
-    if (!isOnItsWay) return waiter
+    if (!dependsOnUncommitted) return waiter
     for (const [index, effect] of effects.entries()) {
       if (!('to' in effect) || effect.to !== waiter) continue
       effects.splice(index, 1)
@@ -333,7 +336,7 @@ export class GroupShard implements ShardState {
   }
 
   /** Whether the group is Stable because of a record that is not committed yet. */
-  #isStableSoon({ groupId, state }: ClassicGroup): boolean {
+  #isStableUncommitted({ groupId, state }: ClassicGroup): boolean {
     return state === 'Stable' && !this.#isSettled(groupId)
   }
 

@@ -107,10 +107,10 @@ export class GroupTimers {
   }
 
   #schedule(memberId: string, deadlineMs: number): Timer {
-    return this.#wheel.scheduleLiveness(deadlineMs, () => this.#look(memberId))
+    return this.#wheel.scheduleLiveness(deadlineMs, () => this.#checkSession(memberId))
   }
 
-  #look(memberId: string): void {
+  #checkSession(memberId: string): void {
     const session = this.#sessions.get(memberId)
     if (session === undefined) return
     if (session.deadlineMs > this.#clock.monotonicMs()) {

@@ -1,12 +1,12 @@
 import type { Clock, Logger, Wheel } from '@samsa/base'
 import { ErrorCode, type Writer } from '@samsa/protocol'
 import type { ClassicGroup } from '../classic/classic-group.ts'
-import type { AfterStore, GroupEffect, GroupSettings, GroupTurn } from '../classic/effects.ts'
-import { joinTimerEnded, sessionEnded, syncTimerEnded } from '../classic/rebalance.ts'
-import { storeEnded } from '../classic/sync.ts'
+import type { AfterStore, GroupEffect, GroupSettings, GroupStep } from '../classic/effects.ts'
+import { onJoinTimeout, onSessionTimeout, onSyncTimeout } from '../classic/rebalance.ts'
+import { onStoreCompleted } from '../classic/sync.ts'
 import { unloadGroup } from '../classic/unload.ts'
-import type { Decided } from '../../runtime/operation.ts'
-import { coordinatorRefusal } from '../../runtime/refusal.ts'
+import type { WriteResult } from '../../runtime/operation.ts'
+import { toCoordinatorError } from '../../runtime/refusal.ts'
 import { groupRecord, type StoredGroup } from '../group-records.ts'
 import { GroupTimers } from './group-timers.ts'
 
@@ -23,7 +23,7 @@ export interface LiveGroupsOptions {
   readonly settings: GroupSettings
   readonly writer: Writer
   /** Runs a group state change, triggered by a timer or a completed write, as a shard operation. */
-  submit(name: string, decide: () => Decided<void>): void
+  submit(name: string, decide: () => WriteResult<void>): void
   /** Returns the committed group; undefined if the group has an uncommitted record. */
   settled(groupId: string): StoredGroup | undefined
 }
@@ -66,11 +66,11 @@ export class LiveGroups {
     const { groupId } = group
     const timers = new GroupTimers(clock, wheel, {
       onSession: (memberId) =>
-        this.#timerEnded(groupId, 'endSession', (turn) => sessionEnded(group, memberId, turn)),
+        this.#timerEnded(groupId, 'endSession', (step) => onSessionTimeout(group, memberId, step)),
       onJoin: (initial) =>
-        this.#timerEnded(groupId, 'endJoin', (turn) => joinTimerEnded(group, initial, turn)),
+        this.#timerEnded(groupId, 'endJoin', (step) => onJoinTimeout(group, initial, step)),
       onSync: (generation) =>
-        this.#timerEnded(groupId, 'endSync', (turn) => syncTimerEnded(group, generation, turn)),
+        this.#timerEnded(groupId, 'endSync', (step) => onSyncTimeout(group, generation, step)),
     })
     const live = { group, timers }
     this.#groups.set(groupId, live)
@@ -85,7 +85,7 @@ export class LiveGroups {
     live.timers.close()
   }
 
-  newTurn(): GroupTurn {
+  newStep(): GroupStep {
     const { clock, settings } = this.#options
     return { nowMs: clock.wallMs(), settings, effects: [] }
   }
@@ -93,9 +93,9 @@ export class LiveGroups {
   /** Converts a group step into the result of a shard write operation. */
   decided<Response>(
     live: LiveGroup,
-    { effects }: GroupTurn,
-    response: Decided<Response>['response'],
-  ): Decided<Response> {
+    { effects }: GroupStep,
+    response: WriteResult<Response>['response'],
+  ): WriteResult<Response> {
     const store = effects.find((effect) => effect.kind === 'store')
     if (store === undefined) {
       return { records: [], response, onDecided: () => this.#perform(live, effects) }
@@ -106,41 +106,41 @@ export class LiveGroups {
       response,
       onDecided: () => this.#perform(live, effects),
       onCommitted: () => this.#stored(live, after, ErrorCode.NONE),
-      onFailed: (errorCode) => this.#stored(live, after, coordinatorRefusal(errorCode)),
+      onFailed: (errorCode) => this.#stored(live, after, toCoordinatorError(errorCode)),
     }
   }
 
   /** Executes the effects of a step that writes no record. */
-  perform(live: LiveGroup, { effects }: GroupTurn): void {
+  perform(live: LiveGroup, { effects }: GroupStep): void {
     this.#perform(live, effects)
   }
 
   /** Unloads all groups because the shard has moved to another node. */
   unload(): void {
     for (const live of [...this.#groups.values()]) {
-      const turn = this.newTurn()
-      unloadGroup(live.group, turn)
-      this.perform(live, turn)
+      const step = this.newStep()
+      unloadGroup(live.group, step)
+      this.perform(live, step)
     }
   }
 
-  #timerEnded(groupId: string, name: string, decide: (turn: GroupTurn) => void): void {
+  #timerEnded(groupId: string, name: string, decide: (step: GroupStep) => void): void {
     this.#options.submit(name, () => {
       const live = this.#groups.get(groupId)
       if (live === undefined) return { records: [], response: undefined }
-      const turn = this.newTurn()
-      decide(turn)
-      return this.decided<void>(live, turn, undefined)
+      const step = this.newStep()
+      decide(step)
+      return this.decided<void>(live, step, undefined)
     })
   }
 
-  #stored(live: LiveGroup, after: AfterStore, refusal: number): void {
+  #stored(live: LiveGroup, after: AfterStore, errorCode: number): void {
     if (this.#groups.get(live.group.groupId) !== live) return
-    const turn = this.newTurn()
-    storeEnded(live.group, after, refusal, turn)
-    if (turn.effects.some(({ kind }) => kind === 'store')) {
-      this.#options.submit('store', () => this.decided<void>(live, turn, undefined))
-    } else this.#perform(live, turn.effects)
+    const step = this.newStep()
+    onStoreCompleted(live.group, after, errorCode, step)
+    if (step.effects.some(({ kind }) => kind === 'store')) {
+      this.#options.submit('store', () => this.decided<void>(live, step, undefined))
+    } else this.#perform(live, step.effects)
   }
 
   #perform(live: LiveGroup, effects: readonly GroupEffect[]): void {
