@@ -10,10 +10,10 @@ import {
   clusterIdAmong,
   ensurePortsFree,
   freePorts,
-  nodeFolderIn,
-  nodesIn,
+  nodeDirectoryIn,
+  countNodesIn,
   startNodeThread,
-  votersKnownIn,
+  countStoredVoters,
 } from '@samsa/broker/server'
 import { askApiVersions } from './ask-api-versions.ts'
 import { bootstrapText } from './client-listener.ts'
@@ -48,14 +48,14 @@ export interface DevClusterOptions {
  * cluster in it.
  */
 export function checkClusterFolder(folder: string, brokers: number): void {
-  const voters = votersKnownIn(folder)
+  const voters = countStoredVoters(folder)
   if (voters > 1) {
     throw new CommandError(
       `${folder} holds the data of one node of a ${voters}-node cluster: start all nodes with --brokers ` +
         `${voters} and the parent directory as --data.`,
     )
   }
-  const count = nodesIn(folder)
+  const count = countNodesIn(folder)
   if (count === 0 || count === brokers) return
   const has = count === 1 ? 'the data of a single node' : `the data of ${count} nodes`
   const option = count === 1 ? 'without --brokers' : `with --brokers ${count}`
@@ -135,7 +135,7 @@ async function configsOf(options: DevClusterOptions): Promise<readonly StaticCon
   const controllerPorts = await freePorts(HOST, brokers)
   const nodes = controllerPorts.map((controllerPort, index): ClusterNode => ({
     id: index + 1,
-    logDir: nodeFolderIn(folder, index + 1),
+    logDir: nodeDirectoryIn(folder, index + 1),
     host: HOST,
     port: port === 0 ? 0 : port + index,
     controllerPort,

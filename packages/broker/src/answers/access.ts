@@ -5,13 +5,13 @@ import type { ApiError } from '@samsa/metadata'
 import { resourceType } from '@samsa/config'
 import type { AclOperation, Audited, Resource } from '@samsa/network'
 
-interface Guard {
+interface AuthorizationTarget {
   readonly resource: Resource
   readonly refusal: ApiError
 }
 
 /** The resource to authorize config access against: the topic or group itself, otherwise the cluster. */
-function guardOf(type: number, name: string): Guard {
+function authorizationTargetOf(type: number, name: string): AuthorizationTarget {
   switch (type) {
     case resourceType.topic:
       return {
@@ -41,12 +41,12 @@ function guardOf(type: number, name: string): Guard {
 }
 
 /** Returns the authorization error for `operation` on a resource's configs, or null if the client is allowed. */
-export function accessRefusal(
+export function checkConfigAccess(
   context: SharedContext,
   operation: AclOperation,
   { resourceType: type, resourceName }: { resourceType: number; resourceName: string },
   audited: Audited = 'always',
 ): ApiError | null {
-  const { resource, refusal } = guardOf(type, resourceName)
+  const { resource, refusal } = authorizationTargetOf(type, resourceName)
   return context.may(operation, resource, audited) ? null : refusal
 }

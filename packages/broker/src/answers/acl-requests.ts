@@ -1,7 +1,7 @@
 import type { AclFilter, ApiError } from '@samsa/metadata'
 import { type CreateAclsRequestCreation, ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
-import { clusterRefusal } from './authorized-operations.ts'
+import { checkClusterAccess } from './authorized-operations.ts'
 
 /**
  * The UNKNOWN value of the ACL enums. Apache Kafka treats a request containing it as malformed and closes the
@@ -9,18 +9,18 @@ import { clusterRefusal } from './authorized-operations.ts'
  */
 const UNKNOWN = 0
 
-export function isUnreadableFilter(filter: AclFilter): boolean {
+export function isMalformedAclFilter(filter: AclFilter): boolean {
   const { resourceTypeFilter, patternTypeFilter, operation, permissionType } = filter
   return [resourceTypeFilter, patternTypeFilter, operation, permissionType].includes(UNKNOWN)
 }
 
-export function isUnreadableCreation(creation: CreateAclsRequestCreation): boolean {
+export function isMalformedAclCreation(creation: CreateAclsRequestCreation): boolean {
   const { resourceType, resourcePatternType, operation, permissionType } = creation
   return [resourceType, resourcePatternType, operation, permissionType].includes(UNKNOWN)
 }
 
 /** Returns the error for a request that creates or deletes ACLs, or null if the client is allowed. */
-export function aclChangeRefusal(context: SharedContext): ApiError | null {
-  if (context.services.authorizer.isEnabled) return clusterRefusal(context, 'alter')
+export function checkAclChangeAllowed(context: SharedContext): ApiError | null {
+  if (context.services.authorizer.isEnabled) return checkClusterAccess(context, 'alter')
   return { errorCode: ErrorCode.SECURITY_DISABLED, message: 'No Authorizer is configured.' }
 }

@@ -8,7 +8,7 @@ import {
 } from '@samsa/metadata'
 import { javaInteger } from '@samsa/config'
 
-const told = logLevels.map((level) => level.toUpperCase())
+const levelNames = logLevels.map((level) => level.toUpperCase())
 
 function levelOf(text: string | null): LogLevel | undefined {
   return logLevels.find((level) => level.toUpperCase() === text)
@@ -18,7 +18,7 @@ function notAllowed(operation: string): ApiError {
   return invalidRequest(`${operation} is not allowed for the BROKER_LOGGER resource`)
 }
 
-function changeRefusal(
+function validateChange(
   loggers: NamedLoggers,
   { name, configOperation, value }: ConfigChange,
 ): ApiError | null {
@@ -39,11 +39,11 @@ function changeRefusal(
     return invalidRequest('Removing the log level of the root logger is not allowed')
   }
   if (levelOf(value) !== undefined) return null
-  const why = `as it is not a supported log level. Valid log levels are ${told.toSorted().join(', ')}`
+  const why = `as it is not a supported log level. Valid log levels are ${levelNames.toSorted().join(', ')}`
   return invalidConfig(`Cannot set the log level of ${name} to ${value} ${why}`)
 }
 
-function nodeRefusal(nodeId: NodeId, name: string): ApiError | null {
+function validateNodeId(nodeId: NodeId, name: string): ApiError | null {
   const id = javaInteger(name, 32)
   if (id === undefined) return invalidRequest(`Node id must be an integer, but it is: ${name}`)
   if (Number(id) === nodeId) return null
@@ -60,11 +60,11 @@ export function alterLoggers(
   changes: readonly ConfigChange[],
   validateOnly: boolean,
 ): ApiError | null {
-  const refusal = nodeRefusal(node.id, node.name)
+  const refusal = validateNodeId(node.id, node.name)
   if (refusal !== null) return refusal
   for (const change of changes) {
-    const complaint = changeRefusal(loggers, change)
-    if (complaint !== null) return complaint
+    const changeError = validateChange(loggers, change)
+    if (changeError !== null) return changeError
   }
   if (validateOnly) return null
   for (const { name, value } of changes) loggers.setLevel(name, levelOf(value) ?? null)

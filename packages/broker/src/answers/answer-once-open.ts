@@ -9,7 +9,7 @@ export interface OpeningWait<Response> {
   /** The request's timeout, counted from now. */
   readonly timeoutMs: number
   /** Returns the topics for which the response reports new partitions. */
-  readonly made: (response: Response) => readonly string[]
+  readonly createdTopics: (response: Response) => readonly string[]
 }
 
 /**
@@ -18,9 +18,9 @@ export interface OpeningWait<Response> {
  * timeout expires, the response is sent unchanged, because the creation is committed. As in Apache Kafka, the
  * connection's next request waits too.
  */
-export function answerOnceOpen<Response>(
+export function respondOnceOpen<Response>(
   admission: Admission<Response>,
-  { services, timeoutMs, made }: OpeningWait<Response>,
+  { services, timeoutMs, createdTopics }: OpeningWait<Response>,
 ): Admission<Response> {
   if (!(admission.response instanceof Completion)) return admission
   const { clock, replicas } = services
@@ -36,7 +36,7 @@ export function answerOnceOpen<Response>(
       effect.resolve()
       response.resolve(decision)
     }
-    const opened = replicas.whenOpened(made(decision), deadlineMs)
+    const opened = replicas.whenOpened(createdTopics(decision), deadlineMs)
     if (opened === undefined) settle()
     else opened.whenSettled(settle, fail)
   }

@@ -42,7 +42,7 @@ function bitsOf(
 }
 
 /** Returns CLUSTER_AUTHORIZATION_FAILED, or null if the client may perform `operation` on the cluster. */
-export function clusterRefusal(
+export function checkClusterAccess(
   context: AuthorizingContext,
   operation: AclOperation,
 ): ApiError | null {

@@ -12,7 +12,7 @@ import {
 } from '@samsa/protocol'
 import type { NodeConfig } from '@samsa/config'
 import type { NodeContext, NodeServices } from '../handlers/services.ts'
-import { askForClient } from '../quorum/ask-for-client.ts'
+import { sendForClient } from '../quorum/ask-for-client.ts'
 
 const CREATION_MS_MAX = 30_000
 const LEADER_POLL_MS = 5
@@ -26,12 +26,12 @@ const CREATION_VERSION = 7
  * the topics that exist afterwards.
  */
 export function autoCreateTopics(
-  services: Pick<NodeServices, 'config' | 'logger' | 'refusedTopics' | 'toController'>,
+  services: Pick<NodeServices, 'config' | 'logger' | 'topicCreationFailures' | 'toController'>,
   names: readonly string[],
   client?: NodeContext,
 ): Completion<readonly string[]> {
   const existing = new Completion<readonly string[]>()
-  const { config, logger, refusedTopics, toController } = services
+  const { config, logger, topicCreationFailures, toController } = services
   const topics = names
     .filter((name) => name === CONSUMER_OFFSETS || !isReserved(name))
     .map((name) => newTopic(name, config))
@@ -40,19 +40,19 @@ export function autoCreateTopics(
     return existing
   }
   const request = createTopicsRequest({ topics, timeoutMs: CREATION_MS_MAX })
-  const answered =
+  const pending =
     client === undefined
       ? toController.send(createTopicsApi, request)
-      : askForClient(toController, client, createTopicsApi, CREATION_VERSION, request)
-  answered.whenSettled(
-    (answer) => {
+      : sendForClient(toController, client, createTopicsApi, CREATION_VERSION, request)
+  pending.whenSettled(
+    (response) => {
       const created: string[] = []
-      for (const { name, errorCode, errorMessage } of answer?.topics ?? []) {
+      for (const { name, errorCode, errorMessage } of response?.topics ?? []) {
         if (errorCode === ErrorCode.NONE) {
           logger.log('info', 'auto-created topic', { topic: name })
         } else if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) {
           // TOPIC_ALREADY_EXISTS is not a failure: starting clients often request the same topic concurrently.
-          refusedTopics.tell(name, errorCode, errorMessage)
+          topicCreationFailures.report(name, errorCode, errorMessage)
           continue
         }
         created.push(name)

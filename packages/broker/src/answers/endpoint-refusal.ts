@@ -14,15 +14,19 @@ const names: Readonly<Record<number, string>> = {
  * Returns the error for a DescribeCluster request whose endpoint type is not the listener's, or null if they match.
  * Version 0 has neither endpoint types nor their error codes, so it gets INVALID_REQUEST.
  */
-export function endpointRefusal(here: number, asked: number, version: number): ApiError | null {
-  if (asked === here) return null
-  const isKnown = names[asked] !== undefined
+export function checkEndpointType(
+  actual: number,
+  requested: number,
+  version: number,
+): ApiError | null {
+  if (requested === actual) return null
+  const isKnown = names[requested] !== undefined
   const errorCode = isKnown
     ? ErrorCode.MISMATCHED_ENDPOINT_TYPE
     : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE
   const message = isKnown
-    ? `The request was sent to an endpoint of type ${names[here]}, but we wanted an endpoint of ` +
-      `type ${names[asked]}`
-    : `Unsupported endpoint type ${asked}`
+    ? `The request was sent to an endpoint of type ${names[actual]}, but we wanted an endpoint of ` +
+      `type ${names[requested]}`
+    : `Unsupported endpoint type ${requested}`
   return { errorCode: version === 0 ? ErrorCode.INVALID_REQUEST : errorCode, message }
 }

@@ -6,7 +6,7 @@ const LOG_INTERVAL_MS = 60_000
  * Logs why a topic cannot be auto-created, at most once a minute per topic, because clients retry ten times a
  * second.
  */
-export class RefusedTopics {
+export class TopicCreationFailureLog {
   readonly #logger: Pick<Logger, 'log'>
   readonly #throttle: LogThrottle
 
@@ -15,7 +15,7 @@ export class RefusedTopics {
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
   }
 
-  tell(topic: string, errorCode: number, errorMessage: string | null): void {
+  report(topic: string, errorCode: number, errorMessage: string | null): void {
     if (!this.#throttle.take(topic)) return
     this.#logger.log('warn', 'failed to auto-create topic', { topic, errorCode, errorMessage })
   }

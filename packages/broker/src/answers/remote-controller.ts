@@ -34,9 +34,9 @@ export function controllerOfBroker({
 }: Pick<SharedServices, 'controller' | 'nodeId' | 'quorum'>): Controller {
   return {
     sums: controller.sums,
-    submit: (operation, refuse) =>
+    submit: (operation, errorResponse) =>
       quorum.leaderAndEpoch().leaderId === nodeId
-        ? controller.submit(operation, refuse)
-        : respondWith(refuse(ErrorCode.REQUEST_TIMED_OUT)),
+        ? controller.submit(operation, errorResponse)
+        : respondWith(errorResponse(ErrorCode.REQUEST_TIMED_OUT)),
   }
 }

@@ -1,5 +1,5 @@
 import type { SharedContext } from '../handlers/services.ts'
-import { accessRefusal } from './access.ts'
+import { checkConfigAccess } from './access.ts'
 import { resourceType } from '@samsa/config'
 import { alterLoggers } from './alter-loggers.ts'
 import {
@@ -19,29 +19,29 @@ export interface RequestedResource extends ConfigResource {
   readonly configs: readonly ConfigChange[]
 }
 
-function repeated(resources: readonly ConfigResource[]): ReadonlySet<ConfigResource> {
+function findDuplicates(resources: readonly ConfigResource[]): ReadonlySet<ConfigResource> {
   const first = new Map<string, ConfigResource>()
-  const again = new Set<ConfigResource>()
+  const duplicates = new Set<ConfigResource>()
   for (const resource of resources) {
     const id = `${resource.resourceType} ${resource.resourceName}`
     const earlier = first.get(id)
     if (earlier === undefined) first.set(id, resource)
-    else again.add(earlier).add(resource)
+    else duplicates.add(earlier).add(resource)
   }
-  return again
+  return duplicates
 }
 
 /** Checks that do not depend on the resource's current configs: duplicates, malformed changes and authorization. */
-function refusalOf(
+function validateResource(
   context: SharedContext,
   resource: RequestedResource,
-  again: ReadonlySet<ConfigResource>,
+  duplicates: ReadonlySet<ConfigResource>,
   audited: Audited,
 ): ApiError | null {
-  if (again.has(resource)) return invalidRequest('Each resource must appear at most once.')
+  if (duplicates.has(resource)) return invalidRequest('Each resource must appear at most once.')
   return (
     validateChanges(resource.configs) ??
-    accessRefusal(context, operationFor(context, resource), resource, audited)
+    checkConfigAccess(context, operationFor(context, resource), resource, audited)
   )
 }
 
@@ -77,11 +77,11 @@ export function resourcesToAlter(
   validateOnly: boolean,
   audited: Audited,
 ): AlteredResource[] {
-  const again = repeated(resources)
+  const duplicates = findDuplicates(resources)
   return resources.map((resource) => {
     const { resourceType: type, resourceName, configs } = resource
     const altered = { resourceType: type, resourceName, alteration: incrementalAlteration(configs) }
-    const refusal = refusalOf(context, resource, again, audited)
+    const refusal = validateResource(context, resource, duplicates, audited)
     if (refusal !== null) return { ...altered, outcome: refusal }
     if (type !== resourceType.brokerLogger) return altered
     return { ...altered, outcome: loggersOutcome(context, resource, validateOnly) }
@@ -94,11 +94,11 @@ export function resourcesToReplace(
   resources: readonly RequestedResource[],
   audited: Audited,
 ): AlteredResource[] {
-  const again = repeated(resources)
+  const duplicates = findDuplicates(resources)
   return resources.map((resource) => {
     const { resourceType: type, resourceName, configs } = resource
     const altered = { resourceType: type, resourceName, alteration: fullAlteration(configs) }
-    const refusal = refusalOf(context, resource, again, audited)
+    const refusal = validateResource(context, resource, duplicates, audited)
     return refusal === null ? altered : { ...altered, outcome: refusal }
   })
 }

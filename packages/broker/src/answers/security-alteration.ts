@@ -25,19 +25,21 @@ export function securityValidation(
   if (!values.ok) return undefined
   const keys = [...values.value.keys()]
   const altered = { ...layers, perBroker: applyChanges(layers.perBroker, values.value) }
-  const refused = (why: string): readonly AlteredResource[] =>
+  const withError = (why: string): readonly AlteredResource[] =>
     resources.with(resources.indexOf(own), { ...own, outcome: invalidRequest(why) })
-  const ofSasl = keys.some((key) => SASL_KEY.test(key)) ? sasl?.complaintOf(altered) : undefined
-  if (ofSasl !== undefined) return () => Completion.of(refused(ofSasl))
+  const saslError = keys.some((key) => SASL_KEY.test(key))
+    ? sasl?.validateConfig(altered)
+    : undefined
+  if (saslError !== undefined) return () => Completion.of(withError(saslError))
   const tlsKeys = keys.filter((key) => TLS_KEY.test(key))
   if (certificates === undefined || tlsKeys.length === 0) return undefined
   return () => {
     const checked = new Completion<string | undefined>()
-    void certificates.complaintOf(altered, tlsKeys).then((complaint) => checked.resolve(complaint))
-    return checked.map((complaint) =>
-      complaint === undefined
+    void certificates.validateConfig(altered, tlsKeys).then((tlsError) => checked.resolve(tlsError))
+    return checked.map((tlsError) =>
+      tlsError === undefined
         ? resources
-        : refused(`Validation of dynamic config update of SSLFactory failed: ${complaint}`),
+        : withError(`Validation of dynamic config update of SSLFactory failed: ${tlsError}`),
     )
   }
 }

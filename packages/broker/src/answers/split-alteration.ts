@@ -14,7 +14,7 @@ import { type Api, ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { remoteController } from './remote-controller.ts'
 import { securityValidation } from './security-alteration.ts'
-import { askForClient } from '../quorum/ask-for-client.ts'
+import { sendForClient } from '../quorum/ask-for-client.ts'
 import { InnerConnection } from '../quorum/inner-connection.ts'
 
 /**
@@ -67,14 +67,14 @@ function decide<
   }
   const resources = input.resources.map((resource) => validated(context, resource))
   const local = alterConfigsErrorResponse({ ...input, resources }, ErrorCode.REQUEST_TIMED_OUT)
-  const isOpen = (index: number): boolean => resources[index]!.outcome === undefined
-  const open = request.resources.filter((_, index) => isOpen(index))
+  const isUndecided = (index: number): boolean => resources[index]!.outcome === undefined
+  const undecided = request.resources.filter((_, index) => isUndecided(index))
   // If no resource was handled locally, the whole request was already forwarded and timed out.
-  if (open.length === 0 || (wasForwardable && open.length === resources.length))
+  if (undecided.length === 0 || (wasForwardable && undecided.length === resources.length))
     return respondWith(local)
   const effect = new Completion<void>()
-  const rest = { ...request, resources: open }
-  const response = askForClient(channel, context, api, context.version, rest).map((remote) => {
+  const rest = { ...request, resources: undecided }
+  const response = sendForClient(channel, context, api, context.version, rest).map((remote) => {
     effect.resolve()
     const decided = new Map(remote?.responses.map((outcome) => [keyOf(outcome), outcome]))
     return input.respond(local.responses.map((outcome) => decided.get(keyOf(outcome)) ?? outcome))

@@ -12,7 +12,7 @@ export const NO_TIMESTAMP: bigint = -1n
  * Token requests require a client that has authenticated without a token. Otherwise one token could be used to get
  * new ones forever.
  */
-export function mayAskForTokens({ principal }: SharedContext): boolean {
+export function mayRequestTokens({ principal }: SharedContext): boolean {
   return (
     principal.isTokenAuthenticated !== true && principalText(principal) !== principalText(ANONYMOUS)
   )

@@ -20,13 +20,13 @@ export interface MetadataFlavor {
 }
 
 /** Shares the metadata image's arrays without copying. This is safe because responses are never modified. */
-const lent = (ids: readonly NodeId[]): number[] => ids as readonly number[] as number[]
+const shared = (ids: readonly NodeId[]): number[] => ids as readonly number[] as number[]
 
 /**
  * The leader id reported to clients; −1 if the leader lacks the client's listener, or is this node and is still
  * opening the log. Metadata and DescribeTopicPartitions must agree, because clients use either.
  */
-export function leaderTold(
+export function reportedLeader(
   { leader }: PartitionImage,
   view: ListenerView,
   isOpening: boolean,
@@ -63,7 +63,7 @@ function partitionMetadata(
   const hidden = (ids: readonly NodeId[]): readonly NodeId[] =>
     flavor.hidesUnavailable ? ids.filter((id) => view.isAlive(id)) : ids
   const [shownReplicas, shownIsr] = [hidden(replicas), hidden(isr)]
-  const leaderId = leaderTold(partition, view, isOpening)
+  const leaderId = reportedLeader(partition, view, isOpening)
   const isLeaderKnown = leaderId >= 0
   const isComplete = shownReplicas.length === replicas.length && shownIsr.length === isr.length
   return metadataResponseTopicPartition({
@@ -73,9 +73,9 @@ function partitionMetadata(
     partitionIndex,
     leaderId,
     leaderEpoch: partition.leaderEpoch,
-    replicaNodes: lent(shownReplicas),
-    isrNodes: lent(shownIsr),
-    offlineReplicas: lent(view.offlineReplicas(partition)),
+    replicaNodes: shared(shownReplicas),
+    isrNodes: shared(shownIsr),
+    offlineReplicas: shared(view.offlineReplicas(partition)),
   })
 }
 

@@ -51,10 +51,10 @@ export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
   mayExpectNoResponse: true,
 
   admit(request, context) {
-    const refused = validateProduceRequest(request)
-    if (refused !== undefined) {
+    const requestError = validateProduceRequest(request)
+    if (requestError !== undefined) {
       if (request.acks === ACKS_NONE) return respondWith(CLOSE_CONNECTION)
-      return respondWith(refusalOfAll(request, refused))
+      return respondWith(errorResponse(request, requestError))
     }
     const topics = topicsOf(request, context)
     const responses = new Array<ProduceResponseTopic>(topics.length)
@@ -101,16 +101,16 @@ function produceTopic(
   const { name, topicId, partitionData } = topic
   const usesIds = context.version >= TOPIC_ID_VERSION
   const hosted = usesIds ? replicas.topicById(topicId) : replicas.topic(name)
-  const refusal =
+  const topicErrorCode =
     hosted === undefined
-      ? refusalOfAbsent(context, topic, usesIds)
-      : refusalOfTopic(context, hosted, hasKnownAcks)
+      ? checkUnhostedTopic(context, topic, usesIds)
+      : checkHostedTopic(context, hosted, hasKnownAcks)
   const partitionResponses = new Array<ProduceResponseTopicPartition>(partitionData.length)
   for (let index = 0; index < partitionData.length; index++) {
     const data = partitionData[index]!
     const partition = hosted?.partitions[data.index]
-    let errorCode = refusal
-    if (partition === undefined && !hidesPartitions(refusal)) {
+    let errorCode = topicErrorCode
+    if (partition === undefined && !hidesPartitions(topicErrorCode)) {
       const known = usesIds ? (replicas.topicName(topicId) ?? '') : name
       errorCode = replicas.absence(known, data.index)
     } else if (errorCode === ErrorCode.NONE) errorCode = partition!.errorCode
@@ -122,12 +122,15 @@ function produceTopic(
 }
 
 /** Whether the error applies to the whole topic, so the response must not reveal which partitions exist. */
-function hidesPartitions(refusal: number): boolean {
-  return refusal === ErrorCode.TOPIC_AUTHORIZATION_FAILED || refusal === ErrorCode.UNKNOWN_TOPIC_ID
+function hidesPartitions(topicErrorCode: number): boolean {
+  return (
+    topicErrorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED ||
+    topicErrorCode === ErrorCode.UNKNOWN_TOPIC_ID
+  )
 }
 
 /** The error for a topic with no replica on this broker; NONE if each partition needs its own error. */
-function refusalOfAbsent(
+function checkUnhostedTopic(
   context: NodeContext,
   { name, topicId }: ProduceRequestTopic,
   usesIds: boolean,
@@ -139,7 +142,11 @@ function refusalOfAbsent(
   return context.may('write', resource) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED
 }
 
-function refusalOfTopic(context: NodeContext, hosted: HostedTopic, hasKnownAcks: boolean): number {
+function checkHostedTopic(
+  context: NodeContext,
+  hosted: HostedTopic,
+  hasKnownAcks: boolean,
+): number {
   if (!context.may('write', hosted.resource)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
   if (!hasKnownAcks) return ErrorCode.INVALID_REQUIRED_ACKS
   const isForbidden = hosted.isInternal && context.clientId !== ADMIN_CLIENT_ID
@@ -163,13 +170,16 @@ function partitionResponse(index: number, errorCode: number): ProduceResponseTop
   }
 }
 
-function refusalOfAll(request: ProduceRequest, refused: ProduceRequestError): ProduceResponse {
+function errorResponse(
+  request: ProduceRequest,
+  requestError: ProduceRequestError,
+): ProduceResponse {
   const responses = lastOfEach(request.topicData).map(({ name, topicId, partitionData }) => ({
     name,
     topicId,
     partitionResponses: partitionData.map(({ index }) => ({
-      ...partitionResponse(index, refused.errorCode),
-      errorMessage: refused.message,
+      ...partitionResponse(index, requestError.errorCode),
+      errorMessage: requestError.message,
     })),
     unknownTaggedFields: null,
   }))

@@ -40,7 +40,7 @@ export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
   admit(request, context) {
     const { isolationLevel } = request
     if (isolationLevel !== READ_UNCOMMITTED && isolationLevel !== READ_COMMITTED) {
-      return respondWith(refusalOfAll(request, context.version, ErrorCode.UNKNOWN_SERVER_ERROR))
+      return respondWith(errorResponse(request, context.version, ErrorCode.UNKNOWN_SERVER_ERROR))
     }
     return {
       effect: undefined,
@@ -50,7 +50,7 @@ export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
 }
 
 /** Like Apache Kafka, repeats the error in every partition for old versions, whose clients may check only there. */
-function refusalOfAll(request: FetchRequest, version: number, errorCode: number): FetchResponse {
+function errorResponse(request: FetchRequest, version: number, errorCode: number): FetchResponse {
   const response = fetchResponseOf(errorCode, request.sessionId)
   if (version >= TOPIC_ID_VERSION) return response
   response.responses = request.topics.map(({ topic, topicId, partitions }) => ({

@@ -53,11 +53,11 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
   admit(request, context) {
     const response = listOffsetsResponse()
     const gathering = new ResponseCollector(response)
-    const asked = new PartitionsInRequest<ListOffsetsRequestTopicPartition>()
+    const requested = new PartitionsInRequest<ListOffsetsRequestTopicPartition>()
     for (const { name, partitions } of request.topics) {
-      for (const one of partitions) asked.add(name, one.partitionIndex, one)
+      for (const one of partitions) requested.add(name, one.partitionIndex, one)
     }
-    const terms = {
+    const options = {
       isClient: request.replicaId === CONSUMER,
       isReadCommitted: request.isolationLevel === READ_COMMITTED,
     }
@@ -65,19 +65,22 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
     const wantsLogEnds = detailsRequestTag.decode(request.unknownTaggedFields) === true
     const isKnownIsolation =
       request.isolationLevel === READ_UNCOMMITTED || request.isolationLevel === READ_COMMITTED
-    for (const [name, byIndex] of asked.topics) {
-      const refusal = refusalOfTopic(context, name, isKnownIsolation)
+    for (const [name, byIndex] of requested.topics) {
+      const topicErrorCode = checkTopic(context, name, isKnownIsolation)
       const partitions: ListOffsetsResponseTopicPartition[] = []
       for (const [index, one] of byIndex) {
-        const isRepeated = asked.isRepeated(name, index)
-        const code = refusal === ErrorCode.NONE && isRepeated ? ErrorCode.INVALID_REQUEST : refusal
+        const isRepeated = requested.isRepeated(name, index)
+        const code =
+          topicErrorCode === ErrorCode.NONE && isRepeated
+            ? ErrorCode.INVALID_REQUEST
+            : topicErrorCode
         const found =
-          code === ErrorCode.NONE ? find(context, findOne, name, one, terms) : noOffset(code)
-        const answer = partitionResponse(index)
-        partitions.push(answer)
-        if (found instanceof Promise) gathering.wait(found.then((it) => fill(answer, it, context)))
-        else fill(answer, found, context)
-        if (wantsLogEnds && code === ErrorCode.NONE) addLogEnd(answer, name, context)
+          code === ErrorCode.NONE ? find(context, findOne, name, one, options) : noOffset(code)
+        const result = partitionResponse(index)
+        partitions.push(result)
+        if (found instanceof Promise) gathering.wait(found.then((it) => fill(result, it, context)))
+        else fill(result, found, context)
+        if (wantsLogEnds && code === ErrorCode.NONE) addLogEnd(result, name, context)
       }
       response.topics.push({ name, partitions, unknownTaggedFields: null })
     }
@@ -85,7 +88,7 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
   },
 }
 
-function refusalOfTopic(context: NodeContext, name: string, isKnownIsolation: boolean): number {
+function checkTopic(context: NodeContext, name: string, isKnownIsolation: boolean): number {
   if (!context.may('describe', topicResource(name))) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
   return isKnownIsolation ? ErrorCode.NONE : ErrorCode.UNKNOWN_SERVER_ERROR
 }
@@ -94,17 +97,17 @@ function find(
   context: NodeContext,
   findOne: typeof findLeaderOrError,
   topic: string,
-  asked: ListOffsetsRequestTopicPartition,
-  terms: OffsetLookupParams,
+  requested: ListOffsetsRequestTopicPartition,
+  options: OffsetLookupParams,
 ): FoundOffset | Promise<FoundOffset> {
-  const { timestamp, partitionIndex, currentLeaderEpoch } = asked
+  const { timestamp, partitionIndex, currentLeaderEpoch } = requested
   if (!isSupportedTimestamp(timestamp, context.version)) {
     return noOffset(ErrorCode.UNSUPPORTED_VERSION)
   }
   const { replicas } = context.services
   const partition = findOne(replicas, topic, partitionIndex, currentLeaderEpoch)
   if (typeof partition === 'number') return noOffset(partition)
-  const found = lookUpOffset(partition, timestamp, terms)
+  const found = lookUpOffset(partition, timestamp, options)
   if (!(found instanceof Promise)) return found
   return found.catch((error: unknown) => {
     const { logger } = context.services

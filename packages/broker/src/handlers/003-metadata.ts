@@ -42,7 +42,7 @@ export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
   admit(request, context) {
     const { services } = context
     const wanted = wantedTopics(request, context)
-    if (wanted === undefined) return respondWith(refusal(request, ErrorCode.INVALID_REQUEST))
+    if (wanted === undefined) return respondWith(errorResponse(request, ErrorCode.INVALID_REQUEST))
     const toCreate: string[] = []
     const response = buildResponse(wanted, request, context, toCreate)
     if (toCreate.length === 0) return respondWith(response)
@@ -72,7 +72,8 @@ function buildResponse(
       }
     }
   }
-  const tellsCluster = version >= 8 && version <= 10 && request.includeClusterAuthorizedOperations
+  const includesClusterOperations =
+    version >= 8 && version <= 10 && request.includeClusterAuthorizedOperations
   return metadataResponse({
     brokers: view.aliveBrokers.map(({ id, host, port, rack }) => ({
       nodeId: id,
@@ -84,7 +85,7 @@ function buildResponse(
     clusterId: services.clusterId,
     controllerId: view.controllerId(services.nodeId),
     topics,
-    clusterAuthorizedOperations: tellsCluster
+    clusterAuthorizedOperations: includesClusterOperations
       ? clusterAuthorizedOperations(context)
       : NO_AUTHORIZED_OPERATIONS,
   })
@@ -120,36 +121,36 @@ function topicsOf(
   const flavor = { hidesUnavailable: version === 0, namesMissingListener: version >= 6 }
   const { topics: image } = view.image
   const { replicas } = context.services
-  const told = (topic: TopicImage): MetadataResponseTopic =>
+  const describeTopic = (topic: TopicImage): MetadataResponseTopic =>
     topicMetadata(topic, view, flavor, replicas.topicById(topic.id))
-  const answers: MetadataResponseTopic[] = []
+  const results: MetadataResponseTopic[] = []
   if (wanted.kind === 'all') {
     for (const topic of image.ascending('')) {
       if (!context.may('describe', topicResource(topic.name), 'ifAllowed')) continue
-      answers.push(told(topic))
+      results.push(describeTopic(topic))
     }
-    return answers
+    return results
   }
   if (wanted.kind === 'ids') {
     for (const topicId of wanted.ids) {
       const topic = image.byId(topicId)
       if (topic === undefined) {
-        answers.push(failed(null, ErrorCode.UNKNOWN_TOPIC_ID, topicId))
+        results.push(failed(null, ErrorCode.UNKNOWN_TOPIC_ID, topicId))
       } else if (!context.may('describe', topicResource(topic.name))) {
-        answers.push(failed(null, ErrorCode.TOPIC_AUTHORIZATION_FAILED, topicId))
-      } else answers.push(told(topic))
+        results.push(failed(null, ErrorCode.TOPIC_AUTHORIZATION_FAILED, topicId))
+      } else results.push(describeTopic(topic))
     }
-    return answers
+    return results
   }
   const missing: string[] = []
   for (const name of wanted.names) {
     const topic = image.byName(name)
     if (!context.may('describe', topicResource(name))) {
-      answers.push(metadataResponseTopic({ name, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }))
+      results.push(metadataResponseTopic({ name, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }))
     } else if (topic === undefined) missing.push(name)
-    else answers.push(told(topic))
+    else results.push(describeTopic(topic))
   }
-  return [...answers, ...missingTopics(missing, request, context, toCreate)]
+  return [...results, ...missingTopics(missing, request, context, toCreate)]
 }
 
 function missingTopics(
@@ -159,15 +160,15 @@ function missingTopics(
   toCreate: string[],
 ): MetadataResponseTopic[] {
   const { config } = context.services
-  const isMaking =
+  const shouldCreate =
     names.length > 0 && request.allowAutoTopicCreation && config.flag('auto.create.topics.enable')
-  const mayMakeAll = isMaking && context.may('create', CLUSTER, 'ifAllowed')
+  const mayCreateAll = shouldCreate && context.may('create', CLUSTER, 'ifAllowed')
   return names.map((name) => {
-    if (isMaking && !mayMakeAll && !context.may('create', topicResource(name))) {
+    if (shouldCreate && !mayCreateAll && !context.may('create', topicResource(name))) {
       return failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     }
     if (topicNameProblem(name) !== null) return failed(name, ErrorCode.INVALID_TOPIC_EXCEPTION)
-    if (isMaking) toCreate.push(name)
+    if (shouldCreate) toCreate.push(name)
     return failed(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
 }
@@ -182,7 +183,7 @@ function failed(
 }
 
 /** Builds a response with `errorCode` on every topic and, from v13, at the top level. */
-function refusal(request: MetadataRequest, errorCode: number): MetadataResponse {
+function errorResponse(request: MetadataRequest, errorCode: number): MetadataResponse {
   const topics = (request.topics ?? []).map(({ name, topicId }) =>
     metadataResponseTopic({ errorCode, name: name ?? '', topicId }),
   )

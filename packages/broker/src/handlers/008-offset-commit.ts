@@ -29,48 +29,53 @@ export const offsetCommitHandler: NodeHandler<OffsetCommitRequest, OffsetCommitR
     if (!context.may('read', groupResource(request.groupId))) {
       return respondWith(commitErrorResponse(request, ErrorCode.GROUP_AUTHORIZATION_FAILED))
     }
-    const { topics, refused } = sortedOut(request.topics, context)
-    if (topics.length === 0) return respondWith(offsetCommitResponse({ topics: refused }))
+    const { topics, rejected } = screenTopics(request.topics, context)
+    if (topics.length === 0) return respondWith(offsetCommitResponse({ topics: rejected }))
     const { groups } = context.services
     const committed = groups.commitOffsets({ ...request, topics }, groupClientOf(context))
-    if (refused.length === 0) return committed
-    return mapAdmission(committed, (response) => merged(refused, response))
+    if (rejected.length === 0) return committed
+    return mapAdmission(committed, (response) => merged(rejected, response))
   },
 }
 
-interface Sorted {
+interface ScreenedTopics {
   /** Valid topics, with both name and id filled in. */
   readonly topics: OffsetCommitRequestTopic[]
-  readonly refused: OffsetCommitResponseTopic[]
+  readonly rejected: OffsetCommitResponseTopic[]
 }
 
 /** Separates unknown and unauthorized partitions from those that go to the group coordinator. */
-function sortedOut(requested: readonly OffsetCommitRequestTopic[], context: NodeContext): Sorted {
+function screenTopics(
+  requested: readonly OffsetCommitRequestTopic[],
+  context: NodeContext,
+): ScreenedTopics {
   const image = context.services.metadata.image().topics
   const usesIds = context.version >= TOPIC_ID_VERSION
   const topics: OffsetCommitRequestTopic[] = []
-  const refused: OffsetCommitResponseTopic[] = []
+  const rejected: OffsetCommitResponseTopic[] = []
   for (const topic of requested) {
     const known = usesIds ? image.byId(topic.topicId) : image.byName(topic.name)
     const name = known?.name ?? topic.name
     const topicId = known?.id ?? topic.topicId
-    const refusal = usesIds && known === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : refusalOf(name)
-    const isThere = (index: number): boolean =>
-      refusal === ErrorCode.NONE && known?.partitions[index] !== undefined
-    const there = topic.partitions.filter(({ partitionIndex }) => isThere(partitionIndex))
-    const others = topic.partitions.filter(({ partitionIndex }) => !isThere(partitionIndex))
-    if (there.length > 0) topics.push({ ...topic, name, topicId, partitions: there })
+    const topicErrorCode =
+      usesIds && known === undefined ? ErrorCode.UNKNOWN_TOPIC_ID : checkReadAccess(name)
+    const exists = (index: number): boolean =>
+      topicErrorCode === ErrorCode.NONE && known?.partitions[index] !== undefined
+    const existing = topic.partitions.filter(({ partitionIndex }) => exists(partitionIndex))
+    const others = topic.partitions.filter(({ partitionIndex }) => !exists(partitionIndex))
+    if (existing.length > 0) topics.push({ ...topic, name, topicId, partitions: existing })
     if (others.length === 0) continue
-    const errorCode = refusal === ErrorCode.NONE ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : refusal
-    const answers = commitErrorResponse(
+    const errorCode =
+      topicErrorCode === ErrorCode.NONE ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : topicErrorCode
+    const errors = commitErrorResponse(
       { topics: [{ ...topic, name, topicId, partitions: others }] },
       errorCode,
     )
-    refused.push(...answers.topics)
+    rejected.push(...errors.topics)
   }
-  return { topics, refused }
+  return { topics, rejected }
 
-  function refusalOf(name: string): number {
+  function checkReadAccess(name: string): number {
     return context.may('read', topicResource(name))
       ? ErrorCode.NONE
       : ErrorCode.TOPIC_AUTHORIZATION_FAILED
@@ -79,12 +84,12 @@ function sortedOut(requested: readonly OffsetCommitRequestTopic[], context: Node
 
 /** Merges the results by topic: rejected partitions first, then the coordinator's results. */
 function merged(
-  refused: readonly OffsetCommitResponseTopic[],
+  rejected: readonly OffsetCommitResponseTopic[],
   response: OffsetCommitResponse,
 ): OffsetCommitResponse {
   // An unknown topic has either an id or a name.
   const byTopic = Map.groupBy(
-    [...refused, ...response.topics],
+    [...rejected, ...response.topics],
     ({ name, topicId }) => `${topicId} ${name}`,
   )
   const topics = Array.from(byTopic.values(), (entries) => ({

@@ -41,29 +41,29 @@ export const offsetFetchHandler: NodeHandler<OffsetFetchRequest, OffsetFetchResp
 
   admit(request, context) {
     const { version } = context
-    const groups = version < GROUPS_VERSION ? [onlyGroup(request)] : request.groups
+    const groups = version < GROUPS_VERSION ? [singleGroupRequest(request)] : request.groups
     const { requireStable } = request
-    const wholes = new Set<string>()
-    const answers = allCompletions(
+    const fullyFetched = new Set<string>()
+    const results = allCompletions(
       groups.map((group) => {
         const { groupId, topics } = group
-        if (topics === null && wholes.has(groupId)) {
+        if (topics === null && fullyFetched.has(groupId)) {
           return offsetFetchResponseGroup({ groupId, errorCode: ErrorCode.INVALID_REQUEST })
         }
-        if (topics === null) wholes.add(groupId)
+        if (topics === null) fullyFetched.add(groupId)
         return fetchGroup(group, requireStable, context)
       }),
     )
-    const response = mapCompletion(answers, (found) =>
+    const response = mapCompletion(results, (found) =>
       version < GROUPS_VERSION
-        ? onlyAnswer(groups[0]!, found[0]!, version)
+        ? singleGroupResponse(groups[0]!, found[0]!, version)
         : offsetFetchResponse({ groups: found }),
     )
     return { effect: undefined, response }
   },
 }
 
-function onlyGroup({ groupId, topics }: OffsetFetchRequest): OffsetFetchRequestGroup {
+function singleGroupRequest({ groupId, topics }: OffsetFetchRequest): OffsetFetchRequestGroup {
   const named = topics?.map(({ name, partitionIndexes }) =>
     offsetFetchRequestGroupTopic({ name, partitionIndexes }),
   )
@@ -71,18 +71,18 @@ function onlyGroup({ groupId, topics }: OffsetFetchRequest): OffsetFetchRequestG
 }
 
 /** Builds the single-group response. Before v2, a group error is repeated on every requested partition. */
-function onlyAnswer(
-  asked: OffsetFetchRequestGroup,
+function singleGroupResponse(
+  requested: OffsetFetchRequestGroup,
   { topics, errorCode }: OffsetFetchResponseGroup,
   version: number,
 ): OffsetFetchResponse {
   if (version >= GROUP_ERROR_VERSION || errorCode === ErrorCode.NONE) {
     return offsetFetchResponse({ topics, errorCode })
   }
-  const refused = (asked.topics ?? []).map(({ name, topicId, partitionIndexes }) =>
+  const rejected = (requested.topics ?? []).map(({ name, topicId, partitionIndexes }) =>
     offsetFetchTopicError(name, topicId, partitionIndexes, errorCode),
   )
-  return offsetFetchResponse({ topics: refused })
+  return offsetFetchResponse({ topics: rejected })
 }
 
 function fetchGroup(
@@ -102,12 +102,12 @@ function fetchGroup(
       topics: found.topics.flatMap((topic) => visible(topic, context)),
     }))
   }
-  const { topics, refused } = sortedOut(group.topics, context)
+  const { topics, rejected } = screenTopics(group.topics, context)
   const found = groups.fetchOffsets({ ...group, topics }, requireStable)
-  return mapCompletion(found, (answer) =>
-    answer.errorCode === ErrorCode.NONE
-      ? { ...answer, topics: [...answer.topics, ...refused] }
-      : answer,
+  return mapCompletion(found, (result) =>
+    result.errorCode === ErrorCode.NONE
+      ? { ...result, topics: [...result.topics, ...rejected] }
+      : result,
   )
 }
 
@@ -125,33 +125,33 @@ function visible(
   return known === undefined ? [] : [{ ...topic, topicId: known.id }]
 }
 
-interface Sorted {
+interface ScreenedTopics {
   /** Valid topics, with the name and, if the topic exists, the id filled in. */
   readonly topics: OffsetFetchRequestGroupTopic[]
-  readonly refused: OffsetFetchResponseGroupTopic[]
+  readonly rejected: OffsetFetchResponseGroupTopic[]
 }
 
-function sortedOut(
+function screenTopics(
   requested: readonly OffsetFetchRequestGroupTopic[],
   context: NodeContext,
-): Sorted {
+): ScreenedTopics {
   const image = context.services.metadata.image().topics
   const usesIds = context.version >= TOPIC_ID_VERSION
   const topics: OffsetFetchRequestGroupTopic[] = []
-  const refused: OffsetFetchResponseGroupTopic[] = []
+  const rejected: OffsetFetchResponseGroupTopic[] = []
   for (const topic of requested) {
     const { partitionIndexes } = topic
     const known = usesIds ? image.byId(topic.topicId) : image.byName(topic.name)
     const name = known?.name ?? topic.name
     const topicId = known?.id ?? (usesIds ? topic.topicId : ZERO_UUID)
     if (usesIds && known === undefined) {
-      refused.push(
+      rejected.push(
         offsetFetchTopicError(name, topicId, partitionIndexes, ErrorCode.UNKNOWN_TOPIC_ID),
       )
     } else if (!context.may('describe', topicResource(name))) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
-      refused.push(offsetFetchTopicError(name, topicId, partitionIndexes, errorCode))
+      rejected.push(offsetFetchTopicError(name, topicId, partitionIndexes, errorCode))
     } else topics.push({ ...topic, name, topicId })
   }
-  return { topics, refused }
+  return { topics, rejected }
 }

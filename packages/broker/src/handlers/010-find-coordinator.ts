@@ -58,31 +58,31 @@ interface Found {
   readonly port: number
 }
 
-const nobody = (errorCode: number): Found => ({ errorCode, nodeId: -1, host: '', port: -1 })
+const noCoordinator = (errorCode: number): Found => ({ errorCode, nodeId: -1, host: '', port: -1 })
 
 function find(key: string, keyType: number, context: NodeContext): Found {
-  if (keyType === TRANSACTION) return nobody(TRANSACTIONS_UNSERVED)
+  if (keyType === TRANSACTION) return noCoordinator(TRANSACTIONS_UNSERVED)
   if (
     keyType === SHARE &&
     context.version >= SHARE_VERSION &&
     !context.may('clusterAction', CLUSTER)
   ) {
-    return nobody(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+    return noCoordinator(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
   }
-  if (keyType !== GROUP) return nobody(ErrorCode.INVALID_REQUEST)
+  if (keyType !== GROUP) return noCoordinator(ErrorCode.INVALID_REQUEST)
   if (!context.may('describe', groupResource(key))) {
-    return nobody(ErrorCode.GROUP_AUTHORIZATION_FAILED)
+    return noCoordinator(ErrorCode.GROUP_AUTHORIZATION_FAILED)
   }
   const { services } = context
   const image = services.metadata.image()
   const topic = image.topics.byName(CONSUMER_OFFSETS)
   if (topic === undefined) {
     autoCreateTopics(services, [CONSUMER_OFFSETS])
-    return nobody(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+    return noCoordinator(ErrorCode.COORDINATOR_NOT_AVAILABLE)
   }
   const leader = topic.partitions[services.groups.partitionFor(key)]?.leader
   const broker = new ListenerView(image, context).aliveBrokers.find(({ id }) => id === leader)
-  if (broker === undefined) return nobody(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+  if (broker === undefined) return noCoordinator(ErrorCode.COORDINATOR_NOT_AVAILABLE)
   return { errorCode: ErrorCode.NONE, nodeId: broker.id, host: broker.host, port: broker.port }
 }
 

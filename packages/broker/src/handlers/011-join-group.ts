@@ -26,15 +26,15 @@ export const joinGroupHandler: NodeHandler<JoinGroupRequest, JoinGroupResponse> 
     const { version, services } = context
     if (!context.may('read', groupResource(request.groupId))) {
       return respondWith(
-        fitting(joinErrorResponse(ErrorCode.GROUP_AUTHORIZATION_FAILED, ''), version),
+        adaptToVersion(joinErrorResponse(ErrorCode.GROUP_AUTHORIZATION_FAILED, ''), version),
       )
     }
     const joined = services.groups.joinGroup(request, groupClientOf(context))
-    return mapAdmission(joined, (response) => fitting(response, version))
+    return mapAdmission(joined, (response) => adaptToVersion(response, version))
   },
 }
 
-function fitting(response: JoinGroupResponse, version: number): JoinGroupResponse {
+function adaptToVersion(response: JoinGroupResponse, version: number): JoinGroupResponse {
   if (version >= NULL_PROTOCOL_VERSION || response.protocolName !== null) return response
   return { ...response, protocolName: '' }
 }

@@ -23,10 +23,10 @@ export const describeGroupsHandler: NodeHandler<DescribeGroupsRequest, DescribeG
 
   admit(request, context) {
     const { includeAuthorizedOperations } = request
-    const told = new Set<string>()
+    const seen = new Set<string>()
     const groups = request.groups.map((groupId) => {
-      if (told.has(groupId)) return describeErrorResponse(groupId, ErrorCode.INVALID_REQUEST)
-      told.add(groupId)
+      if (seen.has(groupId)) return describeErrorResponse(groupId, ErrorCode.INVALID_REQUEST)
+      seen.add(groupId)
       const group = describe(groupId, context)
       if (includeAuthorizedOperations && group.errorCode === ErrorCode.NONE) {
         group.authorizedOperations = groupAuthorizedOperations(context, groupId)

@@ -11,7 +11,7 @@ import {
 } from '@samsa/protocol'
 import { createTopics, createTopicsErrorResponse, newTopicRules } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { answerOnceOpen } from '../answers/answer-once-open.ts'
+import { respondOnceOpen } from '../answers/answer-once-open.ts'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /**
@@ -32,11 +32,11 @@ export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopic
       const timeout = { errorCode: ErrorCode.REQUEST_TIMED_OUT, message: null }
       return respondWith(createTopicsErrorResponse(topics, timeout))
     }
-    const sorted = sortedOut(topics, context)
+    const screened = screenTopics(topics, context)
     const operation = createTopics({
       quota: context.charge,
-      topics: sorted.topics,
-      rejected: sorted.refused,
+      topics: screened.topics,
+      rejected: screened.refused,
       validateOnly,
       rules: newTopicRules(config),
       mayDescribe: (name) => context.may('describeConfigs', topicResource(name), 'ifAllowed'),
@@ -45,41 +45,44 @@ export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopic
       createTopicsErrorResponse(topics, { errorCode, message: null }),
     )
     if (validateOnly) return decided
-    return answerOnceOpen(decided, { services: context.services, timeoutMs, made })
+    return respondOnceOpen(decided, { services: context.services, timeoutMs, createdTopics })
   },
 }
 
-function made(response: CreateTopicsResponse): string[] {
+function createdTopics(response: CreateTopicsResponse): string[] {
   return response.topics
     .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
     .map(({ name }) => name)
 }
 
-interface Sorted {
+interface ScreenedTopics {
   readonly topics: readonly CreateTopicsRequestTopic[]
   readonly refused: readonly CreateTopicsResponseTopic[]
 }
 
 /** Separates duplicate, reserved and unauthorized topics from those that go to the controller. */
-function sortedOut(topics: readonly CreateTopicsRequestTopic[], context: SharedContext): Sorted {
+function screenTopics(
+  topics: readonly CreateTopicsRequestTopic[],
+  context: SharedContext,
+): ScreenedTopics {
   const counts = new Map<string, number>()
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1)
-  const mayMakeAll = context.may('create', CLUSTER, 'ifAllowed')
-  const refusals = new Map<string, CreateTopicsResponseTopic>()
+  const mayCreateAll = context.may('create', CLUSTER, 'ifAllowed')
+  const errors = new Map<string, CreateTopicsResponseTopic>()
   for (const [name, count] of counts) {
     if (count > 1) {
-      refusals.set(name, refused(name, ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'))
+      errors.set(name, refused(name, ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'))
     } else if (name === CLUSTER_METADATA) {
       const message = `Creation of internal topic ${name} is prohibited.`
-      refusals.set(name, refused(name, ErrorCode.INVALID_REQUEST, message))
-    } else if (!mayMakeAll && !context.may('create', topicResource(name))) {
+      errors.set(name, refused(name, ErrorCode.INVALID_REQUEST, message))
+    } else if (!mayCreateAll && !context.may('create', topicResource(name))) {
       const code = ErrorCode.TOPIC_AUTHORIZATION_FAILED
-      refusals.set(name, refused(name, code, 'Authorization failed.'))
+      errors.set(name, refused(name, code, 'Authorization failed.'))
     }
   }
   return {
-    topics: topics.filter(({ name }) => !refusals.has(name)),
-    refused: [...refusals.values()],
+    topics: topics.filter(({ name }) => !errors.has(name)),
+    refused: [...errors.values()],
   }
 }
 

@@ -26,20 +26,21 @@ export const deleteTopicsHandler: SharedHandler<DeleteTopicsRequest, DeleteTopic
 
   admit(request, context) {
     const { config, controller } = context.services
-    const asked = references(request, context)
+    const requested = references(request, context)
     if (!config.flag('delete.topic.enable')) {
       const isOld = context.version < 3
       const code = isOld ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED
-      return respondWith(refusal(asked, code))
+      return respondWith(errorResponse(requested, code))
     }
-    if (request.timeoutMs <= 0) return respondWith(refusal(asked, ErrorCode.REQUEST_TIMED_OUT))
-    const sorted = sortedOut(asked)
+    if (request.timeoutMs <= 0)
+      return respondWith(errorResponse(requested, ErrorCode.REQUEST_TIMED_OUT))
+    const screened = screenTopics(requested)
     const operation = deleteTopics({
       quota: context.charge,
-      ...sorted,
+      ...screened,
       authorize: (topic, by) => accessRefusal(context, topic, by),
     })
-    return controller.submit(operation, (errorCode) => refusal(asked, errorCode))
+    return controller.submit(operation, (errorCode) => errorResponse(requested, errorCode))
   },
 }
 
@@ -68,18 +69,18 @@ function accessRefusal(
   }
 }
 
-interface Sorted {
+interface ScreenedTopics {
   readonly topics: readonly TopicReference[]
   readonly repeatedIds: ReadonlySet<Uuid>
   readonly rejected: readonly DeleteTopicsResponseTopic[]
 }
 
 /** Separates malformed and duplicate topic references from those that go to the controller. */
-function sortedOut(asked: readonly TopicReference[]): Sorted {
+function screenTopics(requested: readonly TopicReference[]): ScreenedTopics {
   const refused: DeleteTopicsResponseTopic[] = []
   const names = new Map<string, number>()
   const ids = new Map<Uuid, number>()
-  for (const { name, topicId } of asked) {
+  for (const { name, topicId } of requested) {
     if (name === null && topicId === null) {
       refused.push(invalid(null, ZERO_UUID, 'Neither topic name nor id were specified.'))
     } else if (name !== null && topicId !== null) {
@@ -112,9 +113,12 @@ function invalid(
   return deleteTopicsResponseTopic({ name, topicId, errorCode, errorMessage })
 }
 
-function refusal(asked: readonly TopicReference[], errorCode: number): DeleteTopicsResponse {
+function errorResponse(
+  requested: readonly TopicReference[],
+  errorCode: number,
+): DeleteTopicsResponse {
   return deleteTopicsResponse({
-    responses: asked.map(({ name, topicId }) =>
+    responses: requested.map(({ name, topicId }) =>
       deleteTopicsResponseTopic({ name, topicId: topicId ?? ZERO_UUID, errorCode }),
     ),
   })

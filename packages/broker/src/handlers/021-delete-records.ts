@@ -41,20 +41,21 @@ export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecor
     const { timeoutMs } = request
     const response = deleteRecordsResponse()
     const gathering = new ResponseCollector(response)
-    const asked = new PartitionsInRequest<number>()
+    const requested = new PartitionsInRequest<number>()
     for (const { name, partitions } of request.topics) {
-      for (const { partitionIndex, offset } of partitions) asked.add(name, partitionIndex, offset)
+      for (const { partitionIndex, offset } of partitions)
+        requested.add(name, partitionIndex, offset)
     }
-    for (const [name, byIndex] of asked.topics) {
-      const refusal = context.may('delete', topicResource(name))
+    for (const [name, byIndex] of requested.topics) {
+      const topicErrorCode = context.may('delete', topicResource(name))
         ? ErrorCode.NONE
         : ErrorCode.TOPIC_AUTHORIZATION_FAILED
       const partitions: DeleteRecordsResponseTopicPartition[] = []
       for (const [index, offset] of byIndex) {
-        const answer = partitionResponse(index, refusal)
-        partitions.push(answer)
-        if (refusal !== ErrorCode.NONE) continue
-        const work = begin(context, { topic: name, index, offset, timeoutMs }, answer)
+        const result = partitionResponse(index, topicErrorCode)
+        partitions.push(result)
+        if (topicErrorCode !== ErrorCode.NONE) continue
+        const work = startDeletion(context, { topic: name, index, offset, timeoutMs }, result)
         if (work !== undefined) gathering.wait(work)
       }
       response.topics.push({ name, partitions, unknownTaggedFields: null })
@@ -69,21 +70,21 @@ function admission(
 ): ReturnType<(typeof deleteRecordsHandler)['admit']> {
   if (!(response instanceof Completion)) return { effect: undefined, response }
   const effect = new Completion<void>()
-  const answer = new Completion<DeleteRecordsResponse>()
+  const result = new Completion<DeleteRecordsResponse>()
   response.whenSettled(
     (settled) => {
-      answer.resolve(settled)
+      result.resolve(settled)
       effect.resolve()
     },
     (error) => {
-      answer.reject(error)
+      result.reject(error)
       effect.resolve()
     },
   )
-  return { effect, response: answer }
+  return { effect, response: result }
 }
 
-interface Cut {
+interface Deletion {
   readonly topic: string
   readonly index: number
   readonly offset: number
@@ -91,33 +92,33 @@ interface Cut {
 }
 
 /** Starts deleting one partition's records. Returns undefined if the result is already known. */
-function begin(
+function startDeletion(
   context: NodeContext,
-  asked: Cut,
+  requested: Deletion,
   response: DeleteRecordsResponseTopicPartition,
 ): Promise<void> | undefined {
-  const { topic, index, offset } = asked
+  const { topic, index, offset } = requested
   const partition = findLeaderOrError(context.services.replicas, topic, index, NO_EPOCH)
   const isHere = typeof partition !== 'number'
-  response.errorCode = isHere ? refusalOf(partition, offset) : partition
+  response.errorCode = isHere ? validateOffset(partition, offset) : partition
   // Error precedence: unknown partition, then internal topic, then not leader.
   const isUnknown = response.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   if (isInternalTopic(topic) && !isUnknown) response.errorCode = ErrorCode.INVALID_TOPIC_EXCEPTION
   if (!isHere || response.errorCode !== ErrorCode.NONE) return undefined
-  return cut(context, partition, asked, response)
+  return deletePrefix(context, partition, requested, response)
 }
 
-function refusalOf(partition: LocalPartition, offset: number): number {
+function validateOffset(partition: LocalPartition, offset: number): number {
   const { isCompacted, isDeleted } = partition.log.config
   if (isCompacted && !isDeleted) return ErrorCode.POLICY_VIOLATION
   const isInRange = offset >= HIGH_WATERMARK && offset <= partition.highWatermark
   return isInRange ? ErrorCode.NONE : ErrorCode.OFFSET_OUT_OF_RANGE
 }
 
-async function cut(
+async function deletePrefix(
   context: NodeContext,
   partition: LocalPartition,
-  { offset, timeoutMs }: Cut,
+  { offset, timeoutMs }: Deletion,
   response: DeleteRecordsResponseTopicPartition,
 ): Promise<void> {
   const upTo = offset === HIGH_WATERMARK ? partition.highWatermark : (offset as Offset)

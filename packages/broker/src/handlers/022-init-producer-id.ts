@@ -27,10 +27,10 @@ export const initProducerIdHandler: NodeHandler<InitProducerIdRequest, InitProdu
   versions: [0, 5],
 
   admit(request, context) {
-    const refusal = refusalOf(request, context)
-    if (refusal !== ErrorCode.NONE) {
+    const errorCode = validateRequest(request, context)
+    if (errorCode !== ErrorCode.NONE) {
       return respondWith(
-        initProducerIdResponse({ errorCode: refusal, producerId: NONE, producerEpoch: NONE }),
+        initProducerIdResponse({ errorCode, producerId: NONE, producerEpoch: NONE }),
       )
     }
     const next = context.services.producerIds.next()
@@ -43,7 +43,7 @@ export const initProducerIdHandler: NodeHandler<InitProducerIdRequest, InitProdu
   },
 }
 
-function refusalOf(request: InitProducerIdRequest, context: NodeContext): number {
+function validateRequest(request: InitProducerIdRequest, context: NodeContext): number {
   const { transactionalId, producerId, producerEpoch } = request
   if (transactionalId === null && !mayProduce(context)) {
     return ErrorCode.CLUSTER_AUTHORIZATION_FAILED

@@ -26,13 +26,13 @@ export const offsetForLeaderEpochHandler: NodeHandler<
   admit(request, context) {
     const isBroker = context.may('clusterAction', CLUSTER, 'ifAllowed')
     const topics = request.topics.map(({ topic, partitions }) => {
-      const mayLook = isBroker || context.may('describe', topicResource(topic))
+      const mayDescribe = isBroker || context.may('describe', topicResource(topic))
       return {
         topic,
-        partitions: partitions.map((asked) =>
-          mayLook
-            ? endOf(context, topic, asked)
-            : refused(asked.partition, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
+        partitions: partitions.map((requested) =>
+          mayDescribe
+            ? endOf(context, topic, requested)
+            : errorResult(requested.partition, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
         ),
         unknownTaggedFields: null,
       }
@@ -44,21 +44,29 @@ export const offsetForLeaderEpochHandler: NodeHandler<
 function endOf(
   context: NodeContext,
   topic: string,
-  asked: OffsetForLeaderEpochRequestTopicPartition,
+  requested: OffsetForLeaderEpochRequestTopicPartition,
 ): OffsetForLeaderEpochResponseTopicPartition {
   const { replicas } = context.services
-  const partition = findLeaderOrError(replicas, topic, asked.partition, asked.currentLeaderEpoch)
-  if (typeof partition === 'number') return refused(asked.partition, partition)
-  const end = partition.log.endOffsetForEpoch(asked.leaderEpoch as LeaderEpoch)
+  const partition = findLeaderOrError(
+    replicas,
+    topic,
+    requested.partition,
+    requested.currentLeaderEpoch,
+  )
+  if (typeof partition === 'number') return errorResult(requested.partition, partition)
+  const end = partition.log.endOffsetForEpoch(requested.leaderEpoch as LeaderEpoch)
   return {
     errorCode: ErrorCode.NONE,
-    partition: asked.partition,
+    partition: requested.partition,
     leaderEpoch: end.leaderEpoch,
     endOffset: end.endOffset,
     unknownTaggedFields: null,
   }
 }
 
-function refused(partition: number, errorCode: number): OffsetForLeaderEpochResponseTopicPartition {
+function errorResult(
+  partition: number,
+  errorCode: number,
+): OffsetForLeaderEpochResponseTopicPartition {
   return { errorCode, partition, leaderEpoch: -1, endOffset: -1, unknownTaggedFields: null }
 }

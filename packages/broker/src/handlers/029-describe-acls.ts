@@ -9,8 +9,8 @@ import {
   describeAclsResponseResourceAcl,
   ErrorCode,
 } from '@samsa/protocol'
-import { isUnreadableFilter } from '../answers/acl-requests.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { isMalformedAclFilter } from '../answers/acl-requests.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
 const disabled: ApiError = {
@@ -27,9 +27,9 @@ export const describeAclsHandler: SharedHandler<DescribeAclsRequest, DescribeAcl
   versions: [1, 3],
 
   admit(filter, context) {
-    if (isUnreadableFilter(filter)) return respondWith(CLOSE_CONNECTION)
+    if (isMalformedAclFilter(filter)) return respondWith(CLOSE_CONNECTION)
     const { authorizer, metadata } = context.services
-    const refusal = authorizer.isEnabled ? clusterRefusal(context, 'describe') : disabled
+    const refusal = authorizer.isEnabled ? checkClusterAccess(context, 'describe') : disabled
     if (refusal !== null) {
       return respondWith(
         describeAclsResponse({ errorCode: refusal.errorCode, errorMessage: refusal.message }),

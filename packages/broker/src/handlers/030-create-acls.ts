@@ -1,7 +1,7 @@
 import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
 import { createAcls, createAclsErrorResponse } from '@samsa/metadata'
 import { createAclsApi, type CreateAclsRequest, type CreateAclsResponse } from '@samsa/protocol'
-import { aclChangeRefusal, isUnreadableCreation } from '../answers/acl-requests.ts'
+import { checkAclChangeAllowed, isMalformedAclCreation } from '../answers/acl-requests.ts'
 import type { SharedHandler } from './services.ts'
 
 /**
@@ -11,11 +11,11 @@ import type { SharedHandler } from './services.ts'
 export const createAclsHandler: SharedHandler<CreateAclsRequest, CreateAclsResponse> = {
   api: createAclsApi,
   versions: [1, 3],
-  isForController: ({ creations }) => !creations.some(isUnreadableCreation),
+  isForController: ({ creations }) => !creations.some(isMalformedAclCreation),
 
   admit(request, context) {
-    if (request.creations.some(isUnreadableCreation)) return respondWith(CLOSE_CONNECTION)
-    const refusal = aclChangeRefusal(context)
+    if (request.creations.some(isMalformedAclCreation)) return respondWith(CLOSE_CONNECTION)
+    const refusal = checkAclChangeAllowed(context)
     if (refusal !== null) return respondWith(createAclsErrorResponse(request, refusal))
     return context.services.controller.submit(createAcls(request), (errorCode) =>
       createAclsErrorResponse(request, { errorCode, message: null }),

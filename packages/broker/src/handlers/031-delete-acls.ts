@@ -1,7 +1,7 @@
 import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
 import { deleteAcls, deleteAclsErrorResponse } from '@samsa/metadata'
 import { deleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@samsa/protocol'
-import { aclChangeRefusal, isUnreadableFilter } from '../answers/acl-requests.ts'
+import { checkAclChangeAllowed, isMalformedAclFilter } from '../answers/acl-requests.ts'
 import type { SharedHandler } from './services.ts'
 
 /**
@@ -11,11 +11,11 @@ import type { SharedHandler } from './services.ts'
 export const deleteAclsHandler: SharedHandler<DeleteAclsRequest, DeleteAclsResponse> = {
   api: deleteAclsApi,
   versions: [1, 3],
-  isForController: ({ filters }) => !filters.some(isUnreadableFilter),
+  isForController: ({ filters }) => !filters.some(isMalformedAclFilter),
 
   admit(request, context) {
-    if (request.filters.some(isUnreadableFilter)) return respondWith(CLOSE_CONNECTION)
-    const refusal = aclChangeRefusal(context)
+    if (request.filters.some(isMalformedAclFilter)) return respondWith(CLOSE_CONNECTION)
+    const refusal = checkAclChangeAllowed(context)
     if (refusal !== null) return respondWith(deleteAclsErrorResponse(request, refusal))
     return context.services.controller.submit(deleteAcls(request), (errorCode) =>
       deleteAclsErrorResponse(request, { errorCode, message: null }),

@@ -1,7 +1,7 @@
 import { respondWith } from '@samsa/base'
 import { describeConfigsApi, describeConfigsResponse } from '@samsa/protocol'
 import type { DescribeConfigsRequest, DescribeConfigsResponse } from '@samsa/protocol'
-import { accessRefusal } from '../answers/access.ts'
+import { checkConfigAccess } from '../answers/access.ts'
 import { describeResources } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 
@@ -20,7 +20,7 @@ export const describeConfigsHandler: SharedHandler<
     const { metadata, config, loggers } = context.services
     const node = { image: metadata.image(), startup: config.startup, loggers }
     const results = describeResources(request, node, (resource) =>
-      accessRefusal(context, 'describeConfigs', resource),
+      checkConfigAccess(context, 'describeConfigs', resource),
     )
     return respondWith(describeConfigsResponse({ results }))
   },

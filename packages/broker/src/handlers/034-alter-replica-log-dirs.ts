@@ -30,20 +30,20 @@ export const alterReplicaLogDirsHandler: NodeHandler<
   versions: [1, 2],
 
   admit(request, context) {
-    const isRefused = !context.may('alter', CLUSTER)
-    const asked = new PartitionsInRequest<string>()
+    const isDenied = !context.may('alter', CLUSTER)
+    const requested = new PartitionsInRequest<string>()
     for (const { path, topics } of request.dirs) {
       for (const { name, partitions } of topics) {
-        for (const partition of partitions) asked.add(name, partition, path)
+        for (const partition of partitions) requested.add(name, partition, path)
       }
     }
     const response = alterReplicaLogDirsResponse()
     const gathering = new ResponseCollector(response)
-    for (const [topicName, partitions] of asked.topics) {
+    for (const [topicName, partitions] of requested.topics) {
       const results = [...partitions].map(([partitionIndex, path]) => {
-        const errorCode = isRefused ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : ErrorCode.NONE
+        const errorCode = isDenied ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED : ErrorCode.NONE
         const result = { partitionIndex, errorCode: errorCode as number, unknownTaggedFields: null }
-        if (isRefused) return result
+        if (isDenied) return result
         const target = targetOf(topicName, partitionIndex, path, context)
         if (typeof target === 'number') result.errorCode = target
         else gathering.wait(move(topicName, result, target, context))
@@ -71,8 +71,8 @@ function targetOf(
   const self = metadata.image().cluster.brokers.get(nodeId)
   if (isCordoned(self, directory.meta.directoryId)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT
   const hosted = replicas.topic(topic)?.partitions[partition]
-  if (hosted === undefined) return asReplica(replicas.absence(topic, partition))
-  return hosted.isOpen && !hosted.log.isOffline ? directory : asReplica(hosted.errorCode)
+  if (hosted === undefined) return toLegacyErrorCode(replicas.absence(topic, partition))
+  return hosted.isOpen && !hosted.log.isOffline ? directory : toLegacyErrorCode(hosted.errorCode)
 }
 
 async function move(
@@ -97,7 +97,7 @@ async function move(
 }
 
 /** Clients of this API expect REPLICA_NOT_AVAILABLE instead of NOT_LEADER_OR_FOLLOWER. */
-function asReplica(errorCode: number): number {
+function toLegacyErrorCode(errorCode: number): number {
   const isElsewhere = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
   return isElsewhere ? ErrorCode.REPLICA_NOT_AVAILABLE : errorCode
 }

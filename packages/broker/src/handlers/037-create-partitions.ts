@@ -10,7 +10,7 @@ import {
 } from '@samsa/protocol'
 import { createPartitions } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { answerOnceOpen } from '../answers/answer-once-open.ts'
+import { respondOnceOpen } from '../answers/answer-once-open.ts'
 import { topicResource } from '../security/authorizer.ts'
 
 /**
@@ -28,8 +28,8 @@ export const createPartitionsHandler: SharedHandler<
   admit(request, context) {
     const { services } = context
     const { timeoutMs, validateOnly } = request
-    if (timeoutMs <= 0) return respondWith(refusal(request, ErrorCode.REQUEST_TIMED_OUT))
-    const refused = refusedTopics(request, context)
+    if (timeoutMs <= 0) return respondWith(errorResponse(request, ErrorCode.REQUEST_TIMED_OUT))
+    const refused = rejectInvalidTopics(request, context)
     const names = new Set(refused.map(({ name }) => name))
     const operation = createPartitions({
       quota: context.charge,
@@ -38,20 +38,20 @@ export const createPartitionsHandler: SharedHandler<
       rejected: refused,
     })
     const decided = services.controller.submit(operation, (errorCode) =>
-      refusal(request, errorCode),
+      errorResponse(request, errorCode),
     )
-    return validateOnly ? decided : answerOnceOpen(decided, { services, timeoutMs, made })
+    return validateOnly ? decided : respondOnceOpen(decided, { services, timeoutMs, createdTopics })
   },
 }
 
-function made(response: CreatePartitionsResponse): string[] {
+function createdTopics(response: CreatePartitionsResponse): string[] {
   return response.results
     .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
     .map(({ name }) => name)
 }
 
 /** Returns one error for each duplicate or unauthorized topic. These topics do not go to the controller. */
-function refusedTopics(
+function rejectInvalidTopics(
   { topics }: CreatePartitionsRequest,
   context: SharedContext,
 ): CreatePartitionsResponseResult[] {
@@ -71,7 +71,10 @@ function refusedTopics(
   return refused
 }
 
-function refusal(request: CreatePartitionsRequest, errorCode: number): CreatePartitionsResponse {
+function errorResponse(
+  request: CreatePartitionsRequest,
+  errorCode: number,
+): CreatePartitionsResponse {
   return createPartitionsResponse({
     results: request.topics.map(({ name }) => createPartitionsResponseResult({ name, errorCode })),
   })

@@ -8,7 +8,7 @@ import {
   createDelegationTokenResponse,
   ErrorCode,
 } from '@samsa/protocol'
-import { mayAskForTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
+import { mayRequestTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
 import { principalText } from '../security/principal-text.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 
@@ -19,7 +19,7 @@ import type { SharedContext, SharedHandler } from './services.ts'
 export const createDelegationTokenHandler: SharedHandler<Request, Response> = {
   api: createDelegationTokenApi,
   versions: [1, 3],
-  isForController: (_request, context) => mayAskForTokens(context),
+  isForController: (_request, context) => mayRequestTokens(context),
 
   admit(request, context) {
     const { principal: requester, services, version } = context
@@ -74,7 +74,7 @@ function ownerOf({
 }
 
 function validate({ renewers }: Request, owner: Principal, context: SharedContext): number {
-  if (!mayAskForTokens(context)) return ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+  if (!mayRequestTokens(context)) return ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
   const name = principalText(owner)
   if (
     name !== principalText(context.principal) &&

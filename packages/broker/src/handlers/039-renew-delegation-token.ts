@@ -7,7 +7,7 @@ import {
   type RenewDelegationTokenResponse as Response,
   renewDelegationTokenResponse as response,
 } from '@samsa/protocol'
-import { mayAskForTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
+import { mayRequestTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
 import { principalText } from '../security/principal-text.ts'
 import type { SharedHandler } from './services.ts'
 
@@ -15,10 +15,10 @@ import type { SharedHandler } from './services.ts'
 export const renewDelegationTokenHandler: SharedHandler<Request, Response> = {
   api: renewDelegationTokenApi,
   versions: [1, 2],
-  isForController: (_request, context) => mayAskForTokens(context),
+  isForController: (_request, context) => mayRequestTokens(context),
 
   admit({ hmac, renewPeriodMs: periodMs }, context) {
-    if (!mayAskForTokens(context)) {
+    if (!mayRequestTokens(context)) {
       const errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
       return respondWith(response({ errorCode, expiryTimestampMs: NO_TIMESTAMP }))
     }

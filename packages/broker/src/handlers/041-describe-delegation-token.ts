@@ -10,7 +10,7 @@ import {
   describeDelegationTokenResponseTokenRenewer,
   ErrorCode,
 } from '@samsa/protocol'
-import { mayAskForTokens } from '../answers/token-requests.ts'
+import { mayRequestTokens } from '../answers/token-requests.ts'
 import { principalOfText, principalText } from '../security/principal-text.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 
@@ -24,7 +24,7 @@ export const describeDelegationTokenHandler: SharedHandler<Request, Response> = 
 
   admit({ owners }, context) {
     const { metadata, tokens: issuer } = context.services
-    if (!mayAskForTokens(context)) {
+    if (!mayRequestTokens(context)) {
       return respondWith(response({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED }))
     }
     if (issuer === undefined) {

@@ -20,17 +20,17 @@ export const deleteGroupsHandler: NodeHandler<DeleteGroupsRequest, DeleteGroupsR
 
   admit(request, context) {
     const allowed: string[] = []
-    const refused: string[] = []
+    const denied: string[] = []
     for (const groupId of new Set(request.groupsNames)) {
       if (context.may('delete', groupResource(groupId))) allowed.push(groupId)
-      else refused.push(groupId)
+      else denied.push(groupId)
     }
-    const refusals = refused.map((groupId) =>
+    const errors = denied.map((groupId) =>
       deleteGroupsResponseResult({ groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }),
     )
     const deleted = context.services.groups.deleteGroups(allowed)
     return mapAdmission(deleted, (results) =>
-      deleteGroupsResponse({ results: [...results, ...refusals] }),
+      deleteGroupsResponse({ results: [...results, ...errors] }),
     )
   },
 }

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { electLeaders, electLeadersErrorResponse } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /** First version with a top-level error code. Version 0 also supports only preferred leader elections. */
 const REQUEST_ERROR_VERSION = 1
@@ -20,15 +20,18 @@ export const electLeadersHandler: SharedHandler<ElectLeadersRequest, ElectLeader
   isForController: () => true,
 
   admit(request, context) {
-    const refused = (errorCode: number, message: string | null = null): ElectLeadersResponse => {
+    const errorResponse = (
+      errorCode: number,
+      message: string | null = null,
+    ): ElectLeadersResponse => {
       const response = electLeadersErrorResponse(request, { errorCode, message })
       if (context.version < REQUEST_ERROR_VERSION) response.errorCode = ErrorCode.NONE
       return response
     }
-    const refusal = clusterRefusal(context, 'alter')
-    if (refusal !== null) return respondWith(refused(refusal.errorCode, refusal.message))
+    const refusal = checkClusterAccess(context, 'alter')
+    if (refusal !== null) return respondWith(errorResponse(refusal.errorCode, refusal.message))
     if (request.topicPartitions?.length === 0) return respondWith(electLeadersResponse())
-    if (request.timeoutMs <= 0) return respondWith(refused(ErrorCode.REQUEST_TIMED_OUT))
-    return context.services.controller.submit(electLeaders(request), refused)
+    if (request.timeoutMs <= 0) return respondWith(errorResponse(ErrorCode.REQUEST_TIMED_OUT))
+    return context.services.controller.submit(electLeaders(request), errorResponse)
   },
 }

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { alterPartitionReassignments, reassignmentsErrorResponse } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /**
  * AlterPartitionReassignments, v0-1 (KIP-455, KIP-860). Handled by the controller. A reassignment to a registered
@@ -23,14 +23,14 @@ export const alterPartitionReassignmentsHandler: SharedHandler<
   isForController: () => true,
 
   admit(request, context) {
-    const refused = (errorCode: number): AlterPartitionReassignmentsResponse =>
+    const errorResponse = (errorCode: number): AlterPartitionReassignmentsResponse =>
       reassignmentsErrorResponse(request, { errorCode, message: null })
-    const refusal = clusterRefusal(context, 'alter')
+    const refusal = checkClusterAccess(context, 'alter')
     if (refusal !== null) return respondWith(reassignmentsErrorResponse(request, refusal))
     if (request.topics.length === 0) {
       return respondWith(alterPartitionReassignmentsResponse({ errorMessage: '' }))
     }
-    if (request.timeoutMs <= 0) return respondWith(refused(ErrorCode.REQUEST_TIMED_OUT))
-    return context.services.controller.submit(alterPartitionReassignments(request), refused)
+    if (request.timeoutMs <= 0) return respondWith(errorResponse(ErrorCode.REQUEST_TIMED_OUT))
+    return context.services.controller.submit(alterPartitionReassignments(request), errorResponse)
   },
 }

@@ -11,7 +11,7 @@ import {
 } from '@samsa/protocol'
 import { isReassigning, type TopicsImage } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
 
 /** ListPartitionReassignments, v0 (KIP-455). Lists the reassignments in progress; other partitions are omitted. */
@@ -24,7 +24,7 @@ export const listPartitionReassignmentsHandler: SharedHandler<
   isForController: () => true,
 
   admit(request, context) {
-    const refusal = clusterRefusal(context, 'describe')
+    const refusal = checkClusterAccess(context, 'describe')
     if (refusal !== null) {
       const { errorCode, message } = refusal
       const topics = (request.topics ?? []).map(({ name, partitionIndexes }) => ({
@@ -49,7 +49,7 @@ export const listPartitionReassignmentsHandler: SharedHandler<
     const topics = (request.topics ?? allOf(image))
       .map(({ name, partitionIndexes }) => ({
         name,
-        partitions: partitionIndexes.flatMap((index) => moveOf(image, name, index)),
+        partitions: partitionIndexes.flatMap((index) => reassignmentOf(image, name, index)),
         unknownTaggedFields: null,
       }))
       .filter(({ partitions }) => partitions.length > 0)
@@ -66,7 +66,7 @@ function allOf(
   }))
 }
 
-function moveOf(
+function reassignmentOf(
   image: TopicsImage,
   name: string,
   partitionIndex: number,

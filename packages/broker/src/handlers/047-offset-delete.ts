@@ -74,13 +74,13 @@ function existing(
 ): OffsetDeleteRequestTopic {
   const { name } = topic
   const mayRead = context.may('read', topicResource(name))
-  const refusal = mayRead
+  const errorIfSkipped = mayRead
     ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     : ErrorCode.TOPIC_AUTHORIZATION_FAILED
   const known = mayRead ? context.services.metadata.image().topics.byName(name) : undefined
   const partitions = topic.partitions.filter(({ partitionIndex }) => {
     if (known?.partitions[partitionIndex] !== undefined) return true
-    results.add(name, partitionIndex, refusal)
+    results.add(name, partitionIndex, errorIfSkipped)
     return false
   })
   return { ...topic, partitions }

@@ -11,7 +11,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import { scramMechanisms } from '@samsa/security'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
 /**
@@ -24,7 +24,7 @@ export const describeUserScramCredentialsHandler: SharedHandler<Request, Respons
 
   admit({ users }, context) {
     const named = users ?? []
-    const refusal = clusterRefusal(context, 'describe')
+    const refusal = checkClusterAccess(context, 'describe')
     if (refusal !== null) {
       const error = { errorCode: refusal.errorCode, errorMessage: null }
       return respondWith(response({ ...error, results: named.map(() => result(error)) }))
@@ -37,7 +37,7 @@ export const describeUserScramCredentialsHandler: SharedHandler<Request, Respons
     const results = [...Map.groupBy(named, ({ name }) => name)].map(([user, { length }]) =>
       length === 1
         ? described(user, image)
-        : refused(user, ErrorCode.DUPLICATE_RESOURCE, NAMED_TWICE),
+        : errorResult(user, ErrorCode.DUPLICATE_RESOURCE, NAMED_TWICE),
     )
     return respondWith(response({ results }))
   },
@@ -52,10 +52,10 @@ function described(user: string, { scramCredentials }: MetadataImage): Result {
   const credentialInfos = scramMechanisms
     .flatMap(({ code }) => scramCredentials.get(scramKey(code, user)) ?? [])
     .map(({ iterations, mechanism }) => credentialInfo({ mechanism, iterations }))
-  if (credentialInfos.length === 0) return refused(user, ErrorCode.RESOURCE_NOT_FOUND, UNKNOWN)
+  if (credentialInfos.length === 0) return errorResult(user, ErrorCode.RESOURCE_NOT_FOUND, UNKNOWN)
   return result({ user, credentialInfos })
 }
 
-function refused(user: string, errorCode: number, why: string): Result {
+function errorResult(user: string, errorCode: number, why: string): Result {
   return result({ user, errorCode, errorMessage: `${why}: ${user.slice(0, QUOTED_LENGTH_MAX)}` })
 }

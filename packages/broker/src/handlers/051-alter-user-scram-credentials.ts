@@ -5,7 +5,7 @@ import {
   type AlterUserScramCredentialsRequest as Request,
   type AlterUserScramCredentialsResponse as Response,
 } from '@samsa/protocol'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
 /** AlterUserScramCredentials, v0 (KIP-554). Handled by the controller. */
@@ -15,7 +15,7 @@ export const alterUserScramCredentialsHandler: SharedHandler<Request, Response> 
   isForController: () => true,
 
   admit(request, context) {
-    const refusal = clusterRefusal(context, 'alter')
+    const refusal = checkClusterAccess(context, 'alter')
     if (refusal !== null) return respondWith(alterScramErrorResponse(request, refusal))
     return context.services.controller.submit(alterScramCredentials(request), (errorCode) =>
       alterScramErrorResponse(request, { errorCode, message: null }),

@@ -13,7 +13,7 @@ import {
 } from '@samsa/protocol'
 import type { ReplicaState } from '@samsa/raft'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
 
 /** First version that includes the voters' directory ids and addresses (KIP-853). */
@@ -29,7 +29,7 @@ export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, Describ
   isForController: () => true,
 
   admit(request, context) {
-    const refusal = clusterRefusal(context, 'describe')
+    const refusal = checkClusterAccess(context, 'describe')
     if (refusal !== null) {
       const { errorCode, message } = refusal
       return respondWith(describeQuorumResponse({ errorCode, errorMessage: message }))
@@ -39,10 +39,10 @@ export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, Describ
         describeQuorumResponse({ errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: null }),
       )
     }
-    if (!isMetadataLog(request)) return respondWith(notHere(request))
+    if (!isMetadataLog(request)) return respondWith(unknownPartitionResponse(request))
     const { quorum } = context.services
     // Only the leader knows the replicas' progress. The error makes the client retry with the leader.
-    if (quorum.leaderAndEpoch().leaderId !== quorum.nodeId) return respondWith(notLed())
+    if (quorum.leaderAndEpoch().leaderId !== quorum.nodeId) return respondWith(notLeaderResponse())
     const partitions = [quorumOf(context)]
     return respondWith(
       describeQuorumResponse({
@@ -64,7 +64,7 @@ function isMetadataLog({ topics }: DescribeQuorumRequest): boolean {
   )
 }
 
-function notHere({ topics }: DescribeQuorumRequest): DescribeQuorumResponse {
+function unknownPartitionResponse({ topics }: DescribeQuorumRequest): DescribeQuorumResponse {
   return describeQuorumResponse({
     errorMessage: '',
     topics: topics.map(({ topicName, partitions }) => ({
@@ -81,7 +81,7 @@ function notHere({ topics }: DescribeQuorumRequest): DescribeQuorumResponse {
   })
 }
 
-function notLed(): DescribeQuorumResponse {
+function notLeaderResponse(): DescribeQuorumResponse {
   const errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER
   const errorMessage = 'This node is not the leader of the metadata quorum.'
   const partitions = [describeQuorumResponseTopicPartition({ errorCode, errorMessage })]
@@ -94,7 +94,7 @@ function notLed(): DescribeQuorumResponse {
 function quorumOf({ services, version }: SharedContext): DescribeQuorumResponseTopicPartition {
   const { quorum } = services
   const { leaderId, epoch } = quorum.leaderAndEpoch()
-  const told = (replica: ReplicaState): DescribeQuorumResponseReplicaState => ({
+  const toReplicaState = (replica: ReplicaState): DescribeQuorumResponseReplicaState => ({
     replicaId: replica.id,
     replicaDirectoryId: version >= DIRECTORY_VERSION ? replica.directoryId : ZERO_UUID,
     logEndOffset: replica.logEndOffset,
@@ -107,8 +107,8 @@ function quorumOf({ services, version }: SharedContext): DescribeQuorumResponseT
     leaderId,
     leaderEpoch: epoch,
     highWatermark: quorum.highWatermark(),
-    currentVoters: quorum.voterStates().map(told),
-    observers: quorum.observerStates().map(told),
+    currentVoters: quorum.voterStates().map(toReplicaState),
+    observers: quorum.observerStates().map(toReplicaState),
   })
 }
 

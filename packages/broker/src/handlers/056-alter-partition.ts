@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { alterPartition } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /**
  * AlterPartition, v2-3 (KIP-497). A partition leader requests an ISR change, from v3 with the members' broker
@@ -21,11 +21,11 @@ export const alterPartitionHandler: ControllerHandler<
   versions: [2, 3],
 
   admit(request, context) {
-    const refused = (errorCode: number): AlterPartitionResponse =>
+    const errorResponse = (errorCode: number): AlterPartitionResponse =>
       alterPartitionResponse({ errorCode })
-    const forbidden = clusterRefusal(context, 'clusterAction')
-    if (forbidden !== null) return respondWith(refused(forbidden.errorCode))
+    const forbidden = checkClusterAccess(context, 'clusterAction')
+    if (forbidden !== null) return respondWith(errorResponse(forbidden.errorCode))
     if (request.topics.length === 0) return respondWith(alterPartitionResponse())
-    return context.services.controller.submit(alterPartition(request), refused)
+    return context.services.controller.submit(alterPartition(request), errorResponse)
   },
 }

@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { updateFeatures } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /** Last version whose response has per-feature results. Later versions have only a top-level error. */
 const FEATURES_VERSION_MAX = 1
@@ -20,7 +20,7 @@ export const updateFeaturesHandler: SharedHandler<UpdateFeaturesRequest, UpdateF
 
   admit(request, context) {
     const { controller, nodeId, quorum } = context.services
-    const refusal = clusterRefusal(context, 'alter')
+    const refusal = checkClusterAccess(context, 'alter')
     if (refusal !== null) {
       const { errorCode, message } = refusal
       return respondWith(updateFeaturesResponse({ errorCode, errorMessage: message }))

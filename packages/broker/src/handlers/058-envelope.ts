@@ -7,7 +7,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import type { Handler } from '@samsa/network'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import { InnerConnection } from '../quorum/inner-connection.ts'
 import { hostText } from '../security/host-bytes.ts'
 import { principalOf } from '../security/principal-bytes.ts'
@@ -24,23 +24,26 @@ export const envelopeHandler: Handler<EnvelopeRequest, EnvelopeResponse, Control
   keepsOwnOrder: true,
 
   admit({ clientHostAddress, requestData, requestPrincipal }, context) {
-    const refused = (errorCode: number): EnvelopeResponse => envelopeResponse({ errorCode })
+    const errorResponse = (errorCode: number): EnvelopeResponse => envelopeResponse({ errorCode })
     // NOT_CONTROLLER makes the broker retry while ACLs are loading. An authorization error would be final.
-    if (!context.services.authorizer.isReady) return respondWith(refused(ErrorCode.NOT_CONTROLLER))
-    const forbidden = clusterRefusal(context, 'clusterAction')
-    if (forbidden !== null) return respondWith(refused(forbidden.errorCode))
+    if (!context.services.authorizer.isReady)
+      return respondWith(errorResponse(ErrorCode.NOT_CONTROLLER))
+    const forbidden = checkClusterAccess(context, 'clusterAction')
+    if (forbidden !== null) return respondWith(errorResponse(forbidden.errorCode))
     const principal = principalOf(requestPrincipal)
     if (principal === undefined)
-      return respondWith(refused(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE))
+      return respondWith(errorResponse(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE))
     const { listenerName, local } = context.connection
     const client = { host: hostText(clientHostAddress), port: 0 }
-    if (client.host === '') return respondWith(refused(ErrorCode.INVALID_REQUEST))
+    if (client.host === '') return respondWith(errorResponse(ErrorCode.INVALID_REQUEST))
     const from = new InnerConnection(listenerName, principal, local, client)
     const frame = Buffer.concat(requestData.pieces as Uint8Array[])
     const passed = context.services.innerRequests().pass(frame, from)
     return respondWith(
       passed.map((result) =>
-        result.ok ? envelopeResponse({ responseData: result.value }) : refused(result.failure),
+        result.ok
+          ? envelopeResponse({ responseData: result.value })
+          : errorResponse(result.failure),
       ),
     )
   },

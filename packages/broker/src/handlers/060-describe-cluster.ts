@@ -10,7 +10,7 @@ import {
   clusterAuthorizedOperations,
   NO_AUTHORIZED_OPERATIONS,
 } from '../answers/authorized-operations.ts'
-import { BROKER_ENDPOINT, endpointRefusal } from '../answers/endpoint-refusal.ts'
+import { BROKER_ENDPOINT, checkEndpointType } from '../answers/endpoint-refusal.ts'
 import { ListenerView } from '../answers/listener-view.ts'
 
 /**
@@ -24,7 +24,7 @@ export const describeClusterHandler: NodeHandler<DescribeClusterRequest, Describ
 
     admit(request, context) {
       const { services } = context
-      const refusal = endpointRefusal(BROKER_ENDPOINT, request.endpointType, context.version)
+      const refusal = checkEndpointType(BROKER_ENDPOINT, request.endpointType, context.version)
       if (refusal !== null) {
         const { errorCode, message } = refusal
         return respondWith(describeClusterResponse({ errorCode, errorMessage: message }))

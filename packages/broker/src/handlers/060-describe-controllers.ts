@@ -10,10 +10,10 @@ import {
 import type { ControllerContext, ControllerHandler } from './services.ts'
 import {
   clusterAuthorizedOperations,
-  clusterRefusal,
+  checkClusterAccess,
   NO_AUTHORIZED_OPERATIONS,
 } from '../answers/authorized-operations.ts'
-import { CONTROLLER_ENDPOINT, endpointRefusal } from '../answers/endpoint-refusal.ts'
+import { CONTROLLER_ENDPOINT, checkEndpointType } from '../answers/endpoint-refusal.ts'
 import { hasControllerRegistration } from '@samsa/metadata'
 
 /**
@@ -29,7 +29,7 @@ export const describeControllersHandler: ControllerHandler<
 
   admit(request, context) {
     const { services } = context
-    const refusal = refusalOf(request, context)
+    const refusal = validateRequest(request, context)
     if (refusal !== null) {
       const { errorCode, message } = refusal
       return respondWith(describeClusterResponse({ errorCode, errorMessage: message }))
@@ -51,7 +51,7 @@ export const describeControllersHandler: ControllerHandler<
   },
 }
 
-function refusalOf({ endpointType }: DescribeClusterRequest, context: ControllerContext) {
+function validateRequest({ endpointType }: DescribeClusterRequest, context: ControllerContext) {
   const { metadataVersion } = context.services.metadata.image().features
   if (!hasControllerRegistration(metadataVersion)) {
     const message =
@@ -59,8 +59,8 @@ function refusalOf({ endpointType }: DescribeClusterRequest, context: Controller
     return { errorCode: ErrorCode.UNSUPPORTED_VERSION, message }
   }
   return (
-    clusterRefusal(context, 'alter') ??
-    endpointRefusal(CONTROLLER_ENDPOINT, endpointType, context.version)
+    checkClusterAccess(context, 'alter') ??
+    checkEndpointType(CONTROLLER_ENDPOINT, endpointType, context.version)
   )
 }
 

@@ -18,7 +18,7 @@ import { topicResource } from '../security/authorizer.ts'
 const PRODUCERS_MAX = 1_000_000
 
 /** How many more producers fit in the response; negative once a partition has exceeded the limit. */
-interface Room {
+interface Budget {
   producers: number
 }
 
@@ -34,14 +34,14 @@ export const describeProducersHandler: NodeHandler<
   versions: [0, 0],
 
   admit(request, context) {
-    const room: Room = { producers: PRODUCERS_MAX }
+    const budget: Budget = { producers: PRODUCERS_MAX }
     const topics = request.topics.map(({ name, partitionIndexes }) => {
-      const refusal = refusalOf(name, context)
+      const refusal = checkTopic(name, context)
       return {
         name,
         partitions: partitionIndexes.map((partitionIndex) =>
           refusal === null
-            ? producersOf(name, partitionIndex, room, context)
+            ? producersOf(name, partitionIndex, budget, context)
             : describeProducersResponseTopicPartition({
                 partitionIndex,
                 errorCode: refusal.errorCode,
@@ -55,7 +55,7 @@ export const describeProducersHandler: NodeHandler<
   },
 }
 
-function refusalOf(name: string, context: NodeContext): ApiError | null {
+function checkTopic(name: string, context: NodeContext): ApiError | null {
   const problem = topicNameProblem(name)
   if (problem !== null) {
     return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: problem }
@@ -74,17 +74,17 @@ function int64Of(timestamp: number): bigint {
   return timestamp < 2 ** 63 ? BigInt(timestamp) : 2n ** 63n - 1n
 }
 
-function toldOf(log: PartitionLog, room: Room): readonly ActiveProducer[] | undefined {
-  if (room.producers < 0) return undefined
+function takeProducers(log: PartitionLog, budget: Budget): readonly ActiveProducer[] | undefined {
+  if (budget.producers < 0) return undefined
   const producers = log.activeProducers()
-  room.producers -= producers.length
-  return room.producers < 0 ? undefined : producers
+  budget.producers -= producers.length
+  return budget.producers < 0 ? undefined : producers
 }
 
 function producersOf(
   topic: string,
   partitionIndex: number,
-  room: Room,
+  budget: Budget,
   { services }: NodeContext,
 ): DescribeProducersResponseTopicPartition {
   const { replicas } = services
@@ -93,7 +93,7 @@ function producersOf(
   if (hosted === undefined) response.errorCode = replicas.absence(topic, partitionIndex)
   else if (!hosted.isOpen || hosted.log.isOffline) response.errorCode = hosted.errorCode
   else {
-    const producers = toldOf(hosted.log, room)
+    const producers = takeProducers(hosted.log, budget)
     if (producers === undefined) {
       response.errorCode = ErrorCode.INVALID_REQUEST
       response.errorMessage = `The response would list more than ${PRODUCERS_MAX} producers. Request fewer partitions at a time.`

@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import { brokerRegistration, rejectedRegistration } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /**
  * BrokerRegistration, v0-4 (KIP-631). Sent when a broker starts or its registration changes. The response has no
@@ -24,7 +24,7 @@ export const brokerRegistrationHandler: ControllerHandler<
 
   admit(request, context) {
     const { clusterId, config, controller, logger } = context.services
-    const forbidden = clusterRefusal(context, 'clusterAction')
+    const forbidden = checkClusterAccess(context, 'clusterAction')
     if (forbidden !== null) {
       return respondWith(brokerRegistrationResponse({ errorCode: forbidden.errorCode }))
     }
@@ -36,10 +36,10 @@ export const brokerRegistrationHandler: ControllerHandler<
     return mapAdmission(decided, ({ brokerEpoch, refusal }) => {
       if (refusal === null) return brokerRegistrationResponse({ brokerEpoch })
       const { errorCode, message: errorMessage } = refusal
-      const told = { brokerId: request.brokerId, errorCode, errorMessage }
+      const fields = { brokerId: request.brokerId, errorCode, errorMessage }
       // A duplicate registration is usually a restarted broker, which retries until its old session expires.
       const level = errorCode === ErrorCode.DUPLICATE_BROKER_REGISTRATION ? 'debug' : 'warn'
-      if (errorMessage !== null) logger.log(level, 'rejected broker registration', told)
+      if (errorMessage !== null) logger.log(level, 'rejected broker registration', fields)
       return brokerRegistrationResponse({ errorCode })
     })
   },

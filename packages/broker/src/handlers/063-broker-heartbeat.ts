@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { brokerHeartbeat } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /**
  * BrokerHeartbeat, v0-2 (KIP-631). The response says whether the broker is fenced and whether it may shut down. The
@@ -21,13 +21,13 @@ export const brokerHeartbeatHandler: ControllerHandler<
   versions: [0, 2],
 
   admit(request, context) {
-    const refused = (errorCode: number): BrokerHeartbeatResponse =>
+    const errorResponse = (errorCode: number): BrokerHeartbeatResponse =>
       brokerHeartbeatResponse({ errorCode })
-    const forbidden = clusterRefusal(context, 'clusterAction')
-    if (forbidden !== null) return respondWith(refused(forbidden.errorCode))
+    const forbidden = checkClusterAccess(context, 'clusterAction')
+    if (forbidden !== null) return respondWith(errorResponse(forbidden.errorCode))
     const { controller, missingBrokers } = context.services
     const { brokerEpoch, brokerId } = request
     missingBrokers.heartbeat(context.connection, { brokerId: nodeId(brokerId), brokerEpoch })
-    return controller.submit(brokerHeartbeat(request), refused)
+    return controller.submit(brokerHeartbeat(request), errorResponse)
   },
 }

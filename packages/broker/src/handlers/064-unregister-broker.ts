@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { unregisterBroker } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /** UnregisterBroker, v0 (KIP-500). Removes a decommissioned broker. Handled by the controller. */
 export const unregisterBrokerHandler: SharedHandler<
@@ -19,7 +19,7 @@ export const unregisterBrokerHandler: SharedHandler<
   isForController: () => true,
 
   admit({ brokerId }, context) {
-    const refusal = clusterRefusal(context, 'alter')
+    const refusal = checkClusterAccess(context, 'alter')
     if (refusal !== null) {
       const { errorCode, message } = refusal
       return respondWith(unregisterBrokerResponse({ errorCode, errorMessage: message }))

@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import { allocateProducerIds, noProducerIds } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /** AllocateProducerIds, v0 (KIP-730). Assigns the next block of 1,000 producer ids to a broker. */
 export const allocateProducerIdsHandler: ControllerHandler<
@@ -20,7 +20,7 @@ export const allocateProducerIdsHandler: ControllerHandler<
   versions: [0, 0],
 
   admit({ brokerId, brokerEpoch }, context) {
-    const forbidden = clusterRefusal(context, 'clusterAction')
+    const forbidden = checkClusterAccess(context, 'clusterAction')
     if (forbidden !== null) {
       return respondWith(allocateProducerIdsResponse({ errorCode: forbidden.errorCode }))
     }

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { controllerRegistration, type ApiError } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 
 /** ControllerRegistration, v0 (KIP-919). Registers a controller's listeners and supported features. */
 export const controllerRegistrationHandler: ControllerHandler<
@@ -19,7 +19,7 @@ export const controllerRegistrationHandler: ControllerHandler<
   versions: [0, 0],
 
   admit(request, context) {
-    const forbidden = clusterRefusal(context, 'clusterAction')
+    const forbidden = checkClusterAccess(context, 'clusterAction')
     if (forbidden !== null) return respondWith(responseOf(forbidden))
     const decided = context.services.controller.submit<ApiError | null>(
       controllerRegistration(request),

@@ -15,7 +15,7 @@ import {
 import type { NodeContext, NodeHandler } from './services.ts'
 import { topicAuthorizedOperations } from '../answers/authorized-operations.ts'
 import { ListenerView } from '../answers/listener-view.ts'
-import { leaderTold } from '../answers/topic-metadata.ts'
+import { reportedLeader } from '../answers/topic-metadata.ts'
 import type { PartitionImage, TopicImage } from '@samsa/metadata'
 import { topicResource } from '../security/authorizer.ts'
 
@@ -36,7 +36,7 @@ export const describeTopicPartitionsHandler: NodeHandler<
     const names = [...new Set(topics.map(({ name }) => name))].sort()
     const isCursorAbsent = cursor !== null && names.length > 0 && !names.includes(cursor.topicName)
     if (isCursorAbsent || (cursor !== null && cursor.partitionIndex < 0)) {
-      return respondWith(refusal(request, ErrorCode.INVALID_REQUEST))
+      return respondWith(errorResponse(request, ErrorCode.INVALID_REQUEST))
     }
     const limit = context.services.config.number('max.request.partition.size.limit')
     const countMax = Math.max(1, Math.min(limit, request.responsePartitionLimit))
@@ -149,25 +149,25 @@ function partitionOf(
 ): DescribeTopicPartitionsResponseTopicPartition {
   return describeTopicPartitionsResponseTopicPartition({
     partitionIndex,
-    leaderId: leaderTold(partition, view, isOpening),
+    leaderId: reportedLeader(partition, view, isOpening),
     leaderEpoch: partition.leaderEpoch,
-    replicaNodes: lent(partition.replicas),
-    isrNodes: lent(partition.isr),
-    eligibleLeaderReplicas: lent(partition.eligibleLeaderReplicas),
-    lastKnownElr: lent(partition.lastKnownLeaderReplicas),
-    offlineReplicas: lent(view.offlineReplicas(partition)),
+    replicaNodes: shared(partition.replicas),
+    isrNodes: shared(partition.isr),
+    eligibleLeaderReplicas: shared(partition.eligibleLeaderReplicas),
+    lastKnownElr: shared(partition.lastKnownLeaderReplicas),
+    offlineReplicas: shared(view.offlineReplicas(partition)),
   })
 }
 
 /** Shares the metadata image's arrays without copying. This is safe because responses are never modified. */
-const lent = (ids: readonly NodeId[]): number[] => ids as readonly number[] as number[]
+const shared = (ids: readonly NodeId[]): number[] => ids as readonly number[] as number[]
 
 function failed(name: string, errorCode: number): DescribeTopicPartitionsResponseTopic {
   const isInternal = isInternalTopic(name)
   return describeTopicPartitionsResponseTopic({ name, errorCode, isInternal })
 }
 
-function refusal(
+function errorResponse(
   request: DescribeTopicPartitionsRequest,
   errorCode: number,
 ): DescribeTopicPartitionsResponse {

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { addRaftVoterWire } from '@samsa/raft/wire'
 import type { Handler } from '@samsa/network'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import { quorumHandler, type QuorumServices } from './quorum-handler.ts'
 import type { SharedHandler } from './services.ts'
 import { voterChangeHandler } from './voter-change-handler.ts'
@@ -37,11 +37,11 @@ export const addRaftVoterHandler: SharedHandler<AddRaftVoterRequest, AddRaftVote
 
   admit(request, context) {
     const { metadata, quorum } = context.services
-    const isRefused =
+    const isRejected =
       quorum.leaderAndEpoch().leaderId === quorum.nodeId &&
       isBrokerOnly(metadata.image(), request.voterId) &&
-      clusterRefusal(context, 'alter') === null
-    if (!isRefused) return forwarded.admit(request, context)
+      checkClusterAccess(context, 'alter') === null
+    if (!isRejected) return forwarded.admit(request, context)
     const errorMessage = `Node ${request.voterId} is a broker, not a controller. Only controllers can be voters.`
     return respondWith(addRaftVoterResponse({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage }))
   },

@@ -47,14 +47,14 @@ export function quorumHandler<Request extends RaftRequest, Response extends Raft
       }
       const { listenerName, local } = connection
       const self = { id: services.nodeId, ...services.advertised(listenerName, local) }
-      const terms = { clusterId: services.clusterId, listenerName, self }
-      const received: DecodedRequest<RaftRequest, Out> = wire.readRequest(message, terms)
+      const wireContext = { clusterId: services.clusterId, listenerName, self }
+      const received: DecodedRequest<RaftRequest, Out> = wire.readRequest(message, wireContext)
       if (received.request === undefined) return respondWith(received.errorResponse)
-      const answered = new Completion<RequestOutcome<Out>>()
+      const pending = new Completion<RequestOutcome<Out>>()
       services.raft.handle(received.request, (response) => {
-        answered.resolve(wire.writeResponse(response as Response, terms, version))
+        pending.resolve(wire.writeResponse(response as Response, wireContext, version))
       })
-      return respondWith(answered)
+      return respondWith(pending)
     },
   }
 }

@@ -23,7 +23,7 @@ import type {
   ReplicaManager,
   TruncatedRecords,
 } from '@samsa/replica'
-import type { RefusedTopics } from '../answers/refused-topics.ts'
+import type { TopicCreationFailureLog } from '../answers/refused-topics.ts'
 import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
 
@@ -48,9 +48,9 @@ export interface ControllerServices {
   /** Undefined if delegation tokens are disabled. */
   readonly tokens: TokenIssuer | undefined
   /** Absent if the node has no TLS listener. */
-  readonly certificates?: Pick<NodeCertificates, 'complaintOf'> | undefined
+  readonly certificates?: Pick<NodeCertificates, 'validateConfig'> | undefined
   /** Undefined on a node without SASL. */
-  readonly sasl?: Pick<NodeSasl, 'complaintOf'> | undefined
+  readonly sasl?: Pick<NodeSasl, 'validateConfig'> | undefined
   readonly controller: Controller
   readonly quorum: Pick<
     RaftClient,
@@ -82,7 +82,7 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly fetchSessions: FetchSessions
   readonly producerIds: ProducerIds
   readonly groups: GroupCoordinator
-  readonly refusedTopics: RefusedTopics
+  readonly topicCreationFailures: TopicCreationFailureLog
   /** Channel to the active controller. */
   readonly toController: ControllerChannel
 }

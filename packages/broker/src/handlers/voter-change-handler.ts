@@ -1,7 +1,7 @@
 import { respondWith } from '@samsa/base'
 import type { Handler } from '@samsa/network'
 import { ErrorCode } from '@samsa/protocol'
-import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 import type { SharedHandler } from './services.ts'
@@ -16,7 +16,8 @@ export function voterChangeHandler<Request, Response>(
 
     admit(request, context) {
       if (hasForwardingTimedOut(context.services)) {
-        const errorCode = clusterRefusal(context, 'alter')?.errorCode ?? ErrorCode.REQUEST_TIMED_OUT
+        const errorCode =
+          checkClusterAccess(context, 'alter')?.errorCode ?? ErrorCode.REQUEST_TIMED_OUT
         return respondWith(ofQuorum.api.refusal(errorCode, context.version))
       }
       return ofQuorum.admit(request, context)

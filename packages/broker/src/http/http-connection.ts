@@ -1,10 +1,10 @@
 import type { Clock, Socket, Timer } from '@samsa/base'
 import {
-  answerHead,
-  type HeadTerms,
-  type HttpAnswer,
+  formatResponseHead,
+  type ResponseOptions,
+  type HttpResponse,
   type HttpRequest,
-  textAnswer,
+  textResponse,
 } from './http-message.ts'
 import { mayBeRequest, parseRequestHead } from './request-head.ts'
 
@@ -15,7 +15,7 @@ export interface HttpLimits {
   /** Time limit from the connect, or from a request's first byte, to the end of its headers. */
   readonly headMsMax: number
   /** Time limit from the end of a request's headers to the last byte of its response. */
-  readonly answerMsMax: number
+  readonly responseMsMax: number
   /** Time limit between two requests. */
   readonly idleMsMax: number
 }
@@ -24,7 +24,7 @@ export interface HttpConnectionHost {
   readonly clock: Clock
   readonly limits: HttpLimits
   /** Handles a request. An exception is a bug and results in status 500. */
-  answer(request: HttpRequest): HttpAnswer | Promise<HttpAnswer>
+  answer(request: HttpRequest): HttpResponse | Promise<HttpResponse>
   failed(error: Error): void
   closed(connection: HttpConnection): void
 }
@@ -101,60 +101,60 @@ export class HttpConnection {
     if (this.#state === 'waiting') {
       this.#state = 'reading'
       this.#endAfter(headMsMax, () =>
-        this.#refuse(textAnswer(408, `The request was not received within ${headMsMax} ms.`)),
+        this.#reject(textResponse(408, `The request was not received within ${headMsMax} ms.`)),
       )
     }
     const end = /\r?\n\r?\n/.exec(text)
     const sizeBytes = end?.index ?? text.length
     if (sizeBytes > headBytesMax) {
-      return this.#refuse(textAnswer(431, `The request headers exceed ${headBytesMax} bytes.`))
+      return this.#reject(textResponse(431, `The request headers exceed ${headBytesMax} bytes.`))
     }
     if (end === null && mayBeRequest(text)) return
     const head = parseRequestHead(text.slice(0, sizeBytes))
-    if ('refusal' in head) return this.#refuse(head.refusal)
+    if ('refusal' in head) return this.#reject(head.refusal)
     this.#received = end === null ? '' : text.slice(end.index + end[0].length)
-    this.#answer(head.request, head)
+    this.#respond(head.request, head)
   }
 
-  #refuse(refusal: HttpAnswer): void {
+  #reject(refusal: HttpResponse): void {
     this.#begin()
-    this.#send(refusal, { isModern: true, staysOpen: false }, true)
+    this.#send(refusal, { isHttp11: true, staysOpen: false }, true)
   }
 
-  #answer(request: HttpRequest, terms: HeadTerms): void {
+  #respond(request: HttpRequest, options: ResponseOptions): void {
     this.#begin()
-    const send = (answer: HttpAnswer): void => {
-      if (this.#state === 'responding') this.#send(answer, terms, request.method === 'GET')
+    const send = (answer: HttpResponse): void => {
+      if (this.#state === 'responding') this.#send(answer, options, request.method === 'GET')
     }
-    const answer = new Promise<HttpAnswer>((resolve) => resolve(this.#host.answer(request)))
+    const answer = new Promise<HttpResponse>((resolve) => resolve(this.#host.answer(request)))
     answer.then(send, (error: Error) => {
       this.#host.failed(error)
-      send(textAnswer(500, "Internal error. See the node's log for details."))
+      send(textResponse(500, "Internal error. See the node's log for details."))
     })
   }
 
   #begin(): void {
     this.#state = 'responding'
     this.#socket.pause()
-    this.#endAfter(this.#host.limits.answerMsMax)
+    this.#endAfter(this.#host.limits.responseMsMax)
   }
 
-  #send(answer: HttpAnswer, terms: HeadTerms, hasBody: boolean): void {
+  #send(answer: HttpResponse, options: ResponseOptions, hasBody: boolean): void {
     const { body } = answer
     if (typeof body === 'string') {
       const bytes = Buffer.from(body)
-      const head = Buffer.from(answerHead(answer, bytes.length, terms))
-      return this.#write(hasBody ? [head, bytes] : [head], () => this.#answered(terms))
+      const head = Buffer.from(formatResponseHead(answer, bytes.length, options))
+      return this.#write(hasBody ? [head, bytes] : [head], () => this.#onResponseSent(options))
     }
-    const head = Buffer.from(answerHead(answer, undefined, terms))
+    const head = Buffer.from(formatResponseHead(answer, undefined, options))
     this.#write([head], () => {
-      if (hasBody) this.#sendPieces(body, terms)
-      else this.#answered(terms)
+      if (hasBody) this.#sendPieces(body, options)
+      else this.#onResponseSent(options)
     })
   }
 
   /** Renders the next chunk only after the previous one is written and the event loop has run other work. */
-  #sendPieces(pieces: Iterator<string>, terms: HeadTerms): void {
+  #sendPieces(pieces: Iterator<string>, options: ResponseOptions): void {
     if (this.#state !== 'responding') return
     let next: IteratorResult<string, unknown>
     try {
@@ -164,16 +164,16 @@ export class HttpConnection {
       this.#host.failed(error as Error)
       return this.destroy()
     }
-    const { isModern } = terms
+    const { isHttp11 } = options
     if (next.done === true) {
-      return this.#write(isModern ? [LAST_CHUNK] : [], () => this.#answered(terms))
+      return this.#write(isHttp11 ? [LAST_CHUNK] : [], () => this.#onResponseSent(options))
     }
-    const goOn = (): void => this.#host.clock.afterIo(() => this.#sendPieces(pieces, terms))
+    const goOn = (): void => this.#host.clock.afterIo(() => this.#sendPieces(pieces, options))
     // An empty chunk would terminate the response.
     if (next.value === '') return goOn()
     const bytes = Buffer.from(next.value)
     const size = Buffer.from(`${bytes.length.toString(16)}\r\n`)
-    this.#write(isModern ? [size, bytes, CHUNK_END] : [bytes], goOn)
+    this.#write(isHttp11 ? [size, bytes, CHUNK_END] : [bytes], goOn)
   }
 
   #write(pieces: readonly Uint8Array[], onWritten: () => void): void {
@@ -182,7 +182,7 @@ export class HttpConnection {
     })
   }
 
-  #answered({ staysOpen }: HeadTerms): void {
+  #onResponseSent({ staysOpen }: ResponseOptions): void {
     if (this.#hasEnded) return this.#close()
     this.#socket.resume()
     if (!staysOpen) return this.#close()

@@ -5,7 +5,7 @@ export interface HttpRequest {
   readonly path: string
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: HttpStatus
   readonly contentType: string
   /** The whole body, or chunks that are rendered as the peer reads them. */
@@ -28,13 +28,13 @@ export type HttpStatus = keyof typeof reasons
 
 export const PLAIN_TEXT = 'text/plain; charset=utf-8'
 
-export function textAnswer(status: HttpStatus, text: string): HttpAnswer {
+export function textResponse(status: HttpStatus, text: string): HttpResponse {
   return { status, contentType: PLAIN_TEXT, body: `${text}\n` }
 }
 
-export interface HeadTerms {
+export interface ResponseOptions {
   /** True for HTTP/1.1, which allows keep-alive and chunked encoding. */
-  readonly isModern: boolean
+  readonly isHttp11: boolean
   readonly staysOpen: boolean
 }
 
@@ -42,14 +42,14 @@ export interface HeadTerms {
  * Formats the status line and headers. If `sizeBytes` is undefined, the body is chunked or ends when the connection
  * closes.
  */
-export function answerHead(
-  { status, contentType }: Pick<HttpAnswer, 'status' | 'contentType'>,
+export function formatResponseHead(
+  { status, contentType }: Pick<HttpResponse, 'status' | 'contentType'>,
   sizeBytes: number | undefined,
-  { isModern, staysOpen }: HeadTerms,
+  { isHttp11, staysOpen }: ResponseOptions,
 ): string {
   const lines = [`HTTP/1.1 ${status} ${reasons[status]}`, `Content-Type: ${contentType}`]
   if (sizeBytes !== undefined) lines.push(`Content-Length: ${sizeBytes}`)
-  else if (isModern) lines.push('Transfer-Encoding: chunked')
+  else if (isHttp11) lines.push('Transfer-Encoding: chunked')
   if (status === 405) lines.push('Allow: GET, HEAD')
   lines.push(`Connection: ${staysOpen ? 'keep-alive' : 'close'}`)
   return `${lines.join('\r\n')}\r\n\r\n`

@@ -18,7 +18,7 @@ export const defaultHttpLimits: HttpLimits & HttpServerLimits = {
   connectionsMax: 32,
   headBytesMax: 8192,
   headMsMax: 5000,
-  answerMsMax: 30_000,
+  responseMsMax: 30_000,
   idleMsMax: 90_000,
 }
 

@@ -1,15 +1,15 @@
-import { type HttpAnswer, type HttpRequest, textAnswer } from './http-message.ts'
+import { type HttpResponse, type HttpRequest, textResponse } from './http-message.ts'
 
 /** A parsed request line and headers. */
 export interface RequestHead {
   readonly request: HttpRequest
-  readonly isModern: boolean
+  readonly isHttp11: boolean
   readonly staysOpen: boolean
 }
 
 /** The error response for an invalid request. The connection is closed after it is sent. */
-export interface RefusedHead {
-  readonly refusal: HttpAnswer
+export interface RejectedHead {
+  readonly refusal: HttpResponse
 }
 
 const TOKEN = "[!#$%&'*+.^_`|~0-9A-Za-z-]+"
@@ -23,26 +23,27 @@ export function mayBeRequest(text: string): boolean {
 }
 
 /** Parses a request line and the headers that matter for GET and HEAD. */
-export function parseRequestHead(text: string): RequestHead | RefusedHead {
+export function parseRequestHead(text: string): RequestHead | RejectedHead {
   const [line = '', ...fields] = text.split(/\r?\n/)
   const [, method = '', target = '', major, minor] = REQUEST_LINE.exec(line) ?? []
   if (major === undefined)
-    return refused(400, 'Invalid request line. This port serves HTTP/1.1 without TLS.')
-  if (major !== '1') return refused(505, 'This port supports only HTTP/1.1.')
+    return rejectHead(400, 'Invalid request line. This port serves HTTP/1.1 without TLS.')
+  if (major !== '1') return rejectHead(505, 'This port supports only HTTP/1.1.')
   const headers = headersOf(fields)
-  if (headers === undefined) return refused(400, 'Invalid header: expected "name: value".')
-  const isModern = minor !== '0'
-  if (isModern && headers.get('host')?.length !== 1)
-    return refused(400, 'Exactly one Host header is required.')
-  if (method !== 'GET' && method !== 'HEAD') return refused(405, 'Only GET and HEAD are supported.')
+  if (headers === undefined) return rejectHead(400, 'Invalid header: expected "name: value".')
+  const isHttp11 = minor !== '0'
+  if (isHttp11 && headers.get('host')?.length !== 1)
+    return rejectHead(400, 'Exactly one Host header is required.')
+  if (method !== 'GET' && method !== 'HEAD')
+    return rejectHead(405, 'Only GET and HEAD are supported.')
   const [length = '0'] = headers.get('content-length') ?? []
   if (length !== '0' || headers.has('transfer-encoding')) {
-    return refused(400, `A ${method} request must not have a body.`)
+    return rejectHead(400, `A ${method} request must not have a body.`)
   }
   const path = target.replace(ORIGIN, '').replace(/[?#].*$/, '')
-  const wishes = (headers.get('connection') ?? []).join(',').toLowerCase()
-  const staysOpen = isModern && !/(^|,)\s*close\s*(,|$)/.test(wishes)
-  return { request: { method, path: path === '' ? '/' : path }, isModern, staysOpen }
+  const connectionOptions = (headers.get('connection') ?? []).join(',').toLowerCase()
+  const staysOpen = isHttp11 && !/(^|,)\s*close\s*(,|$)/.test(connectionOptions)
+  return { request: { method, path: path === '' ? '/' : path }, isHttp11, staysOpen }
 }
 
 /** Parses header lines into a map keyed by lower-case name. Returns undefined if a line is malformed. */
@@ -59,6 +60,6 @@ function headersOf(lines: readonly string[]): Map<string, string[]> | undefined 
   return headers
 }
 
-function refused(status: HttpAnswer['status'], why: string): RefusedHead {
-  return { refusal: textAnswer(status, why) }
+function rejectHead(status: HttpResponse['status'], why: string): RejectedHead {
+  return { refusal: textResponse(status, why) }
 }

@@ -1,8 +1,8 @@
-import type { Section } from './section.ts'
+import type { MetricsSection } from './section.ts'
 import { metricsSections } from './sections/index.ts'
 
 /** A group of metric families that share the same labels. */
-export interface MetricsDescription extends Pick<Section, 'families' | 'labels'> {
+export interface MetricsDescription extends Pick<MetricsSection, 'families' | 'labels'> {
   readonly title: string
 }
 

@@ -27,14 +27,14 @@ export interface ClusterFacts {
 
 /** Result of a health probe: `isHealthy` sets the HTTP status, and `page` is the JSON body. */
 export interface Health {
-  readonly isGood: boolean
+  readonly isHealthy: boolean
   readonly page: Readonly<Record<string, unknown>>
 }
 
 /** Liveness probe: fails if the node has hit a fatal error and must be restarted. */
 export function livenessOf({ failure }: HealthFacts): Health {
-  if (failure === undefined) return { isGood: true, page: { status: 'alive' } }
-  return { isGood: false, page: { status: 'failed', reason: failure.message } }
+  if (failure === undefined) return { isHealthy: true, page: { status: 'alive' } }
+  return { isHealthy: false, page: { status: 'failed', reason: failure.message } }
 }
 
 /**
@@ -45,7 +45,7 @@ export function readinessOf(facts: HealthFacts): Health {
   const { cluster, failure, stage, logs, isFenced, offlineDirectories } = facts
   const offline = offlineDirectories.length === 0 ? {} : { offlineDirectories }
   const notReady = (status: string, reason: string, more: object = {}): Health => ({
-    isGood: false,
+    isHealthy: false,
     page: { status, reason, ...more, ...offline },
   })
   if (failure !== undefined) return notReady('failed', failure.message)
@@ -57,5 +57,5 @@ export function readinessOf(facts: HealthFacts): Health {
   }
   if (stage !== 'serving') return notReady('starting', stage, cluster && { quorum: cluster.quorum })
   if (isFenced) return notReady('fenced', 'the controller has fenced this broker', cluster)
-  return { isGood: true, page: { status: 'ready', ...cluster, ...offline } }
+  return { isHealthy: true, page: { status: 'ready', ...cluster, ...offline } }
 }

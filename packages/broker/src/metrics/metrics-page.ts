@@ -1,7 +1,7 @@
 import type { Clock } from '@samsa/base'
-import type { HttpAnswer } from '../http/http-message.ts'
+import type { HttpResponse } from '../http/http-message.ts'
 import type { ProcessStats } from './process-facts.ts'
-import { type Growth, Recent } from './recent.ts'
+import { type Growth, CounterWindow } from './recent.ts'
 import type { RecentSum, Scrape } from './scrape.ts'
 import { metricsSections } from './sections/index.ts'
 import { VolumeWatch } from './volume-watch.ts'
@@ -13,7 +13,7 @@ const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
  * Histogram rotation interval. Quantiles cover the current and the previous interval, so a scrape every minute sees
  * every request.
  */
-const TURN_MS = 60_000
+const ROTATION_MS = 60_000
 
 /** Renders `/metrics`, and keeps the state needed to compute rates between scrapes. */
 export class MetricsPage {
@@ -21,9 +21,9 @@ export class MetricsPage {
   readonly #clock: Clock
   readonly #process: ProcessStats | undefined
   readonly #volumes: VolumeWatch
-  readonly #sums: Recent<RecentSum>
-  readonly #connections: Recent<string>
-  #turnedMs: number
+  readonly #sums: CounterWindow<RecentSum>
+  readonly #connections: CounterWindow<string>
+  #rotatedMs: number
 
   constructor(node: WatchedNode, clock: Clock, process: ProcessStats | undefined) {
     const nowMs = clock.monotonicMs()
@@ -31,23 +31,23 @@ export class MetricsPage {
     this.#clock = clock
     this.#process = process
     this.#volumes = new VolumeWatch(clock)
-    this.#sums = new Recent<RecentSum>(nowMs, NOTHING)
-    this.#connections = new Recent<string>(nowMs, {})
-    this.#turnedMs = nowMs
+    this.#sums = new CounterWindow<RecentSum>(nowMs, ZERO_SUMS)
+    this.#connections = new CounterWindow<string>(nowMs, {})
+    this.#rotatedMs = nowMs
   }
 
-  async answer(): Promise<HttpAnswer> {
+  async render(): Promise<HttpResponse> {
     const { logs } = this.#node
-    if (logs !== undefined) await this.#volumes.look(logs)
+    if (logs !== undefined) await this.#volumes.refresh(logs)
     const process = await this.#process?.read()
     const nowMs = this.#clock.monotonicMs()
-    this.#turnHistograms(nowMs)
+    this.#rotateHistograms(nowMs)
     const scrape: Scrape = {
       node: this.#node,
       process,
       volumes: this.#volumes.known,
-      recent: this.#sums.look(nowMs, {
-        ...(this.#node.metadata?.controller.sums ?? NOTHING),
+      recent: this.#sums.sample(nowMs, {
+        ...(this.#node.metadata?.controller.sums ?? ZERO_SUMS),
         loopActiveMs: process?.loopActiveMs ?? 0,
         loopIdleMs: process?.loopIdleMs ?? 0,
       }),
@@ -59,12 +59,12 @@ export class MetricsPage {
   #newConnections(nowMs: number): Growth<string> {
     const tallies = this.#node.servers.flatMap(({ tallies }) => tallies)
     const opened = tallies.map(({ listenerName, openedCount }) => [listenerName, openedCount])
-    return this.#connections.look(nowMs, Object.fromEntries(opened) as Record<string, number>)
+    return this.#connections.sample(nowMs, Object.fromEntries(opened) as Record<string, number>)
   }
 
-  #turnHistograms(nowMs: number): void {
-    if (nowMs - this.#turnedMs < TURN_MS) return
-    this.#turnedMs = nowMs
+  #rotateHistograms(nowMs: number): void {
+    if (nowMs - this.#rotatedMs < ROTATION_MS) return
+    this.#rotatedMs = nowMs
     this.#node.metrics.visit((_name, _labels, instrument) => {
       if ('rotate' in instrument) instrument.rotate()
     })
@@ -72,7 +72,7 @@ export class MetricsPage {
   }
 }
 
-const NOTHING: Readonly<Record<RecentSum, number>> = {
+const ZERO_SUMS: Readonly<Record<RecentSum, number>> = {
   commitMs: 0,
   commits: 0,
   loopActiveMs: 0,

@@ -1,4 +1,4 @@
-import { type HttpAnswer, type HttpRequest, textAnswer } from '../http/http-message.ts'
+import { type HttpResponse, type HttpRequest, textResponse } from '../http/http-message.ts'
 import {
   type ClusterFacts,
   type Health,
@@ -10,26 +10,26 @@ import type { MetricsPage } from './metrics-page.ts'
 import type { WatchedNode } from './watched-node.ts'
 
 /** Routes a request on the node's HTTP port. */
-export function pageOf(
+export function routeHttpRequest(
   { path }: HttpRequest,
   node: WatchedNode,
   metrics: MetricsPage,
-): HttpAnswer | Promise<HttpAnswer> {
+): HttpResponse | Promise<HttpResponse> {
   switch (path) {
     case '/metrics':
-      return metrics.answer()
+      return metrics.render()
     case '/livez':
-      return healthAnswer(livenessOf(healthFacts(node)))
+      return healthResponse(livenessOf(healthFacts(node)))
     case '/readyz':
-      return healthAnswer(readinessOf(healthFacts(node)))
+      return healthResponse(readinessOf(healthFacts(node)))
     default:
-      return textAnswer(404, 'Not found. The available paths are /metrics, /livez and /readyz.')
+      return textResponse(404, 'Not found. The available paths are /metrics, /livez and /readyz.')
   }
 }
 
-function healthAnswer({ isGood, page }: Health): HttpAnswer {
+function healthResponse({ isHealthy, page }: Health): HttpResponse {
   return {
-    status: isGood ? 200 : 503,
+    status: isHealthy ? 200 : 503,
     contentType: 'application/json',
     body: `${JSON.stringify(page)}\n`,
   }

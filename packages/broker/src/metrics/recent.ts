@@ -10,7 +10,7 @@ type Sample<Name extends string> = readonly [atMs: number, values: Readonly<Reco
  * Computes the recent increase of counters without a timer. Each sample is compared with one that is at least 30
  * seconds old, or with the initial values if there is none yet.
  */
-export class Recent<Name extends string> {
+export class CounterWindow<Name extends string> {
   readonly #spanMs: number
   #older: Sample<Name>
   #newer: Sample<Name>
@@ -21,7 +21,7 @@ export class Recent<Name extends string> {
     this.#newer = this.#older
   }
 
-  look(nowMs: number, values: Readonly<Record<Name, number>>): Growth<Name> {
+  sample(nowMs: number, values: Readonly<Record<Name, number>>): Growth<Name> {
     if (nowMs - this.#newer[0] >= this.#spanMs) {
       this.#older = this.#newer
       this.#newer = [nowMs, values]

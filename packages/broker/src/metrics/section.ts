@@ -2,7 +2,7 @@ import { labelText, numberText } from '@samsa/base'
 import type { Scrape } from './scrape.ts'
 
 /** A Prometheus metric family: all samples with one name. */
-export interface Family<Row> {
+export interface MetricFamily<Row> {
   readonly name: string
   /** Counters never decrease while the node runs. */
   readonly type: 'counter' | 'gauge'
@@ -18,32 +18,32 @@ export interface SectionOptions<Row> {
   rows(scrape: Scrape): Iterable<Row>
   /** A row's label values. Empty values are omitted, since Prometheus treats them as absent. */
   labelsOf?(row: Row): readonly string[]
-  readonly families: readonly Family<Row>[]
+  readonly families: readonly MetricFamily<Row>[]
 }
 
 /** Metric families that are sampled over the same rows, with the row type erased. */
-export interface Section {
+export interface MetricsSection {
   readonly labels: readonly string[]
-  readonly families: readonly Pick<Family<never>, 'help' | 'name' | 'type'>[]
+  readonly families: readonly Pick<MetricFamily<never>, 'help' | 'name' | 'type'>[]
   /** Yields chunks of whole lines in Prometheus format. An empty chunk only lets the event loop run other work. */
   render(scrape: Scrape): Generator<string>
 }
 
 /** A chunk of this size takes about 0.1 ms to render. The event loop runs other work between chunks. */
-const PIECE_CHARACTERS = 32_768
+const CHUNK_CHARACTERS = 32_768
 /** While rows are collected, before any text is rendered, yield to the event loop after this many rows. */
-const PIECE_ROWS = 500
+const CHUNK_ROWS = 500
 
-export function section<Row>(options: SectionOptions<Row>): Section {
+export function section<Row>(options: SectionOptions<Row>): MetricsSection {
   const { families, labels } = options
   return { families, labels, render: (scrape) => render(options, scrape) }
 }
 
 /** Builds a section of metrics without labels. */
-export function single<Part>(
+export function unlabeledSection<Part>(
   part: (scrape: Scrape) => Part | undefined,
-  families: readonly Family<Part>[],
-): Section {
+  families: readonly MetricFamily<Part>[],
+): MetricsSection {
   const rows = (scrape: Scrape): readonly Part[] => {
     const found = part(scrape)
     return found === undefined ? [] : [found]
@@ -55,7 +55,7 @@ function* render<Row>(options: SectionOptions<Row>, scrape: Scrape): Generator<s
   const rows: Row[] = []
   for (const row of options.rows(scrape)) {
     rows.push(row)
-    if (rows.length % PIECE_ROWS === 0) yield ''
+    if (rows.length % CHUNK_ROWS === 0) yield ''
   }
   // Label text is built lazily: for thousands of partitions, building it up front would block the event loop.
   const labels = new Array<string>(rows.length)
@@ -70,7 +70,7 @@ function* render<Row>(options: SectionOptions<Row>, scrape: Scrape): Generator<s
       isFirst = false
       labels[index] ??= labelText(options.labels, options.labelsOf?.(row) ?? [])
       text += `${name}${labels[index]} ${numberText(value)}\n`
-      if (text.length < PIECE_CHARACTERS) continue
+      if (text.length < CHUNK_CHARACTERS) continue
       yield text
       text = ''
     }

@@ -19,10 +19,10 @@ export class VolumeWatch {
   }
 
   /** Queries all online volumes and waits briefly for the results. */
-  async look(logs: LogManager): Promise<void> {
+  async refresh(logs: LogManager): Promise<void> {
     // Drop offline directories, whose last values would otherwise be reported forever.
     for (const { isOffline, path } of logs.directories) if (isOffline) this.#known.delete(path)
-    const asked = logs.directories
+    const queries = logs.directories
       .filter(({ isOffline }) => !isOffline)
       .map((directory) =>
         logs.volumeOf(directory).then(
@@ -32,7 +32,7 @@ export class VolumeWatch {
       )
     await new Promise<void>((resolve) => {
       const timer = this.#clock.setTimer(WAIT_MS_MAX, resolve)
-      void Promise.all(asked).then(() => {
+      void Promise.all(queries).then(() => {
         timer.cancel()
         resolve()
       })

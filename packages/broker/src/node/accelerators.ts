@@ -22,7 +22,7 @@ export interface NodeAccelerators {
 }
 
 /** Node.js major versions on which the codecs' use of undocumented zlib handles has been tested. */
-const TRIED_NODE_MAJORS: readonly string[] = ['24']
+const TESTED_NODE_MAJORS: readonly string[] = ['24']
 
 /** Loads the accelerators that are installed. Synchronous; call once per thread before serving requests. */
 export function loadNodeAccelerators(): NodeAccelerators {
@@ -31,7 +31,7 @@ export function loadNodeAccelerators(): NodeAccelerators {
   return {
     nativeCrc32c: ifInstalled(() => (load('@node-rs/crc32') as { crc32c: NativeCrc32c }).crc32c),
     lz4WasmBytes: ifInstalled(() => readFileSync(load.resolve('lz4-wasm/lz4_wasm_bg.wasm'))),
-    reuseContexts: TRIED_NODE_MAJORS.includes(major ?? ''),
+    reuseContexts: TESTED_NODE_MAJORS.includes(major ?? ''),
   }
 }
 
@@ -92,7 +92,7 @@ export function loadSystemCalls(): SystemCalls | undefined {
 }
 
 /** POLLERR of a pipe, POLLHUP of a socket or terminal. */
-const NOBODY_THERE = 8 | 16
+const READER_CLOSED = 8 | 16
 
 /**
  * Returns a function that checks whether the reading end of a descriptor is closed, or undefined if `poll` is
@@ -104,7 +104,7 @@ export function loadReaderCheck(): ((descriptor: number) => boolean) | undefined
     return (descriptor) => {
       // A `struct pollfd`: the descriptor, then `events` and `revents`, 16 bits each.
       const entry = Int32Array.of(descriptor, 0)
-      return poll(entry, 1, 0) > 0 && ((entry[1]! >> 16) & NOBODY_THERE) !== 0
+      return poll(entry, 1, 0) > 0 && ((entry[1]! >> 16) & READER_CLOSED) !== 0
     }
   })
 }

@@ -13,7 +13,7 @@ import { cordonedDirectories, followCordoned } from './cordoned-directories.ts'
 import { DirectoryReports } from './directory-reports.ts'
 import { loadLogs } from './load-logs.ts'
 import type { NodeParts } from './node-parts.ts'
-import { patiently } from './patience.ts'
+import { waitWithProgress } from './patience.ts'
 import { registeredEndpoints } from './registered-endpoints.ts'
 import { ReplicaRecovery } from './replica-recovery.ts'
 import type { NodeSurvey } from './survey-node.ts'
@@ -25,7 +25,7 @@ export interface BrokerPartOptions {
   readonly watched: WatchedNode
   readonly incarnationId: Uuid
   /** Opens a separate channel to the active controller, so that its requests do not block those of other channels. */
-  openChannel(answerMsMax: number, attemptMsMax?: number): LeaderChannel
+  openChannel(responseMsMax: number, attemptMsMax?: number): LeaderChannel
 }
 
 /** Longest time a forwarded client request waits for the controller. */
@@ -62,7 +62,7 @@ export class BrokerPart {
       reader: metadata.reader,
       channel: this.#channel,
       brokerEpoch: () => this.#lifecycle.brokerEpoch,
-      onLost: () => this.#lifecycle.tell(),
+      onLost: () => this.#lifecycle.heartbeatNow(),
     })
     this.#recovery = new ReplicaRecovery(parts, options.logs)
     this.#serving = undefined
@@ -107,24 +107,24 @@ export class BrokerPart {
     watched.stage = 'registering'
     const bindsLate = this.#bindsLate()
     if (!bindsLate) await serving.listeners.server.start()
-    await this.#patiently('registers this broker', this.#lifecycle.register())
+    await this.#waitWithProgress('registers this broker', this.#lifecycle.register())
     metadata.reader.subscribe(
       new RegistrationRenewal(this.#parts.nodeId, () => void this.#lifecycle.registerAgain()),
     )
     // Report directories that went offline during registration.
     for (const directory of logs.directories) if (directory.isOffline) this.#reports.lost(directory)
     for (const replica of logs.withheld()) this.#reports.withheld(replica)
-    followCordoned(nodeConfig, logs, () => this.#lifecycle.tell())
+    followCordoned(nodeConfig, logs, () => this.#lifecycle.heartbeatNow())
     // Send a heartbeat to a new active controller immediately.
-    metadata.leaders.onChange(() => this.#lifecycle.tell())
+    metadata.leaders.onChange(() => this.#lifecycle.heartbeatNow())
     // Reconnect at once: the controller starts checking a broker that has had no connection for 100 ms.
-    this.#heartbeats.onDisconnected = () => this.#lifecycle.tell()
+    this.#heartbeats.onDisconnected = () => this.#lifecycle.heartbeatNow()
     watched.stage = 'opening partitions'
     metadata.reader.subscribe(this.#recovery.incomplete)
     await serving.open()
     this.#reportLeaderless(serving.replicas, isReplaced)
     if (bindsLate) await serving.listeners.server.start()
-    await this.#patiently('unfences this broker', this.#lifecycle.open())
+    await this.#waitWithProgress('unfences this broker', this.#lifecycle.open())
     await serving.replicas.whenSettled()
     this.#checkReach()
   }
@@ -151,7 +151,7 @@ export class BrokerPart {
       incomplete: this.#recovery.incomplete,
       isReplaced,
       withheld: this.#options.logs.withheld(),
-      onChange: () => this.#lifecycle.tell(),
+      onChange: () => this.#lifecycle.heartbeatNow(),
     })
     metadata.reader.subscribe(this.#leaderless)
   }
@@ -218,17 +218,17 @@ export class BrokerPart {
     })
   }
 
-  #patiently<Value>(what: string, work: Promise<Value>): Promise<Value> {
+  #waitWithProgress<Value>(what: string, work: Promise<Value>): Promise<Value> {
     const { doors, loggers, metadata } = this.#parts
-    const told = (): string => {
+    const progressMessage = (): string => {
       const { leaderId } = metadata.raft.leaderAndEpoch()
       if (leaderId < 0) return 'waiting for the metadata quorum to elect a leader'
-      const { obstacle } = this.#lifecycle
-      const why = obstacle === undefined ? '' : `: ${obstacle}`
+      const { waitReason } = this.#lifecycle
+      const why = waitReason === undefined ? '' : `: ${waitReason}`
       return `waiting until the active controller, node ${leaderId}, ${what}${why}`
     }
-    const teller = { clock: doors.clock, logger: loggers.get('kafka.server') }
-    return metadata.orFailed(patiently(teller, told, work))
+    const reporter = { clock: doors.clock, logger: loggers.get('kafka.server') }
+    return metadata.orFailed(waitWithProgress(reporter, progressMessage, work))
   }
 
   #load(): Promise<(directoryId: Uuid) => boolean> {

@@ -19,7 +19,7 @@ import {
   type LocalReplicaManager,
   type RunningFollowers,
 } from '@samsa/replica'
-import { RefusedTopics } from '../answers/refused-topics.ts'
+import { TopicCreationFailureLog } from '../answers/refused-topics.ts'
 import { controllerOfBroker } from '../answers/remote-controller.ts'
 import type { NodeServices } from '../handlers/services.ts'
 import { brokerHandlers } from '../handlers/table.ts'
@@ -214,7 +214,7 @@ export class BrokerServing {
       fetchSessions: this.#sessions,
       producerIds: new ProducerIdAllocator(blocksThroughChannel(toController, nodeId, brokerEpoch)),
       groups: this.#groups,
-      refusedTopics: new RefusedTopics(doors.clock, loggers.get('kafka.server')),
+      topicCreationFailures: new TopicCreationFailureLog(doors.clock, loggers.get('kafka.server')),
       toController,
     }
   }

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { parseStoredVoters } from '@samsa/raft'
 
 /** The data directory of one node in a local multi-node cluster. */
-export function nodeFolderIn(folder: string, id: number): string {
-  return join(folder, `node-${id}`)
+export function nodeDirectoryIn(directory: string, id: number): string {
+  return join(directory, `node-${id}`)
 }
 
 /**
@@ -12,17 +12,17 @@ export function nodeFolderIn(folder: string, id: number): string {
  * nodes use one subdirectory each. A node whose subdirectory was removed still counts, because the others list it
  * as a voter.
  */
-export function nodesIn(folder: string): number {
-  if (isFormatted(folder)) return 1
-  const ids = formattedIds(folder)
-  const voters = Math.max(0, ...ids.map((id) => votersKnownIn(nodeFolderIn(folder, id))))
+export function countNodesIn(directory: string): number {
+  if (isFormatted(directory)) return 1
+  const ids = formattedIds(directory)
+  const voters = Math.max(0, ...ids.map((id) => countStoredVoters(nodeDirectoryIn(directory, id))))
   const count = voters > 0 ? voters : Math.max(0, ...ids)
   return count > 1 ? count : 0
 }
 
 /** Number of static voters in the node's `quorum-state` file; 0 if unknown. */
-export function votersKnownIn(nodeFolder: string): number {
-  const path = join(nodeFolder, '__cluster_metadata-0', 'quorum-state')
+export function countStoredVoters(nodeDirectory: string): number {
+  const path = join(nodeDirectory, '__cluster_metadata-0', 'quorum-state')
   try {
     return parseStoredVoters(readFileSync(path, 'utf8'), path).length
   } catch {
@@ -31,10 +31,10 @@ export function votersKnownIn(nodeFolder: string): number {
   }
 }
 
-function formattedIds(folder: string): readonly number[] {
+function formattedIds(directory: string): readonly number[] {
   try {
-    return readdirSync(folder)
-      .filter((name) => /^node-\d+$/.test(name) && isFormatted(join(folder, name)))
+    return readdirSync(directory)
+      .filter((name) => /^node-\d+$/.test(name) && isFormatted(join(directory, name)))
       .map((name) => Number(name.slice('node-'.length)))
   } catch {
     // Formatting later creates the directory or reports the error.

@@ -24,7 +24,7 @@ export interface DirectoryReportsOptions {
 }
 
 /** Retry delay after an AssignReplicasToDirs request fails. */
-const AGAIN_MS = 500
+const RETRY_MS = 500
 
 /**
  * Reports to the controller which log directory holds each replica, if the metadata differs, and tracks offline
@@ -135,7 +135,7 @@ export class DirectoryReports {
         if (this.#assignments.get(key) === one) this.#assignments.delete(key)
       }
       if (this.#assignments.size > 0) this.#sendSoon()
-    } else this.#options.clock.setTimer(AGAIN_MS, () => this.#sendSoon())
+    } else this.#options.clock.setTimer(RETRY_MS, () => this.#sendSoon())
     const lost = this.#lostNow
     this.#lostNow = []
     if (lost.length === 0) return

@@ -12,17 +12,17 @@ export function metadataSettingsOf(config: StaticConfig): Required<MetadataSetti
     metadataDirectory: config.metadataLogDir,
     isChosen: Boolean(valueOrDefault(config.parsed, 'metadata.log.dir')?.text),
     hasOtherVoters: namesOtherControllers(config),
-    givenUp: valueOrDefault(config.parsed, GIVEN_UP)?.list ?? [],
+    givenUp: valueOrDefault(config.parsed, LOST_LOG_DIRS_KEY)?.list ?? [],
   }
 }
 
-export const GIVEN_UP = 'samsa.lost.log.dirs'
+export const LOST_LOG_DIRS_KEY = 'samsa.lost.log.dirs'
 
 /** Directory ids declared permanently lost in `samsa.lost.log.dirs`. `*` means all of `absent`. */
-export function givenUpDirectories(
+export function declaredLostDirectories(
   { parsed }: StaticConfig,
   absent: readonly string[] = [],
 ): readonly string[] {
-  const listed = valueOrDefault(parsed, GIVEN_UP)?.list ?? []
+  const listed = valueOrDefault(parsed, LOST_LOG_DIRS_KEY)?.list ?? []
   return listed.includes('*') ? absent : listed
 }

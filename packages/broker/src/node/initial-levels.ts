@@ -14,8 +14,9 @@ export function initialLevels(
   chosen: ReadonlyMap<string, number>,
 ): ReadonlyMap<string, number> {
   for (const [name, level] of chosen) {
-    const fault = faultOf(name, level, config)
-    if (fault !== undefined) throw new FormatOptionError(`--feature ${name}=${level}: ${fault}.`)
+    const problem = validateLevel(name, level, config)
+    if (problem !== undefined)
+      throw new FormatOptionError(`--feature ${name}=${level}: ${problem}.`)
   }
   const levels = new Map([...defaultLevels(metadataVersion), ...chosen])
   // `kraft.version` is stored in a Raft control record, not in a feature record.
@@ -23,7 +24,11 @@ export function initialLevels(
   return levels
 }
 
-function faultOf(name: string, level: number, { quorumVoters }: StaticConfig): string | undefined {
+function validateLevel(
+  name: string,
+  level: number,
+  { quorumVoters }: StaticConfig,
+): string | undefined {
   if (!knownFeatures.includes(name))
     return `unknown feature; the features are ${knownFeatures.toSorted().join(', ')}`
   const max = supportedFeatures.find((range) => range.name === name)?.max ?? 0

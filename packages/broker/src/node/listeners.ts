@@ -17,7 +17,7 @@ import { connectionKeysOf, connectionLimitsOf, frameBudgetOf, netLimitsOf } from
 import type { NodeParts } from './node-parts.ts'
 
 /** The handlers of one kind of listener, and the ApiVersions response that advertises them. */
-export interface Served<Services> {
+export interface ServedApis<Services> {
   readonly table: HandlerTable<Services>
   readonly apiVersions: ApiVersionsSource
 }
@@ -25,7 +25,7 @@ export interface Served<Services> {
 export function servedBy<Services>(
   handlers: readonly AnyHandler<Services>[],
   { metadata: { reader } }: NodeParts,
-): Served<Services> {
+): ServedApis<Services> {
   const table = new HandlerTable(handlers)
   const finalized = (): ReturnType<typeof finalizedFeaturesOf> =>
     finalizedFeaturesOf(reader.image())

@@ -14,7 +14,7 @@ import {
   UNASSIGNED_DIRECTORY,
   writeKnownDirectories,
 } from '@samsa/metadata'
-import { GIVEN_UP, givenUpDirectories } from './directory-settings.ts'
+import { LOST_LOG_DIRS_KEY, declaredLostDirectories } from './directory-settings.ts'
 import type { NodeSurvey } from './survey-node.ts'
 
 export interface LoadLogsOptions {
@@ -43,20 +43,20 @@ export async function loadLogs(
   const isAbsent = (id: Uuid): boolean => !here.has(id) && !isReservedDirectory(id)
   const named = [...byDirectory.keys()].filter(isAbsent)
   const registered = image.cluster.brokers.get(nodeId)?.directories.filter(isAbsent) ?? []
-  const givenUp = givenUpDirectories(config, [...new Set([...named, ...registered])])
+  const declaredLost = declaredLostDirectories(config, [...new Set([...named, ...registered])])
   const awaited = (ids: readonly Uuid[]): ReadonlyMap<Uuid, string> =>
     new Map(
       ids
-        .filter((id) => !givenUp.includes(id))
+        .filter((id) => !declaredLost.includes(id))
         .map((id) => [id, survey.lastPaths.get(id) ?? `log directory ${id}`]),
     )
   const [missing, dropped] = [awaited(named), awaited(registered)]
-  await noteDirectories(options, missing)
+  await recordDirectoryPaths(options, missing)
   const places = new PlacedPartitions(image, nodeId, byDirectory.keys(), { missing, dropped })
   await logs.load(configOf, places)
-  const away = [...missing.keys(), ...survey.away.values()]
-  tellMissing(options, byDirectory, away)
-  for (const id of givenUp) tellGivenUp(options, byDirectory, id, away)
+  const unavailable = [...missing.keys(), ...survey.away.values()]
+  logMissing(options, byDirectory, unavailable)
+  for (const id of declaredLost) logDeclaredLost(options, byDirectory, id, unavailable)
   const replaced = [...missing.keys()].filter((id) => isReplaced(options, id))
   // A replica with no directory assignment could have been in any of the missing directories.
   const areAllReplaced = replaced.length > 0 && replaced.length === missing.size
@@ -77,13 +77,13 @@ function isReplaced({ logs, survey }: LoadLogsOptions, directoryId: Uuid): boole
  * Logs the effect of one `samsa.lost.log.dirs` entry. A leftover entry is dangerous, and a mistyped one does
  * nothing, so both get a warning.
  */
-function tellGivenUp(
+function logDeclaredLost(
   { logger, logs }: LoadLogsOptions,
   byDirectory: PartitionsByDirectory,
   id: string,
-  away: readonly Uuid[],
+  unavailable: readonly Uuid[],
 ): void {
-  const key = `${GIVEN_UP}=${id}`
+  const key = `${LOST_LOG_DIRS_KEY}=${id}`
   const here = logs.directories.find(({ meta }) => meta.directoryId === id)
   if (here !== undefined) {
     logger.log(
@@ -96,8 +96,8 @@ function tellGivenUp(
   if (partitions > 0) {
     const message = 'recreating the partitions of a log directory declared lost as empty'
     logger.log('warn', message, { directoryId: id, partitions })
-  } else if (away.length > 0) {
-    const message = `${key} does not match a missing log directory. Use the directory.id, as in ${GIVEN_UP}=${away[0]}`
+  } else if (unavailable.length > 0) {
+    const message = `${key} does not match a missing log directory. Use the directory.id, as in ${LOST_LOG_DIRS_KEY}=${unavailable[0]}`
     logger.log('warn', message)
   }
 }
@@ -111,20 +111,20 @@ function absentIn(
 }
 
 /** Logs each missing log directory once. Partitions that were moved by hand to another directory are not counted. */
-function tellMissing(
+function logMissing(
   options: LoadLogsOptions,
   byDirectory: PartitionsByDirectory,
   missing: Iterable<Uuid>,
 ): void {
   const { logger, logs, survey } = options
-  const awayPaths = new Map([...survey.away].map(([path, id]) => [id, path]))
+  const unavailablePaths = new Map([...survey.away].map(([path, id]) => [id, path]))
   // A directory whose id could not be read is already logged as failed, and may be one of the missing ones.
   const hasFailed = logs.directories.some(({ meta }) => meta.directoryId === ZERO_UUID)
   for (const id of missing) {
     const partitions = absentIn(logs, byDirectory.get(id))
-    const awayPath = awayPaths.get(id)
-    if (awayPath !== undefined) {
-      logger.log('error', new LogDirectoryMissingError(awayPath, id).message, { partitions })
+    const unavailablePath = unavailablePaths.get(id)
+    if (unavailablePath !== undefined) {
+      logger.log('error', new LogDirectoryMissingError(unavailablePath, id).message, { partitions })
     } else if (partitions > 0 && !hasFailed) {
       const unreplicated = byDirectory
         .get(id)
@@ -149,12 +149,12 @@ function missingText(id: Uuid, path: string | undefined, onlyCopies: number): st
   if (onlyCopies === 0) return missing
   return (
     `${missing}. Partitions without another replica (${onlyCopies}) stay offline. If the disk is ` +
-    `permanently lost, discard their records by setting ${GIVEN_UP}=${id}`
+    `permanently lost, discard their records by setting ${LOST_LOG_DIRS_KEY}=${id}`
   )
 }
 
 /** Records the path of each directory id for the next start. Skipped if the node has only ever had one directory. */
-async function noteDirectories(
+async function recordDirectoryPaths(
   { disk, logger, logs, survey }: LoadLogsOptions,
   missing: ReadonlyMap<Uuid, string>,
 ): Promise<void> {

@@ -42,8 +42,8 @@ import { ControllerServing } from './controller-serving.ts'
 import { NodeHttp } from './node-http.ts'
 import type { NodeParts } from './node-parts.ts'
 import { NodeSecurity } from './node-security.ts'
-import { patiently } from './patience.ts'
-import { quorumObstacle, QuorumReport } from './quorum-report.ts'
+import { waitWithProgress } from './patience.ts'
+import { explainQuorumWait, QuorumReport } from './quorum-report.ts'
 import { registeredEndpoints } from './registered-endpoints.ts'
 import type { RunningNode } from './running-node.ts'
 import { type NodeSurvey, surveyNode } from './survey-node.ts'
@@ -158,27 +158,27 @@ export class NodeAssembly implements RunningNode {
    * current local step and rejects with the signal's reason. After any rejection the caller must call `abandon`.
    */
   async start(signal?: AbortSignal): Promise<void> {
-    const giveUp = (): void => this.#metadata?.giveUp(signal!.reason as Error)
-    signal?.addEventListener('abort', giveUp, { once: true })
+    const onAbort = (): void => this.#metadata?.abortWaits(signal!.reason as Error)
+    signal?.addEventListener('abort', onAbort, { once: true })
     try {
       await this.#start(() => signal?.throwIfAborted())
     } finally {
-      signal?.removeEventListener('abort', giveUp)
+      signal?.removeEventListener('abort', onAbort)
     }
   }
 
-  async #start(ensureWanted: () => void): Promise<void> {
+  async #start(throwIfAborted: () => void): Promise<void> {
     const { config, doors } = this.#options
     await this.#security.open()
     this.#watched.logins.push(...(this.#security.sasl?.tallies.values() ?? []))
     const logs = await this.#openWatched()
-    ensureWanted()
+    throwIfAborted()
     this.#watched.stage = 'reading metadata'
     const metadata = await this.#openMetadata(logs)
     const { certificates } = this.#security
     await certificates?.load(metadata.reader.image())
     this.#watched.certificates = certificates?.listeners ?? []
-    ensureWanted()
+    throwIfAborted()
     const parts = this.#partsOf(metadata)
     const controller = new ControllerServing(parts, {
       whenOpened: (topics, deadlineMs) => this.#broker?.replicas?.whenOpened(topics, deadlineMs),
@@ -187,13 +187,13 @@ export class NodeAssembly implements RunningNode {
     if (config.isController) {
       this.#watched.servers.push(controller.listeners.server)
       await controller.listeners.server.start()
-      ensureWanted()
+      throwIfAborted()
     }
     this.#watched.stage = 'joining the quorum'
     await this.#joinQuorum(metadata)
     await certificates?.follow(metadata.reader)
     this.#security.sasl?.joinedQuorum()
-    ensureWanted()
+    throwIfAborted()
     metadata.reader.subscribe(this.#config)
     metadata.reader.subscribe(parts.quotas)
     metadata.reader.subscribe(aclPublisher(this.#authorizer, this.#loggers.get('kafka.server')))
@@ -208,7 +208,7 @@ export class NodeAssembly implements RunningNode {
         openChannel: (...limits) => this.#openChannel(parts, controller, ...limits),
       })
       await this.#broker.start()
-      ensureWanted()
+      throwIfAborted()
     }
     this.#watched.stage = 'serving'
   }
@@ -287,13 +287,13 @@ export class NodeAssembly implements RunningNode {
 
   async #joinQuorum(metadata: NodeMetadata): Promise<void> {
     const { config, doors } = this.#options
-    const teller = { clock: doors.clock, logger: this.#loggers.get('kafka.controller') }
-    const told = (): string =>
-      `waiting for the metadata quorum: ${quorumObstacle(metadata, config)}`
-    await patiently(teller, told, metadata.orFailed(metadata.start()))
+    const reporter = { clock: doors.clock, logger: this.#loggers.get('kafka.controller') }
+    const progressMessage = (): string =>
+      `waiting for the metadata quorum: ${explainQuorumWait(metadata, config)}`
+    await waitWithProgress(reporter, progressMessage, metadata.orFailed(metadata.start()))
     // In a multi-node cluster, the committed feature levels are known only after joining the quorum.
     checkFeatures(metadata.reader.image().features, this.#config.flag('samsa.features.tolerate'))
-    const report = new QuorumReport({ ...teller, config, metadata })
+    const report = new QuorumReport({ ...reporter, config, metadata })
     this.#reports.push(report)
     report.start()
   }
@@ -323,11 +323,11 @@ export class NodeAssembly implements RunningNode {
   #openChannel(
     { config, doors, metadata, nodeId }: NodeParts,
     local: ControllerServing,
-    answerMsMax: number,
+    responseMsMax: number,
     attemptMsMax?: number,
   ): LeaderChannel {
     const { leaders, raft: quorum } = metadata
-    const limits = { answerMsMax, attemptMsMax }
+    const limits = { responseMsMax, attemptMsMax }
     const security = this.#security.toListener(config.controllerListenerNames[0] ?? '')
     return new LeaderChannel({ ...doors, security, nodeId, quorum, leaders, local, ...limits })
   }

@@ -1,7 +1,7 @@
 import { type Address, type Clock, type Logger, type Net, NetError } from '@samsa/base'
 import { HttpServer } from '../http/http-server.ts'
 import { MetricsPage } from '../metrics/metrics-page.ts'
-import { pageOf } from '../metrics/pages.ts'
+import { routeHttpRequest } from '../metrics/pages.ts'
 import type { ProcessStats } from '../metrics/process-facts.ts'
 import type { WatchedNode } from '../metrics/watched-node.ts'
 
@@ -30,7 +30,7 @@ export class NodeHttp {
       clock,
       logger,
       net,
-      answer: (request) => pageOf(request, node, metrics),
+      answer: (request) => routeHttpRequest(request, node, metrics),
     })
   }
 
@@ -45,7 +45,7 @@ export class NodeHttp {
       await this.#server.listen(at)
     } catch (error) {
       if (!(error instanceof NetError)) throw error
-      const { advice, what } = faultOf(error, at)
+      const { advice, what } = describeListenError(error, at)
       if (error.code === 'NET_ADDRESS_IN_USE' && mayBeTaken) {
         return logger.log(
           'warn',
@@ -63,7 +63,10 @@ export class NodeHttp {
   }
 }
 
-function faultOf(error: NetError, { host, port }: Address): { what: string; advice: string } {
+function describeListenError(
+  error: NetError,
+  { host, port }: Address,
+): { what: string; advice: string } {
   const where = host === '' ? 'all addresses' : host
   if (error.code === 'NET_ADDRESS_IN_USE') {
     const advice = 'Stop the other program, or set another address.'

@@ -9,7 +9,7 @@ import type {
 } from '@samsa/metadata'
 import type { LeaderWatch } from '../quorum/leader-watch.ts'
 import { ImageConditions } from '../registration/image-conditions.ts'
-import type { Failure } from './failure.ts'
+import type { FailureLatch } from './failure.ts'
 
 export interface NodeMetadataParts {
   readonly raft: RaftNode
@@ -19,7 +19,7 @@ export interface NodeMetadataParts {
   readonly missingBrokers: BrokerFailureDetector
   readonly snapshots: SnapshotGenerator
   readonly uncleanElections: UncleanElections
-  readonly failure: Failure
+  readonly failure: FailureLatch
 }
 
 /**
@@ -35,7 +35,7 @@ export class NodeMetadata {
   readonly uncleanElections: UncleanElections
   readonly conditions: ImageConditions
   readonly #snapshots: SnapshotGenerator
-  readonly #failure: Failure
+  readonly #failure: FailureLatch
 
   constructor(parts: NodeMetadataParts) {
     this.raft = parts.raft
@@ -78,17 +78,17 @@ export class NodeMetadata {
 
   /** Settles like `work`, unless the metadata log fails first. */
   orFailed<Value>(work: Promise<Value>): Promise<Value> {
-    return this.#failure.orRejected(work)
+    return this.#failure.race(work)
   }
 
   /** Fails the node, and aborts its startup if that is still in progress. */
   fail(error: Error): void {
-    this.#failure.happened(error)
+    this.#failure.fail(error)
   }
 
   /** Rejects every wait made through `orFailed`, since a wait for other nodes can last indefinitely. */
-  giveUp(reason: Error): void {
-    this.#failure.giveUp(reason)
+  abortWaits(reason: Error): void {
+    this.#failure.abort(reason)
   }
 
   /** Leaves the quorum immediately, as in a crash. */

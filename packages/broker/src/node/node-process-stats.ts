@@ -162,10 +162,10 @@ function numberIn(text: string, pattern: RegExp): number | undefined {
 }
 
 function openFiles(): number | undefined {
-  const folder = '/proc/self/fd'
+  const directory = '/proc/self/fd'
   try {
     // Since Linux 6.2 the directory's size is the number of open descriptors. Older kernels require listing it.
-    return statSync(folder).size || readdirSync(folder).length
+    return statSync(directory).size || readdirSync(directory).length
   } catch {
     return undefined
   }

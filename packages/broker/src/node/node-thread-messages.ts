@@ -9,7 +9,7 @@ export interface NodeThreadData {
 }
 
 /** A command from the parent thread to the node's thread. */
-export type NodeOrder = 'abandon' | 'leave' | 'stop'
+export type NodeThreadCommand = 'abandon' | 'leave' | 'stop'
 
 /** The identity and addresses that a node reports once it is serving. */
 export interface ServingNode {
@@ -21,7 +21,7 @@ export interface ServingNode {
 }
 
 /** An error serialized for another thread, which loses its class. */
-export interface ToldError {
+export interface SerializedError {
   /** True for a `BrokerError`: an operational failure with a message for users, not a bug. */
   readonly isExpected: boolean
   readonly name: string
@@ -31,12 +31,12 @@ export interface ToldError {
 }
 
 /** A message from the node's thread to the parent thread. */
-export type NodeNews =
+export type NodeThreadEvent =
   | { readonly kind: 'ended' }
   /** The controlled shutdown has finished. */
   | { readonly kind: 'left' }
-  | { readonly kind: 'failed'; readonly error: ToldError }
+  | { readonly kind: 'failed'; readonly error: SerializedError }
   | ({ readonly kind: 'log' } & LogEntry)
   /** The node failed to start. */
-  | { readonly kind: 'refused'; readonly error: ToldError }
+  | { readonly kind: 'refused'; readonly error: SerializedError }
   | { readonly kind: 'serving'; readonly node: ServingNode }

@@ -11,11 +11,11 @@ import {
 } from '@samsa/base'
 import { errorOfReply } from '@samsa/base/node'
 import type {
-  NodeNews,
-  NodeOrder,
+  NodeThreadEvent,
+  NodeThreadCommand,
   NodeThreadData,
   ServingNode,
-  ToldError,
+  SerializedError,
 } from './node-thread-messages.ts'
 import type { RealNodeOptions } from './real-node.ts'
 import type { RunningNode } from './running-node.ts'
@@ -53,10 +53,10 @@ class NodeThread implements RunningNode {
     const logLevel = logLevels.find((level) => logger.isEnabled(level)) ?? 'fatal'
     const workerData: NodeThreadData = { config, logLevel, mayLackHttp }
     this.#worker = new Worker(workerUrl(), { workerData })
-    this.#worker.on('message', (news: NodeNews) => this.#heard(news))
-    this.#worker.on('error', (error) => this.#broken(error as Error))
-    this.#worker.on('exit', () => this.#broken(new Error("the node's thread exited")))
-    const abort = (): void => this.#order('abandon')
+    this.#worker.on('message', (event: NodeThreadEvent) => this.#onEvent(event))
+    this.#worker.on('error', (error) => this.#onThreadEnd(error as Error))
+    this.#worker.on('exit', () => this.#onThreadEnd(new Error("the node's thread exited")))
+    const abort = (): void => this.#send('abandon')
     if (signal?.aborted === true) abort()
     else signal?.addEventListener('abort', abort, { once: true })
     // The signal aborts only the startup. A running node is stopped by the caller.
@@ -65,60 +65,60 @@ class NodeThread implements RunningNode {
   }
 
   get nodeId(): NodeId {
-    return this.#told.nodeId
+    return this.#info.nodeId
   }
 
   get clusterId(): string {
-    return this.#told.clusterId
+    return this.#info.clusterId
   }
 
   get addresses(): ReadonlyMap<string, Address> {
-    return this.#told.addresses
+    return this.#info.addresses
   }
 
   get httpAddress(): Address | undefined {
-    return this.#told.httpAddress
+    return this.#info.httpAddress
   }
 
   get logDirs(): readonly string[] {
-    return this.#told.logDirs
+    return this.#info.logDirs
   }
 
   leave(): Promise<void> {
-    this.#order('leave')
+    this.#send('leave')
     return Promise.race([this.#left.promise, this.#ended.promise])
   }
 
   stop(): Promise<void> {
-    this.#order('stop')
+    this.#send('stop')
     return this.#ended.promise
   }
 
   abandon(): Promise<void> {
-    this.#order('abandon')
+    this.#send('abandon')
     return this.#ended.promise
   }
 
-  get #told(): ServingNode {
+  get #info(): ServingNode {
     assert(this.#node !== undefined, "the node's details are available only once it is serving")
     return this.#node
   }
 
-  #order(order: NodeOrder): void {
-    this.#worker.postMessage(order)
+  #send(command: NodeThreadCommand): void {
+    this.#worker.postMessage(command)
   }
 
-  #heard(news: NodeNews): void {
-    switch (news.kind) {
+  #onEvent(event: NodeThreadEvent): void {
+    switch (event.kind) {
       case 'log':
-        return this.#logger.log(news.level, news.message, news.fields)
+        return this.#logger.log(event.level, event.message, event.fields)
       case 'serving':
-        this.#node = news.node
+        this.#node = event.node
         return this.#serving.resolve()
       case 'refused':
-        return this.#serving.reject(errorOf(news.error))
+        return this.#serving.reject(errorOf(event.error))
       case 'failed':
-        return this.#failed.resolve(errorOf(news.error))
+        return this.#failed.resolve(errorOf(event.error))
       case 'left':
         return this.#left.resolve()
       case 'ended':
@@ -127,7 +127,7 @@ class NodeThread implements RunningNode {
   }
 
   /** Handles the thread's crash or exit. Promises that its messages have already settled are unaffected. */
-  #broken(error: Error): void {
+  #onThreadEnd(error: Error): void {
     this.#serving.reject(error)
     this.#failed.resolve(error)
     this.#ended.resolve()
@@ -138,10 +138,10 @@ class NodeThread implements RunningNode {
  * Restores the class of an error from the node's thread. Callers use the class to distinguish user errors from
  * bugs.
  */
-function errorOf(told: ToldError): Error {
-  const error = errorOfReply(told)
-  const { prototype } = told.name === 'NetError' ? NetError : BrokerError
-  if (told.isExpected) Object.setPrototypeOf(error, prototype)
+function errorOf(serialized: SerializedError): Error {
+  const error = errorOfReply(serialized)
+  const { prototype } = serialized.name === 'NetError' ? NetError : BrokerError
+  if (serialized.isExpected) Object.setPrototypeOf(error, prototype)
   return error
 }
 

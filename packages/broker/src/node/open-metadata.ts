@@ -41,7 +41,7 @@ import {
   UncleanElections,
 } from '@samsa/metadata'
 import { LeaderWatch } from '../quorum/leader-watch.ts'
-import { Failure } from './failure.ts'
+import { FailureLatch } from './failure.ts'
 import { levelsAtLogEnd } from './levels-at-log-end.ts'
 import { NodeMetadata } from './node-metadata.ts'
 
@@ -84,8 +84,8 @@ export interface OpenMetadataOptions {
  */
 export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMetadata> {
   const { doors, logger, quorum } = options
-  const failure = new Failure((error) => options.onFailure(error))
-  const onFailure = (error: Error): void => failure.happened(error)
+  const failure = new FailureLatch((error) => options.onFailure(error))
+  const onFailure = (error: Error): void => failure.fail(error)
   const uncleanElections = new UncleanElections(quorum.self.id)
   const loader = new MetadataLoader({
     clock: doors.clock,

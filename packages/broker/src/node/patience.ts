@@ -1,18 +1,18 @@
 import type { Clock, Logger } from '@samsa/base'
 
 /** Interval at which a waiting node logs what it is waiting for. */
-export const TELL_EVERY_MS = 10_000
+export const PROGRESS_LOG_INTERVAL_MS = 10_000
 
 /** Awaits `work`, and logs a warning with the reason for the wait every ten seconds until it settles. */
-export async function patiently<Value>(
+export async function waitWithProgress<Value>(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
-  what: () => string,
+  message: () => string,
   work: Promise<Value>,
 ): Promise<Value> {
-  let timer = clock.setTimer(TELL_EVERY_MS, tell)
-  function tell(): void {
-    logger.log('warn', what())
-    timer = clock.setTimer(TELL_EVERY_MS, tell)
+  let timer = clock.setTimer(PROGRESS_LOG_INTERVAL_MS, logProgress)
+  function logProgress(): void {
+    logger.log('warn', message())
+    timer = clock.setTimer(PROGRESS_LOG_INTERVAL_MS, logProgress)
   }
   try {
     return await work

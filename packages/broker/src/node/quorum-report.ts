@@ -9,10 +9,10 @@ import {
 import type { StaticConfig } from '@samsa/config'
 import { latestVoters } from '@samsa/raft/core'
 import type { NodeMetadata } from './node-metadata.ts'
-import { TELL_EVERY_MS } from './patience.ts'
+import { PROGRESS_LOG_INTERVAL_MS } from './patience.ts'
 
 /** Explains to the operator why this node cannot follow the metadata log. */
-export function quorumObstacle(
+export function explainQuorumWait(
   { liveLeaderId, raft }: NodeMetadata,
   { bootstrapServers }: StaticConfig,
 ): string {
@@ -102,10 +102,13 @@ export class QuorumReport {
    */
   #watch(missesBefore: number): void {
     const { clock, config, logger, metadata } = this.#options
-    this.#timer = clock.setTimer(TELL_EVERY_MS / 2, () => {
+    this.#timer = clock.setTimer(PROGRESS_LOG_INTERVAL_MS / 2, () => {
       const misses = metadata.liveLeaderId === undefined ? missesBefore + 1 : 0
       if (misses === 2)
-        logger.log('warn', `the metadata quorum has no leader: ${quorumObstacle(metadata, config)}`)
+        logger.log(
+          'warn',
+          `the metadata quorum has no leader: ${explainQuorumWait(metadata, config)}`,
+        )
       this.#watch(misses % 2)
     })
   }

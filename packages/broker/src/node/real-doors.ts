@@ -7,7 +7,7 @@ import { loadSystemCalls } from './accelerators.ts'
 /** Limit on compute threads. One event loop cannot keep more of them busy. */
 const COMPUTE_WORKERS_MAX = 4
 
-const REFUSALS_LOG_INTERVAL_MS = 10_000
+const REJECTION_LOG_INTERVAL_MS = 10_000
 
 export interface RealDoorsOptions {
   /** Limit on accepted connections that are open at once. */
@@ -19,7 +19,7 @@ export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}):
   const { acceptedMax = Infinity } = options
   return createNodeDoors({
     loadSystemCalls,
-    net: { acceptedMax, onRefused: refusalTeller(logger, acceptedMax) },
+    net: { acceptedMax, onRefused: createRejectionLogger(logger, acceptedMax) },
     compute: {
       workerUrl: computeWorkerUrl(),
       hasFreeCores: availableParallelism() > 1,
@@ -30,10 +30,10 @@ export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}):
   })
 }
 
-function refusalTeller(logger: Logger, acceptedMax: number): () => void {
+function createRejectionLogger(logger: Logger, acceptedMax: number): () => void {
   const throttle = new LogThrottle(
     { monotonicMs: () => performance.now() },
-    REFUSALS_LOG_INTERVAL_MS,
+    REJECTION_LOG_INTERVAL_MS,
   )
   return () => {
     if (!throttle.take()) return

@@ -52,7 +52,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     loggerLevels: options.loggerLevels ?? new Map(),
     tools,
     metrics: options.metrics ?? createMetrics(),
-    memory: options.memory ?? createMemoryPool({ later: laterBy(wheel, doors.clock) }),
+    memory: options.memory ?? createMemoryPool({ later: createScheduler(wheel, doors.clock) }),
     wheel,
     openFilesMax: options.openFilesMax ?? Infinity,
     intercept: options.intercept,
@@ -70,7 +70,10 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
 }
 
 /** Returns a function that schedules a callback on the timer wheel, and drops it if the node has stopped. */
-function laterBy(wheel: Wheel, clock: Clock): (delayMs: number, callback: () => void) => void {
+function createScheduler(
+  wheel: Wheel,
+  clock: Clock,
+): (delayMs: number, callback: () => void) => void {
   return (delayMs, callback) => {
     if (!wheel.isClosed) wheel.schedule(clock.monotonicMs() + delayMs, callback)
   }

@@ -5,8 +5,8 @@ import type { StaticConfig } from '@samsa/config'
 import { rejectOwnerlessData, surveyStorage } from '@samsa/metadata'
 import {
   directoriesOf,
-  GIVEN_UP,
-  givenUpDirectories,
+  LOST_LOG_DIRS_KEY,
+  declaredLostDirectories,
   metadataSettingsOf,
 } from './directory-settings.ts'
 
@@ -59,12 +59,12 @@ export async function surveyNode(
   }
   if (settings.givenUp.includes('*')) {
     const message =
-      `${GIVEN_UP}=* treats every log directory that is missing at startup as permanently lost, even if ` +
+      `${LOST_LOG_DIRS_KEY}=* treats every log directory that is missing at startup as permanently lost, even if ` +
       'its disk is only unmounted. Remove the setting after this start; the Kubernetes operator removes ' +
       'its own'
     logger.log('warn', message)
   }
-  const givenUp = givenUpDirectories(config, [...survey.unavailable.values()])
+  const givenUp = declaredLostDirectories(config, [...survey.unavailable.values()])
   const away = new Map([...survey.unavailable].filter(([, id]) => !givenUp.includes(id)))
   return { clusterId: own.meta.clusterId, away, lastPaths, ids, hasLostMetadata }
 }

@@ -35,7 +35,7 @@ export function sendInEnvelope(
 }
 
 /** Sends a request built by this broker in an Envelope on a client's behalf, so the client's ACLs and quotas apply. */
-export function askForClient<Request, Response>(
+export function sendForClient<Request, Response>(
   channel: ControllerChannel,
   {
     clientId,
@@ -55,9 +55,9 @@ export function askForClient<Request, Response>(
   if (api.requestHeaderVersion(version) === 2) writer.onlyUnknownTags(null)
   api.request.encode(writer, request, version)
   return sendInEnvelope(channel, writer.finishBytes(), connection, services.config).map(
-    (answer) => {
+    (responseBytes) => {
       try {
-        return answer && readResponse(api, version, answer)
+        return responseBytes && readResponse(api, version, responseBytes)
       } catch (error) {
         if (error instanceof DecodeError) return undefined
         throw error

@@ -23,7 +23,7 @@ export interface LeaderChannelOptions {
   readonly leaders: LeaderWatch
   readonly local: LocalController
   /** Total time to find the active controller and get a response. After that the request resolves with undefined. */
-  readonly answerMsMax: number
+  readonly responseMsMax: number
   /** Timeout of one attempt, after which the request is retried on a new connection. Defaults to `responseMsMax`. */
   readonly attemptMsMax?: number | undefined
 }
@@ -61,7 +61,7 @@ export class LeaderChannel implements ControllerChannel {
     request: Request,
   ): Completion<Response | undefined> {
     const completion = new Completion<Response | undefined>()
-    this.#ask(api, request).then(
+    this.#sendWithRetry(api, request).then(
       (response) => completion.resolve(response),
       (error: unknown) => completion.reject(error as Error),
     )
@@ -72,22 +72,22 @@ export class LeaderChannel implements ControllerChannel {
   close(): void {
     this.#isClosed = true
     this.#stopWatching()
-    this.#hangUp()
+    this.#disconnect()
     this.#wakeAll()
   }
 
-  async #ask<Request, Response>(
+  async #sendWithRetry<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
   ): Promise<Response | undefined> {
-    const { answerMsMax, clock, local, nodeId, quorum } = this.#options
-    const untilMs = clock.monotonicMs() + answerMsMax
+    const { responseMsMax, clock, local, nodeId, quorum } = this.#options
+    const untilMs = clock.monotonicMs() + responseMsMax
     while (!this.#isClosed) {
       const isLocal = quorum.leaderAndEpoch().leaderId === nodeId
       const response = isLocal
         ? await local.ask(api, request).toPromise()
-        : await this.#askLeader(api, request, untilMs)
-      if (response !== undefined && !isOfNoController(response)) return response
+        : await this.#sendToLeader(api, request, untilMs)
+      if (response !== undefined && !isNotControllerError(response)) return response
       const leftMs = untilMs - clock.monotonicMs()
       if (leftMs <= 0) return undefined
       await this.#pause(Math.min(RETRY_MS, leftMs))
@@ -95,7 +95,7 @@ export class LeaderChannel implements ControllerChannel {
     return undefined
   }
 
-  async #askLeader<Request, Response>(
+  async #sendToLeader<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
     untilMs: number,
@@ -133,8 +133,8 @@ export class LeaderChannel implements ControllerChannel {
   #connectionTo(address: Address): ClientConnection {
     const current = this.#connection
     if (current?.isOpen === true && isSame(current.address, address)) return current
-    this.#hangUp()
-    const { answerMsMax, attemptMsMax = answerMsMax, clock, net, nodeId } = this.#options
+    this.#disconnect()
+    const { responseMsMax, attemptMsMax = responseMsMax, clock, net, nodeId } = this.#options
     const connection = ClientConnection.dial(address, {
       net,
       security: this.#options.security,
@@ -155,12 +155,12 @@ export class LeaderChannel implements ControllerChannel {
     const current = this.#connection
     // Disconnect from the old leader: if it is frozen, pending requests would wait until they time out.
     if (current !== undefined && (address === undefined || !isSame(current.address, address))) {
-      this.#hangUp()
+      this.#disconnect()
     }
     this.#wakeAll()
   }
 
-  #hangUp(): void {
+  #disconnect(): void {
     const connection = this.#connection
     this.#connection = undefined
     connection?.close()
@@ -186,6 +186,6 @@ export class LeaderChannel implements ControllerChannel {
 const isSame = (one: Address, other: Address): boolean =>
   one.host === other.host && one.port === other.port
 
-function isOfNoController(response: unknown): boolean {
+function isNotControllerError(response: unknown): boolean {
   return (response as { readonly errorCode?: number }).errorCode === ErrorCode.NOT_CONTROLLER
 }

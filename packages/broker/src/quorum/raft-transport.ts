@@ -24,18 +24,18 @@ export interface NetRaftTransportOptions {
 }
 
 /** A pooled connection to another Raft replica. */
-interface Line {
+interface PooledConnection {
   readonly host: string
   readonly port: number
   readonly connection: ClientConnection
   /** Whether a request is in flight on this connection. */
   isBusy: boolean
   /** Top-level error code of the last response; 0 if none. */
-  refusedWith: number
+  lastErrorCode: number
 }
 
 /** Limit on connections to all replicas together. At the limit, the least recently used one is closed. */
-const LINES_MAX = 32
+const CONNECTIONS_MAX = 32
 /** Response size limit: the largest batch or snapshot chunk, plus overhead. */
 const RESPONSE_BYTES_MAX = 16 * 1024 * 1024
 
@@ -51,7 +51,7 @@ export class NetRaftTransport implements RaftTransport {
   readonly #options: NetRaftTransportOptions
   readonly #connecting: ClientConnectionOptions
   /** Open connections, least recently used first. */
-  readonly #lines: Line[]
+  readonly #pool: PooledConnection[]
   #isClosed: boolean
 
   constructor(options: NetRaftTransportOptions) {
@@ -65,25 +65,25 @@ export class NetRaftTransport implements RaftTransport {
       requestMsMax: Infinity,
       responseBytesMax: RESPONSE_BYTES_MAX,
     }
-    this.#lines = []
+    this.#pool = []
     this.#isClosed = false
   }
 
   send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void {
-    void this.#ask(to, request).then(done)
+    void this.#request(to, request).then(done)
   }
 
   close(): void {
     this.#isClosed = true
-    for (const { connection } of [...this.#lines]) connection.close()
+    for (const { connection } of [...this.#pool]) connection.close()
   }
 
-  async #ask(to: Peer, request: RaftRequest): Promise<RaftOutcome> {
+  async #request(to: Peer, request: RaftRequest): Promise<RaftOutcome> {
     if (this.#isClosed) return { failure: 'unreachable' }
     const { clock, requestTimeoutMs, terms, wheel } = this.#options
-    const line = this.#lineTo(to)
-    const { connection } = line
-    line.isBusy = true
+    const pooled = this.#connectionTo(to)
+    const { connection } = pooled
+    pooled.isBusy = true
     const deadlineMs = clock.monotonicMs() + requestTimeoutMs
     const timer = wheel.scheduleLiveness(deadlineMs, () => connection.close())
     try {
@@ -92,52 +92,56 @@ export class NetRaftTransport implements RaftTransport {
       const version = connection.versionOf(wire.api)
       if (version < wire.versionMin(request)) return { failure: 'unsupported' }
       const message = wire.writeRequest(request, terms, version)
-      const answer = await connection.send(wire.api, version, message)
-      this.#noteRefusal(line, request, answer as { readonly errorCode: number })
-      return { response: wire.readResponse(answer, terms, request) }
+      const response = await connection.send(wire.api, version, message)
+      this.#logError(pooled, request, response as { readonly errorCode: number })
+      return { response: wire.readResponse(response, terms, request) }
     } catch (error) {
       return { failure: failureOf(error) }
     } finally {
       timer.cancel()
-      line.isBusy = false
+      pooled.isBusy = false
     }
   }
 
-  #lineTo({ host, port }: Peer): Line {
-    const lines = this.#lines
-    const free = lines.findLastIndex(
-      (line) => !line.isBusy && line.port === port && line.host === host,
+  #connectionTo({ host, port }: Peer): PooledConnection {
+    const pool = this.#pool
+    const free = pool.findLastIndex(
+      (pooled) => !pooled.isBusy && pooled.port === port && pooled.host === host,
     )
-    const [line = this.#dial(host, port)] = free < 0 ? [] : lines.splice(free, 1)
-    lines.push(line)
-    return line
+    const [pooled = this.#dial(host, port)] = free < 0 ? [] : pool.splice(free, 1)
+    pool.push(pooled)
+    return pooled
   }
 
-  #dial(host: string, port: number): Line {
-    if (this.#lines.length >= LINES_MAX) this.#lines[0]!.connection.close()
+  #dial(host: string, port: number): PooledConnection {
+    if (this.#pool.length >= CONNECTIONS_MAX) this.#pool[0]!.connection.close()
     const connection = ClientConnection.dial({ host, port }, this.#connecting)
-    const line = { host, port, connection, isBusy: false, refusedWith: 0 }
+    const pooled = { host, port, connection, isBusy: false, lastErrorCode: 0 }
     connection.onClosed = () => {
-      this.#lines.splice(this.#lines.indexOf(line), 1)
+      this.#pool.splice(this.#pool.indexOf(pooled), 1)
     }
-    return line
+    return pooled
   }
 
   /**
    * Logs a top-level error once per connection. It needs an operator: the peer is in another cluster, or denies
    * this node access.
    */
-  #noteRefusal(line: Line, { api }: RaftRequest, { errorCode }: { errorCode: number }): void {
-    if (errorCode === line.refusedWith) return
-    line.refusedWith = errorCode
+  #logError(
+    pooled: PooledConnection,
+    { api }: RaftRequest,
+    { errorCode }: { errorCode: number },
+  ): void {
+    if (errorCode === pooled.lastErrorCode) return
+    pooled.lastErrorCode = errorCode
     if (errorCode === 0) return
-    const { host, port } = line
+    const { host, port } = pooled
     const { logger, terms } = this.#options
     if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
-      const whose = `cluster id mismatch: this node's data belongs to cluster ${terms.clusterId}, but ${host}:${port} is in another cluster`
+      const problem = `cluster id mismatch: this node's data belongs to cluster ${terms.clusterId}, but ${host}:${port} is in another cluster`
       const remedy =
         'correct log.dirs or the quorum addresses, or format all nodes with the same --cluster-id'
-      return logger.log('warn', `${whose}: ${remedy}`)
+      return logger.log('warn', `${problem}: ${remedy}`)
     }
     if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
       const isJoining = api === 'AddRaftVoter' || api === 'RemoveRaftVoter'

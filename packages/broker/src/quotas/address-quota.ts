@@ -3,7 +3,7 @@ import { entityNameOf } from '@samsa/metadata'
 import { type RateWindow, SampledRate } from '@samsa/network'
 import type { ClientQuotaRecord } from '@samsa/protocol'
 import { meterIdleMsMax } from './meter.ts'
-import { RecentlyUsed } from './recently-used.ts'
+import { IdleLruMap } from './recently-used.ts'
 
 /** Enforces `connection_creation_rate`, the limit on new connections per second from one IP address (KIP-612). */
 export class AddressQuota {
@@ -14,7 +14,7 @@ export class AddressQuota {
   readonly #logger: Logger
   /** Limits by canonical IP address. The null key holds the default. */
   readonly #limits: Map<string | null, number>
-  readonly #rates: RecentlyUsed<SampledRate>
+  readonly #rates: IdleLruMap<SampledRate>
 
   constructor(window: RateWindow, logger: Logger) {
     this.key = 'connection_creation_rate'
@@ -22,7 +22,7 @@ export class AddressQuota {
     this.#window = window
     this.#logger = logger
     this.#limits = new Map()
-    this.#rates = new RecentlyUsed(meterIdleMsMax(window))
+    this.#rates = new IdleLruMap(meterIdleMsMax(window))
   }
 
   /** Replaces all limits. */

@@ -2,7 +2,7 @@ import { entityNameOf } from '@samsa/metadata'
 import type { RateWindow } from '@samsa/network'
 import type { ClientQuotaRecord } from '@samsa/protocol'
 import { Meter, meterIdleMsMax } from './meter.ts'
-import { RecentlyUsed } from './recently-used.ts'
+import { IdleLruMap } from './recently-used.ts'
 
 export interface Client {
   readonly user: string
@@ -24,13 +24,13 @@ export class ClientQuota {
   readonly window: RateWindow
   /** Limits by user, then by client id. */
   readonly #settings: Map<Name, Map<Name, Setting>>
-  readonly #meters: RecentlyUsed<Meter>
+  readonly #meters: IdleLruMap<Meter>
 
   constructor(key: string, window: RateWindow) {
     this.key = key
     this.window = window
     this.#settings = new Map()
-    this.#meters = new RecentlyUsed(meterIdleMsMax(window))
+    this.#meters = new IdleLruMap(meterIdleMsMax(window))
   }
 
   get isSet(): boolean {

@@ -10,7 +10,7 @@ interface Entry<Value> {
 }
 
 /** An LRU map that also evicts idle entries. */
-export class RecentlyUsed<Value> {
+export class IdleLruMap<Value> {
   readonly #idleMsMax: number
   /** Entries, least recently used first. */
   readonly #entries: Map<string, Entry<Value>>

@@ -80,20 +80,20 @@ export class RequestCharge implements Charge, Client {
     this.#takeTime()
   }
 
-  withThrottleTime(answer: unknown): unknown {
+  withThrottleTime(unthrottled: unknown): unknown {
     this.#takeTime()
     const quotas = this.#quotas
     const nowMs = quotas.nowMs()
     this.#workingSinceMs = nowMs
-    const response = answer as { readonly throttleTimeMs?: number }
-    if (response.throttleTimeMs === undefined) return answer
+    const response = unthrottled as { readonly throttleTimeMs?: number }
+    if (response.throttleTimeMs === undefined) return unthrottled
     // The controller's response to a forwarded request can already have a throttle time.
     const quota = strictSince.has(this.#context.apiKey) ? quotas.mutation : quotas.request
     this.#throttle(quota, undefined, response.throttleTimeMs, nowMs)
     // Clients treat an empty response to a full fetch as invalid unless it has a throttle time.
     const leastMs = this.#fetchedBytes < 0 ? 1 : 0
     const throttleTimeMs = Math.max(leastMs, Math.round(this.#untilMs - nowMs))
-    return throttleTimeMs === 0 ? answer : { ...response, throttleTimeMs }
+    return throttleTimeMs === 0 ? unthrottled : { ...response, throttleTimeMs }
   }
 
   /**

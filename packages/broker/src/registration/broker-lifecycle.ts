@@ -66,17 +66,17 @@ export interface BrokerLifecycleOptions {
 }
 
 /** Delay between registration attempts, for example while the session of a previous process with this id expires. */
-const REGISTER_AGAIN_MS = 100
+const REGISTER_RETRY_MS = 100
 /** Heartbeat interval while the broker waits to be unfenced or to shut down. */
-const IMPATIENT_MS = 20
+const FAST_HEARTBEAT_MS = 20
 /** Timeout of a controlled shutdown. The broker then stops anyway, and its partitions fail over. */
 const LEAVING_MS_MAX = 30_000
 /**
  * A controlled shutdown ends if no controller responds for this long, as when the whole cluster stops. An election
  * takes less time.
  */
-const UNANSWERED_MS_MAX = 2500
-const LOOK_MS = 100
+const NO_RESPONSE_MS_MAX = 2500
+const POLL_MS = 100
 
 /**
  * A broker's registration state with the active controller (KIP-631).
@@ -98,13 +98,13 @@ export class BrokerLifecycle {
   #state: State
   #brokerEpoch: number
   #timer: Timer | undefined
-  #isBeating: boolean
+  #isHeartbeatInFlight: boolean
   /** Whether the state changed after the in-flight heartbeat was sent. */
   #isStale: boolean
   /** Error code of the last heartbeat; 0 if none. */
-  #refusedWith: number
+  #heartbeatError: number
   /** Time of the last heartbeat response. Used during controlled shutdown. */
-  #answeredMs: number
+  #lastResponseMs: number
   /** Error code of the last registration attempt; 0 if none. */
   #registrationError: number
   readonly #gone: PromiseWithResolvers<void>
@@ -114,10 +114,10 @@ export class BrokerLifecycle {
     this.#state = 'unregistered'
     this.#brokerEpoch = -1
     this.#timer = undefined
-    this.#isBeating = false
+    this.#isHeartbeatInFlight = false
     this.#isStale = false
-    this.#refusedWith = 0
-    this.#answeredMs = 0
+    this.#heartbeatError = 0
+    this.#lastResponseMs = 0
     this.#registrationError = ErrorCode.NONE
     this.#gone = Promise.withResolvers<void>()
   }
@@ -128,9 +128,9 @@ export class BrokerLifecycle {
   }
 
   /** Why the broker cannot join yet, if there is a cause that the operator can fix. */
-  get obstacle(): string | undefined {
+  get waitReason(): string | undefined {
     if (this.#registrationError !== ErrorCode.NONE) return this.#explain(this.#registrationError)
-    return refusedHeartbeats[this.#refusedWith]
+    return heartbeatErrorMessages[this.#heartbeatError]
   }
 
   #explain(errorCode: number): string {
@@ -155,13 +155,13 @@ export class BrokerLifecycle {
       this.#registrationError = errorCode
       if (errorCode === ErrorCode.NONE) break
       if (this.#state === 'gone') return
-      if (clock.monotonicMs() >= untilMs || final.has(errorCode)) {
+      if (clock.monotonicMs() >= untilMs || fatalErrors.has(errorCode)) {
         throw new RegistrationError(
           `Broker ${nodeId} cannot join the cluster: ${this.#explain(errorCode)}`,
         )
       }
       await new Promise<void>((resolve) => {
-        clock.setTimer(REGISTER_AGAIN_MS, resolve)
+        clock.setTimer(REGISTER_RETRY_MS, resolve)
       })
     }
     void this.#watchForSuccessor()
@@ -197,7 +197,7 @@ export class BrokerLifecycle {
     const { conditions, nodeId } = this.#options
     if (this.#state !== 'fenced') return
     this.#state = 'opening'
-    this.tell()
+    this.heartbeatNow()
     await conditions.when(({ cluster }) => {
       const broker = cluster.brokers.get(nodeId)
       return broker?.epoch === this.#brokerEpoch && !broker.isFenced
@@ -210,9 +210,9 @@ export class BrokerLifecycle {
     if (this.#state === 'unregistered' || this.#state === 'gone') return this.close()
     this.#state = 'leaving'
     const timer = this.#options.clock.setTimer(LEAVING_MS_MAX, () => this.#gone.resolve())
-    this.#answeredMs = this.#options.clock.monotonicMs()
+    this.#lastResponseMs = this.#options.clock.monotonicMs()
     this.#leaveWhenAlone()
-    this.tell()
+    this.heartbeatNow()
     await this.#gone.promise
     timer.cancel()
     this.close()
@@ -221,8 +221,9 @@ export class BrokerLifecycle {
   #leaveWhenAlone(): void {
     if (this.#state === 'gone') return
     const { clock } = this.#options
-    if (clock.monotonicMs() - this.#answeredMs >= UNANSWERED_MS_MAX) return this.#gone.resolve()
-    clock.setTimer(LOOK_MS, () => this.#leaveWhenAlone())
+    if (clock.monotonicMs() - this.#lastResponseMs >= NO_RESPONSE_MS_MAX)
+      return this.#gone.resolve()
+    clock.setTimer(POLL_MS, () => this.#leaveWhenAlone())
   }
 
   /** Stops sending heartbeats. */
@@ -233,9 +234,9 @@ export class BrokerLifecycle {
   }
 
   /** Sends a heartbeat now instead of waiting for the next interval. */
-  tell(): void {
-    if (this.#isBeating) this.#isStale = true
-    else this.#beat()
+  heartbeatNow(): void {
+    if (this.#isHeartbeatInFlight) this.#isStale = true
+    else this.#sendHeartbeat()
   }
 
   async #registerOnce(): Promise<number> {
@@ -262,7 +263,7 @@ export class BrokerLifecycle {
     return response.errorCode
   }
 
-  #beat(): void {
+  #sendHeartbeat(): void {
     this.#timer?.cancel()
     this.#timer = undefined
     if (this.#state === 'gone' || this.#state === 'unregistered') return
@@ -282,38 +283,39 @@ export class BrokerLifecycle {
       unknownTaggedFields:
         leaderlessLogs.length > 0 ? leaderlessLogsTag.encode(leaderlessLogs) : null,
     })
-    this.#isBeating = true
+    this.#isHeartbeatInFlight = true
     this.#isStale = false
     channel.send(brokerHeartbeatApi, request).whenSettled(
-      (response) => this.#beaten(response),
+      (response) => this.#onHeartbeatResponse(response),
       (error) => {
         this.#options.logger.log('error', 'broker heartbeat failed', { error: error.message })
-        this.#beaten(undefined)
+        this.#onHeartbeatResponse(undefined)
       },
     )
   }
 
-  #beaten(response: BrokerHeartbeatResponse | undefined): void {
-    this.#isBeating = false
-    if (this.#state !== 'gone') this.#noteRefusal(response)
-    if (response !== undefined) this.#answeredMs = this.#options.clock.monotonicMs()
+  #onHeartbeatResponse(response: BrokerHeartbeatResponse | undefined): void {
+    this.#isHeartbeatInFlight = false
+    if (this.#state !== 'gone') this.#logHeartbeatError(response)
+    if (response !== undefined) this.#lastResponseMs = this.#options.clock.monotonicMs()
     if (this.#state === 'leaving' && endsShutdown(response)) {
       return this.#gone.resolve()
     }
     if (this.#state === 'gone') return
-    if (this.#isStale) return this.#beat()
+    if (this.#isStale) return this.#sendHeartbeat()
     const isWaiting =
       this.#state === 'leaving' || (this.#state === 'opening' && response?.isFenced !== false)
-    const delayMs = isWaiting ? IMPATIENT_MS : this.#options.heartbeatMs
-    this.#timer = this.#options.clock.setTimer(delayMs, () => this.#beat())
+    const delayMs = isWaiting ? FAST_HEARTBEAT_MS : this.#options.heartbeatMs
+    this.#timer = this.#options.clock.setTimer(delayMs, () => this.#sendHeartbeat())
   }
 
-  #noteRefusal(response: BrokerHeartbeatResponse | undefined): void {
+  #logHeartbeatError(response: BrokerHeartbeatResponse | undefined): void {
     const errorCode = response?.errorCode ?? ErrorCode.REQUEST_TIMED_OUT
-    if (errorCode === this.#refusedWith) return
-    this.#refusedWith = errorCode
+    if (errorCode === this.#heartbeatError) return
+    this.#heartbeatError = errorCode
     if (errorCode === ErrorCode.NONE || this.#state === 'leaving') return
-    const why = refusedHeartbeats[errorCode] ?? "the controller rejected this broker's heartbeat"
+    const why =
+      heartbeatErrorMessages[errorCode] ?? "the controller rejected this broker's heartbeat"
     this.#options.logger.log('warn', why, { error: errorName(errorCode) })
   }
 }
@@ -327,7 +329,7 @@ function endsShutdown(response: BrokerHeartbeatResponse | undefined): boolean {
   )
 }
 
-const refusedHeartbeats: Readonly<Record<number, string>> = {
+const heartbeatErrorMessages: Readonly<Record<number, string>> = {
   [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: LACKS_CLUSTER_ACTION,
   [ErrorCode.STALE_BROKER_EPOCH]:
     'this broker was unregistered, or another process has registered with its node id',
@@ -336,7 +338,7 @@ const refusedHeartbeats: Readonly<Record<number, string>> = {
 }
 
 /** Registration errors that a retry cannot fix. */
-const final: ReadonlySet<number> = new Set([
+const fatalErrors: ReadonlySet<number> = new Set([
   ErrorCode.INCONSISTENT_CLUSTER_ID,
   ErrorCode.INVALID_REGISTRATION,
   ErrorCode.UNSUPPORTED_VERSION,

@@ -32,7 +32,7 @@ export interface ControllerRegistrarOptions {
 export class ControllerRegistrar implements MetadataPublisher {
   readonly name = 'controller registration'
   readonly #options: ControllerRegistrarOptions
-  #isAsking: boolean
+  #isInFlight: boolean
   /** Whether this incarnation has been registered at some point. */
   #wasRegistered: boolean
   /** Whether another process has since registered with this node id. */
@@ -41,7 +41,7 @@ export class ControllerRegistrar implements MetadataPublisher {
 
   constructor(options: ControllerRegistrarOptions) {
     this.#options = options
-    this.#isAsking = false
+    this.#isInFlight = false
     this.#wasRegistered = false
     this.#isReplaced = false
     this.#image = undefined
@@ -49,7 +49,7 @@ export class ControllerRegistrar implements MetadataPublisher {
 
   publish(_delta: MetadataDelta, image: MetadataImage): void {
     this.#image = image
-    this.#registerWhereNeeded()
+    this.#registerIfNeeded()
   }
 
   /** Whether the metadata image has this incarnation's registration, or does not support controller registration. */
@@ -59,20 +59,20 @@ export class ControllerRegistrar implements MetadataPublisher {
     return cluster.controllers.get(nodeId)?.incarnationId === incarnationId
   }
 
-  #registerWhereNeeded(): void {
+  #registerIfNeeded(): void {
     const [image, { nodeId }] = [this.#image, this.#options]
     // There is no active controller to register with until `metadata.version` is committed.
     if (image === undefined || image.features.metadataVersion === 0) return
     if (this.isRegistered(image)) this.#wasRegistered = true
-    else if (this.#wasRegistered && image.cluster.controllers.has(nodeId)) this.#giveWay()
-    else if (!this.#isAsking) this.#register()
+    else if (this.#wasRegistered && image.cluster.controllers.has(nodeId)) this.#onReplaced()
+    else if (!this.#isInFlight) this.#register()
   }
 
   /**
    * Stops registering after another process has taken this node id. If both kept registering, they would fill the
    * metadata log.
    */
-  #giveWay(): void {
+  #onReplaced(): void {
     if (this.#isReplaced) return
     this.#isReplaced = true
     const { logger, nodeId } = this.#options
@@ -80,13 +80,13 @@ export class ControllerRegistrar implements MetadataPublisher {
   }
 
   #register(): void {
-    this.#isAsking = true
-    void this.#ask().finally(() => {
-      this.#isAsking = false
+    this.#isInFlight = true
+    void this.#send().finally(() => {
+      this.#isInFlight = false
     })
   }
 
-  async #ask(): Promise<void> {
+  async #send(): Promise<void> {
     const { channel, logger } = this.#options
     // Wait until all metadata publishers have seen the change that triggered this registration.
     await Promise.resolve()

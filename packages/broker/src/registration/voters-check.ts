@@ -25,13 +25,13 @@ export interface VotersCheckOptions {
 export class VotersCheck implements MetadataPublisher {
   readonly name = 'voters check'
   readonly #options: VotersCheckOptions
-  #complaint: string | undefined
+  #warning: string | undefined
   #timer: Timer | undefined
   #isClosed: boolean
 
   constructor(options: VotersCheckOptions) {
     this.#options = options
-    this.#complaint = undefined
+    this.#warning = undefined
     this.#timer = undefined
     this.#isClosed = false
   }
@@ -39,15 +39,15 @@ export class VotersCheck implements MetadataPublisher {
   publish(_delta: MetadataDelta, image: MetadataImage): void {
     const { clock, listed, logger, quorum } = this.#options
     if (this.#isClosed || listed.length === 0) return
-    const complaint =
+    const warning =
       quorum.kraftVersion() > 0
-        ? overruledComplaint(this.#options)
-        : (votersComplaint(listed, image) ?? membersComplaint(listed, image))
-    if (complaint === this.#complaint) return
-    this.#complaint = complaint
+        ? checkDynamicVoters(this.#options)
+        : (checkVoterPorts(listed, image) ?? checkRegisteredIds(listed, image))
+    if (warning === this.#warning) return
+    this.#warning = warning
     this.#timer?.cancel()
-    if (complaint === undefined) return
-    this.#timer = clock.setTimer(SETTLE_MS, () => logger.log('warn', complaint))
+    if (warning === undefined) return
+    this.#timer = clock.setTimer(SETTLE_MS, () => logger.log('warn', warning))
   }
 
   close(): void {
@@ -57,7 +57,7 @@ export class VotersCheck implements MetadataPublisher {
 }
 
 /** From `kraft.version` 1 the metadata log defines the voters, and the static list is ignored. */
-function overruledComplaint({ listed, quorum }: VotersCheckOptions): string | undefined {
+function checkDynamicVoters({ listed, quorum }: VotersCheckOptions): string | undefined {
   const [named, voting] = [idsText(listed.map(({ id }) => id)), idsText(quorum.voters())]
   if (named === voting) return undefined
   return (
@@ -66,7 +66,7 @@ function overruledComplaint({ listed, quorum }: VotersCheckOptions): string | un
   )
 }
 
-function membersComplaint(
+function checkRegisteredIds(
   listed: readonly QuorumVoter[],
   { cluster }: MetadataImage,
 ): string | undefined {
@@ -87,7 +87,7 @@ function idsText(ids: readonly number[]): string {
 }
 
 /** Returns a warning if a listed voter's port differs from the one that controller registered, otherwise undefined. */
-export function votersComplaint(
+export function checkVoterPorts(
   voters: readonly QuorumVoter[],
   { cluster }: Pick<MetadataImage, 'cluster'>,
 ): string | undefined {

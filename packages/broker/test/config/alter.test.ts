@@ -185,19 +185,19 @@ test('a request that exceeds the record limit of one operation changes nothing',
 
 test('with eligible leader replicas, min.insync.replicas can only be set cluster-wide and cannot be removed', () => {
   const cluster = new Cluster()
-  const answer = (name: string, operation: number): unknown =>
+  const outcome = (name: string, operation: number): unknown =>
     decide(cluster, [[4, name, [['min.insync.replicas', operation, '2']]]]).response.responses.map(
       ({ errorCode, errorMessage }) => [errorCode, errorMessage],
     )
-  expect([answer('1', set), answer('', remove)]).toEqual([[[0, null]], [[0, null]]])
+  expect([outcome('1', set), outcome('', remove)]).toEqual([[[0, null]], [[0, null]]])
   cluster.setFeature('eligible.leader.replicas.version', 1)
-  expect(answer('1', set)).toEqual([
+  expect(outcome('1', set)).toEqual([
     [40, 'Broker-level min.insync.replicas cannot be altered while ELR is enabled.'],
   ])
-  expect(answer('', remove)).toEqual([
+  expect(outcome('', remove)).toEqual([
     [40, 'Cluster-level min.insync.replicas cannot be removed while ELR is enabled.'],
   ])
-  expect(answer('', set)).toEqual([[0, null]])
+  expect(outcome('', set)).toEqual([[0, null]])
 })
 
 test('an invalid stored value does not block a valid change', () => {
@@ -263,6 +263,6 @@ test.each([
   ],
   ['a.b_c-D9', null],
   ['x'.repeat(249), null],
-])('topic name "%s" gives the error: %s', (name, complaint) => {
-  expect(topicNameProblem(name)).toBe(complaint)
+])('topic name "%s" gives the error: %s', (name, message) => {
+  expect(topicNameProblem(name)).toBe(message)
 })

@@ -5,7 +5,7 @@ import {
   apacheSession,
   type AlterStep,
   type CreateStep,
-  type ToldConfig,
+  type DescribedConfig,
 } from './support/apache.ts'
 import { alter, describe } from './support/apache-replay.ts'
 import { ConfigClient } from './support/config-client.ts'
@@ -43,7 +43,7 @@ function create({ cluster, config }: ConfigClient, step: CreateStep): CreateStep
 }
 
 /** Adjusts Apache Kafka's response for Samsa's intentional differences. */
-function adapted(config: ToldConfig): ToldConfig {
+function adapted(config: DescribedConfig): DescribedConfig {
   const [name, value, source, isReadOnly, ...rest] = config
   // Samsa's listeners cannot change at runtime.
   const isFixedHere = name === 'listeners' || name === 'listener.security.protocol.map'
@@ -59,7 +59,7 @@ const fixed = (name: string): [number, string] => [
 ]
 
 /** Samsa's result, by `changeId`, for changes that Apache Kafka rejects differently or that only Samsa accepts. */
-const otherAnswers: ReadonlyMap<string, readonly [number, string | null]> = new Map<
+const differingResults: ReadonlyMap<string, readonly [number, string | null]> = new Map<
   string,
   [number, string | null]
 >([
@@ -82,20 +82,20 @@ const otherAnswers: ReadonlyMap<string, readonly [number, string | null]> = new 
 ])
 
 function changeId([type, name, changes]: AlterStep['alter'][number]): string {
-  const told = changes.map(([key, operation, value]) => `${operation}:${key}=${value}`)
-  return `${type} ${name} ${told.join(',')}`
+  const describedConfig = changes.map(([key, operation, value]) => `${operation}:${key}=${value}`)
+  return `${type} ${name} ${describedConfig.join(',')}`
 }
 
-function expectedAnswers(step: AlterStep): AlterStep['result'] {
+function expectedResults(step: AlterStep): AlterStep['result'] {
   return step.result.map(([code, message], index) => {
     const resource = step.alter[index]
-    const other = resource === undefined ? undefined : otherAnswers.get(changeId(resource))
+    const other = resource === undefined ? undefined : differingResults.get(changeId(resource))
     return other ?? [code, message]
   })
 }
 
 /** Resource types that Kafka does not have. */
-const strangers: readonly number[] = [0, 1, 3, 99]
+const unknownTypes: readonly number[] = [0, 1, 3, 99]
 const describes = session.steps.filter((step) => 'describe' in step)
 
 test('altering and describing configs matches a recording of Apache Kafka', () => {
@@ -104,10 +104,10 @@ test('altering and describing configs matches a recording of Apache Kafka', () =
   for (const step of session.steps) {
     if ('alter' in step) {
       const said = alter(client, step)
-      expect.soft(said, JSON.stringify(step.alter)).toEqual(expectedAnswers(step))
+      expect.soft(said, JSON.stringify(step.alter)).toEqual(expectedResults(step))
     } else if ('create' in step) {
       expect.soft(create(client, step), JSON.stringify(step.create)).toEqual(step.result)
-    } else if (!step.describe.some(([type]) => strangers.includes(type))) {
+    } else if (!step.describe.some(([type]) => unknownTypes.includes(type))) {
       const theirs = step.result.map(([code, message, configs]) => [
         code,
         message,
@@ -120,7 +120,9 @@ test('altering and describing configs matches a recording of Apache Kafka', () =
 
 test('one unknown resource type fails the whole DescribeConfigs request', () => {
   const client = new ConfigClient({ startup: startup() })
-  const wrong = describes.filter((step) => step.describe.some(([type]) => strangers.includes(type)))
+  const wrong = describes.filter((step) =>
+    step.describe.some(([type]) => unknownTypes.includes(type)),
+  )
   expect(wrong).toHaveLength(4)
   for (const step of wrong) {
     expect(step.result).toEqual([[42, expect.anything(), []]])

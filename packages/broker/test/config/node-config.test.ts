@@ -71,8 +71,8 @@ test.each<[string, (config: LayeredNodeConfig) => unknown]>([
   ['a number as a flag', (config) => config.flag('num.partitions')],
   ['a text as a list', (config) => config.list('compression.type')],
   ['a number without a value', (config) => config.number('num.replica.alter.log.dirs.threads')],
-])('reading %s fails an assertion', (_, ask) => {
-  expect(() => ask(nodeWith().config)).toThrow(AssertionError)
+])('reading %s fails an assertion', (_, read) => {
+  expect(() => read(nodeWith().config)).toThrow(AssertionError)
 })
 
 test('invalid dynamic values have no effect', () => {
@@ -210,9 +210,9 @@ test('an invalid topic override leaves the inherited value', () => {
 
 test('subscribers are notified per changed topic, or for all topics when a broker default changes', () => {
   const { config, cluster } = nodeWith()
-  const heard: (readonly [string | null, number])[] = []
+  const notified: (readonly [string | null, number])[] = []
   const stop = config.topics.subscribe((topic) => {
-    heard.push([topic, config.topics.of(topic ?? 'other').log.retentionMs])
+    notified.push([topic, config.topics.of(topic ?? 'other').log.retentionMs])
   })
   cluster.configure(TOPIC, 'a', { 'retention.ms': '5' })
   cluster.configure(TOPIC, 'a', { 'retention.ms': null })
@@ -220,7 +220,7 @@ test('subscribers are notified per changed topic, or for all topics when a broke
   cluster.configure(BROKER, '', { 'producer.id.expiration.ms': '99' })
   cluster.configure(BROKER, '', { 'max.connections': '8' })
   cluster.configure(BROKER, '2', { 'log.retention.ms': '8' })
-  expect(heard).toEqual([
+  expect(notified).toEqual([
     ['a', 5],
     ['a', 604_800_000],
     [null, 7],
@@ -229,7 +229,7 @@ test('subscribers are notified per changed topic, or for all topics when a broke
   expect(config.topics.of('x').log.producerIdExpirationMs).toBe(99)
   stop()
   cluster.configure(TOPIC, 'a', { 'retention.ms': '6' })
-  expect(heard).toHaveLength(4)
+  expect(notified).toHaveLength(4)
 })
 
 test('a topic with overrides still inherits its other values from the broker', () => {

@@ -35,7 +35,7 @@ function topicRequest(
   })
 }
 
-function told(client: ConfigClient, ...configurationKeys: string[]): unknown[] {
+function reported(client: ConfigClient, ...configurationKeys: string[]): unknown[] {
   const resource = { resourceType: TOPIC, resourceName: 't', configurationKeys }
   const request = describeConfigsRequest({ resources: [describeConfigsRequestResource(resource)] })
   const { results } = client.describe(request, 1)
@@ -51,15 +51,15 @@ test.each([0, 1, 2])('AlterConfigs v%i resets the topic configs that it omits', 
     'cleanup.policy': 'compact',
   })
   const keys = ['cleanup.policy', 'flush.ms', 'max.message.bytes', 'retention.ms']
-  const before = told(client, ...keys)
+  const before = reported(client, ...keys)
   const changes = { 'retention.ms': '999999', 'max.message.bytes': '2000000' }
 
   client.ask(alterConfigsHandler, topicRequest(changes, true), version)
-  expect(told(client, ...keys)).toEqual(before)
+  expect(reported(client, ...keys)).toEqual(before)
 
   const { responses } = client.ask(alterConfigsHandler, topicRequest(changes), version)
   expect(responses).toMatchObject([{ errorCode: 0, errorMessage: null, resourceName: 't' }])
-  expect(told(client, ...keys)).toEqual([
+  expect(reported(client, ...keys)).toEqual([
     ['cleanup.policy', 'delete', 5],
     ['flush.ms', '9223372036854775807', 5],
     ['max.message.bytes', '2000000', 1],

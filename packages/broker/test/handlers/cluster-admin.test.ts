@@ -173,8 +173,8 @@ describe('DescribeQuorum', () => {
   test('a broker returns REQUEST_TIMED_OUT if the quorum leader does not respond', async () => {
     using node = await nodeWithTopic()
     node.bench.raft.leaderAndEpoch = () => ({ leaderId: nodeId(2), epoch: leaderEpoch(7) })
-    const told = await node.ask(describeQuorumApi, 2, quorum())
-    expect(codes(told)).toEqual([ErrorCode.REQUEST_TIMED_OUT])
+    const reported = await node.ask(describeQuorumApi, 2, quorum())
+    expect(codes(reported)).toEqual([ErrorCode.REQUEST_TIMED_OUT])
   })
 
   test('any partition other than the metadata log returns UNKNOWN_TOPIC_OR_PARTITION', async () => {
@@ -217,8 +217,8 @@ test('an unauthorized client gets CLUSTER_AUTHORIZATION_FAILED, in every version
   async function expectRefused<Request>(api: Api<Request, unknown>, request: Request) {
     for (const version of versions(api)) {
       const answer = await node.ask(api, version, request)
-      const told = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-      expect(codes(answer), `${api.name} v${version}`).toContain(told)
+      const reported = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+      expect(codes(answer), `${api.name} v${version}`).toContain(reported)
     }
   }
   await expectRefused(electLeadersApi, elections(0, [0]))

@@ -7,14 +7,14 @@ import {
 } from '@samsa/protocol'
 import { until } from '@samsa/testkit/by-hand'
 import { batch } from '../replica/support/batches.ts'
-import { fetch, listOffset, produceAll, put, told } from '../replica/support/requests.ts'
+import { fetch, listOffset, produceAll, put, summarizeFetch } from '../replica/support/requests.ts'
 import type { TestClient } from '../replica/support/test-client.ts'
 import { TestFollower } from '../replica/support/test-follower.ts'
 import { TestNode } from '../replica/support/test-node.ts'
 import { denyEverything } from './support/deny-everything.ts'
 
 /** Deletes records for each `[topic, partition, offset]`. Returns `[error, low watermark]` in request order. */
-async function cut(
+async function deleteRecords(
   client: TestClient,
   parts: readonly (readonly [topic: string, partition: number, offset: number])[],
   version: number = 2,
@@ -42,13 +42,14 @@ test.each([0, 1, 2])(
     using client = node.client()
     const texts = Array.from({ length: 10 }, (_, index) => `${index}`)
     await produceAll(client, [['t', 0, batch(texts)]])
-    const to = (offset: number): Promise<unknown> => cut(client, [['t', 0, offset]], version)
+    const to = (offset: number): Promise<unknown> =>
+      deleteRecords(client, [['t', 0, offset]], version)
     expect(await to(6)).toEqual([[0, 6]])
     expect(await to(6)).toEqual([[0, 6]])
     expect(await to(3)).toEqual([[0, 6]])
     expect((await listOffset(client, 't', -2)).offset).toBe(6)
-    expect(told(await fetch(client, [['t', 0, 5]]))).toEqual(['t-0: error 1'])
-    expect(told(await fetch(client, [['t', 0, 6]]))).toEqual([`t-0: ${texts.join(' ')}`])
+    expect(summarizeFetch(await fetch(client, [['t', 0, 5]]))).toEqual(['t-0: error 1'])
+    expect(summarizeFetch(await fetch(client, [['t', 0, 6]]))).toEqual([`t-0: ${texts.join(' ')}`])
     expect(await to(11)).toEqual([[1, -1]])
     expect(await to(-2)).toEqual([[1, -1]])
     expect(await to(-1)).toEqual([[0, 10]])
@@ -66,7 +67,7 @@ test('deleted records stay deleted after a crash', async () => {
   const id = await first.createTopic('t')
   const client = first.client()
   await put(client, 't', 'a', 'b', 'c')
-  expect(await cut(client, [['t', 0, 2]])).toEqual([[0, 2]])
+  expect(await deleteRecords(client, [['t', 0, 2]])).toEqual([[0, 2]])
   const topic = first.image.topics.byName('t')!
   await first.crash()
   await using node = await TestNode.start({ directory: first.directory })
@@ -89,7 +90,7 @@ test('a compact-only topic returns POLICY_VIOLATION', async () => {
   await put(client, 'both', 'a')
   await put(client, 'neither', 'a')
   expect(
-    await cut(client, [
+    await deleteRecords(client, [
       ['compacted', 0, 1],
       ['both', 0, 1],
       ['neither', 0, 1],
@@ -113,7 +114,7 @@ test('internal topics return INVALID_TOPIC_EXCEPTION, unknown ones UNKNOWN_TOPIC
     ['t', -1, 0],
     ['t', 0, 1],
   ] as const
-  expect(await cut(client, parts)).toEqual([
+  expect(await deleteRecords(client, parts)).toEqual([
     [17, -1],
     [3, -1],
     [3, -1],
@@ -128,7 +129,7 @@ test('a partition listed twice uses its last offset', async () => {
   using client = node.client()
   await put(client, 't', 'a', 'b', 'c')
   expect(
-    await cut(client, [
+    await deleteRecords(client, [
       ['t', 0, 3],
       ['t', 0, 1],
     ]),
@@ -140,8 +141,8 @@ test('records above the high watermark cannot be deleted', async () => {
   await node.createTopic('t', { isr: [1, 2] })
   using client = node.client()
   await produceAll(client, [['t', 0, batch(['a'])]], { acks: 1 })
-  expect(await cut(client, [['t', 0, 1]])).toEqual([[1, -1]])
-  expect(await cut(client, [['t', 0, -1]])).toEqual([[0, 0]])
+  expect(await deleteRecords(client, [['t', 0, 1]])).toEqual([[1, -1]])
+  expect(await deleteRecords(client, [['t', 0, -1]])).toEqual([[0, 0]])
 })
 
 test('the next request on the connection sees the deletion', async () => {
@@ -149,10 +150,10 @@ test('the next request on the connection sees the deletion', async () => {
   await node.createTopic('t')
   using client = node.client()
   await put(client, 't', 'a', 'b')
-  const deleted = cut(client, [['t', 0, 2]])
+  const deleted = deleteRecords(client, [['t', 0, 2]])
   const read = fetch(client, [['t', 0, 0]])
   expect(await deleted).toEqual([[0, 2]])
-  expect(told(await read)).toEqual(['t-0: error 1'])
+  expect(summarizeFetch(await read)).toEqual(['t-0: error 1'])
 })
 
 test('the response waits for all live replicas and returns the low watermark', async () => {
@@ -165,15 +166,15 @@ test('the response waits for all live replicas and returns the low watermark', a
   for (const follower of [two, three]) await follower.read('t', 3)
   // The checkpoint that lists a new log has a timer too.
   await node.clock.advance(1000)
-  const late = cut(client, [['t', 0, 2]])
+  const late = deleteRecords(client, [['t', 0, 2]])
   await until(() => node.wheel.count === 1, 'it waits for the others')
   await two.read('t', 3, { more: { logStartOffset: 2 } })
   await node.clock.advance(1100)
   expect(await late).toEqual([[7, 0]])
-  const again = cut(client, [['t', 0, 2]])
+  const again = deleteRecords(client, [['t', 0, 2]])
   await three.read('t', 3, { more: { logStartOffset: 2 } })
   expect(await again).toEqual([[0, 2]])
-  const withoutThree = cut(client, [['t', 0, 3]])
+  const withoutThree = deleteRecords(client, [['t', 0, 3]])
   await until(() => node.wheel.count === 1, 'it waits for the others')
   await two.read('t', 3, { more: { logStartOffset: 3 } })
   node.setBroker(3, { isFenced: true })
@@ -190,7 +191,7 @@ test('an unauthorized client gets TOPIC_AUTHORIZATION_FAILED', async () => {
   await node.createTopic('t')
   using client = node.client()
   expect(
-    await cut(client, [
+    await deleteRecords(client, [
       ['t', 0, 0],
       ['nope', 0, 0],
     ]),

@@ -226,11 +226,11 @@ describe('DescribeTopicPartitions', () => {
           const answer: DescribeTopicPartitionsResponse = await node.topics(names, cursor, {
             responsePartitionLimit: limit,
           })
-          const told = answer.topics.flatMap(({ name, partitions }) =>
+          const reported = answer.topics.flatMap(({ name, partitions }) =>
             partitions.map((it) => `${name}-${it.partitionIndex}`),
           )
-          expect(told.length).toBeLessThanOrEqual(limit)
-          seen.push(...told)
+          expect(reported.length).toBeLessThanOrEqual(limit)
+          seen.push(...reported)
           const next: DescribeTopicPartitionsResponse['nextCursor'] = answer.nextCursor
           cursor = next === null ? null : [next.topicName, next.partitionIndex]
           pages += 1

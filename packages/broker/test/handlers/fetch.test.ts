@@ -10,7 +10,7 @@ import {
   partitionsOf,
   produceAll,
   put,
-  told,
+  summarizeFetch,
 } from '../replica/support/requests.ts'
 import type { TestClient } from '../replica/support/test-client.ts'
 import { ZERO_UUID } from '@samsa/base'
@@ -25,7 +25,7 @@ class Pending {
     void fetch(client, parts, options).then((response) => (this.response = response))
   }
 
-  async answered(): Promise<FetchResponse> {
+  async completed(): Promise<FetchResponse> {
     await until(() => this.response !== undefined, 'the fetch is answered')
     return this.response!
   }
@@ -51,7 +51,7 @@ test.each([4, 5, 7, 11, 12])('v%i returns records and offsets by topic name', as
     ],
     { version },
   )
-  expect(told(response)).toEqual(['t-0: a b', 'u-0:'])
+  expect(summarizeFetch(response)).toEqual(['t-0: a b', 'u-0:'])
   expect(partitionsOf(response)[0]).toMatchObject({
     highWatermark: 2,
     lastStableOffset: 2,
@@ -77,14 +77,16 @@ test.each([13, 16, 18])('v%i identifies topics by id', async (version) => {
     { version },
   )
   expect(response.responses.map(({ topicId }) => topicId)).toEqual([id, UNKNOWN_ID])
-  expect(told(response)).toEqual(['-0: a', '-0: error 100'])
+  expect(summarizeFetch(response)).toEqual(['-0: a', '-0: error 100'])
 })
 
 test('the zero topic id and the empty name are unknown topics', async () => {
   await using node = await TestNode.start()
   using client = node.client()
-  expect(told(await fetch(client, [[ZERO_UUID, 0, 0]], { version: 13 }))).toEqual(['-0: error 100'])
-  expect(told(await fetch(client, [['', 0, 0]]))).toEqual(['-0: error 3'])
+  expect(summarizeFetch(await fetch(client, [[ZERO_UUID, 0, 0]], { version: 13 }))).toEqual([
+    '-0: error 100',
+  ])
+  expect(summarizeFetch(await fetch(client, [['', 0, 0]]))).toEqual(['-0: error 3'])
 })
 
 test('a fetch at the log end waits exactly max_wait', async () => {
@@ -95,7 +97,7 @@ test('a fetch at the log end waits exactly max_wait', async () => {
   await node.clock.advance(1999)
   expect(await pending.isParked()).toBe(true)
   await node.clock.advance(1 + WAIT_SLACK_MS_MAX)
-  expect(told(await pending.answered())).toEqual(['t-0:'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0:'])
 })
 
 test('a parked fetch completes when a record is produced', async () => {
@@ -107,7 +109,7 @@ test('a parked fetch completes when a record is produced', async () => {
   const pending = new Pending(reader, [['t', 0, 0]], { maxWaitMs: PLENTY_MS })
   expect(await pending.isParked()).toBe(true)
   await put(writer, 't', 'news')
-  expect(told(await pending.answered())).toEqual(['t-0: news'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0: news'])
   expect(node.wheel.count).toBe(timers)
 })
 
@@ -120,7 +122,7 @@ test('below min_bytes a fetch waits, then returns the available records', async 
   await node.clock.advance(1499)
   expect(await pending.isParked()).toBe(true)
   await node.clock.advance(1 + WAIT_SLACK_MS_MAX)
-  expect(told(await pending.answered())).toEqual(['t-0: little'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0: little'])
 })
 
 test('a parked fetch completes once min_bytes are available across its partitions', async () => {
@@ -139,7 +141,7 @@ test('a parked fetch completes once min_bytes are available across its partition
   await put(writer, 'u', 'x'.repeat(100))
   expect(await pending.isParked()).toBe(true)
   await put(writer, 't', 'x'.repeat(100))
-  const sizes = partitionsOf(await pending.answered()).map(({ records }) => records?.sizeBytes)
+  const sizes = partitionsOf(await pending.completed()).map(({ records }) => records?.sizeBytes)
   expect(sizes).toEqual([2 * size, size])
 })
 
@@ -160,7 +162,7 @@ test('a fetch with no min_bytes, max_wait or partitions returns immediately', as
   using client = node.client()
   for (const options of [{ minBytes: 0 }, { minBytes: -5 }, { maxWaitMs: 0 }, { maxWaitMs: -5 }]) {
     const response = await fetch(client, [['t', 0, 0]], { maxWaitMs: PLENTY_MS, ...options })
-    expect(told(response)).toEqual(['t-0:'])
+    expect(summarizeFetch(response)).toEqual(['t-0:'])
   }
   expect((await fetch(client, [], { maxWaitMs: PLENTY_MS })).responses).toEqual([])
 })
@@ -173,7 +175,7 @@ test('the broker caps max_wait', async () => {
   await node.clock.advance(4999)
   expect(await pending.isParked()).toBe(true)
   await node.clock.advance(1 + WAIT_SLACK_MS_MAX)
-  expect(told(await pending.answered())).toEqual(['t-0:'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0:'])
 })
 
 test('the first partition with records returns one whole batch, however small the limits', async () => {
@@ -206,9 +208,15 @@ test('negative size limits are reported as partition errors', async () => {
     ['t', 0, 0],
     ['t', 1, 0],
   ] as const
-  expect(told(await fetch(client, parts, { maxBytes: -1 }))).toEqual(['t-0: error -1', 't-1: b'])
+  expect(summarizeFetch(await fetch(client, parts, { maxBytes: -1 }))).toEqual([
+    't-0: error -1',
+    't-1: b',
+  ])
   const negative = parts.map(([topic, index, at]) => [topic, index, at, { partitionMaxBytes: -1 }])
-  expect(told(await fetch(client, negative as never))).toEqual(['t-0: error -1', 't-1: error -1'])
+  expect(summarizeFetch(await fetch(client, negative as never))).toEqual([
+    't-0: error -1',
+    't-1: error -1',
+  ])
 })
 
 test('the broker caps the response size', async () => {
@@ -235,7 +243,7 @@ test('an offset outside the log returns OFFSET_OUT_OF_RANGE without offsets', as
     { maxWaitMs: 0 },
   )
   // A partition listed twice uses its last entry.
-  expect(told(response)).toEqual(['t-0:'])
+  expect(summarizeFetch(response)).toEqual(['t-0:'])
   const errors = await fetch(
     client,
     [
@@ -244,7 +252,7 @@ test('an offset outside the log returns OFFSET_OUT_OF_RANGE without offsets', as
     ],
     { maxWaitMs: PLENTY_MS },
   )
-  expect(told(errors)).toEqual(['t-0: error 1', 't-1: error 1'])
+  expect(summarizeFetch(errors)).toEqual(['t-0: error 1', 't-1: error 1'])
   expect(partitionsOf(errors)[0]).toMatchObject({
     highWatermark: -1,
     lastStableOffset: -1,
@@ -306,7 +314,7 @@ test('an unknown topic does not end the wait of others, but alone it returns imm
   await node.createTopic('t')
   using client = node.client()
   const alone = await fetch(client, [['nope', 0, 0]], { maxWaitMs: PLENTY_MS })
-  expect(told(alone)).toEqual(['nope-0: error 3'])
+  expect(summarizeFetch(alone)).toEqual(['nope-0: error 3'])
   expect(partitionsOf(alone)[0]?.abortedTransactions).toEqual([])
   const parts = [
     ['nope', 0, 0],
@@ -317,7 +325,11 @@ test('an unknown topic does not end the wait of others, but alone it returns imm
   expect(await pending.isParked()).toBe(true)
   await node.clock.advance(500 + WAIT_SLACK_MS_MAX)
   // As in Apache Kafka, partitions rejected up front come last.
-  expect(told(await pending.answered())).toEqual(['t-0:', 'nope-0: error 3', 't-7: error 3'])
+  expect(summarizeFetch(await pending.completed())).toEqual([
+    't-0:',
+    'nope-0: error 3',
+    't-7: error 3',
+  ])
 })
 
 test('deleting a topic completes its parked fetches immediately', async () => {
@@ -339,10 +351,10 @@ test('deleting a topic completes its parked fetches immediately', async () => {
   expect(await byId.isParked()).toBe(true)
   node.deleteTopic('t')
   // The partition was valid when the fetch arrived, so it keeps its position.
-  const named = await byName.answered()
-  expect(told(named)).toEqual(['t-0: error 3', 'u-0:'])
+  const named = await byName.completed()
+  expect(summarizeFetch(named)).toEqual(['t-0: error 3', 'u-0:'])
   expect(partitionsOf(named)[0]?.abortedTransactions).toBeNull()
-  expect(told(await byId.answered())).toEqual(['-0: error 3'])
+  expect(summarizeFetch(await byId.completed())).toEqual(['-0: error 3'])
 })
 
 test('a new leader ends parked fetches before v11 with NOT_LEADER_OR_FOLLOWER; a new epoch ends only those that sent the old one', async () => {
@@ -356,13 +368,13 @@ test('a new leader ends parked fetches before v11 with NOT_LEADER_OR_FOLLOWER; a
   const fenced = new Pending(other, [['u', 0, 0, { currentLeaderEpoch: 0 }]], options)
   const careless = new Pending(third, [['u', 0, 0]], options)
   node.alterTopic('t', () => ({ leader: 2 as never, leaderEpoch: 1 as never }))
-  expect(told(await toLeader.answered())).toEqual(['t-0: error 6'])
+  expect(summarizeFetch(await toLeader.completed())).toEqual(['t-0: error 6'])
   node.alterTopic('u', () => ({ leaderEpoch: 1 as never }))
-  expect(told(await fenced.answered())).toEqual(['u-0: error 74'])
+  expect(summarizeFetch(await fenced.completed())).toEqual(['u-0: error 74'])
   expect(await careless.isParked()).toBe(true)
   using writer = node.client()
   await put(writer, 'u', 'still here')
-  expect(told(await careless.answered())).toEqual(['u-0: still here'])
+  expect(summarizeFetch(await careless.completed())).toEqual(['u-0: still here'])
 })
 
 test('a parked fetch gets OFFSET_OUT_OF_RANGE when the log start offset passes it', async () => {
@@ -374,7 +386,7 @@ test('a parked fetch gets OFFSET_OUT_OF_RANGE when the log start offset passes i
   const pending = new Pending(client, [['t', 0, 0]], { maxWaitMs: PLENTY_MS, minBytes: 100_000 })
   expect(await pending.isParked()).toBe(true)
   await node.partition('t').log.deleteRecordsBefore(1 as never)
-  expect(told(await pending.answered())).toEqual(['t-0: error 1'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0: error 1'])
 })
 
 test('an offline directory ends parked fetches with KAFKA_STORAGE_ERROR, or NOT_LEADER_OR_FOLLOWER for old clients', async () => {
@@ -385,8 +397,10 @@ test('an offline directory ends parked fetches with KAFKA_STORAGE_ERROR, or NOT_
   expect(await pending.isParked()).toBe(true)
   const partition = node.partition('t')
   partition.onOffline(partition.log, new Error('the disk is gone') as never)
-  expect(told(await pending.answered())).toEqual(['t-0: error 56'])
-  expect(told(await fetch(client, [['t', 0, 0]], { version: 5 }))).toEqual(['t-0: error 6'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0: error 56'])
+  expect(summarizeFetch(await fetch(client, [['t', 0, 0]], { version: 5 }))).toEqual([
+    't-0: error 6',
+  ])
   expect((await produceAll(client, [['t', 0, batch(['a'])]]))[0]?.errorCode).toBe(56)
 })
 
@@ -413,7 +427,7 @@ test('a parked fetch holds no frame memory', async () => {
   expect(client.heldBytes).toBe(0)
   using writer = node.client()
   await put(writer, 't', 'a')
-  expect(told(await pending.answered())).toEqual(['t-0: a'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0: a'])
 })
 
 test('a connection parks one fetch at a time, and other requests are not blocked by it', async () => {
@@ -426,10 +440,10 @@ test('a connection parks one fetch at a time, and other requests are not blocked
   expect(await first.isParked()).toBe(true)
   expect(node.partition('t').watchers.size).toBe(1)
   await put(writer, 't', 'a')
-  expect(told(await first.answered())).toEqual(['t-0: a'])
+  expect(summarizeFetch(await first.completed())).toEqual(['t-0: a'])
   expect(await second.isParked()).toBe(true)
   await put(writer, 't', 'b')
-  expect(told(await second.answered())).toEqual(['t-0: b'])
+  expect(summarizeFetch(await second.completed())).toEqual(['t-0: b'])
 })
 
 test('a produce and the fetch that it wakes on the same connection both succeed', async () => {
@@ -439,7 +453,7 @@ test('a produce and the fetch that it wakes on the same connection both succeed'
   const pending = new Pending(client, [['t', 0, 0]], { maxWaitMs: PLENTY_MS })
   expect(await pending.isParked()).toBe(true)
   const produced = produceAll(client, [['t', 0, batch(['a', 'b'])]])
-  expect(told(await pending.answered())).toEqual(['t-0: a b'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0: a b'])
   expect(await produced).toMatchObject([{ errorCode: 0, baseOffset: 0 }])
 })
 
@@ -456,7 +470,7 @@ test('one produce to many partitions wakes a fetch once', async () => {
     writer,
     indexes.map((index) => ['t', index, batch([`p${index}`])]),
   )
-  const answers = partitionsOf(await pending.answered())
+  const answers = partitionsOf(await pending.completed())
   expect(answers.every(({ records }) => records!.sizeBytes > 0)).toBe(true)
 })
 
@@ -468,13 +482,13 @@ test('hundreds of fetches woken by one record all complete, with I/O in between'
   const waiting = clients.map((client) => fetch(client, [['t', 0, 0]], { maxWaitMs: PLENTY_MS }))
   await turn()
   expect(node.partition('t').watchers.size).toBe(350)
-  let answered = 0
-  for (const one of waiting) void one.then(() => answered++)
+  let completed = 0
+  for (const one of waiting) void one.then(() => completed++)
   await put(writer, 't', 'a')
   expect(clients.filter(({ socket }) => socket.writes.length > 0)).toHaveLength(100)
   const answers = await Promise.all(waiting)
-  expect(answers.every((response) => told(response)[0] === 't-0: a')).toBe(true)
-  expect(answered).toBe(350)
+  expect(answers.every((response) => summarizeFetch(response)[0] === 't-0: a')).toBe(true)
+  expect(completed).toBe(350)
 })
 
 test('an exception in a parked fetch closes only its own connection', async () => {
@@ -503,7 +517,7 @@ test('an exception in a parked fetch closes only its own connection', async () =
   }
   const [refused] = await Promise.allSettled([broken, put(writer, 't', 'a')])
   expect(String((refused as PromiseRejectedResult).reason)).toContain('closed the connection')
-  expect(told(await fine.answered())).toEqual(['t-0: a', 'u-0:'])
+  expect(summarizeFetch(await fine.completed())).toEqual(['t-0: a', 'u-0:'])
 })
 
 test('an unknown replica is rejected and cannot read uncommitted records', async () => {
@@ -512,10 +526,10 @@ test('an unknown replica is rejected and cannot read uncommitted records', async
   using client = node.client()
   await put(client, 't', 'a')
   const options = { replicaId: 5, maxWaitMs: PLENTY_MS }
-  expect(told(await fetch(client, [['t', 0, 0]], options))).toEqual(['t-0: error 6'])
+  expect(summarizeFetch(await fetch(client, [['t', 0, 0]], options))).toEqual(['t-0: error 6'])
   const part = ['t', 0, 0, { currentLeaderEpoch: 0 }] as const
-  expect(told(await fetch(client, [part], options))).toEqual(['t-0: error 75'])
-  expect(told(await fetch(client, [['t', 0, 0]], { replicaId: -2 }))).toEqual(['t-0: a'])
+  expect(summarizeFetch(await fetch(client, [part], options))).toEqual(['t-0: error 75'])
+  expect(summarizeFetch(await fetch(client, [['t', 0, 0]], { replicaId: -2 }))).toEqual(['t-0: a'])
 })
 
 test('a follower without ClusterAction and a consumer without Read get TOPIC_AUTHORIZATION_FAILED', async () => {
@@ -532,13 +546,13 @@ test('a follower without ClusterAction and a consumer without Read get TOPIC_AUT
     ['secret', 0, 0],
     ['nope', 0, 0],
   ] as const
-  expect(told(await fetch(client, parts))).toEqual([
+  expect(summarizeFetch(await fetch(client, parts))).toEqual([
     't-0:',
     'secret-0: error 29',
     'nope-0: error 29',
   ])
   const asReplica = await fetch(client, [['t', 0, 0]], { replicaId: 5 })
-  expect(told(asReplica)).toEqual(['t-0: error 29'])
+  expect(summarizeFetch(asReplica)).toEqual(['t-0: error 29'])
 })
 
 test('records above the high watermark are not returned', async () => {
@@ -546,12 +560,12 @@ test('records above the high watermark are not returned', async () => {
   await node.createTopic('t', { isr: [1, 2] })
   using client = node.client()
   await produceAll(client, [['t', 0, batch(['not committed'])]], { acks: 1 })
-  expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
-  expect(told(await fetch(client, [['t', 0, 1]]))).toEqual(['t-0:'])
+  expect(summarizeFetch(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
+  expect(summarizeFetch(await fetch(client, [['t', 0, 1]]))).toEqual(['t-0:'])
   const pending = new Pending(client, [['t', 0, 0]], { maxWaitMs: PLENTY_MS })
   expect(await pending.isParked()).toBe(true)
   node.alterTopic('t', () => ({ isr: [1 as never] }))
-  expect(told(await pending.answered())).toEqual(['t-0: not committed'])
+  expect(summarizeFetch(await pending.completed())).toEqual(['t-0: not committed'])
 })
 
 test('aborted transactions are an empty list for read_committed and null for read_uncommitted', async () => {
@@ -565,5 +579,5 @@ test('aborted transactions are an empty list for read_committed and null for rea
   expect(await aborted(1)).toEqual([])
   const unknown = await fetch(client, [['t', 0, 0]], { isolationLevel: 5 })
   expect(unknown.errorCode).toBe(-1)
-  expect(told(unknown)).toEqual(['t-0: error -1'])
+  expect(summarizeFetch(unknown)).toEqual(['t-0: error -1'])
 })

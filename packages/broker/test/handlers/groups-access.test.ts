@@ -35,7 +35,7 @@ import { allowing } from './support/admin-node.ts'
 import { GroupNode } from './support/group-node.ts'
 import type { SessionClient } from './support/groups-session.ts'
 
-const REFUSED = ErrorCode.GROUP_AUTHORIZATION_FAILED
+const DENIED = ErrorCode.GROUP_AUTHORIZATION_FAILED
 const TRANSACTION_KEY = 1
 
 /** A node with topics `open` and `closed` and a loaded group coordinator, and a client for it. */
@@ -76,18 +76,18 @@ test('without Read on a group, all its member and commit requests fail', async (
   const groupId = 'g'
   const join = joinGroupRequest({ groupId, sessionTimeoutMs: 10_000, protocolType: 'consumer' })
   for (const version of [0, 6, 7, 9]) {
-    expect((await client.call(joinGroupApi, version, join)).errorCode).toBe(REFUSED)
+    expect((await client.call(joinGroupApi, version, join)).errorCode).toBe(DENIED)
   }
   const sync = syncGroupRequest({ groupId, protocolType: 'consumer', protocolName: 'range' })
-  expect((await client.call(syncGroupApi, 5, sync)).errorCode).toBe(REFUSED)
+  expect((await client.call(syncGroupApi, 5, sync)).errorCode).toBe(DENIED)
   const beat = heartbeatRequest({ groupId })
-  expect((await client.call(heartbeatApi, 4, beat)).errorCode).toBe(REFUSED)
+  expect((await client.call(heartbeatApi, 4, beat)).errorCode).toBe(DENIED)
   for (const version of [0, 5]) {
     const leave = leaveGroupRequest({ groupId })
-    expect((await client.call(leaveGroupApi, version, leave)).errorCode).toBe(REFUSED)
+    expect((await client.call(leaveGroupApi, version, leave)).errorCode).toBe(DENIED)
   }
   const { topics } = await client.call(offsetCommitApi, 8, commitOf(groupId))
-  expect(topics.map(({ partitions }) => partitions[0]?.errorCode)).toEqual([REFUSED, REFUSED])
+  expect(topics.map(({ partitions }) => partitions[0]?.errorCode)).toEqual([DENIED, DENIED])
 })
 
 test('without Describe on a group, neither the group nor its coordinator is visible', async () => {
@@ -96,19 +96,19 @@ test('without Describe on a group, neither the group nor its coordinator is visi
   await client.call(offsetCommitApi, 8, commitOf('g'))
   const find = findCoordinatorRequest({ coordinatorKeys: ['g', 'h'] })
   const { coordinators } = await client.call(findCoordinatorApi, 6, find)
-  expect(coordinators.map(({ errorCode }) => errorCode)).toEqual([REFUSED, 0])
+  expect(coordinators.map(({ errorCode }) => errorCode)).toEqual([DENIED, 0])
   const old = await client.call(findCoordinatorApi, 2, findCoordinatorRequest({ key: 'g' }))
-  expect(old).toMatchObject({ errorCode: REFUSED, nodeId: -1 })
+  expect(old).toMatchObject({ errorCode: DENIED, nodeId: -1 })
   const describe = describeGroupsRequest({ groups: ['g'], includeAuthorizedOperations: true })
   const { groups } = await client.call(describeGroupsApi, 5, describe)
-  expect(groups).toMatchObject([{ errorCode: REFUSED, authorizedOperations: -2_147_483_648 }])
+  expect(groups).toMatchObject([{ errorCode: DENIED, authorizedOperations: -2_147_483_648 }])
   expect((await client.call(listGroupsApi, 5, listGroupsRequest())).groups).toEqual([])
   const fetched = await client.call(
     offsetFetchApi,
     8,
     offsetFetchRequest({ groups: [offsetFetchRequestGroup({ groupId: 'g', topics: null })] }),
   )
-  expect(fetched.groups).toMatchObject([{ errorCode: REFUSED, topics: [] }])
+  expect(fetched.groups).toMatchObject([{ errorCode: DENIED, topics: [] }])
 })
 
 test('before OffsetFetch v2, a group error is repeated on every partition', async () => {
@@ -117,9 +117,9 @@ test('before OffsetFetch v2, a group error is repeated on every partition', asyn
   const topics = [offsetFetchRequestTopic({ name: 'open', partitionIndexes: [0, 1] })]
   const request = offsetFetchRequest({ groupId: 'g', topics })
   const first = await client.call(offsetFetchApi, 1, request)
-  expect(first.topics[0]?.partitions.map(({ errorCode }) => errorCode)).toEqual([REFUSED, REFUSED])
+  expect(first.topics[0]?.partitions.map(({ errorCode }) => errorCode)).toEqual([DENIED, DENIED])
   const second = await client.call(offsetFetchApi, 2, request)
-  expect(second).toMatchObject({ errorCode: REFUSED, topics: [] })
+  expect(second).toMatchObject({ errorCode: DENIED, topics: [] })
 })
 
 test('DeleteGroups authorizes each group separately', async () => {
@@ -129,7 +129,7 @@ test('DeleteGroups authorizes each group separately', async () => {
   const { results } = await client.call(deleteGroupsApi, 2, request)
   expect(results.map(({ groupId, errorCode }) => [groupId, errorCode])).toEqual([
     ['mine', ErrorCode.GROUP_ID_NOT_FOUND],
-    ['theirs', REFUSED],
+    ['theirs', DENIED],
   ])
 })
 
@@ -152,11 +152,11 @@ test('offsets of unreadable topics are rejected, and those of undescribable topi
       groups: [offsetFetchRequestGroup({ groupId: 'g', topics })],
     })
     const { groups } = await client.call(offsetFetchApi, version, request)
-    const told = groups[0]?.topics.map(({ partitions: [partition] }) => [
+    const reported = groups[0]?.topics.map(({ partitions: [partition] }) => [
       Number(partition?.committedOffset),
       partition?.errorCode,
     ])
-    expect(told).toEqual([
+    expect(reported).toEqual([
       [5, 0],
       [-1, refused],
     ])

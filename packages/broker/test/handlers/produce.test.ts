@@ -9,7 +9,7 @@ import {
   produceAll,
   produceOf,
   put,
-  told,
+  summarizeFetch,
 } from '../replica/support/requests.ts'
 import { CLOSED } from '../replica/support/test-client.ts'
 import { TestNode, UNKNOWN_ID } from '../replica/support/test-node.ts'
@@ -35,7 +35,7 @@ test.each([3, 5, 8, 9, 10, 12])(
       logAppendTimeMs: -1,
       logStartOffset: version >= 5 ? 0 : -1,
     })
-    expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0: before a b'])
+    expect(summarizeFetch(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0: before a b'])
   },
 )
 
@@ -238,7 +238,7 @@ test('a partition listed twice gets only its last batch', async () => {
     [0, 0],
     [1, 0],
   ])
-  expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0: last last too'])
+  expect(summarizeFetch(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0: last last too'])
 })
 
 test('LogAppendTime stamps the batch and returns the time', async () => {

@@ -100,9 +100,9 @@ describe('CreateTopics', () => {
     using node = new Node({ properties: { 'log.retention.ms': '4000' } })
     const configs = [createTopicsRequestTopicConfig({ name: 'segment.bytes', value: '2097152' })]
     const { topics } = await node.create([{ name: 'a', configs }])
-    const told = topics[0]!.configs!
-    expect(told.map(({ name }) => name)).toEqual(told.map(({ name }) => name).toSorted())
-    const of = (name: string) => told.find((config) => config.name === name)
+    const reported = topics[0]!.configs!
+    expect(reported.map(({ name }) => name)).toEqual(reported.map(({ name }) => name).toSorted())
+    const of = (name: string) => reported.find((config) => config.name === name)
     expect(of('segment.bytes')).toMatchObject({ value: '2097152', configSource: 1 })
     expect(of('retention.ms')).toMatchObject({ value: '4000', configSource: 4 })
     expect(of('cleanup.policy')).toMatchObject({ value: 'delete', configSource: 5 })
@@ -197,13 +197,13 @@ describe('DeleteTopics', () => {
       await node.create([{ name: 'a' }])
       const request = deleteTopicsRequest({ timeoutMs: 1000, topicNames: ['a', 'none'] })
       const { responses } = await node.ask(deleteTopicsApi, version, request)
-      const told = responses.map(({ name, errorCode, errorMessage }) => [
+      const reported = responses.map(({ name, errorCode, errorMessage }) => [
         name,
         errorCode,
         errorMessage,
       ])
       const unknown = version < 5 ? null : 'This server does not host this topic-partition.'
-      expect(new Map(told.map((it) => [it[0], it]))).toEqual(
+      expect(new Map(reported.map((it) => [it[0], it]))).toEqual(
         new Map([
           ['a', ['a', 0, null]],
           ['none', ['none', 3, unknown]],

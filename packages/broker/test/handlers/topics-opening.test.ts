@@ -50,7 +50,7 @@ class Node implements AsyncDisposable {
   }
 
   /** Creates a topic with one partition for each broker in `leaders`. */
-  create(name: string, leaders: readonly number[] = [1], more: object = {}): Asked {
+  create(name: string, leaders: readonly number[] = [1], more: object = {}): PendingResponse {
     const assignments = leaders.map((id, partitionIndex) => ({
       partitionIndex,
       brokerIds: [id],
@@ -62,18 +62,18 @@ class Node implements AsyncDisposable {
       topics: [createTopicsRequestTopic(topic)],
       ...more,
     })
-    return new Asked(
+    return new PendingResponse(
       this.#admin
         .ask(createTopicsApi, 7, request)
         .then(({ topics }) => topics.map(({ errorCode }) => errorCode)),
     )
   }
 
-  grow(name: string, count: number, more: object = {}): Asked {
+  grow(name: string, count: number, more: object = {}): PendingResponse {
     const assignments = [{ brokerIds: [1], unknownTaggedFields: null }]
     const topic = createPartitionsRequestTopic({ name, count, assignments })
     const request = createPartitionsRequest({ timeoutMs: TIMEOUT_MS, topics: [topic], ...more })
-    return new Asked(
+    return new PendingResponse(
       this.#admin
         .ask(createPartitionsApi, 3, request)
         .then(({ results }) => results.map(({ errorCode }) => errorCode)),
@@ -102,8 +102,8 @@ class Node implements AsyncDisposable {
   async leaders(name: string): Promise<readonly number[]> {
     const topics = [describeTopicPartitionsRequestTopic({ name })]
     const request = describeTopicPartitionsRequest({ topics })
-    const { topics: told } = await this.#other.call(describeTopicPartitionsApi, 0, request)
-    return told[0]!.partitions.map(({ leaderId }) => leaderId)
+    const { topics: reported } = await this.#other.call(describeTopicPartitionsApi, 0, request)
+    return reported[0]!.partitions.map(({ leaderId }) => leaderId)
   }
 
   whenHeld(count: number): Promise<void> {
@@ -120,13 +120,13 @@ class Node implements AsyncDisposable {
 }
 
 /** A pending response's error codes. */
-class Asked {
-  readonly answer: Promise<readonly number[]>
+class PendingResponse {
+  readonly response: Promise<readonly number[]>
   codes: readonly number[] | undefined
 
-  constructor(answer: Promise<readonly number[]>) {
+  constructor(response: Promise<readonly number[]>) {
     this.codes = undefined
-    this.answer = answer.then((codes) => (this.codes = codes))
+    this.response = response.then((codes) => (this.codes = codes))
   }
 
   /** Whether the response is still missing after several event loop turns. */
@@ -138,11 +138,11 @@ class Asked {
 
 test('CreateTopics responds once the partitions that this node leads are open', async () => {
   await using node = await Node.start()
-  const made = node.create('t', [1, 2, 1])
+  const created = node.create('t', [1, 2, 1])
   await node.whenHeld(2)
-  expect(await made.isMissing()).toBe(true)
+  expect(await created.isMissing()).toBe(true)
   node.opens.release()
-  expect(await made.answer).toEqual([0])
+  expect(await created.response).toEqual([0])
   expect([0, 2].map((index) => node.data.partition('t', index).errorCode)).toEqual([0, 0])
   expect(node.data.wheel.count).toBe(0)
 })
@@ -150,36 +150,36 @@ test('CreateTopics responds once the partitions that this node leads are open', 
 test('CreatePartitions responds once the new partitions are open', async () => {
   await using node = await Node.start()
   node.opens.release()
-  await node.create('t').answer
+  await node.create('t').response
   node.opens.isHolding = true
   const added = node.grow('t', 2)
   await node.whenHeld(1)
   expect(await added.isMissing()).toBe(true)
   node.opens.release()
-  expect(await added.answer).toEqual([0])
+  expect(await added.response).toEqual([0])
   expect(node.data.partition('t', 1).errorCode).toBe(0)
 })
 
 test('partitions on other nodes and validate-only requests do not wait', async () => {
   await using node = await Node.start()
-  expect(await node.create('elsewhere', [2, 2]).answer).toEqual([0])
-  expect(await node.create('tried', [1], { validateOnly: true }).answer).toEqual([0])
+  expect(await node.create('elsewhere', [2, 2]).response).toEqual([0])
+  expect(await node.create('tried', [1], { validateOnly: true }).response).toEqual([0])
   const held = node.create('held')
   await node.whenHeld(1)
   node.opens.release()
-  await held.answer
+  await held.response
   node.opens.isHolding = true
-  expect(await node.grow('held', 2, { validateOnly: true }).answer).toEqual([0])
+  expect(await node.grow('held', 2, { validateOnly: true }).response).toEqual([0])
 })
 
 test('a log that cannot be opened ends the wait', async () => {
   await using node = await Node.start()
-  const made = node.create('t', [1, 1])
+  const created = node.create('t', [1, 1])
   await node.whenHeld(2)
   node.opens.fail('t-0')
-  expect(await made.isMissing()).toBe(true)
+  expect(await created.isMissing()).toBe(true)
   node.opens.fail('t-1')
-  expect(await made.answer).toEqual([0])
+  expect(await created.response).toEqual([0])
   expect(await node.metadata('t')).toEqual([
     [0, 1],
     [0, 1],
@@ -189,10 +189,10 @@ test('a log that cannot be opened ends the wait', async () => {
 
 test('deleting the topic ends the wait', async () => {
   await using node = await Node.start()
-  const made = node.create('t')
+  const created = node.create('t')
   await node.whenHeld(1)
   await node.delete('t')
-  expect(await made.answer).toEqual([0])
+  expect(await created.response).toEqual([0])
 })
 
 test("the wait is limited by the request timeout and the broker's limit", async () => {
@@ -202,12 +202,12 @@ test("the wait is limited by the request timeout and the broker's limit", async 
     ['hasty', 300, 300],
     ['slow', TIMEOUT_MS, OPENING_WAIT_MS_MAX],
   ] as const) {
-    const made = node.create(name, [1], { timeoutMs })
+    const created = node.create(name, [1], { timeoutMs })
     await node.whenHeld(1)
     await clock.advance(waitMs - 1)
-    expect(await made.isMissing()).toBe(true)
+    expect(await created.isMissing()).toBe(true)
     await clock.advance(2)
-    expect(await made.answer).toEqual([0])
+    expect(await created.response).toEqual([0])
     expect(node.data.partition(name).isOpening).toBe(true)
   }
   expect(wheel.count).toBe(0)
@@ -215,7 +215,7 @@ test("the wait is limited by the request timeout and the broker's limit", async 
 
 test('a partition that is still opening has no leader in Metadata or DescribeTopicPartitions', async () => {
   await using node = await Node.start()
-  const made = node.create('t', [1, 2])
+  const created = node.create('t', [1, 2])
   await node.whenHeld(1)
   for (let version = 0; version <= 13; version++) {
     expect(await node.metadata('t', version)).toEqual([
@@ -225,7 +225,7 @@ test('a partition that is still opening has no leader in Metadata or DescribeTop
   }
   expect(await node.leaders('t')).toEqual([-1, 2])
   node.opens.release()
-  await made.answer
+  await created.response
   expect(await node.leaders('t')).toEqual([1, 2])
   expect(await node.metadata('t')).toEqual([
     [0, 1],

@@ -1,23 +1,23 @@
 import { silentLogger, type Socket } from '@samsa/base'
 import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
-import { type HttpAnswer, type HttpRequest, textAnswer } from '../../src/http/http-message.ts'
+import { type HttpResponse, type HttpRequest, textResponse } from '../../src/http/http-message.ts'
 import { HttpServer, type HttpServerOptions } from '../../src/http/http-server.ts'
 
 const PORT = 9404
 
 /** The text that a connection has received so far, and when it closed. */
-interface Talk {
+interface Exchange {
   readonly socket: Socket
   text: string
   endedMs: number
 }
 
 /** Three test pages: plain text, chunked, and one that throws. */
-function pages({ path }: HttpRequest): HttpAnswer {
-  if (path === '/text') return textAnswer(200, 'é')
+function pages({ path }: HttpRequest): HttpResponse {
+  if (path === '/text') return textResponse(200, 'é')
   if (path === '/fails') throw new Error('no page')
-  if (path !== '/pieces') return textAnswer(404, 'nothing')
+  if (path !== '/pieces') return textResponse(404, 'nothing')
   return { status: 200, contentType: 'text/plain', body: ['one', '', 'two'].values() }
 }
 
@@ -26,16 +26,16 @@ function listen(options: Partial<HttpServerOptions> = {}) {
   const { clock, net } = simulation.host('node').doors
   const server = new HttpServer({ clock, net, logger: silentLogger, answer: pages, ...options })
   const client = simulation.host('client').doors
-  const dial = (...pieces: string[]): Talk => {
+  const dial = (...pieces: string[]): Exchange => {
     const socket = client.net.connect({ host: 'node', port: PORT })
-    const talk: Talk = { socket, text: '', endedMs: -1 }
+    const exchange: Exchange = { socket, text: '', endedMs: -1 }
     socket.start({
-      onData: (bytes) => (talk.text += Buffer.from(bytes).toString()),
+      onData: (bytes) => (exchange.text += Buffer.from(bytes).toString()),
       onEnd: () => socket.end(),
-      onClose: () => (talk.endedMs = simulation.nowMs),
+      onClose: () => (exchange.endedMs = simulation.nowMs),
     })
     for (const piece of pieces) socket.write([Buffer.from(piece)], () => {})
-    return talk
+    return exchange
   }
   /** Starts the server, opens the connections and runs the simulation for `ms`. */
   const pass = (ms: number, dials: () => void): Promise<unknown> =>
@@ -50,34 +50,34 @@ function listen(options: Partial<HttpServerOptions> = {}) {
 const get = (path: string, ...headers: string[]): string =>
   [`GET ${path} HTTP/1.1`, 'Host: node', ...headers, '', ''].join('\r\n')
 
-const bodyOf = ({ text }: Talk): string => text.slice(text.indexOf('\r\n\r\n') + 4)
-const statusOf = ({ text }: Talk): number => Number(text.split(' ')[1])
+const bodyOf = ({ text }: Exchange): string => text.slice(text.indexOf('\r\n\r\n') + 4)
+const statusOf = ({ text }: Exchange): number => Number(text.split(' ')[1])
 
 test('pipelined requests get their responses in order, however the bytes are split', async () => {
   const { dial, pass } = listen()
-  const talks: Talk[] = []
+  const exchanges: Exchange[] = []
   await pass(100, () => {
     const both = get('/text') + get('/none', 'Connection: close')
-    talks.push(dial(both), dial(...both.split('')))
+    exchanges.push(dial(both), dial(...both.split('')))
   })
   const page = (status: string, bytes: number, end: string, text: string): string =>
     `HTTP/1.1 ${status}\r\nContent-Type: text/plain; charset=utf-8\r\n` +
     `Content-Length: ${bytes}\r\nConnection: ${end}\r\n\r\n${text}\n`
   const expected =
     page('200 OK', 3, 'keep-alive', 'é') + page('404 Not Found', 8, 'close', 'nothing')
-  expect(talks.map(({ text }) => text)).toEqual([expected, expected])
-  expect(talks.every(({ endedMs }) => endedMs >= 0)).toBe(true)
+  expect(exchanges.map(({ text }) => text)).toEqual([expected, expected])
+  expect(exchanges.every(({ endedMs }) => endedMs >= 0)).toBe(true)
 })
 
 test('a streamed page is chunked for HTTP/1.1 and ends by closing for HTTP/1.0', async () => {
   const { dial, pass } = listen()
-  const talks: Talk[] = []
+  const exchanges: Exchange[] = []
   await pass(100, () => {
-    talks.push(dial(get('/pieces')), dial('GET /pieces HTTP/1.0\n\n'))
-    talks.push(dial(get('/pieces').replace('GET', 'HEAD')))
+    exchanges.push(dial(get('/pieces')), dial('GET /pieces HTTP/1.0\n\n'))
+    exchanges.push(dial(get('/pieces').replace('GET', 'HEAD')))
   })
-  expect(talks.map(bodyOf)).toEqual(['3\r\none\r\n3\r\ntwo\r\n0\r\n\r\n', 'onetwo', ''])
-  expect(talks.map(({ endedMs }) => endedMs >= 0)).toEqual([false, true, false])
+  expect(exchanges.map(bodyOf)).toEqual(['3\r\none\r\n3\r\ntwo\r\n0\r\n\r\n', 'onetwo', ''])
+  expect(exchanges.map(({ endedMs }) => endedMs >= 0)).toEqual([false, true, false])
 })
 
 test('anything but a plain GET or HEAD gets an error and closes the connection', async () => {
@@ -94,21 +94,21 @@ test('anything but a plain GET or HEAD gets an error and closes the connection',
     [431, `GET /${'x'.repeat(10_000)}`],
     [505, 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'],
   ]
-  const talks: Talk[] = []
-  await pass(100, () => talks.push(...wrong.map(([, text]) => dial(text))))
-  expect(talks.map(statusOf)).toEqual(wrong.map(([status]) => status))
-  expect(talks.every(({ endedMs }) => endedMs >= 0)).toBe(true)
+  const exchanges: Exchange[] = []
+  await pass(100, () => exchanges.push(...wrong.map(([, text]) => dial(text))))
+  expect(exchanges.map(statusOf)).toEqual(wrong.map(([status]) => status))
+  expect(exchanges.every(({ endedMs }) => endedMs >= 0)).toBe(true)
 })
 
 test('a failing page returns 500, and the next request succeeds', async () => {
   const { dial, pass } = listen()
-  const talks: Talk[] = []
-  await pass(100, () => talks.push(dial(get('/fails')), dial(get('/fails') + get('/text'))))
-  expect(talks.map(statusOf)).toEqual([500, 500])
-  expect(talks[1]?.text).toContain('HTTP/1.1 200 OK')
+  const exchanges: Exchange[] = []
+  await pass(100, () => exchanges.push(dial(get('/fails')), dial(get('/fails') + get('/text'))))
+  expect(exchanges.map(statusOf)).toEqual([500, 500])
+  expect(exchanges[1]?.text).toContain('HTTP/1.1 200 OK')
 })
 
-const answerWithoutEnd = (request: HttpRequest): HttpAnswer => {
+const endlessResponse = (request: HttpRequest): HttpResponse => {
   if (request.path !== '/endless') return pages(request)
   const body = { next: () => ({ done: false as const, value: 'x'.repeat(65_536) }) }
   return { status: 200, contentType: 'text/plain', body }
@@ -116,21 +116,25 @@ const answerWithoutEnd = (request: HttpRequest): HttpAnswer => {
 
 test('idle and slow clients time out', async () => {
   const { dial, pass } = listen({ limits: { headMsMax: 1000, idleMsMax: 3000 } })
-  const talks: Talk[] = []
-  await pass(10_000, () => talks.push(dial(), dial('GET /te'), dial(get('/text'))))
-  expect(talks.map(({ endedMs }) => Math.round(endedMs / 1000))).toEqual([1, 1, 3])
-  expect(talks.map(({ text }) => text.split(' ')[1])).toEqual([undefined, '408', '200'])
+  const exchanges: Exchange[] = []
+  await pass(10_000, () => exchanges.push(dial(), dial('GET /te'), dial(get('/text'))))
+  expect(exchanges.map(({ endedMs }) => Math.round(endedMs / 1000))).toEqual([1, 1, 3])
+  expect(exchanges.map(({ text }) => text.split(' ')[1])).toEqual([undefined, '408', '200'])
 })
 
 test('a client that does not read keeps its slot until the timeout, and an idle one is evicted', async () => {
-  const limits = { connectionsMax: 1, answerMsMax: 5000 }
-  const { dial, pass, at } = listen({ limits, answer: answerWithoutEnd })
-  const talks: Talk[] = []
+  const limits = { connectionsMax: 1, responseMsMax: 5000 }
+  const { dial, pass, at } = listen({ limits, answer: endlessResponse })
+  const exchanges: Exchange[] = []
   await pass(10_000, () => {
-    talks.push(dial(get('/endless')))
-    talks[0]?.socket.pause()
-    for (const ms of [4000, 6000, 7000]) at(ms, () => talks.push(dial(get('/text'))))
+    exchanges.push(dial(get('/endless')))
+    exchanges[0]?.socket.pause()
+    for (const ms of [4000, 6000, 7000]) at(ms, () => exchanges.push(dial(get('/text'))))
   })
-  expect(talks.slice(1).map(({ text }) => text.split(' ')[1])).toEqual([undefined, '200', '200'])
-  expect(talks.slice(1).map(({ endedMs }) => Math.round(endedMs / 1000))).toEqual([4, 7, -0])
+  expect(exchanges.slice(1).map(({ text }) => text.split(' ')[1])).toEqual([
+    undefined,
+    '200',
+    '200',
+  ])
+  expect(exchanges.slice(1).map(({ endedMs }) => Math.round(endedMs / 1000))).toEqual([4, 7, -0])
 })

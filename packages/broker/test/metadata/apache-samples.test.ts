@@ -29,7 +29,7 @@ import {
   samples,
   samplesMissing,
 } from './support/samples.ts'
-import { tools, Workshop } from './support/workshop.ts'
+import { tools, MetadataFixture } from './support/workshop.ts'
 
 const TOPIC = 2
 
@@ -52,9 +52,9 @@ function* snapshotsOf({ directory }: Sample) {
 
 /** The topics of a metadata image in the form that the Admin client returns. */
 function topicsOf({ configs, topics }: MetadataImage): Expected['topics'] {
-  const told: Record<string, Expected['topics'][string]> = {}
+  const reported: Record<string, Expected['topics'][string]> = {}
   for (const { name, id, partitions } of topics.ascending('')) {
-    told[name] = {
+    reported[name] = {
       id,
       configs: Object.fromEntries(configs.of(TOPIC, name)),
       partitions: partitions.map(
@@ -68,7 +68,7 @@ function topicsOf({ configs, topics }: MetadataImage): Expected['topics'] {
       ),
     }
   }
-  return told
+  return reported
 }
 
 function keptCounts(image: MetadataImage): Record<string, number> {
@@ -112,10 +112,10 @@ describe.each(samples())('metadata of $sample/$node, by Apache Kafka', (sample) 
   const batches = batchesOf(sample)
 
   test("matches the Admin client's view at some offset", () => {
-    const told = [...imagesOf(batches)].filter((image) =>
+    const reported = [...imagesOf(batches)].filter((image) =>
       isDeepStrictEqual(topicsOf(image), expected.topics),
     )
-    const image = told.at(-1)
+    const image = reported.at(-1)
     expect(image, 'the topics at some offset').toBeDefined()
     expect(Object.fromEntries(image!.features.levels)).toEqual(expected.features)
     expect(keptCounts(image!)).toMatchObject(expectedCounts(expected))
@@ -182,30 +182,26 @@ describe.each(samples().filter(({ sample }) => sample.startsWith('single')))(
     const clusterId = samplesMissing === undefined ? propertyOf(sample, 'cluster.id') : ''
 
     test('but fails while its feature levels are above those of this release', async () => {
-      await using workshop = new Workshop()
-      copySample(sample, workshop.directory)
-      await expect(workshop.open({}, workshop.doors.disk, clusterId)).rejects.toThrow(
+      await using fixture = new MetadataFixture()
+      copySample(sample, fixture.directory)
+      await expect(fixture.open({}, fixture.doors.disk, clusterId)).rejects.toThrow(
         FeatureLevelError,
       )
     })
 
     test('and with tolerated feature levels leads its partitions again and keeps the rest', async () => {
-      await using workshop = new Workshop()
-      copySample(sample, workshop.directory)
-      const opened = await workshop.open(
-        { toleratesFeatures: true },
-        workshop.doors.disk,
-        clusterId,
-      )
+      await using fixture = new MetadataFixture()
+      copySample(sample, fixture.directory)
+      const opened = await fixture.open({ toleratesFeatures: true }, fixture.doors.disk, clusterId)
       const { metadata } = opened
-      await workshop.register(opened)
+      await fixture.register(opened)
       await opened.broker.unfence()
       const image = metadata.reader.image()
       expect(topicsOf(image)).toEqual(expected.topics)
       expect(Object.fromEntries(image.features.levels)).toEqual(expected.features)
       expect(keptCounts(image)).toMatchObject(expectedCounts(expected))
       expect(sameImage(replayed(await batchesIn(opened.log)), image)).toBe(true)
-      await workshop.stop(opened)
+      await fixture.stop(opened)
     })
   },
 )

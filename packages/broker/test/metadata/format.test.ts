@@ -13,7 +13,7 @@ import {
   MetadataVersionError,
   readBootstrap,
 } from '@samsa/metadata'
-import { CLUSTER_ID, SELF, tools, Workshop } from './support/workshop.ts'
+import { CLUSTER_ID, SELF, tools, MetadataFixture } from './support/workshop.ts'
 
 const FIRST_SNAPSHOT = '__cluster_metadata-0/00000000000000000000-0000000000.checkpoint'
 
@@ -25,18 +25,18 @@ function filesIn(directory: string): string[] {
     .sort()
 }
 
-async function levelsIn(workshop: Workshop, directory: string): Promise<object[]> {
-  const records = await readBootstrap(workshop.doors.disk, directory, tools)
+async function levelsIn(fixture: MetadataFixture, directory: string): Promise<object[]> {
+  const records = await readBootstrap(fixture.doors.disk, directory, tools)
   return records.map(({ message }) => message as object)
 }
 
 test('formatting writes the same files as kafka-storage format', async () => {
-  await using workshop = new Workshop()
-  const { directory, doors } = workshop
-  const { formatted, alreadyFormatted } = await workshop.format()
+  await using fixture = new MetadataFixture()
+  const { directory, doors } = fixture
+  const { formatted, alreadyFormatted } = await fixture.format()
   expect([formatted, alreadyFormatted]).toEqual([[directory], []])
   expect(filesIn(directory)).toEqual([FIRST_SNAPSHOT, 'bootstrap.checkpoint', 'meta.properties'])
-  expect(await levelsIn(workshop, directory)).toMatchObject([
+  expect(await levelsIn(fixture, directory)).toMatchObject([
     { name: 'metadata.version', featureLevel: 30 },
   ])
   const [info] = (await inspectStorage(doors.disk, [directory])).directories
@@ -55,16 +55,16 @@ test('formatting writes the same files as kafka-storage format', async () => {
 })
 
 test('static voters need no initial snapshot', async () => {
-  await using workshop = new Workshop()
-  await workshop.format({ initialVoters: null })
-  expect(filesIn(workshop.directory)).toEqual(['bootstrap.checkpoint', 'meta.properties'])
+  await using fixture = new MetadataFixture()
+  await fixture.format({ initialVoters: null })
+  expect(filesIn(fixture.directory)).toEqual(['bootstrap.checkpoint', 'meta.properties'])
 })
 
 test('each directory gets its own id, and one gets the metadata log', async () => {
-  await using workshop = new Workshop()
-  const directories = ['a', 'deep/b', 'c'].map((name) => join(workshop.directory, name))
-  await workshop.format({ directories, metadataDirectory: directories[1]! })
-  expect(filesIn(workshop.directory)).toEqual([
+  await using fixture = new MetadataFixture()
+  const directories = ['a', 'deep/b', 'c'].map((name) => join(fixture.directory, name))
+  await fixture.format({ directories, metadataDirectory: directories[1]! })
+  expect(filesIn(fixture.directory)).toEqual([
     'a/bootstrap.checkpoint',
     'a/meta.properties',
     'c/bootstrap.checkpoint',
@@ -73,15 +73,15 @@ test('each directory gets its own id, and one gets the metadata log', async () =
     'deep/b/bootstrap.checkpoint',
     'deep/b/meta.properties',
   ])
-  const report = await inspectStorage(workshop.doors.disk, directories)
+  const report = await inspectStorage(fixture.doors.disk, directories)
   expect(report.problems).toEqual([])
   expect(new Set(report.directories.map(({ meta }) => meta?.directoryId)).size).toBe(3)
 })
 
 test('features are written by name, except those at level 0', async () => {
-  await using workshop = new Workshop()
-  await workshop.format({ metadataVersion: 21, features: new Map([['group.version', 0]]) })
-  expect(await levelsIn(workshop, workshop.directory)).toMatchObject([
+  await using fixture = new MetadataFixture()
+  await fixture.format({ metadataVersion: 21, features: new Map([['group.version', 0]]) })
+  expect(await levelsIn(fixture, fixture.directory)).toMatchObject([
     { name: 'metadata.version', featureLevel: 21 },
   ])
 })
@@ -105,55 +105,55 @@ describe('formatting rejects', () => {
     ['metadata.version 6', { metadataVersion: 6 }, MetadataVersionError],
   ]
   test.each(refusals)('%s: nothing is written', async (_what, options, error) => {
-    await using workshop = new Workshop()
-    await expect(workshop.format(options)).rejects.toThrow(error)
-    expect(filesIn(workshop.directory)).toEqual([])
+    await using fixture = new MetadataFixture()
+    await expect(fixture.format(options)).rejects.toThrow(error)
+    expect(filesIn(fixture.directory)).toEqual([])
   })
 
   test('a directory listed twice: nothing is written', async () => {
-    await using workshop = new Workshop()
-    const directories = [workshop.directory, workshop.directory]
-    await expect(workshop.format({ directories })).rejects.toThrow(FormatOptionError)
-    expect(filesIn(workshop.directory)).toEqual([])
+    await using fixture = new MetadataFixture()
+    const directories = [fixture.directory, fixture.directory]
+    await expect(fixture.format({ directories })).rejects.toThrow(FormatOptionError)
+    expect(filesIn(fixture.directory)).toEqual([])
   })
 
   test('one directory under two paths, and leaves it usable', async () => {
-    await using workshop = new Workshop()
-    const { directory } = workshop
+    await using fixture = new MetadataFixture()
+    const { directory } = fixture
     const directories = [directory, `${directory}/`]
-    await expect(workshop.format({ directories })).rejects.toThrow(/listed twice: .*\/ is another/)
-    expect((await workshop.open()).metadata.reader.image().features.metadataVersion).toBe(30)
+    await expect(fixture.format({ directories })).rejects.toThrow(/listed twice: .*\/ is another/)
+    expect((await fixture.open()).metadata.reader.image().features.metadataVersion).toBe(30)
   })
 
   test.each(['~/kafka', '"/var/kafka"', '$HOME/kafka'])(
     '%s: a path with unexpanded shell syntax',
     async (path) => {
-      await using workshop = new Workshop()
+      await using fixture = new MetadataFixture()
       const named = { directories: [path], metadataDirectory: path }
-      await expect(workshop.format(named)).rejects.toThrow(/Put the full path/)
+      await expect(fixture.format(named)).rejects.toThrow(/Put the full path/)
     },
   )
 
   test('an already formatted directory, and leaves the others unchanged', async () => {
-    await using workshop = new Workshop()
-    const [a, b] = ['a', 'b'].map((name) => join(workshop.directory, name)) as [string, string]
-    await workshop.format({ directories: [b], metadataDirectory: b })
-    const before = filesIn(workshop.directory)
+    await using fixture = new MetadataFixture()
+    const [a, b] = ['a', 'b'].map((name) => join(fixture.directory, name)) as [string, string]
+    await fixture.format({ directories: [b], metadataDirectory: b })
+    const before = filesIn(fixture.directory)
     const both = { directories: [a, b], metadataDirectory: b }
-    await expect(workshop.format(both)).rejects.toThrow(AlreadyFormattedError)
-    expect(filesIn(workshop.directory)).toEqual(before)
+    await expect(fixture.format(both)).rejects.toThrow(AlreadyFormattedError)
+    expect(filesIn(fixture.directory)).toEqual(before)
     const meta = readFileSync(join(b, 'meta.properties'), 'utf8')
 
-    const result = await workshop.format({ ...both, ignoresFormatted: true })
+    const result = await fixture.format({ ...both, ignoresFormatted: true })
     expect(result).toEqual({ formatted: [a], alreadyFormatted: [b] })
     expect(readFileSync(join(b, 'meta.properties'), 'utf8')).toBe(meta)
   })
 
   test('a directory of another cluster or node, even when ignoring formatted ones', async () => {
-    await using workshop = new Workshop()
-    await workshop.format()
+    await using fixture = new MetadataFixture()
+    await fixture.format()
     for (const other of [{ clusterId: 'AAAAAAAAAAAAAAAAAAABAA' }, { nodeId: nodeId(2) }]) {
-      await expect(workshop.format({ ...other, ignoresFormatted: true })).rejects.toThrow(
+      await expect(fixture.format({ ...other, ignoresFormatted: true })).rejects.toThrow(
         LogDirectoryIdentityError,
       )
     }
@@ -161,23 +161,23 @@ describe('formatting rejects', () => {
 })
 
 test('a directory left half formatted by a crash is formatted again', async () => {
-  await using workshop = new Workshop()
-  const { directory } = workshop
-  await workshop.format()
+  await using fixture = new MetadataFixture()
+  const { directory } = fixture
+  await fixture.format()
   rmSync(join(directory, 'meta.properties'))
   writeFileSync(join(directory, 'bootstrap.checkpoint'), 'torn')
   writeFileSync(join(directory, 'bootstrap.checkpoint.tmp'), 'torn')
-  await workshop.format()
-  const opened = await workshop.open()
+  await fixture.format()
+  const opened = await fixture.open()
   expect(opened.metadata.reader.image().features.metadataVersion).toBe(30)
 })
 
 describe('a directory that has lost its meta.properties', () => {
   test("is not reformatted, and the error suggests the file's lines from the voter set", async () => {
-    await using workshop = new Workshop()
-    const { directory, doors } = workshop
-    await workshop.format()
-    const opened = await workshop.open()
+    await using fixture = new MetadataFixture()
+    const { directory, doors } = fixture
+    await fixture.format()
+    const opened = await fixture.open()
     await opened.metadata.close()
     await opened.logs.close()
     const meta = join(directory, 'meta.properties')
@@ -186,50 +186,50 @@ describe('a directory that has lost its meta.properties', () => {
     rmSync(meta)
     const before = filesIn(directory)
     const lines = `version=1 cluster.id=ID node.id=1 directory.id=${info!.meta!.directoryId}`
-    await expect(workshop.format()).rejects.toMatchObject({
+    await expect(fixture.format()).rejects.toMatchObject({
       code: 'STORAGE_OWNERLESS_DATA',
       message: expect.stringContaining(lines) as string,
     })
     expect(filesIn(directory)).toEqual(before)
     writeFileSync(meta, lines.replace('=ID', `=${CLUSTER_ID}`).replaceAll(' ', '\n'))
-    const told = (await inspectStorage(doors.disk, [directory])).directories[0]
-    expect([told!.meta, whole]).toEqual([info!.meta, expect.stringContaining(CLUSTER_ID)])
+    const reported = (await inspectStorage(doors.disk, [directory])).directories[0]
+    expect([reported!.meta, whole]).toEqual([info!.meta, expect.stringContaining(CLUSTER_ID)])
   })
 
   test('is not reformatted, and the suggested lines are complete if other directories identify the node', async () => {
-    await using workshop = new Workshop()
-    const [a, b] = ['a', 'b'].map((name) => join(workshop.directory, name)) as [string, string]
+    await using fixture = new MetadataFixture()
+    const [a, b] = ['a', 'b'].map((name) => join(fixture.directory, name)) as [string, string]
     const directories = { directories: [a, b], metadataDirectory: a }
-    await workshop.format(directories)
+    await fixture.format(directories)
     mkdirSync(join(b, 'orders-0'))
     writeFileSync(join(b, 'orders-0', '00000000000000000007.log'), '')
     rmSync(join(b, 'meta.properties'))
     const lines = `: version=1 cluster.id=${CLUSTER_ID} node.id=1 directory.id=`
-    await expect(workshop.format({ ...directories, ignoresFormatted: true })).rejects.toThrow(lines)
+    await expect(fixture.format({ ...directories, ignoresFormatted: true })).rejects.toThrow(lines)
   })
 
   test('is not reformatted if it holds only partitions', async () => {
-    await using workshop = new Workshop()
-    mkdirSync(join(workshop.directory, 'orders-0'))
-    writeFileSync(join(workshop.directory, 'orders-0', '00000000000000000007.log'), '')
-    await expect(workshop.format()).rejects.toThrow(/contains orders-0 but has no meta.properties/)
+    await using fixture = new MetadataFixture()
+    mkdirSync(join(fixture.directory, 'orders-0'))
+    writeFileSync(join(fixture.directory, 'orders-0', '00000000000000000007.log'), '')
+    await expect(fixture.format()).rejects.toThrow(/contains orders-0 but has no meta.properties/)
   })
 })
 
 describe('inspecting the storage', () => {
   test('reports the problems that prevent a start', async () => {
-    await using workshop = new Workshop()
-    const paths = ['a', 'b', 'c', 'd', 'e'].map((name) => join(workshop.directory, name))
+    await using fixture = new MetadataFixture()
+    const paths = ['a', 'b', 'c', 'd', 'e'].map((name) => join(fixture.directory, name))
     const [a, b, c, d, e] = paths as [string, string, string, string, string]
-    await workshop.format({ directories: [a], metadataDirectory: a })
-    await workshop.format({ directories: [b], metadataDirectory: b, clusterId: 'other' })
-    await workshop.format({ directories: [c], metadataDirectory: c, nodeId: nodeId(2) })
+    await fixture.format({ directories: [a], metadataDirectory: a })
+    await fixture.format({ directories: [b], metadataDirectory: b, clusterId: 'other' })
+    await fixture.format({ directories: [c], metadataDirectory: c, nodeId: nodeId(2) })
     mkdirSync(d)
-    const twin = join(workshop.directory, 'twin')
+    const twin = join(fixture.directory, 'twin')
     mkdirSync(twin)
     writeFileSync(join(twin, 'meta.properties'), readFileSync(join(a, 'meta.properties')))
 
-    const report = await inspectStorage(workshop.doors.disk, [...paths, twin])
+    const report = await inspectStorage(fixture.doors.disk, [...paths, twin])
     expect(report.directories.map(({ exists, meta }) => [exists, meta?.clusterId])).toEqual([
       [true, CLUSTER_ID],
       [true, 'other'],

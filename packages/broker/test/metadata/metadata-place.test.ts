@@ -3,21 +3,21 @@ import { join } from 'node:path'
 import { uuid } from '@samsa/base'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { formatKnownDirectories, parseKnownDirectories, surveyStorage } from '@samsa/metadata'
-import { CLUSTER_ID, Workshop } from './support/workshop.ts'
+import { CLUSTER_ID, MetadataFixture } from './support/workshop.ts'
 
 const IDS = ['7WJ-YhEzT66Lqf3izY_5PQ', 'vZkpshDwT8WYDQSkk0Bg5A', 'EjRWeJCrze9-3LoJh2VDIQ'].map(uuid)
 
 /** The contents of a formatted log directory. */
 type Content = 'metadata' | 'formatted metadata' | 'partition' | 'checkpoint' | 'known' | 'nothing'
 
-let workshop: Workshop
+let fixture: MetadataFixture
 
 beforeEach(() => {
-  workshop = new Workshop()
+  fixture = new MetadataFixture()
 })
-afterEach(() => workshop[Symbol.asyncDispose]())
+afterEach(() => fixture[Symbol.asyncDispose]())
 
-const at = (name: string): string => join(workshop.directory, name)
+const at = (name: string): string => join(fixture.directory, name)
 
 /** Creates log directories by name. `ids` overrides their `directory.id`s. */
 function lay(
@@ -66,7 +66,7 @@ async function survey(
   chosen?: string,
   more: object = {},
 ): Promise<string[]> {
-  const before = readdirSync(workshop.directory, { recursive: true }).length
+  const before = readdirSync(fixture.directory, { recursive: true }).length
   const settings = {
     metadataDirectory: at(chosen ?? names[0]!),
     isChosen: chosen !== undefined,
@@ -75,7 +75,7 @@ async function survey(
   const directories = [...new Set([...names, ...(chosen === undefined ? [] : [chosen])])].map(at)
   try {
     const { unavailable, ignoredLogs } = await surveyStorage(
-      workshop.doors.disk,
+      fixture.doors.disk,
       directories,
       settings,
     )
@@ -86,7 +86,7 @@ async function survey(
   } catch (error) {
     return [(error as Error).message]
   } finally {
-    expect(readdirSync(workshop.directory, { recursive: true }).length).toBe(before)
+    expect(readdirSync(fixture.directory, { recursive: true }).length).toBe(before)
   }
 }
 

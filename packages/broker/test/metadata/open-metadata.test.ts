@@ -30,7 +30,7 @@ import {
 } from '@samsa/metadata'
 import { level, plainRules, neverRejected } from '@samsa/metadata/test-support'
 import { batchesIn, replayed } from './support/log-replay.ts'
-import { type Opened, SELF, tools, Workshop } from './support/workshop.ts'
+import { type Opened, SELF, tools, MetadataFixture } from './support/workshop.ts'
 
 async function create({ metadata }: Opened, ...names: string[]): Promise<CreateTopicsResponse> {
   const operation = createTopics({
@@ -61,7 +61,7 @@ const outline = ({ metadata }: Opened) =>
   ])
 
 /** The contents of the quorum's files, by name. */
-function metadataFiles({ directory }: Workshop): Record<string, string> {
+function metadataFiles({ directory }: MetadataFixture): Record<string, string> {
   const path = join(directory, '__cluster_metadata-0')
   const names = readdirSync(path).filter((name) => /\.log$|\.checkpoint$|^quorum-state/.test(name))
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(path, name), 'hex')]))
@@ -79,9 +79,9 @@ const typesOf = (records: readonly MetadataRecord[]): string[] =>
   records.map(({ type }) => metadataRecordSchema(type)!.name)
 
 test('a new directory gets its bootstrap records in one transaction', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const opened = await workshop.open()
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const opened = await fixture.open()
   const { features, offset: last } = opened.metadata.reader.image()
   expect(Object.fromEntries(features.levels)).toEqual({
     'metadata.version': 30,
@@ -102,17 +102,17 @@ test('a new directory gets its bootstrap records in one transaction', async () =
 })
 
 test('without bootstrap.checkpoint the newest metadata.version is used', async () => {
-  await using workshop = new Workshop()
-  await workshop.format({ initialVoters: null })
-  rmSync(join(workshop.directory, 'bootstrap.checkpoint'))
-  const opened = await workshop.open()
+  await using fixture = new MetadataFixture()
+  await fixture.format({ initialVoters: null })
+  rmSync(join(fixture.directory, 'bootstrap.checkpoint'))
+  const opened = await fixture.open()
   expect(opened.metadata.reader.image().features.metadataVersion).toBe(30)
 })
 
 test('an older metadata.version is kept, and records use its versions', async () => {
-  await using workshop = new Workshop()
-  await workshop.format({ metadataVersion: 7, initialVoters: null })
-  const opened = await workshop.start()
+  await using fixture = new MetadataFixture()
+  await fixture.format({ metadataVersion: 7, initialVoters: null })
+  const opened = await fixture.start()
   await create(opened, 'a')
   const batches = await batchesIn(opened.log)
   const versions = batches
@@ -130,9 +130,9 @@ test('an older metadata.version is kept, and records use its versions', async ()
 })
 
 test('upgrading to kraft.version 1 permanently stores the static voters in the log', async () => {
-  await using workshop = new Workshop()
-  await workshop.format({ initialVoters: null })
-  const first = await workshop.start({ staticVoters: [voter(1)] })
+  await using fixture = new MetadataFixture()
+  await fixture.format({ initialVoters: null })
+  const first = await fixture.start({ staticVoters: [voter(1)] })
   const { raft, controller } = first.metadata
   expect([raft.kraftVersion(), raft.voterStates()[0]!.directoryId]).toEqual([0, ZERO_UUID])
   const feature = { feature: 'kraft.version', maxVersionLevel: 1 }
@@ -146,18 +146,18 @@ test('upgrading to kraft.version 1 permanently stores the static voters in the l
   expect(raft.voterStates()[0]!.directoryId).toBe(first.log.directoryId)
   await create(first, 'a')
   await expectReplayed(first)
-  await workshop.stop(first)
+  await fixture.stop(first)
 
-  const second = await workshop.start({ staticVoters: [voter(1)] })
+  const second = await fixture.start({ staticVoters: [voter(1)] })
   expect(second.metadata.raft.kraftVersion()).toBe(1)
   expect(second.metadata.reader.image().features.levels.get('kraft.version')).toBe(1)
   expect(second.metadata.reader.image().topics.byName('a')).toBeDefined()
 })
 
 test('topics, ids and counters survive a clean restart, with a higher leader epoch', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const first = await workshop.start()
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const first = await fixture.start()
   const { topics } = await create(first, 'a', 'b')
   const block = await first.broker.allocateProducerIds()
   expect([block.first, block.size]).toEqual([0, 1000])
@@ -165,9 +165,9 @@ test('topics, ids and counters survive a clean restart, with a higher leader epo
     ['a', '1@0', '1@0'],
     ['b', '1@0', '1@0'],
   ])
-  await workshop.stop(first)
+  await fixture.stop(first)
 
-  const second = await workshop.open()
+  const second = await fixture.open()
   expect(outline(second)).toEqual([
     ['a', '-1@1', '-1@1'],
     ['b', '-1@1', '-1@1'],
@@ -175,7 +175,7 @@ test('topics, ids and counters survive a clean restart, with a higher leader epo
   expect([...second.metadata.reader.image().cluster.brokers.values()]).toMatchObject([
     { id: 1, isFenced: true, inControlledShutdown: true },
   ])
-  const epoch = await workshop.register(second)
+  const epoch = await fixture.register(second)
   expect(second.broker.brokerEpoch).toBe(epoch)
   await second.broker.unfence()
   expect(outline(second)).toEqual([
@@ -190,151 +190,151 @@ test('topics, ids and counters survive a clean restart, with a higher leader epo
 })
 
 test('every acknowledged change survives a kill', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const answered: string[] = []
-  for (let life = 1; life <= 4; life++) {
-    const opened = await workshop.start()
-    expect(outline(opened).map(([name]) => name)).toEqual(answered.toSorted())
-    expect(opened.metadata.leaderEpoch).toBe(life)
-    const { topics } = await create(opened, `t${life}`, `u${life}`)
-    answered.push(...topics.map(({ name }) => name))
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const acknowledged: string[] = []
+  for (let run = 1; run <= 4; run++) {
+    const opened = await fixture.start()
+    expect(outline(opened).map(([name]) => name)).toEqual(acknowledged.toSorted())
+    expect(opened.metadata.leaderEpoch).toBe(run)
+    const { topics } = await create(opened, `t${run}`, `u${run}`)
+    acknowledged.push(...topics.map(({ name }) => name))
     await expectReplayed(opened)
-    await workshop.kill(opened)
+    await fixture.kill(opened)
   }
 })
 
 test('a response waits until the quorum has synced its records', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const held = new HeldDisk(workshop.doors.disk)
-  const opened = await workshop.open({}, held.disk)
-  await workshop.register(opened)
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const held = new HeldDisk(fixture.doors.disk)
+  const opened = await fixture.open({}, held.disk)
+  await fixture.register(opened)
   await opened.broker.unfence()
   held.isHolding = true
-  let isAnswered = false
-  const answer = create(opened, 'a').then(() => (isAnswered = true))
+  let hasResponded = false
+  const answer = create(opened, 'a').then(() => (hasResponded = true))
   await expect.poll(() => held.heldCount).toBe(1)
-  expect([isAnswered, opened.metadata.reader.image().topics.size]).toEqual([false, 0])
+  expect([hasResponded, opened.metadata.reader.image().topics.size]).toEqual([false, 0])
   held.release()
   await answer
   expect(opened.metadata.reader.image().topics.size).toBe(1)
 })
 
 test('a disk failure fails the node: no response is sent and no more writes are accepted', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const held = new HeldDisk(workshop.doors.disk)
-  const opened = await workshop.open({}, held.disk)
-  await workshop.register(opened)
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const held = new HeldDisk(fixture.doors.disk)
+  const opened = await fixture.open({}, held.disk)
+  await fixture.register(opened)
   await opened.broker.unfence()
   held.isSyncFailing = true
-  let isAnswered = false
-  void create(opened, 'a').then(() => (isAnswered = true))
+  let hasResponded = false
+  void create(opened, 'a').then(() => (hasResponded = true))
   await expect(opened.broker.fence()).rejects.toThrow(RaftLogFailedError)
   await expect.poll(() => opened.failures).toHaveLength(1)
   expect(opened.failures[0]).toBeInstanceOf(RaftLogFailedError)
   await expect(opened.broker.fence()).rejects.toThrow(RaftLogFailedError)
-  expect([isAnswered, opened.metadata.reader.image().topics.size]).toEqual([false, 0])
+  expect([hasResponded, opened.metadata.reader.image().topics.size]).toEqual([false, 0])
 })
 
 describe('feature levels', () => {
   const higher = new Map([['group.version', 1]])
 
   /** Prepares a directory whose log has a feature level that this release does not support. */
-  async function withHigherLevel(workshop: Workshop): Promise<void> {
-    await workshop.format()
-    const opened = await workshop.start()
+  async function withHigherLevel(fixture: MetadataFixture): Promise<void> {
+    await fixture.format()
+    const opened = await fixture.start()
     await create(opened, 'a')
     await write(
       opened,
       [...higher].map(([name, to]) => level(name, to)),
     )
-    await workshop.stop(opened)
+    await fixture.stop(opened)
   }
 
   test('that are unsupported fail the start with a clear error and no writes', async () => {
-    await using workshop = new Workshop()
-    await withHigherLevel(workshop)
-    const before = metadataFiles(workshop)
-    const refusal = await workshop.open().catch((error: unknown) => error)
+    await using fixture = new MetadataFixture()
+    await withHigherLevel(fixture)
+    const before = metadataFiles(fixture)
+    const refusal = await fixture.open().catch((error: unknown) => error)
     expect(refusal).toBeInstanceOf(FeatureLevelError)
     expect((refusal as Error).message).toMatchInlineSnapshot(
       `"The metadata has group.version finalized at level 1, and this release supports level 0 only: run a release that supports this level, or set samsa.features.tolerate=true to keep the level without using it."`,
     )
-    expect(metadataFiles(workshop)).toEqual(before)
+    expect(metadataFiles(fixture)).toEqual(before)
   })
 
   test('are kept when they are tolerated', async () => {
-    await using workshop = new Workshop()
-    await withHigherLevel(workshop)
-    const opened = await workshop.start({ toleratesFeatures: true })
+    await using fixture = new MetadataFixture()
+    await withHigherLevel(fixture)
+    const opened = await fixture.start({ toleratesFeatures: true })
     const { features, topics } = opened.metadata.reader.image()
     expect([features.levels.get('group.version'), topics.size]).toEqual([1, 1])
     await expectReplayed(opened)
   })
 
   test('in the bootstrap records are checked before the first write', async () => {
-    await using workshop = new Workshop()
-    await workshop.format({ initialVoters: null })
+    await using fixture = new MetadataFixture()
+    await fixture.format({ initialVoters: null })
     const records = featureRecords(30, higher)
-    await writeBootstrap(workshop.doors.disk, workshop.directory, records, tools, 1)
-    await expect(workshop.open()).rejects.toThrow(FeatureLevelError)
-    expect(Object.keys(metadataFiles(workshop))).not.toContain('quorum-state')
-    const opened = await workshop.open({ toleratesFeatures: true })
+    await writeBootstrap(fixture.doors.disk, fixture.directory, records, tools, 1)
+    await expect(fixture.open()).rejects.toThrow(FeatureLevelError)
+    expect(Object.keys(metadataFiles(fixture))).not.toContain('quorum-state')
+    const opened = await fixture.open({ toleratesFeatures: true })
     expect(opened.metadata.reader.image().features.levels.get('group.version')).toBe(1)
   })
 
   test('fail the start for an unknown metadata.version, even if tolerated', async () => {
-    await using workshop = new Workshop()
-    await workshop.format()
-    const opened = await workshop.start()
+    await using fixture = new MetadataFixture()
+    await fixture.format()
+    const opened = await fixture.start()
     await write(opened, [level('metadata.version', 31)])
-    await workshop.kill(opened)
+    await fixture.kill(opened)
     for (const toleratesFeatures of [false, true]) {
-      await expect(workshop.open({ toleratesFeatures })).rejects.toThrow(MetadataVersionError)
+      await expect(fixture.open({ toleratesFeatures })).rejects.toThrow(MetadataVersionError)
     }
   })
 })
 
 describe('a transaction that a killed leader left open', () => {
   test('is aborted by the next leader and has no effect', async () => {
-    await using workshop = new Workshop()
-    await workshop.format()
-    const first = await workshop.start()
+    await using fixture = new MetadataFixture()
+    await fixture.format()
+    const first = await fixture.start()
     await create(first, 'a')
     const begin = metadataRecord(beginTransactionRecordSchema, beginTransactionRecord())
     const inside = metadataRecord(
       topicRecordSchema,
-      topicRecord({ name: 'half', topicId: workshop.doors.random.uuid() }),
+      topicRecord({ name: 'half', topicId: fixture.doors.random.uuid() }),
     )
     first.metadata.raft.append(first.metadata.leaderEpoch, [begin, inside])
     await first.metadata.close()
-    await workshop.kill(first)
+    await fixture.kill(first)
 
-    const second = await workshop.start()
+    const second = await fixture.start()
     expect(outline(second).map(([name]) => name)).toEqual(['a'])
     const types = typesOf((await batchesIn(second.log)).flatMap(({ records }) => records))
     expect(types).toContain('AbortTransactionRecord')
     await create(second, 'half')
     await expectReplayed(second)
-    await workshop.stop(second)
+    await fixture.stop(second)
 
-    const third = await workshop.start()
+    const third = await fixture.start()
     expect(outline(third).map(([name]) => name)).toEqual(['a', 'half'])
   })
 })
 
 test('a torn tail after the last complete batch is truncated', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const first = await workshop.start()
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const first = await fixture.start()
   await create(first, 'a')
   const end = first.log.logEndOffset
-  await workshop.kill(first)
-  const segment = join(workshop.directory, '__cluster_metadata-0', '00000000000000000000.log')
+  await fixture.kill(first)
+  const segment = join(fixture.directory, '__cluster_metadata-0', '00000000000000000000.log')
   writeFileSync(segment, Buffer.concat([readFileSync(segment), Buffer.alloc(37, 7)]))
-  const second = await workshop.open()
+  const second = await fixture.open()
   expect(outline(second).map(([name]) => name)).toEqual(['a'])
   expect(second.log.endOffsetForEpoch(second.metadata.leaderEpoch).endOffset).toBe(end + 1)
   expect(second.metadata.reader.image().offset).toBe(offset(end))

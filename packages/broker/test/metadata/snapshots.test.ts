@@ -21,7 +21,7 @@ import {
 } from '@samsa/metadata'
 import { StillClock, testUuid } from '@samsa/testkit/by-hand'
 import { config, partition, topic, neverRejected } from '@samsa/metadata/test-support'
-import { type Opened, quietSnapshots, tools, Workshop } from './support/workshop.ts'
+import { type Opened, quietSnapshots, tools, MetadataFixture } from './support/workshop.ts'
 
 const often = { ...quietSnapshots, recordBytesMax: 4000 }
 
@@ -40,7 +40,7 @@ function topicRecords(number: number): MetadataRecord[] {
   return [topic(`t-${number}`, id), ...partitions, config(2, `t-${number}`, 'segment.ms', '5')]
 }
 
-function snapshotsOf({ directory }: Workshop): Snapshot[] {
+function snapshotsOf({ directory }: MetadataFixture): Snapshot[] {
   const folder = join(directory, '__cluster_metadata-0')
   return readdirSync(folder)
     .filter((name) => name.endsWith('.checkpoint') && snapshotIdOf(name)!.offset > 0)
@@ -59,18 +59,18 @@ function imageOf(snapshot: Snapshot): MetadataImage {
 }
 
 test('a snapshot is written after the byte limit and matches the image', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const opened = await workshop.start({ snapshots: often })
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const opened = await fixture.start({ snapshots: often })
   const images = new Map<number, MetadataImage>()
   opened.metadata.reader.subscribe({
     name: 'test',
     publish: (_delta, image) => images.set(image.offset, image),
   })
   for (let number = 1; number <= 6; number++) await write(opened, topicRecords(number))
-  await expect.poll(() => snapshotsOf(workshop).length).toBeGreaterThanOrEqual(2)
+  await expect.poll(() => snapshotsOf(fixture).length).toBeGreaterThanOrEqual(2)
   await opened.metadata.close()
-  const snapshots = snapshotsOf(workshop)
+  const snapshots = snapshotsOf(fixture)
   for (const snapshot of snapshots) {
     expect(snapshot).toMatchObject({ kraftVersion: 1, voters: { voters: [{ voterId: 1 }] } })
     expect(snapshot.lastContainedLogTimestampMs).toBeGreaterThan(Date.now() - 60_000)
@@ -81,40 +81,40 @@ test('a snapshot is written after the byte limit and matches the image', async (
 })
 
 test('a node starts from a snapshot, and restarts from the one it writes next', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const first = await workshop.start({ snapshots: often })
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const first = await fixture.start({ snapshots: often })
   for (let number = 1; number <= 4; number++) await write(first, topicRecords(number))
-  await workshop.stop(first)
-  expect(snapshotsOf(workshop)).not.toEqual([])
+  await fixture.stop(first)
+  expect(snapshotsOf(fixture)).not.toEqual([])
 
   for (let life = 2; life <= 3; life++) {
-    const opened = await workshop.start({ snapshots: often })
+    const opened = await fixture.start({ snapshots: often })
     const { topics, configs } = opened.metadata.reader.image()
     expect(topics.size).toBe(2 + life)
     expect(topics.byName('t-1')?.partitions).toHaveLength(20)
     expect([...configs.of(2, 't-4')]).toEqual([['segment.ms', '5']])
     await write(opened, topicRecords(10 + life))
-    await workshop.stop(opened)
+    await fixture.stop(opened)
   }
 })
 
 test('a snapshot is written after the interval if anything was committed since the last one', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const opened = await workshop.start({ snapshots: { ...quietSnapshots, intervalMsMax: 50 } })
-  await expect.poll(() => snapshotsOf(workshop)).not.toEqual([])
-  const before = snapshotsOf(workshop)
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const opened = await fixture.start({ snapshots: { ...quietSnapshots, intervalMsMax: 50 } })
+  await expect.poll(() => snapshotsOf(fixture)).not.toEqual([])
+  const before = snapshotsOf(fixture)
   await write(opened, topicRecords(1))
-  await expect.poll(() => snapshotsOf(workshop).length).toBeGreaterThan(before.length)
-  expect(snapshotsOf(workshop)[0]).toEqual(before[0])
-  await workshop.stop(opened)
+  await expect.poll(() => snapshotsOf(fixture).length).toBeGreaterThan(before.length)
+  expect(snapshotsOf(fixture)[0]).toEqual(before[0])
+  await fixture.stop(opened)
 })
 
 test('a snapshot waits for the end of a transaction', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const opened = await workshop.open({ snapshots: often })
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const opened = await fixture.open({ snapshots: often })
   const { metadata } = opened
   // Simulate an open transaction from an earlier leader. The controller itself never leaves one open.
   const { epoch } = metadata.raft.leaderAndEpoch()
@@ -126,17 +126,17 @@ test('a snapshot waits for the end of a transaction', async () => {
   await append([begin, ...topicRecords(1)])
   await append(topicRecords(2))
   await append(topicRecords(3))
-  expect(snapshotsOf(workshop)).toEqual([])
+  expect(snapshotsOf(fixture)).toEqual([])
   await append([metadataRecord(endTransactionRecordSchema, endTransactionRecord())])
-  await expect.poll(() => snapshotsOf(workshop)).toHaveLength(1)
-  expect(imageOf(snapshotsOf(workshop)[0]!).topics.size).toBe(3)
+  await expect.poll(() => snapshotsOf(fixture)).toHaveLength(1)
+  expect(imageOf(snapshotsOf(fixture)[0]!).topics.size).toBe(3)
   await metadata.close()
 })
 
 test('a node keeps running if writing a snapshot fails', async () => {
-  await using workshop = new Workshop()
-  await workshop.format()
-  const { disk } = workshop.doors
+  await using fixture = new MetadataFixture()
+  await fixture.format()
+  const { disk } = fixture.doors
   const failing = new Proxy(disk, {
     get: (target, name) => {
       if (name === 'rename') {
@@ -147,10 +147,10 @@ test('a node keeps running if writing a snapshot fails', async () => {
       return typeof value === 'function' ? (value.bind(target) as unknown) : value
     },
   })
-  const opened = await workshop.open({ snapshots: often }, failing)
+  const opened = await fixture.open({ snapshots: often }, failing)
   for (let number = 1; number <= 4; number++) await write(opened, topicRecords(number))
   await opened.metadata.close()
-  expect([snapshotsOf(workshop), opened.failures]).toEqual([[], []])
+  expect([snapshotsOf(fixture), opened.failures]).toEqual([[], []])
   expect(opened.metadata.reader.image().topics.size).toBe(4)
 })
 

@@ -27,20 +27,20 @@ describe('a node is ready only while it serves clients, and reports what it is w
     [{ failure: new Error('the disk is full') }, { status: 'failed', reason: 'the disk is full' }],
   ]
   test.each(cases)('%o', (some, page) => {
-    expect(readinessOf(facts(some))).toEqual({ isGood: false, page })
+    expect(readinessOf(facts(some))).toEqual({ isHealthy: false, page })
   })
 })
 
 test('an offline directory is reported, and the node stays ready', () => {
-  const { isGood, page } = readinessOf(facts({ offlineDirectories: ['/two'] }))
-  expect(isGood).toBe(true)
+  const { isHealthy, page } = readinessOf(facts({ offlineDirectories: ['/two'] }))
+  expect(isHealthy).toBe(true)
   expect(page).toEqual({ status: 'ready', offlineDirectories: ['/two'] })
 })
 
 test('a node is alive until it has failed, however long its start takes', () => {
-  expect(livenessOf(facts({ stage: 'loading logs' })).isGood).toBe(true)
+  expect(livenessOf(facts({ stage: 'loading logs' })).isHealthy).toBe(true)
   expect(livenessOf(facts({ failure: new Error('no disk') }))).toEqual({
-    isGood: false,
+    isHealthy: false,
     page: { status: 'failed', reason: 'no disk' },
   })
 })

@@ -3,7 +3,7 @@ import { createChecksum, createCompression } from '@samsa/protocol'
 import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { formatNode, loneNodeConfig, startNode } from '../../src/index.ts'
-import { shownInstruments } from '../../src/metrics/sections/instruments.ts'
+import { exposedInstruments } from '../../src/metrics/sections/instruments.ts'
 
 test('every storage instrument is exposed as a metric', async () => {
   const simulation = new Simulation({ seed: 1 })
@@ -21,5 +21,5 @@ test('every storage instrument is exposed as a metric', async () => {
   })
   const names = new Set<string>()
   metrics.visit((name) => names.add(name))
-  expect([...names].sort()).toEqual([...shownInstruments].sort())
+  expect([...names].sort()).toEqual([...exposedInstruments].sort())
 })

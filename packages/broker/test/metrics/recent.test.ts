@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { Recent } from '../../src/metrics/recent.ts'
+import { CounterWindow } from '../../src/metrics/recent.ts'
 
 test('the increase covers at least 30 seconds, however often it is sampled', () => {
-  const recent = new Recent<'count'>(0, { count: 0 }, 30_000)
+  const recent = new CounterWindow<'count'>(0, { count: 0 }, 30_000)
   const looks = [10_000, 40_000, 50_000, 75_000, 200_000].map((atMs) => {
-    const { by, ms } = recent.look(atMs, { count: atMs / 1000 })
+    const { by, ms } = recent.sample(atMs, { count: atMs / 1000 })
     return [ms, by.count]
   })
   expect(looks).toEqual([
@@ -17,6 +17,6 @@ test('the increase covers at least 30 seconds, however often it is sampled', () 
 })
 
 test('a new counter counts from zero', () => {
-  const recent = new Recent<string>(0, {})
-  expect(recent.look(1000, { late: 7 }).by).toEqual({ late: 7 })
+  const recent = new CounterWindow<string>(0, {})
+  expect(recent.sample(1000, { late: 7 }).by).toEqual({ late: 7 })
 })

@@ -20,13 +20,13 @@ test('a hung disk does not block a scrape, and is reported once it responds', as
   const watch = new VolumeWatch(clock)
   const tookMs = await simulation.complete(async () => {
     const fromMs = clock.monotonicMs()
-    await watch.look(logs)
+    await watch.refresh(logs)
     return clock.monotonicMs() - fromMs
   })
   expect(tookMs).toBeLessThan(100)
   expect([...watch.known]).toEqual([['/quick', room]])
   hanging.resolve(room)
-  await simulation.complete(() => watch.look(logs))
+  await simulation.complete(() => watch.refresh(logs))
   expect(watch.known.get('/hanging')).toEqual(room)
 })
 
@@ -38,9 +38,9 @@ test('an offline directory has no volume metrics', async () => {
     directories: [directory],
     volumeOf: () => Promise.resolve({ totalBytes: 100, usableBytes: 40 }),
   } as unknown as LogManager
-  await simulation.complete(() => watch.look(logs))
+  await simulation.complete(() => watch.refresh(logs))
   expect(watch.known.size).toBe(1)
   directory.isOffline = true
-  await simulation.complete(() => watch.look(logs))
+  await simulation.complete(() => watch.refresh(logs))
   expect(watch.known.size).toBe(0)
 })

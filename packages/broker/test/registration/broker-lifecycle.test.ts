@@ -84,7 +84,7 @@ const wants = (): readonly string[] =>
 
 test('a broker registers fenced, is unfenced, and shuts down once the controller allows it', async () => {
   await broker.register()
-  broker.tell()
+  broker.heartbeatNow()
   await broker.open()
   let hasLeft = false
   const leaving = broker.leave().then(() => (hasLeft = true))
@@ -120,20 +120,20 @@ test('a duplicate node id is reported as the wait reason until the broker has jo
   controller.registrationError = ErrorCode.DUPLICATE_BROKER_REGISTRATION
   const joining = broker.register()
   await clock.advance(100)
-  expect(broker.obstacle).toContain(
+  expect(broker.waitReason).toContain(
     'another process with node.id=1 is running. Give each node a unique id.',
   )
   controller.registrationError = ErrorCode.NONE
   await clock.advance(100)
   await joining
-  expect(broker.obstacle).toBeUndefined()
+  expect(broker.waitReason).toBeUndefined()
 })
 
 test('a missing ClusterAction permission is reported as the wait reason', async () => {
   controller.registrationError = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   const joining = broker.register()
   await clock.advance(100)
-  expect(broker.obstacle).toMatch(/cluster.?action/i)
+  expect(broker.waitReason).toMatch(/cluster.?action/i)
   controller.registrationError = ErrorCode.NONE
   await clock.advance(100)
   await joining

@@ -15,9 +15,9 @@ const SELF = nodeId(1)
 
 test('a controller registers until its incarnation is in the metadata, and stops if another takes its id', async () => {
   const cluster = new Cluster()
-  const asked: Uuid[] = []
-  const told: string[] = []
-  const logger: Logger = { ...silentLogger, log: (_level, message) => told.push(message) }
+  const requested: Uuid[] = []
+  const logged: string[] = []
+  const logger: Logger = { ...silentLogger, log: (_level, message) => logged.push(message) }
   const registrar = new ControllerRegistrar({
     nodeId: SELF,
     logger,
@@ -25,7 +25,7 @@ test('a controller registers until its incarnation is in the metadata, and stops
     endpoints: [],
     channel: {
       send: (_api, request) => {
-        asked.push((request as ControllerRegistrationRequest).incarnationId)
+        requested.push((request as ControllerRegistrationRequest).incarnationId)
         return Completion.of(controllerRegistrationResponse({}) as never)
       },
     },
@@ -37,14 +37,14 @@ test('a controller registers until its incarnation is in the metadata, and stops
     await turn()
   }
   await know(testUuid(1))
-  expect(asked).toEqual([])
+  expect(requested).toEqual([])
   cluster.setFeature('metadata.version', 30)
   await turn()
-  expect(asked).toEqual([testUuid(2)])
+  expect(requested).toEqual([testUuid(2)])
   await know(testUuid(2))
   await know(testUuid(3))
   cluster.createTopic('t')
   await turn()
-  expect(asked).toEqual([testUuid(2)])
-  expect(told).toEqual(['another controller is running with node.id=1: stop one of the two'])
+  expect(requested).toEqual([testUuid(2)])
+  expect(logged).toEqual(['another controller is running with node.id=1: stop one of the two'])
 })

@@ -6,9 +6,9 @@ import { metadataRecord } from '@samsa/raft'
 import { expect, test } from 'vitest'
 import { checkReach } from '../../src/registration/reach-check.ts'
 
-async function toldWith(
+async function warningsWith(
   others: number,
-  answer: DialResult,
+  dialResult: DialResult,
   [host, otherHost] = ['no-such-host', 'other'],
 ): Promise<readonly string[]> {
   const cluster = new Cluster()
@@ -23,28 +23,28 @@ async function toldWith(
     const record = registerBrokerRecord({ brokerId: nodeId(id), endPoints: [endpoint] })
     cluster.commit([metadataRecord(registerBrokerRecordSchema, record)])
   }
-  const told: string[] = []
-  const logger: Logger = { ...silentLogger, log: (_level, message) => told.push(message) }
+  const logged: string[] = []
+  const logger: Logger = { ...silentLogger, log: (_level, message) => logged.push(message) }
   await checkReach({
-    dial: () => Promise.resolve(answer),
+    dial: () => Promise.resolve(dialResult),
     logger,
     cluster: cluster.image.cluster,
     endpoints: [{ name: 'INSIDE', host, port: 9092, securityProtocol: 0 }],
     interBrokerListenerName: 'INSIDE',
   })
-  return told
+  return logged
 }
 
 test('a broker in a cluster warns if its advertised address is unreachable', async () => {
-  const [told] = await toldWith(1, 'unknown')
-  expect(told).toContain('INSIDE://no-such-host:9092')
-  expect(told).toContain('correct advertised.listeners')
-  expect(await toldWith(1, 'reached')).toEqual([])
-  expect(await toldWith(0, 'refused')).toEqual([])
+  const [logged] = await warningsWith(1, 'unknown')
+  expect(logged).toContain('INSIDE://no-such-host:9092')
+  expect(logged).toContain('correct advertised.listeners')
+  expect(await warningsWith(1, 'reached')).toEqual([])
+  expect(await warningsWith(0, 'refused')).toEqual([])
 })
 
 test('a broker warns if it advertises localhost to brokers on other machines', async () => {
-  const [told] = await toldWith(1, 'reached', ['localhost', 'kafka-2'])
-  expect(told).toMatch(/INSIDE:\/\/localhost:9092.* is at kafka-2/)
-  expect(await toldWith(1, 'reached', ['localhost', '127.0.0.1'])).toEqual([])
+  const [logged] = await warningsWith(1, 'reached', ['localhost', 'kafka-2'])
+  expect(logged).toMatch(/INSIDE:\/\/localhost:9092.* is at kafka-2/)
+  expect(await warningsWith(1, 'reached', ['localhost', '127.0.0.1'])).toEqual([])
 })

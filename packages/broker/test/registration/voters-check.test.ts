@@ -3,7 +3,7 @@ import { Cluster } from '@samsa/metadata/test-support'
 import { registerControllerRecord, registerControllerRecordSchema } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
 import { expect, test } from 'vitest'
-import { votersComplaint } from '../../src/registration/voters-check.ts'
+import { checkVoterPorts } from '../../src/registration/voters-check.ts'
 
 const voters = [1, 2, 3].map((id) => ({ id: nodeId(id), host: `node-${id}`, port: 9093 }))
 
@@ -24,11 +24,11 @@ function clusterWith(ports: Readonly<Record<number, number>>): Cluster {
 }
 
 test('different host names and unregistered controllers cause no warning', () => {
-  expect(votersComplaint(voters, clusterWith({ 1: 9093, 2: 9093 }).image)).toBeUndefined()
+  expect(checkVoterPorts(voters, clusterWith({ 1: 9093, 2: 9093 }).image)).toBeUndefined()
 })
 
 test('a controller registered on a different port than listed causes a warning', () => {
-  const complaint = votersComplaint(voters, clusterWith({ 1: 9093, 3: 19_093 }).image)
-  expect(complaint).toContain('lists 3@node-3:9093')
-  expect(complaint).toContain('registered 10.0.0.1:19093')
+  const warning = checkVoterPorts(voters, clusterWith({ 1: 9093, 3: 19_093 }).image)
+  expect(warning).toContain('lists 3@node-3:9093')
+  expect(warning).toContain('registered 10.0.0.1:19093')
 })

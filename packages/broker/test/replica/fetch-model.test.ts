@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { FetchResponse } from '@samsa/protocol'
 import { batch, values } from './support/batches.ts'
-import { NaiveBroker, type NaiveAsk, type NaiveTold } from './support/naive-fetch.ts'
+import { NaiveBroker, type NaiveRequest, type NaiveResult } from './support/naive-fetch.ts'
 import { fetch, produceAll, type FetchOptions } from './support/requests.ts'
 import type { TestClient } from './support/test-client.ts'
 import { TestNode } from './support/test-node.ts'
@@ -14,14 +14,14 @@ type Step =
   | { kind: 'append'; topic: string; index: number; count: number; size: number }
   | { kind: 'deleteRecords'; topic: string; index: number; part: number }
   | { kind: 'deleteTopic' | 'createTopic' | 'resign' | 'follow' | 'lead'; topic: string }
-  | { kind: 'full'; asks: AskPlan[]; maxBytes: number }
-  | { kind: 'incremental'; asks: AskPlan[]; forget: [string, number][]; maxBytes: number }
+  | { kind: 'full'; asks: PartitionPlan[]; maxBytes: number }
+  | { kind: 'incremental'; asks: PartitionPlan[]; forget: [string, number][]; maxBytes: number }
 
 /**
  * One partition of a generated fetch: its position from before the log start to after the end, its limit, and its
  * leader epoch.
  */
-interface AskPlan {
+interface PartitionPlan {
   readonly topic: string
   readonly index: number
   readonly part: number
@@ -37,7 +37,7 @@ const part = fc.oneof(
   { weight: 3, arbitrary: fc.constant(1) },
   fc.double({ min: -0.1, max: 1.1, noNaN: true }),
 )
-const ask: fc.Arbitrary<AskPlan> = fc.record({
+const ask: fc.Arbitrary<PartitionPlan> = fc.record({
   topic,
   index,
   part,
@@ -91,7 +91,7 @@ class Pair {
   #sessionEpoch = 0
   #written = 0
   /** The actual and expected results of each poll. */
-  readonly answers: { readonly said: unknown; readonly expected: unknown }[] = []
+  readonly answers: { readonly actual: unknown; readonly expected: unknown }[] = []
 
   constructor(node: TestNode, client: TestClient) {
     this.#node = node
@@ -168,7 +168,7 @@ class Pair {
     }))
   }
 
-  #asked(plans: readonly AskPlan[]): NaiveAsk[] {
+  #asked(plans: readonly PartitionPlan[]): NaiveRequest[] {
     return plans.map(({ topic: name, index: at, part: where, maxBytes, epoch }) => {
       const log = this.#naive.log(name, at)
       const leaderEpoch = log?.leaderEpoch ?? 0
@@ -183,18 +183,18 @@ class Pair {
     })
   }
 
-  async #full(plans: readonly AskPlan[], maxBytes: number): Promise<void> {
+  async #full(plans: readonly PartitionPlan[], maxBytes: number): Promise<void> {
     const asked = this.#asked(plans)
     const expected = this.#naive.full(asked, maxBytes)
     const options = { sessionId: this.#sessionId, sessionEpoch: 0, maxBytes }
     const response = await this.#fetch(asked, options)
     this.#sessionId = response.sessionId
     this.#sessionEpoch = 1
-    this.answers.push({ said: tellOf(response), expected })
+    this.answers.push({ actual: resultsOf(response), expected })
   }
 
   async #incremental(
-    plans: readonly AskPlan[],
+    plans: readonly PartitionPlan[],
     forget: readonly (readonly [string, number])[],
     maxBytes: number,
   ): Promise<void> {
@@ -208,11 +208,11 @@ class Pair {
     })
     // Once the session has ended, only the session id is comparable.
     const isOver = expected === undefined
-    const said = isOver ? response.sessionId : tellOf(response)
-    this.answers.push({ said, expected: expected ?? 0 })
+    const actual = isOver ? response.sessionId : resultsOf(response)
+    this.answers.push({ actual, expected: expected ?? 0 })
   }
 
-  #fetch(asked: readonly NaiveAsk[], options: FetchOptions): Promise<FetchResponse> {
+  #fetch(asked: readonly NaiveRequest[], options: FetchOptions): Promise<FetchResponse> {
     const parts = asked.map(
       ({ topic: name, index: at, fetchOffset, maxBytes, currentLeaderEpoch }) =>
         [name, at, fetchOffset, { partitionMaxBytes: maxBytes, currentLeaderEpoch }] as const,
@@ -221,7 +221,7 @@ class Pair {
   }
 }
 
-function tellOf(response: FetchResponse): NaiveTold[] {
+function resultsOf(response: FetchResponse): NaiveResult[] {
   return response.responses.flatMap(({ topic: name, partitions }) =>
     partitions.map(
       (partition) =>
@@ -244,7 +244,7 @@ test('incremental sessions respond as if they read every partition in every poll
       const pair = new Pair(node, client)
       await pair.start()
       await pair.walk(steps)
-      for (const { said, expected } of pair.answers) expect(said).toEqual(expected)
+      for (const { actual, expected } of pair.answers) expect(actual).toEqual(expected)
     }),
     { numRuns: 30 },
   )

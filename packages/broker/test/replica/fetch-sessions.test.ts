@@ -10,7 +10,7 @@ import {
   partitionsOf,
   produceAll,
   put,
-  told,
+  summarizeFetch,
 } from './support/requests.ts'
 import type { TestClient } from './support/test-client.ts'
 import { TestNode } from './support/test-node.ts'
@@ -39,8 +39,8 @@ class Session {
     return response
   }
 
-  async told(parts: readonly FetchPart[] = [], more: FetchOptions = {}): Promise<string[]> {
-    return told(await this.fetch(parts, more))
+  async summarize(parts: readonly FetchPart[] = [], more: FetchOptions = {}): Promise<string[]> {
+    return summarizeFetch(await this.fetch(parts, more))
   }
 }
 
@@ -59,13 +59,13 @@ test('a full fetch lists every partition, an incremental one only those that cha
   await produceTo(client, 0, 'a')
   const session = new Session(client)
   const all = [0, 1, 2].map((index) => ['t', index, 0] as const)
-  expect(await session.told(all)).toEqual(['t-0: a', 't-1:', 't-2:'])
+  expect(await session.summarize(all)).toEqual(['t-0: a', 't-1:', 't-2:'])
   expect(session.id).toBeGreaterThan(0)
   // The fetch offset has not advanced, so the same records are returned.
-  expect(await session.told()).toEqual(['t-0: a'])
-  expect(await session.told([['t', 0, 1]])).toEqual([])
+  expect(await session.summarize()).toEqual(['t-0: a'])
+  expect(await session.summarize([['t', 0, 1]])).toEqual([])
   await produceTo(client, 2, 'b')
-  expect(await session.told()).toEqual(['t-2: b'])
+  expect(await session.summarize()).toEqual(['t-2: b'])
 })
 
 test('a poll reads only the partitions that changed', async () => {
@@ -80,9 +80,9 @@ test('a poll reads only the partitions that changed', async () => {
   await produceTo(client, 3, 'b')
   await produceTo(client, 7, 'c')
   expect(cached.dirty.map(({ index }) => index)).toEqual([7, 3])
-  expect(await session.told()).toEqual(['t-3: b', 't-7: a c'])
+  expect(await session.summarize()).toEqual(['t-3: b', 't-7: a c'])
   expect(
-    await session.told([
+    await session.summarize([
       ['t', 3, 1],
       ['t', 7, 2],
     ]),
@@ -131,7 +131,7 @@ test('a new log start offset is reported without records', async () => {
   await node.partition('t').log.deleteRecordsBefore(1 as never)
   const [partition] = partitionsOf(await session.fetch([]))
   expect(partition).toMatchObject({ errorCode: 0, logStartOffset: 1, highWatermark: 2 })
-  expect(await session.told()).toEqual([])
+  expect(await session.summarize()).toEqual([])
 })
 
 test('an error is reported in every poll, and its recovery once', async () => {
@@ -144,11 +144,11 @@ test('an error is reported in every poll, and its recovery once', async () => {
     ['u', 0, 0],
   ])
   node.alterTopic('t', () => ({ leader: -1 as never, leaderEpoch: 1 as never }))
-  expect(await session.told()).toEqual(['t-0: error 6'])
-  expect(await session.told()).toEqual(['t-0: error 6'])
+  expect(await session.summarize()).toEqual(['t-0: error 6'])
+  expect(await session.summarize()).toEqual(['t-0: error 6'])
   node.alterTopic('t', () => ({ leader: 1 as never, leaderEpoch: 2 as never }))
-  expect(await session.told()).toEqual(['t-0:'])
-  expect(await session.told()).toEqual([])
+  expect(await session.summarize()).toEqual(['t-0:'])
+  expect(await session.summarize()).toEqual([])
 })
 
 test('a parked poll completes with the partitions that changed', async () => {
@@ -159,12 +159,12 @@ test('a parked poll completes with the partitions that changed', async () => {
   const session = new Session(client)
   await session.fetch([0, 1, 2].map((index) => ['t', index, 0] as const))
   for (const round of ['first', 'second']) {
-    const waiting = session.told([], { maxWaitMs: PLENTY_MS })
+    const waiting = session.summarize([], { maxWaitMs: PLENTY_MS })
     await turn()
     await produceTo(writer, 1, round)
     expect(await waiting).toEqual([`t-1: ${round}`])
     const { logEndOffset } = node.partition('t', 1).log
-    const moved = session.told([['t', 1, logEndOffset]], { maxWaitMs: 100 })
+    const moved = session.summarize([['t', 1, logEndOffset]], { maxWaitMs: 100 })
     await turn()
     await node.clock.advance(100 + WAIT_SLACK_MS_MAX)
     expect(await moved).toEqual([])
@@ -200,9 +200,9 @@ test('requests add and forget partitions, and a session without partitions ends'
   using client = node.client()
   const session = new Session(client)
   await session.fetch([['t', 0, 0]])
-  expect(await session.told([['t', 1, 0]])).toEqual(['t-1:'])
+  expect(await session.summarize([['t', 1, 0]])).toEqual(['t-1:'])
   expect(
-    await session.told([], {
+    await session.summarize([], {
       forget: [
         ['t', [0, 9]],
         ['nope', [0]],
@@ -211,10 +211,10 @@ test('requests add and forget partitions, and a session without partitions ends'
   ).toEqual([])
   await produceTo(client, 0, 'a')
   await produceTo(client, 1, 'b')
-  expect(await session.told()).toEqual(['t-1: b'])
+  expect(await session.summarize()).toEqual(['t-1: b'])
   // A partition that is both added and forgotten leaves the session, but is fetched in this request.
   const last = await session.fetch([['t', 1, 0]], { forget: [['t', [1]]] })
-  expect(told(last)).toEqual(['t-1: b'])
+  expect(summarizeFetch(last)).toEqual(['t-1: b'])
   expect(last.sessionId).toBe(0)
   expect((await session.fetch([])).errorCode).toBe(70)
   expect(node.sessions.size).toBe(0)
@@ -239,7 +239,7 @@ test('an unknown session, a wrong epoch and a switch from names to ids each retu
   expect(await code({ sessionId, sessionEpoch: 2 })).toEqual([71, 0, 0])
   expect(await code({ sessionId, sessionEpoch: 1, version: 13 })).toEqual([106, 0, 0])
   // None of the failed requests has advanced the session epoch.
-  expect(await session.told()).toEqual([])
+  expect(await session.summarize()).toEqual([])
   expect(await code({ sessionId, sessionEpoch: 1 })).toEqual([71, 0, 0])
 })
 
@@ -255,7 +255,7 @@ test('epoch 0 replaces the session with a new one, and epoch -1 only closes it',
   expect(node.sessions.size).toBe(1)
   const options = { sessionId: again.sessionId, sessionEpoch: -1 }
   const last = await fetch(client, [['t', 0, 0]], options)
-  expect([last.errorCode, last.sessionId, told(last)]).toEqual([0, 0, ['t-0:']])
+  expect([last.errorCode, last.sessionId, summarizeFetch(last)]).toEqual([0, 0, ['t-0:']])
   expect(node.sessions.size).toBe(0)
   expect(node.partition('t').watchers.size).toBe(0)
 })
@@ -279,7 +279,7 @@ test('a fetch succeeds without a session if the cache has no free slot', async (
   using client = node.client()
   await put(client, 't', 'a')
   const response = await fetch(client, [['t', 0, 0]], { sessionEpoch: 0 })
-  expect([told(response), response.sessionId]).toEqual([['t-0: a'], 0])
+  expect([summarizeFetch(response), response.sessionId]).toEqual([['t-0: a'], 0])
   expect(node.partition('t').watchers.size).toBe(0)
 })
 
@@ -365,7 +365,7 @@ test('a poll on a new connection ends the parked one on the old connection as ou
   const next = fetch(fresh, [], options)
   expect(await waiting).toMatchObject({ errorCode: 71, sessionId: session.id, responses: [] })
   await put(old, 't', 'a')
-  expect(told(await next)).toEqual(['t-0: a'])
+  expect(summarizeFetch(await next)).toEqual(['t-0: a'])
 })
 
 test('a session closed while its poll is parked still completes that poll', async () => {
@@ -380,7 +380,7 @@ test('a session closed while its poll is parked still completes that poll', asyn
   await fetch(other, [], { sessionId: session.id, sessionEpoch: -1 })
   await put(other, 't', 'a')
   const response = await waiting
-  expect([told(response), response.errorCode]).toEqual([['t-0: a'], 0])
+  expect([summarizeFetch(response), response.errorCode]).toEqual([['t-0: a'], 0])
   expect((await session.fetch([])).errorCode).toBe(70)
   expect(node.partition('t').watchers.size).toBe(0)
 })
@@ -397,7 +397,7 @@ test('a client that disconnects during a poll can resume its session on another 
   using fresh = node.client()
   await put(fresh, 't', 'a')
   const options = { sessionId: session.id, sessionEpoch: session.epoch }
-  expect(told(await fetch(fresh, [], options))).toEqual(['t-0: a'])
+  expect(summarizeFetch(await fetch(fresh, [], options))).toEqual(['t-0: a'])
 })
 
 test('in a session by id, a deleted topic is UNKNOWN_TOPIC_OR_PARTITION and a recreated one INCONSISTENT_TOPIC_ID', async () => {
@@ -407,11 +407,11 @@ test('in a session by id, a deleted topic is UNKNOWN_TOPIC_OR_PARTITION and a re
   const session = new Session(client, 13)
   await session.fetch([[id, 0, 0]])
   node.deleteTopic('t')
-  expect(await session.told()).toEqual(['-0: error 3'])
-  const anew = await node.createTopic('t')
-  expect(anew).not.toBe(id)
-  expect(await session.told()).toEqual(['-0: error 103'])
-  expect(await session.told([[anew, 0, 0]], { forget: [[id, [0]]] })).toEqual(['-0:'])
+  expect(await session.summarize()).toEqual(['-0: error 3'])
+  const recreated = await node.createTopic('t')
+  expect(recreated).not.toBe(id)
+  expect(await session.summarize()).toEqual(['-0: error 103'])
+  expect(await session.summarize([[recreated, 0, 0]], { forget: [[id, [0]]] })).toEqual(['-0:'])
 })
 
 test('in a session by name, a recreated topic is served normally', async () => {
@@ -421,10 +421,10 @@ test('in a session by name, a recreated topic is served normally', async () => {
   const session = new Session(client)
   await session.fetch([['t', 0, 0]])
   node.deleteTopic('t')
-  expect(await session.told()).toEqual(['t-0: error 3'])
+  expect(await session.summarize()).toEqual(['t-0: error 3'])
   await node.createTopic('t')
   await put(client, 't', 'a')
-  expect(await session.told()).toEqual(['t-0: a'])
+  expect(await session.summarize()).toEqual(['t-0: a'])
 })
 
 test('a topic id that becomes known is served from the next poll', async () => {
@@ -433,12 +433,12 @@ test('a topic id that becomes known is served from the next poll', async () => {
   using client = node.client()
   const id = 'EjRWeJCrze9-3LoJh2VDIQ'
   const session = new Session(client, 13)
-  expect(await session.told([[id, 0, 0]])).toEqual(['-0: error 100'])
-  expect(await session.told()).toEqual(['-0: error 100'])
+  expect(await session.summarize([[id, 0, 0]])).toEqual(['-0: error 100'])
+  expect(await session.summarize()).toEqual(['-0: error 100'])
   const other = node.image.topics.byName('other')!
   node.publish([{ ...other, name: 't', id: id as never }])
   await node.replicas.whenSettled()
-  expect(await session.told()).toEqual(['-0:'])
+  expect(await session.summarize()).toEqual(['-0:'])
 })
 
 test('a revoked permission applies to a session from the next poll', async () => {
@@ -453,9 +453,9 @@ test('a revoked permission applies to a session from the next poll', async () =>
   using client = node.client()
   const session = new Session(client)
   await session.fetch([['t', 0, 0]])
-  expect(await session.told()).toEqual([])
+  expect(await session.summarize()).toEqual([])
   isAllowed = false
-  expect(await session.told()).toEqual(['t-0: error 29'])
+  expect(await session.summarize()).toEqual(['t-0: error 29'])
 })
 
 test('a parked fetch returns no records after its permission is revoked, and an unauthorized replica gets no session', async () => {
@@ -467,7 +467,7 @@ test('a parked fetch returns no records after its permission is revoked, and an 
   using client = node.client()
   using producer = node.client()
   expect((await new Session(client).fetch([['t', 0, 0]], { replicaId: 5 })).sessionId).toBe(0)
-  const parked = new Session(client).told([['t', 0, 0]], { maxWaitMs: PLENTY_MS, minBytes: 1 })
+  const parked = new Session(client).summarize([['t', 0, 0]], { maxWaitMs: PLENTY_MS, minBytes: 1 })
   await until(() => node.sessions.waitingCount === 1, 'the fetch is parked')
   allowed.delete('read')
   await produceTo(producer, 0, 'secret')

@@ -112,12 +112,12 @@ test('the connection is read again as soon as the queue has room, not only when 
 })
 
 test('batches still being validated count toward the queue limit', async () => {
-  const verdicts: (() => void)[] = []
+  const validations: (() => void)[] = []
   const compute: Compute = {
     shouldOffload: () => false,
     run: (task, input) =>
       new Promise((resolve) => {
-        verdicts.push(() => resolve(task.run(input)))
+        validations.push(() => resolve(task.run(input)))
       }),
   }
   const { node, disk } = await start({ computeOn: () => compute })
@@ -128,10 +128,10 @@ test('batches still being validated count toward the queue limit', async () => {
   const large = batch(['a', 'x'.repeat(1_500_000)], { codec: CODEC_ZSTD })
   const answered = produceAll(first, [['t', 0, large]])
   await turn()
-  expect(verdicts).toHaveLength(1)
+  expect(validations).toHaveLength(1)
   sendAll(client, 20, 1)
   expect(client.connection.inFlight).toBe(ADMITTED)
-  verdicts.shift()!()
+  validations.shift()!()
   expect((await answered)[0]?.errorCode).toBe(0)
   await until(() => client.connection.inFlight === 0, 'all is answered')
   expect(node.partition('t').log.logEndOffset).toBe(22)

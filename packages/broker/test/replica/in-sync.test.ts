@@ -41,12 +41,12 @@ test('caught-up followers join the ISR one at a time', async () => {
   await three.read('t', 2)
   await turn()
   expect(controller.wanted).toEqual(['0 after 0: 1/9 2/20'])
-  controller.answer()
+  controller.respond()
   expect(isrOf(node)).toEqual([1, 2])
   await three.read('t', 2)
   await turn()
   expect(controller.wanted).toEqual(['0 after 1: 1/9 2/20 3/30'])
-  controller.answer()
+  controller.respond()
   expect(isrOf(node)).toEqual([1, 2, 3])
   expect(node.replicas.inSyncCounts).toEqual({ shrinks: 0, expands: 2, failures: 0 })
 })
@@ -63,7 +63,7 @@ test('the high watermark waits for a proposed ISR member even before the control
   await node.clock.advance(LAG_MS * 3)
   expect(node.partition('t').highWatermark).toBe(2)
   // The proposal fails, and the follower has been lagging for too long to count.
-  controller.answer({ errorCode: 107 })
+  controller.respond({ errorCode: 107 })
   expect((await produced)[0]!.errorCode).toBe(0)
 })
 
@@ -73,7 +73,7 @@ test('a follower that is fenced, shutting down or restarted since its fetch does
   const tries = async (): Promise<number> => {
     await two.read('t', 2)
     await turn()
-    return controller.asked.length
+    return controller.requests.length
   }
   node.setBroker(2, { isFenced: true })
   expect(await tries()).toBe(0)
@@ -110,7 +110,7 @@ test('a lagging follower leaves the ISR, and writes stop waiting for it', async 
   await turn()
   expect(controller.wanted).toEqual(['0 after 0: 1/9 2/20'])
   expect(node.partition('t').highWatermark).toBe(0)
-  controller.answer()
+  controller.respond()
   expect([isrOf(node), node.partition('t').highWatermark]).toEqual([[1, 2], 2])
   expect(node.replicas.inSyncCounts).toEqual({ shrinks: 1, expands: 0, failures: 0 })
 })
@@ -163,10 +163,10 @@ test('one AlterPartition request is in flight at a time and carries all pending 
   expect(controller.wanted.length).toBe(2)
   await two.fetch({ v: 0 })
   await turn()
-  expect(controller.asked.length).toBe(1)
-  controller.answer()
+  expect(controller.requests.length).toBe(1)
+  controller.respond()
   await turn()
-  expect(controller.asked.length).toBe(2)
+  expect(controller.requests.length).toBe(2)
   expect(controller.wanted.length).toBe(1)
 })
 
@@ -177,13 +177,13 @@ test('a failed AlterPartition request is retried with the current broker epoch',
   await turn()
   for (const refusal of [undefined, 77, 31]) {
     controller.epoch++
-    controller.refuse(refusal)
+    controller.reject(refusal)
     await node.clock.advance(100)
     expect(controller.wanted).toEqual([`0 after 0: 1/${controller.epoch} 2/20`])
   }
-  controller.answer({ errorCode: -1 })
+  controller.respond({ errorCode: -1 })
   await node.clock.advance(100)
-  controller.answer()
+  controller.respond()
   expect(isrOf(node)).toEqual([1, 2])
 })
 
@@ -193,11 +193,11 @@ test('a metadata update resolves a proposal with an unknown outcome, and a late 
   await two.read('t', 2)
   await turn()
   node.alterTopic('t', () => ({ isr: [nodeId(1), nodeId(2)] }))
-  controller.answer({ errorCode: 95 })
+  controller.respond({ errorCode: 95 })
   await three.read('t', 2)
   await turn()
   expect(controller.wanted).toEqual(['0 after 1: 1/9 2/20 3/30'])
-  controller.answer({ errorCode: 95 })
+  controller.respond({ errorCode: 95 })
   await three.read('t', 2)
   await turn()
   // The proposal may have been committed, so no other is sent until the metadata shows the result.
@@ -217,7 +217,7 @@ test('a retried proposal keeps the broker epoch with which the follower caught u
   node.setBroker(2, { epoch: 21 })
   two.epoch = 21
   await two.read('t', 0)
-  controller.refuse(undefined)
+  controller.reject(undefined)
   await node.clock.advance(100)
   expect(controller.wanted).toEqual(['0 after 0: 1/9 2/20'])
 })

@@ -18,20 +18,20 @@ test('other requests complete while a large one is validated, and partition orde
   await using node = await start()
   using client = node.client()
   using other = node.client()
-  const answered: string[] = []
+  const completed: string[] = []
   const parts = TOPICS.map((topic): ProducePart => [topic, 0, largeBatch(topic)])
-  const large = produceAll(client, parts).then((answers) => {
-    answered.push('large')
-    return answers
+  const large = produceAll(client, parts).then((results) => {
+    completed.push('large')
+    return results
   })
   const [small] = await produceAll(other, [['a', 0, batch(['small'])]])
-  answered.push('small')
+  completed.push('small')
   // Produce to a partition whose large batch has not been validated yet.
   const [behind] = await produceAll(other, [['h', 0, batch(['behind'])]])
   expect(small).toMatchObject({ errorCode: 0, baseOffset: 2 })
   expect(behind).toMatchObject({ errorCode: 0, baseOffset: 2 })
-  for (const answer of await large) expect(answer).toMatchObject({ errorCode: 0, baseOffset: 0 })
-  expect(answered).toEqual(['small', 'large'])
+  for (const result of await large) expect(result).toMatchObject({ errorCode: 0, baseOffset: 0 })
+  expect(completed).toEqual(['small', 'large'])
   expect(seen(await fetch(other, [['h', 0, 2]]))).toEqual(['behind'])
 })
 
@@ -41,8 +41,8 @@ test('a postponed batch that is rejected does not block the next, and the rest o
   const corrupt = largeBatch('h')
   corrupt[corrupt.length - 1]! ^= 1
   const parts = TOPICS.map((topic): ProducePart => [topic, 0, largeBatch(topic)])
-  const answers = await produceAll(client, [...parts.slice(0, -1), ['h', 0, corrupt]])
-  expect(answers.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0, 0, 0, 0, 0, 2])
+  const results = await produceAll(client, [...parts.slice(0, -1), ['h', 0, corrupt]])
+  expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0, 0, 0, 0, 0, 2])
   const [next] = await produceAll(client, [['h', 0, batch(['next'])]])
   expect(next).toMatchObject({ errorCode: 0, baseOffset: 0 })
 })
@@ -53,15 +53,15 @@ test('a batch of many megabytes is validated in steps, and corruption in it is d
   using client = node.client()
   using other = node.client()
   const texts = Array.from({ length: 20_000 }, (_, index) => `${index}`.padEnd(250, '.'))
-  const answered: string[] = []
-  const large = produceAll(client, [['big', 0, batch(texts)]]).then(([answer]) => {
-    answered.push('large')
-    return answer
+  const completed: string[] = []
+  const large = produceAll(client, [['big', 0, batch(texts)]]).then(([result]) => {
+    completed.push('large')
+    return result
   })
   await put(other, 'a', 'small')
-  answered.push('small')
+  completed.push('small')
   expect(await large).toMatchObject({ errorCode: 0, baseOffset: 0 })
-  expect(answered).toEqual(['small', 'large'])
+  expect(completed).toEqual(['small', 'large'])
   expect(node.partition('big').log.logEndOffset).toBe(20_000)
   const corrupt = batch(texts)
   corrupt[corrupt.length - 1]! ^= 1
@@ -72,27 +72,27 @@ test('a turn validates 256 KiB or about thirty small batches in order, and an ex
   const turns: (() => void)[] = []
   const clock = { endOfTurn: (callback: () => void) => void turns.push(callback) }
   const postponed = new PostponedBatches(clock)
-  const judged: number[] = []
+  const validated: number[] = []
   const work = function* (name: number, steps: number): BatchWork {
     for (let step = 1; step < steps; step++) yield
     if (name === 2) throw new Error('a bug')
-    judged.push(name)
+    validated.push(name)
   }
   for (let name = 0; name < 3; name++) postponed.add(150_000, work(name, 1))
   postponed.add(3_000_000, work(3, 3))
   for (let name = 4; name < 304; name++) postponed.add(100, work(name, 1))
   turns.shift()!()
-  expect(judged).toEqual([0, 1])
+  expect(validated).toEqual([0, 1])
   expect(() => turns.shift()!()).toThrow('a bug')
   for (let step = 0; step < 3; step++) {
-    expect(judged).toEqual([0, 1])
+    expect(validated).toEqual([0, 1])
     turns.shift()!()
   }
   const counts: number[] = []
-  for (let before = judged.length; turns.length > 0; before = judged.length) {
+  for (let before = validated.length; turns.length > 0; before = validated.length) {
     turns.shift()!()
-    counts.push(judged.length - before)
+    counts.push(validated.length - before)
   }
   expect(Math.max(...counts)).toBeLessThan(40)
-  expect(judged).toEqual([0, 1, ...Array.from({ length: 301 }, (_, index) => 3 + index)])
+  expect(validated).toEqual([0, 1, ...Array.from({ length: 301 }, (_, index) => 3 + index)])
 })

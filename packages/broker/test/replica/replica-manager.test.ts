@@ -6,20 +6,20 @@ import type { Disk } from '@samsa/base'
 import { FailingDisk } from '@samsa/testkit/failing-disk'
 import type { Partition } from '@samsa/replica'
 import { batch } from './support/batches.ts'
-import { fetch, produceAll, put, told } from './support/requests.ts'
+import { fetch, produceAll, put, summarizeFetch } from './support/requests.ts'
 import { TestNode, UNKNOWN_ID } from './support/test-node.ts'
 import { partitionImage } from '@samsa/metadata/test-support'
 
 /** Records the leadership events that a coordinator gets for its topic. */
-function hearing(node: TestNode, topic: string): string[] {
-  const heard: string[] = []
+function recordEvents(node: TestNode, topic: string): string[] {
+  const events: string[] = []
   const note =
     (what: string) =>
     (partition: Partition): void => {
-      heard.push(`${what} ${partition.topic}-${partition.partition} in ${partition.leaderEpoch}`)
+      events.push(`${what} ${partition.topic}-${partition.partition} in ${partition.leaderEpoch}`)
     }
   node.replicas.subscribe(topic, { onLeader: note('leads'), onResigned: note('resigned') })
-  return heard
+  return events
 }
 
 test('partitions can be found by name and id once their logs are open', async () => {
@@ -55,15 +55,15 @@ test('a partition led elsewhere returns NOT_LEADER_OR_FOLLOWER, an unknown one U
 test('a coordinator is notified of existing leaderships, new ones, new epochs and resignations', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
-  const heard = hearing(node, 't')
-  const other = hearing(node, 'u')
-  expect(heard).toEqual(['leads t-0 in 0'])
+  const events = recordEvents(node, 't')
+  const other = recordEvents(node, 'u')
+  expect(events).toEqual(['leads t-0 in 0'])
   node.alterTopic('t', () => ({ leaderEpoch: leaderEpoch(3) }))
   node.alterTopic('t', () => ({ partitionEpoch: 9 }))
   node.alterTopic('t', () => ({ leader: nodeId(2), leaderEpoch: leaderEpoch(4) }))
   node.alterTopic('t', () => ({ leader: nodeId(1), leaderEpoch: leaderEpoch(5) }))
   node.deleteTopic('t')
-  expect(heard).toEqual([
+  expect(events).toEqual([
     'leads t-0 in 0',
     'leads t-0 in 3',
     'resigned t-0 in 4',
@@ -126,9 +126,9 @@ test('a deleted topic is gone at once, its directory is renamed, and the name is
   expect(node.replicas.topic('t')).toBeUndefined()
   expect(node.replicas.topicById(id)).toBeUndefined()
   // Recreate the topic before the old directory has been removed.
-  const anew = node.createTopic('t')
-  expect(await anew).not.toBe(id)
-  expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
+  const recreated = node.createTopic('t')
+  expect(await recreated).not.toBe(id)
+  expect(summarizeFetch(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
   const names = readdirSync(node.directory).filter((name) => name.startsWith('t-0'))
   expect(names.some((name) => name.endsWith('-delete'))).toBe(true)
   expect(names).toContain('t-0')
@@ -160,7 +160,7 @@ test("after a crash a single replica's log is intact and fully committed", async
   // The log is already loaded, so there is no wait.
   expect(node.partition('t').highWatermark).toBe(2)
   using again = node.client()
-  expect(told(await fetch(again, [['t', 0, 0]]))).toEqual(['t-0: a b'])
+  expect(summarizeFetch(await fetch(again, [['t', 0, 0]]))).toEqual(['t-0: a b'])
 })
 
 test('with other replicas in the ISR, the high watermark is restored from its checkpoint', async () => {
@@ -198,7 +198,7 @@ test('the directory of an earlier topic with the same name is set aside as stray
   await using node = await TestNode.start({ directory: first.directory })
   await node.createTopic('t')
   using again = node.client()
-  expect(told(await fetch(again, [['t', 0, 0]]))).toEqual(['t-0:'])
+  expect(summarizeFetch(await fetch(again, [['t', 0, 0]]))).toEqual(['t-0:'])
   expect(straysOf(node, 't-0').length).toBe(1)
 })
 

@@ -3,7 +3,7 @@ import { leaderEpoch, nodeId } from '@samsa/base'
 import { until } from '@samsa/testkit/by-hand'
 import { batch } from './support/batches.ts'
 import { HeldFollowers } from './support/held-followers.ts'
-import { fetch, partitionsOf, produceAll, seen, told } from './support/requests.ts'
+import { fetch, partitionsOf, produceAll, seen, summarizeFetch } from './support/requests.ts'
 import { TestFollower } from './support/test-follower.ts'
 import { TestNode } from './support/test-node.ts'
 
@@ -44,7 +44,7 @@ test('a parked consumer is woken when the high watermark advances, not by the ap
   await produceAll(writer, [['t', 0, batch(['a'])]], { acks: 1 })
   expect(node.sessions.waitingCount).toBe(1)
   await two.read('t', 1)
-  expect(told(await waiting)).toEqual(['t-0: a'])
+  expect(summarizeFetch(await waiting)).toEqual(['t-0: a'])
 })
 
 test('a parked follower gets records immediately, committed or not', async () => {
@@ -121,7 +121,7 @@ test('the high watermark does not advance while the ISR is below min.insync.repl
   const internal = partition.appendLocal(batch(['b']), partition.leaderEpoch).toPromise()
   expect(await internal).toMatchObject({ errorCode: 19 })
   expect([partition.log.logEndOffset, partition.highWatermark]).toEqual([1, 0])
-  expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
+  expect(summarizeFetch(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
   using two = new TestFollower(node, 2)
   await two.read('t', 1)
   expect(partition.highWatermark).toBe(0)
@@ -174,12 +174,12 @@ test('a partition led by another node is handed to replication once per epoch', 
   const followers = new HeldFollowers()
   await using node = await TestNode.start({ followers })
   await node.createTopic('t', { isr: [1, 2] })
-  expect(followers.heard).toEqual([])
+  expect(followers.calls).toEqual([])
   node.alterTopic('t', () => ({ leader: nodeId(2), leaderEpoch: leaderEpoch(1) }))
   node.alterTopic('t', () => ({ isr: [nodeId(2)] }))
   node.alterTopic('t', () => ({ leaderEpoch: leaderEpoch(2) }))
   node.alterTopic('t', () => ({ leader: nodeId(-1), leaderEpoch: leaderEpoch(3) }))
-  expect(followers.heard).toEqual(['follow t-0 of 2 in 1', 'follow t-0 of 2 in 2', 'unfollow t-0'])
+  expect(followers.calls).toEqual(['follow t-0 of 2 in 1', 'follow t-0 of 2 in 2', 'unfollow t-0'])
 })
 
 test('a follower that becomes leader is opening until replication has released its log', async () => {
@@ -199,7 +199,7 @@ test('a follower that becomes leader is opening until replication has released i
   expect([partition.isOpening, partition.errorCode]).toEqual([true, 6])
   const opened = node.replicas.whenOpened(['t'], node.clock.monotonicMs() + PLENTY_MS)
   expect(opened?.isSettled).toBe(false)
-  followers.letGo()
+  followers.release()
   expect([opened?.isSettled, partition.isOpening, partition.errorCode]).toEqual([true, false, 0])
   // The new leader starts from the high watermark that it had as a follower.
   expect([partition.highWatermark, partition.epochStartOffset]).toEqual([2, 3])
@@ -214,7 +214,7 @@ test('a followed log is deleted only after replication has released it', async (
   node.deleteTopic('t')
   await node.clock.advance(1000)
   expect(node.logs.get('t', 0)).toBeDefined()
-  followers.letGo()
+  followers.release()
   await node.replicas.whenSettled()
   expect(node.logs.get('t', 0)).toBeUndefined()
 })
@@ -227,9 +227,9 @@ test("a former leader's pending appends are in the log before replication takes 
   const produced = errorOf(produceAll(client, [['t', 0, batch(['a'])]]))
   expect(node.partition('t').log.appendQueueBytes).toBeGreaterThan(0)
   node.alterTopic('t', () => ({ leader: nodeId(2), leaderEpoch: leaderEpoch(1) }))
-  expect(followers.heard).toEqual([])
+  expect(followers.calls).toEqual([])
   expect(await produced).toBe(6)
-  expect(followers.heard).toEqual(['follow t-0 of 2 in 1'])
+  expect(followers.calls).toEqual(['follow t-0 of 2 in 1'])
   expect(node.partition('t').log.logEndOffset).toBe(1)
 })
 

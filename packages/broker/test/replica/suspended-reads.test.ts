@@ -4,7 +4,7 @@ import type { Disk, FileDescriptor, TransferDone } from '@samsa/base'
 import type { FetchResponse } from '@samsa/protocol'
 import { batch } from './support/batches.ts'
 import { until } from '@samsa/testkit/by-hand'
-import { fetch, partitionsOf, produceAll, put, told } from './support/requests.ts'
+import { fetch, partitionsOf, produceAll, put, summarizeFetch } from './support/requests.ts'
 import type { TestClient } from './support/test-client.ts'
 import { TestNode } from './support/test-node.ts'
 
@@ -87,7 +87,7 @@ test('a change in one partition while another is being read is reported in the n
   reads.releaseAll()
   expect(partitionsOf(await polled)).toHaveLength(1)
   const next = await fetch(client, [['large', 0, 1]], { sessionId, sessionEpoch: 2 })
-  expect(told(next)).toEqual(['small-0:'])
+  expect(summarizeFetch(next)).toEqual(['small-0:'])
   expect(partitionsOf(next)[0]).toMatchObject({ logStartOffset: 1 })
 })
 
@@ -154,6 +154,6 @@ test('a fetch of thousands of partitions yields to other work and returns all of
   const afterIo = vi.spyOn(node.clock, 'afterIo')
   const answer = await fetch(client, [...unknown, ['t', 0, 0]])
   expect(afterIo.mock.calls.length).toBeGreaterThanOrEqual(2)
-  expect(told(answer)).toHaveLength(2501)
-  expect(told(answer)[0]).toBe('t-0: a')
+  expect(summarizeFetch(answer)).toHaveLength(2501)
+  expect(summarizeFetch(answer)[0]).toBe('t-0: a')
 })

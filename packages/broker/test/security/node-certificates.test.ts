@@ -74,7 +74,7 @@ async function mounted(overrides: readonly string[] = [], dynamic: Record<string
   const { image } = builder.build(emptyImage.offset, emptyImage.leaderEpoch)
   await certificates.load(image)
   await certificates.follow({ image: () => image, subscribe: () => {} })
-  const look = async (afterMs = 5000): Promise<void> => {
+  const poll = async (afterMs = 5000): Promise<void> => {
     clock.standStill(afterMs)
     await clock.advance(0)
     await expect.poll(() => clock.timerCount, { interval: 5 }).toBe(1)
@@ -83,43 +83,43 @@ async function mounted(overrides: readonly string[] = [], dynamic: Record<string
     [certificates.ofListener('INNER')!.settings(), certificates.toListener('INNER')!()].every(
       ({ identity }) => identity?.key === key,
     )
-  return { certificates, lines, look, serves, swap }
+  return { certificates, lines, poll, serves, swap }
 }
 
 test('a swapped keystore is reloaded; a half-written one keeps the old certificate and logs one warning', async () => {
-  const { lines, look, serves, swap } = await mounted()
+  const { lines, poll, serves, swap } = await mounted()
   const [second, third] = [issued(), issued()]
   swap('keystore', pemOf(second))
-  await look()
+  await poll()
   swap('keystore', pemOf(third).slice(0, 400))
-  await look()
-  await look()
+  await poll()
+  await poll()
   expect(serves(second)).toBe(true)
   expect(lines).toEqual([expect.stringMatching(/keeping the previous ones.*ssl.keystore.location/)])
   swap('keystore', pemOf(third))
-  await look()
+  await poll()
   expect(serves(third)).toBe(true)
 })
 
 test('certificate names may change if that is allowed', async () => {
-  const { look, serves, swap } = await mounted([
+  const { poll, serves, swap } = await mounted([
     'ssl.allow.dn.changes=true',
     'ssl.allow.san.changes=true',
   ])
   const renamed = issued('other')
   swap('keystore', pemOf(renamed))
-  await look()
+  await poll()
   expect(serves(renamed)).toBe(true)
 })
 
 test('the inter-broker CA can be replaced in three steps, but not in one', async () => {
-  const { lines, look, serves, swap } = await mounted()
+  const { lines, poll, serves, swap } = await mounted()
   const next = createCa({ subject: { CN: 'next' }, nowMs })
   const renewed = issued('node', next)
   const step = (identity: TlsIdentity, ...trusted: TlsIdentity[]): Promise<void> => {
     swap('keystore', pemOf(identity))
     swap('truststore', trusted.flatMap(({ chain }) => chain).join('\n'))
-    return look()
+    return poll()
   }
   await step(renewed, next)
   expect(serves(renewed)).toBe(false)
@@ -131,8 +131,8 @@ test('the inter-broker CA can be replaced in three steps, but not in one', async
 })
 
 test('the node warns before a certificate expires, and logs an error after', async () => {
-  const { lines, look } = await mounted()
-  for (const days of [185, 2, 0.5, 13]) await look(days * DAY_MS)
+  const { lines, poll } = await mounted()
+  for (const days of [185, 2, 0.5, 13]) await poll(days * DAY_MS)
   expect(lines).toEqual([
     expect.stringContaining('expires soon'),
     expect.stringContaining('has expired'),
@@ -150,10 +150,10 @@ test.for(['keystore', 'truststore'])(
 )
 
 test('a dynamic keystore that reappears is used again', async () => {
-  const { look, serves, swap } = await mounted([], { 'ssl.keystore.location': 'FOLDER/late' })
+  const { poll, serves, swap } = await mounted([], { 'ssl.keystore.location': 'FOLDER/late' })
   const late = issued()
   swap('late', pemOf(late))
-  await look()
+  await poll()
   expect(serves(late)).toBe(true)
 })
 
@@ -179,10 +179,10 @@ test('a node starts with an expired cross-certificate in its chain, and warns', 
 })
 
 test('a running node does not change to a chain whose direct issuer has expired', async () => {
-  const { lines, look, serves, swap } = await mounted()
+  const { lines, poll, serves, swap } = await mounted()
   const next = issued('node', renewCa(middle, past, authority))
   swap('keystore', pemOf(next))
-  await look()
+  await poll()
   expect(serves(next)).toBe(false)
   expect(lines).toEqual([expect.stringContaining('expired')])
 })

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { dirname, join, resolve } from 'node:path'
 import type { Clock, Disk } from '@samsa/base'
 import { NodeDisk } from '@samsa/base/node'
-import { nodeFolderIn, nodesIn } from '@samsa/broker/server'
+import { nodeDirectoryIn, countNodesIn } from '@samsa/broker/server'
 import { MemoryDisk, MemoryVolume } from '@samsa/testkit/memory-disk'
 import type { Leftovers } from './leftovers.ts'
 import type { Settings } from './settings.ts'
@@ -39,14 +39,14 @@ export function storagesFor(
 
 /** The nodes' log directories. Throws if `directory` has data for a different number of nodes. */
 function foldersIn(directory: string, ids: readonly number[]): readonly string[] {
-  const count = nodesIn(directory)
+  const count = countNodesIn(directory)
   if (count > 0 && count !== ids.length) {
     const nodes = count === 1 ? 'one node' : `${count} nodes`
     throw new TypeError(
       `startKafka: ${directory} holds the data of ${nodes}. Set brokers: ${count}, or choose another directory.`,
     )
   }
-  return ids.length === 1 ? [directory] : ids.map((id) => nodeFolderIn(directory, id))
+  return ids.length === 1 ? [directory] : ids.map((id) => nodeDirectoryIn(directory, id))
 }
 
 /** Storage in a directory that the test provides. */

@@ -1,6 +1,6 @@
-import { type Section, single } from '../section.ts'
+import { type MetricsSection, unlabeledSection } from '../section.ts'
 
-export const authorizerSection: Section = single(
+export const authorizerSection: MetricsSection = unlabeledSection(
   ({ node }) => node.authorizer,
   [
     {

@@ -1,7 +1,7 @@
 import type { ListenerCertificates } from '../../security/tls/listener-certificates.ts'
-import { section, type Section } from '../section.ts'
+import { section, type MetricsSection } from '../section.ts'
 
-export const certificatesSection: Section = section<ListenerCertificates>({
+export const certificatesSection: MetricsSection = section<ListenerCertificates>({
   labels: ['listener'],
   labelsOf: ({ use }) => [use.listenerName],
   rows: ({ node }) => node.certificates.filter(({ ends }) => ends.certificate !== undefined),

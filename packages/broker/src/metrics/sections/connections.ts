@@ -1,5 +1,5 @@
 import type { ConnectionInfo, ConnectionTally, Server } from '@samsa/network'
-import { type Family, section, type Section, single } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 
 const NAME = 'kafka_server_socket_server_metrics_'
 /** Samsa has one event loop, so the networkProcessor label is always 0. */
@@ -11,12 +11,12 @@ function ofListener(
   name: string,
   type: 'counter' | 'gauge',
   help: string,
-  read: Family<ConnectionTally>['read'],
-): Family<ConnectionTally> {
+  read: MetricFamily<ConnectionTally>['read'],
+): MetricFamily<ConnectionTally> {
   return { name: `${NAME}${name}`, type, help, read }
 }
 
-export const connectionsSection: Section = section<ConnectionTally>({
+export const connectionsSection: MetricsSection = section<ConnectionTally>({
   labels: ['listener', 'networkProcessor'],
   labelsOf: ({ listenerName }) => [listenerName, PROCESSOR],
   rows: ({ node }) => node.servers.flatMap(({ tallies }) => tallies),
@@ -70,7 +70,7 @@ function* softwareOf(connections: Iterable<ConnectionInfo>): Generator<Software>
   yield* found.values()
 }
 
-export const softwareSection: Section = section<Software>({
+export const softwareSection: MetricsSection = section<Software>({
   labels: ['clientSoftwareName', 'clientSoftwareVersion', 'listener', 'networkProcessor'],
   labelsOf: ({ listener, name, version }) => [name, version, listener, PROCESSOR],
   rows: ({ node }) => softwareOf(node.servers.flatMap(({ connections }) => [...connections])),
@@ -84,7 +84,7 @@ export const softwareSection: Section = section<Software>({
   ],
 })
 
-export const requestQueueSection: Section = single<readonly Server[]>(
+export const requestQueueSection: MetricsSection = unlabeledSection<readonly Server[]>(
   ({ node }) => (node.servers.length === 0 ? undefined : node.servers),
   [
     {

@@ -1,7 +1,7 @@
 import type { BrokerRegistrationImage, ClusterImage } from '@samsa/metadata'
 import type { NodeMetadata } from '../../node/node-metadata.ts'
 import type { ControllerTotals } from '../controller-totals.ts'
-import { type Family, type Section, single } from '../section.ts'
+import { type MetricFamily, type MetricsSection, unlabeledSection } from '../section.ts'
 
 interface Part {
   readonly metadata: NodeMetadata
@@ -10,7 +10,7 @@ interface Part {
 
 const NAME = 'kafka_controller_kafkacontroller_'
 
-function gauge(name: string, help: string, read: (part: Part) => number): Family<Part> {
+function gauge(name: string, help: string, read: (part: Part) => number): MetricFamily<Part> {
   return { name: `${NAME}${name}`, type: 'gauge', help, read }
 }
 
@@ -24,7 +24,7 @@ function countBrokers(
 const clusterOf = ({ metadata }: Part): ClusterImage => metadata.reader.image().cluster
 
 /** Cluster metrics from this controller's metadata. Broker-only nodes do not expose them. */
-export const controllerSection: Section = single<Part>(
+export const controllerSection: MetricsSection = unlabeledSection<Part>(
   ({ node: { config, metadata, totals } }) =>
     metadata === undefined || !config.isController ? undefined : { metadata, totals },
   [

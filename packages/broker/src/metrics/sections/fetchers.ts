@@ -1,7 +1,7 @@
 import type { RunningFollowers } from '@samsa/replica'
-import { section, type Section, single } from '../section.ts'
+import { section, type MetricsSection, unlabeledSection } from '../section.ts'
 
-export const replicationInSection: Section = single(
+export const replicationInSection: MetricsSection = unlabeledSection(
   ({ node }) => node.serving?.followers,
   [
     {
@@ -14,7 +14,7 @@ export const replicationInSection: Section = single(
 )
 
 /** Replica fetcher metrics. The client id is `Replica`, as in Apache Kafka. */
-export const fetchersSection: Section = section<RunningFollowers>({
+export const fetchersSection: MetricsSection = section<RunningFollowers>({
   labels: ['clientId'],
   labelsOf: () => ['Replica'],
   rows: ({ node }) => (node.serving === undefined ? [] : [node.serving.followers]),

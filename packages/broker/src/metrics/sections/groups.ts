@@ -1,17 +1,17 @@
 import type { GroupCounts } from '@samsa/coordinator'
-import { type Family, type Section, single } from '../section.ts'
+import { type MetricFamily, type MetricsSection, unlabeledSection } from '../section.ts'
 
 function gauge(
   name: string,
   help: string,
   read: (counts: GroupCounts) => number,
-): Family<GroupCounts> {
+): MetricFamily<GroupCounts> {
   const full = `kafka_coordinator_group_groupmetadatamanager_${name}`
   return { name: full, type: 'gauge', help, read }
 }
 
 /** Metrics of the consumer groups that this node coordinates. */
-export const groupsSection: Section = single(
+export const groupsSection: MetricsSection = unlabeledSection(
   ({ node }) => node.serving?.groups.counts(),
   [
     gauge('numgroups', 'Consumer groups on this coordinator.', ({ groups }) => groups),

@@ -1,4 +1,4 @@
-import type { Section } from '../section.ts'
+import type { MetricsSection } from '../section.ts'
 import { authorizerSection } from './authorizer.ts'
 import { certificatesSection } from './certificates.ts'
 import { connectionsSection, requestQueueSection, softwareSection } from './connections.ts'
@@ -37,7 +37,7 @@ import { trafficSection } from './traffic.ts'
 import { fetchSessionsSection, waitingSection } from './waiting.ts'
 
 /** Metric sections by title, in the order of docs/metrics.md. */
-export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
+export const metricsSections: Readonly<Record<string, readonly MetricsSection[]>> = {
   Node: [nodeSection, idleSection, processorSection],
   'Traffic by topic': [trafficSection],
   Requests: [

@@ -1,5 +1,5 @@
 import type { Counter, Gauge, Histogram } from '@samsa/base'
-import { type Family, section, type Section } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection } from '../section.ts'
 import { quantiles, toMicroseconds } from './requests.ts'
 
 /** A counter, gauge or histogram of the storage layer, with its internal name. */
@@ -9,17 +9,17 @@ interface Instrument {
   readonly of: Counter | Gauge | Histogram
 }
 
-interface Shown {
+interface ExposedInstrument {
   readonly source: string
   readonly name: string
   readonly type: 'counter' | 'gauge'
   readonly help: string
 }
 
-const counter = (source: string, help: string): Shown => {
+const counter = (source: string, help: string): ExposedInstrument => {
   return { source, name: `${source}_total`, type: 'counter', help }
 }
-const gauge = (source: string, name: string, help: string): Shown => {
+const gauge = (source: string, name: string, help: string): ExposedInstrument => {
   return { source, name, type: 'gauge', help }
 }
 
@@ -27,7 +27,7 @@ const CLEANER = 'kafka_log_logcleaner_'
 const MANAGER = 'kafka_log_logcleanermanager_'
 
 /** Maps the storage layer's internal instrument names to the exposed metric names. */
-const shown: readonly Shown[] = [
+const exposed: readonly ExposedInstrument[] = [
   gauge('samsa_logs_found', 'samsa_logs_found', 'Partition logs found at startup.'),
   gauge(
     'samsa_logs_to_load',
@@ -86,7 +86,7 @@ const shown: readonly Shown[] = [
   ),
 ]
 
-const byDirectory: readonly Shown[] = [
+const byDirectory: readonly ExposedInstrument[] = [
   gauge(
     'samsa_log_cleaner_uncleanable_partitions_count',
     `${MANAGER}uncleanable_partitions_count`,
@@ -103,12 +103,12 @@ const FLUSH = 'samsa_log_flush_ms'
 const FLUSH_NAME = 'kafka_log_logflushstats_logflushrateandtimems'
 
 /** Internal names of all instruments that `/metrics` exposes. */
-export const shownInstruments: readonly string[] = [
-  ...[...shown, ...byDirectory].map(({ source }) => source),
+export const exposedInstruments: readonly string[] = [
+  ...[...exposed, ...byDirectory].map(({ source }) => source),
   FLUSH,
 ]
 
-function families(rows: readonly Shown[]): readonly Family<Instrument>[] {
+function families(rows: readonly ExposedInstrument[]): readonly MetricFamily<Instrument>[] {
   return rows.map(({ help, name, source, type }) => ({
     name,
     type,
@@ -124,20 +124,22 @@ const rowsOf: Parameters<typeof section<Instrument>>[0]['rows'] = ({ node }) => 
   return found
 }
 
-export const instrumentsSection: Section = section<Instrument>({
+export const instrumentsSection: MetricsSection = section<Instrument>({
   labels: [],
   rows: rowsOf,
-  families: families(shown),
+  families: families(exposed),
 })
 
-export const directoryInstrumentsSection: Section = section<Instrument>({
+export const directoryInstrumentsSection: MetricsSection = section<Instrument>({
   labels: ['logDirectory'],
   labelsOf: ({ logDirectory }) => [logDirectory],
   rows: rowsOf,
   families: families(byDirectory),
 })
 
-export const flushTimesSection: Section = section<readonly [quantile: string, of: Histogram]>({
+export const flushTimesSection: MetricsSection = section<
+  readonly [quantile: string, of: Histogram]
+>({
   labels: ['quantile'],
   labelsOf: ([quantile]) => [quantile],
   rows: ({ node }) => quantiles.map((quantile) => [quantile, node.metrics.histogram(FLUSH)]),
@@ -151,7 +153,7 @@ export const flushTimesSection: Section = section<readonly [quantile: string, of
   ],
 })
 
-export const flushSumsSection: Section = section<Histogram>({
+export const flushSumsSection: MetricsSection = section<Histogram>({
   labels: [],
   rows: ({ node }) => [node.metrics.histogram(FLUSH)],
   families: [

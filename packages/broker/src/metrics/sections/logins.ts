@@ -1,14 +1,18 @@
 import type { LoginTally } from '../../security/sasl/login-tally.ts'
-import { type Family, section, type Section } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection } from '../section.ts'
 
-function family<Row>(name: string, help: string, read: Family<Row>['read']): Family<Row> {
+function family<Row>(
+  name: string,
+  help: string,
+  read: MetricFamily<Row>['read'],
+): MetricFamily<Row> {
   const type = name.endsWith('_total') ? 'counter' : 'gauge'
   return { name: `kafka_server_socket_server_metrics_${name}`, type, help, read }
 }
 
 type Authentications = Pick<LoginTally, 'failureCount' | 'listenerName' | 'successCount'>
 
-export const authenticationsSection: Section = section<Authentications>({
+export const authenticationsSection: MetricsSection = section<Authentications>({
   labels: ['listener', 'networkProcessor'],
   labelsOf: ({ listenerName }) => [listenerName, '0'],
   rows: ({ node }) =>
@@ -34,7 +38,7 @@ export const authenticationsSection: Section = section<Authentications>({
   ],
 })
 
-export const loginsSection: Section = section<LoginTally>({
+export const loginsSection: MetricsSection = section<LoginTally>({
   labels: ['listener', 'networkProcessor'],
   labelsOf: ({ listenerName }) => [listenerName, '0'],
   rows: ({ node }) => node.logins,

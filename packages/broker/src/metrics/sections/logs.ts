@@ -1,16 +1,16 @@
 import type { LogDirectory, LogManager, PartitionLog } from '@samsa/log'
-import { type Family, section, type Section, single } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 
 function gauge(
   name: string,
   help: string,
   read: (log: PartitionLog) => number,
-): Family<PartitionLog> {
+): MetricFamily<PartitionLog> {
   return { name: `kafka_log_log_${name}`, type: 'gauge', help, read }
 }
 
 /** Metrics of each log on this node, including the metadata log. */
-export const logsSection: Section = section<PartitionLog>({
+export const logsSection: MetricsSection = section<PartitionLog>({
   labels: ['topic', 'partition'],
   labelsOf: ({ partition, topic }) => [topic, String(partition)],
   *rows({ node: { logs, metadataLog } }) {
@@ -33,7 +33,7 @@ export const logsSection: Section = section<PartitionLog>({
   ],
 })
 
-export const logDirectoriesSection: Section = section<LogDirectory>({
+export const logDirectoriesSection: MetricsSection = section<LogDirectory>({
   labels: ['logDirectory'],
   labelsOf: ({ path }) => [path],
   rows: ({ node }) => node.logs?.directories ?? [],
@@ -65,7 +65,7 @@ export const logDirectoriesSection: Section = section<LogDirectory>({
   ],
 })
 
-export const logManagerSection: Section = single<LogManager>(
+export const logManagerSection: MetricsSection = unlabeledSection<LogManager>(
   ({ node }) => node.logs,
   [
     {

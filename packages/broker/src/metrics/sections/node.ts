@@ -1,5 +1,5 @@
 import type { Scrape } from '../scrape.ts'
-import { type Family, section, type Section, single } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 import type { NodeStage, WatchedNode } from '../watched-node.ts'
 
 /** Maps each stage of a node to Apache Kafka's BrokerState number. */
@@ -14,7 +14,7 @@ const brokerStates: Readonly<Record<NodeStage, number>> = {
   stopping: 6,
 }
 
-export const nodeSection: Section = single<WatchedNode>(
+export const nodeSection: MetricsSection = unlabeledSection<WatchedNode>(
   ({ node }) => node,
   [
     {
@@ -30,7 +30,7 @@ export const nodeSection: Section = single<WatchedNode>(
  * One event loop does the work of Apache Kafka's network and request handler threads, so their idle metrics are
  * equal.
  */
-function idleShare(name: string): Family<Scrape> {
+function idleShare(name: string): MetricFamily<Scrape> {
   return {
     name,
     type: 'gauge',
@@ -42,7 +42,7 @@ function idleShare(name: string): Family<Scrape> {
   }
 }
 
-export const idleSection: Section = single<Scrape>(
+export const idleSection: MetricsSection = unlabeledSection<Scrape>(
   (scrape) => scrape,
   [
     idleShare('kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent'),
@@ -50,7 +50,7 @@ export const idleSection: Section = single<Scrape>(
   ],
 )
 
-export const processorSection: Section = section<Scrape>({
+export const processorSection: MetricsSection = section<Scrape>({
   labels: ['networkProcessor'],
   labelsOf: () => ['0'],
   rows: (scrape) => [scrape],

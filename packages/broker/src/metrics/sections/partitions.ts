@@ -1,11 +1,11 @@
 import { type LocalPartition, minInSyncOf } from '@samsa/replica'
-import { type Family, section, type Section } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection } from '../section.ts'
 
 function gauge(
   name: string,
   help: string,
   read: (partition: LocalPartition) => number | boolean,
-): Family<LocalPartition> {
+): MetricFamily<LocalPartition> {
   return {
     name: `kafka_cluster_partition_${name}`,
     type: 'gauge',
@@ -31,7 +31,7 @@ export function isReassigning({ role }: LocalPartition): boolean {
 }
 
 /** Per-partition replica metrics. Followers report 0 for the replica and ISR counts. */
-export const partitionsSection: Section = section<LocalPartition>({
+export const partitionsSection: MetricsSection = section<LocalPartition>({
   labels: ['topic', 'partition'],
   labelsOf: ({ partition, topic }) => [topic, String(partition)],
   rows: ({ node }) => node.serving?.replicas.all() ?? [],

@@ -1,17 +1,17 @@
 import type { Collections, HeapSpace, ProcessFacts } from '../process-facts.ts'
 import type { Scrape } from '../scrape.ts'
-import { type Family, section, type Section, single } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 
 function fact(
   name: string,
   type: 'counter' | 'gauge',
   help: string,
   read: (facts: ProcessFacts) => number | undefined,
-): Family<ProcessFacts> {
+): MetricFamily<ProcessFacts> {
   return { name, type, help, read }
 }
 
-export const processSection: Section = single<ProcessFacts>(
+export const processSection: MetricsSection = unlabeledSection<ProcessFacts>(
   ({ process }) => process,
   [
     fact(
@@ -105,7 +105,7 @@ export const processSection: Section = single<ProcessFacts>(
   ],
 )
 
-export const memorySection: Section = section<readonly [area: string, bytes: number]>({
+export const memorySection: MetricsSection = section<readonly [area: string, bytes: number]>({
   labels: ['area'],
   labelsOf: ([area]) => [area],
   *rows({ process }) {
@@ -129,7 +129,7 @@ function* collectionsOf({ process }: Scrape): Generator<Collections> {
 
 const SINCE = 'since the first scrape, for JVM dashboards'
 
-export const collectionsSection: Section = section<Collections>({
+export const collectionsSection: MetricsSection = section<Collections>({
   labels: ['gc'],
   labelsOf: ({ kind }) => [kind],
   rows: collectionsOf,
@@ -149,7 +149,7 @@ export const collectionsSection: Section = section<Collections>({
   ],
 })
 
-export const nodeCollectionsSection: Section = section<Collections>({
+export const nodeCollectionsSection: MetricsSection = section<Collections>({
   labels: ['kind'],
   labelsOf: ({ kind }) => [kind],
   rows: collectionsOf,
@@ -169,7 +169,7 @@ export const nodeCollectionsSection: Section = section<Collections>({
   ],
 })
 
-export const heapSpacesSection: Section = section<HeapSpace>({
+export const heapSpacesSection: MetricsSection = section<HeapSpace>({
   labels: ['space'],
   labelsOf: ({ name }) => [name],
   rows: ({ process }) => process?.heapSpaces ?? [],
@@ -195,7 +195,7 @@ export const heapSpacesSection: Section = section<HeapSpace>({
   ],
 })
 
-export const versionSection: Section = section<string>({
+export const versionSection: MetricsSection = section<string>({
   labels: ['version', 'major', 'minor', 'patch'],
   labelsOf: (version) => [version, ...version.replace('v', '').split('.')],
   rows: ({ process }) => (process === undefined ? [] : [process.nodeVersion]),

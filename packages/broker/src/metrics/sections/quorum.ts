@@ -1,16 +1,16 @@
 import type { NodeMetadata } from '../../node/node-metadata.ts'
-import { type Family, section, type Section, single } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 
 function gauge(
   name: string,
   help: string,
-  read: Family<NodeMetadata>['read'],
-): Family<NodeMetadata> {
+  read: MetricFamily<NodeMetadata>['read'],
+): MetricFamily<NodeMetadata> {
   return { name: `kafka_server_raftmetrics_${name}`, type: 'gauge', help, read }
 }
 
 /** Raft network traffic is not counted yet. These metrics are 0 for a single voter and absent otherwise. */
-function ofLoneMember(name: string, help: string): Family<NodeMetadata> {
+function singleVoterCounter(name: string, help: string): MetricFamily<NodeMetadata> {
   return {
     name: `kafka_server_raftchannelmetrics_${name}_total`,
     type: 'counter',
@@ -20,7 +20,7 @@ function ofLoneMember(name: string, help: string): Family<NodeMetadata> {
 }
 
 /** Raft metrics of this node's replica of the metadata log. */
-export const quorumSection: Section = single(
+export const quorumSection: MetricsSection = unlabeledSection(
   ({ node }) => node.metadata,
   [
     gauge(
@@ -64,26 +64,26 @@ export const quorumSection: Section = single(
       "Recent average time to commit the controller's metadata records, in milliseconds.",
       (_, { recent }) => recent.by.commitMs / Math.max(1, recent.by.commits),
     ),
-    ofLoneMember(
+    singleVoterCounter(
       'incoming_byte',
       'Raft bytes received. Not measured: 0 with one voter, otherwise absent.',
     ),
-    ofLoneMember(
+    singleVoterCounter(
       'outgoing_byte',
       'Raft bytes sent. Not measured: 0 with one voter, otherwise absent.',
     ),
-    ofLoneMember(
+    singleVoterCounter(
       'request',
       'Raft requests sent. Not measured: 0 with one voter, otherwise absent.',
     ),
-    ofLoneMember(
+    singleVoterCounter(
       'response',
       'Raft responses received. Not measured: 0 with one voter, otherwise absent.',
     ),
   ],
 )
 
-export const quorumStateSection: Section = section<string>({
+export const quorumStateSection: MetricsSection = section<string>({
   labels: ['current_state'],
   labelsOf: (role) => [role],
   rows: ({ node: { metadata } }) =>

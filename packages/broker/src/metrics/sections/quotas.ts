@@ -1,6 +1,6 @@
 import type { Meter } from '../../quotas/meter.ts'
 import type { NodeQuotas } from '../../quotas/node-quotas.ts'
-import { type Family, section, type Section, single } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection, unlabeledSection } from '../section.ts'
 
 /**
  * Clients choose their own ids, so each quota exposes only this many user/client-id groups, the most recently
@@ -35,7 +35,7 @@ const kinds = [
 
 type Kind = (typeof kinds)[number]
 
-function gauge<Of>(name: string, help: string, read: (row: Of) => number): Family<Of> {
+function gauge<Of>(name: string, help: string, read: (row: Of) => number): MetricFamily<Of> {
   return { name: `kafka_server_${name}`, type: 'gauge', help, read }
 }
 
@@ -59,7 +59,7 @@ function rowsOf(quotas: NodeQuotas, kind: Kind): Iterable<Row> {
   return rows.values()
 }
 
-function groupsSection(kind: Kind): Section {
+function groupsSection(kind: Kind): MetricsSection {
   return section<Row>({
     labels: ['user', 'clientId'],
     labelsOf: ({ labels }) => labels,
@@ -80,7 +80,7 @@ function groupsSection(kind: Kind): Section {
   })
 }
 
-const totalsSection = single<NodeQuotas>(
+const totalsSection = unlabeledSection<NodeQuotas>(
   ({ node }) => node.quotas,
   [
     ...kinds.map(({ quota, type }) =>
@@ -99,4 +99,4 @@ const totalsSection = single<NodeQuotas>(
   ],
 )
 
-export const quotaSections: readonly Section[] = [...kinds.map(groupsSection), totalsSection]
+export const quotaSections: readonly MetricsSection[] = [...kinds.map(groupsSection), totalsSection]

@@ -1,6 +1,6 @@
-import { type Section, single } from '../section.ts'
+import { type MetricsSection, unlabeledSection } from '../section.ts'
 
-export const recoverySection: Section = single(
+export const recoverySection: MetricsSection = unlabeledSection(
   ({ node }) => node.serving?.recovery,
   [
     {

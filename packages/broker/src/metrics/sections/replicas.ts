@@ -1,6 +1,6 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { LocalReplicaManager } from '@samsa/replica'
-import { type Family, type Section, single } from '../section.ts'
+import { type MetricFamily, type MetricsSection, unlabeledSection } from '../section.ts'
 import { isAtMinInSync, isReassigning, isUnderReplicated } from './partitions.ts'
 
 /** Counts of this broker's replicas by state. */
@@ -43,12 +43,12 @@ function family(
   name: string,
   help: string,
   read: (counts: ReplicaCounts) => number,
-): Family<ReplicaCounts> {
+): MetricFamily<ReplicaCounts> {
   const type = name.endsWith('_total') ? 'counter' : 'gauge'
   return { name: `kafka_server_replicamanager_${name}`, type, help, read }
 }
 
-export const replicasSection: Section = single(
+export const replicasSection: MetricsSection = unlabeledSection(
   ({ node }) => node.serving && countReplicas(node.serving.replicas),
   [
     family(

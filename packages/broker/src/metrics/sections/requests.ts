@@ -1,7 +1,7 @@
 import { errorName } from '@samsa/protocol'
 import type { ApiMetrics, RequestWait } from '@samsa/network'
 import type { Scrape } from '../scrape.ts'
-import { type Family, section, type Section } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection } from '../section.ts'
 
 const NAME = 'kafka_network_requestmetrics_'
 
@@ -55,7 +55,7 @@ interface Quantile extends Api {
   readonly quantile: string
 }
 
-export const requestTimesSection: Section = section<Quantile>({
+export const requestTimesSection: MetricsSection = section<Quantile>({
   labels: ['request', 'quantile'],
   labelsOf: ({ quantile, request }) => [request, quantile],
   *rows(scrape) {
@@ -71,11 +71,11 @@ export const requestTimesSection: Section = section<Quantile>({
   })),
 })
 
-export const requestSumsSection: Section = section<Api>({
+export const requestSumsSection: MetricsSection = section<Api>({
   labels: ['request'],
   labelsOf: ({ request }) => [request],
   rows: apisOf,
-  families: times.flatMap(({ about, name, sum }): Family<Api>[] => [
+  families: times.flatMap(({ about, name, sum }): MetricFamily<Api>[] => [
     {
       name: `${NAME}${name}_count`,
       type: 'counter',
@@ -97,7 +97,7 @@ interface Counted {
   readonly count: number
 }
 
-export const requestCountsSection: Section = section<Counted>({
+export const requestCountsSection: MetricsSection = section<Counted>({
   labels: ['request', 'version'],
   labelsOf: ({ label, request }) => [request, label],
   *rows(scrape) {
@@ -117,7 +117,7 @@ export const requestCountsSection: Section = section<Counted>({
   ],
 })
 
-export const requestErrorsSection: Section = section<Counted>({
+export const requestErrorsSection: MetricsSection = section<Counted>({
   labels: ['request', 'error'],
   labelsOf: ({ label, request }) => [request, label],
   *rows({ node }) {

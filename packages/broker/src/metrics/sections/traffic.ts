@@ -1,5 +1,5 @@
 import type { TopicTraffic } from '@samsa/replica'
-import { type Family, section, type Section } from '../section.ts'
+import { type MetricFamily, section, type MetricsSection } from '../section.ts'
 
 interface Row {
   /** Topic name, or '' for the total of all topics. */
@@ -7,7 +7,11 @@ interface Row {
   readonly traffic: TopicTraffic
 }
 
-function counter(name: string, help: string, read: (traffic: TopicTraffic) => number): Family<Row> {
+function counter(
+  name: string,
+  help: string,
+  read: (traffic: TopicTraffic) => number,
+): MetricFamily<Row> {
   return {
     name: `kafka_server_brokertopicmetrics_${name}_total`,
     type: 'counter',
@@ -17,7 +21,7 @@ function counter(name: string, help: string, read: (traffic: TopicTraffic) => nu
 }
 
 /** Traffic per topic. The sample without a topic label is the total since the node started. */
-export const trafficSection: Section = section<Row>({
+export const trafficSection: MetricsSection = section<Row>({
   labels: ['topic'],
   labelsOf: ({ topic }) => [topic],
   *rows({ node }) {

@@ -1,5 +1,5 @@
 import type { ServedParts } from '../watched-node.ts'
-import { section, type Section, single } from '../section.ts'
+import { section, type MetricsSection, unlabeledSection } from '../section.ts'
 
 interface Waiting {
   readonly operation: string
@@ -7,7 +7,7 @@ interface Waiting {
 }
 
 /** Metrics of parked requests, which Apache Kafka calls the purgatory. */
-export const waitingSection: Section = section<Waiting>({
+export const waitingSection: MetricsSection = section<Waiting>({
   labels: ['delayedOperation'],
   labelsOf: ({ operation }) => [operation],
   *rows({ node: { serving } }) {
@@ -23,7 +23,7 @@ export const waitingSection: Section = section<Waiting>({
   })),
 })
 
-export const fetchSessionsSection: Section = single<ServedParts['sessions']>(
+export const fetchSessionsSection: MetricsSection = unlabeledSection<ServedParts['sessions']>(
   ({ node }) => node.serving?.sessions,
   [
     {

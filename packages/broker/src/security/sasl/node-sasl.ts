@@ -101,7 +101,7 @@ export class NodeSasl {
   }
 
   /** Returns why the node cannot use these SASL configs, or undefined if they are valid. */
-  complaintOf(layers: ConfigLayers): string | undefined {
+  validateConfig(layers: ConfigLayers): string | undefined {
     try {
       // The aborted signal prevents validation from fetching OAuth keys.
       this.#build(layers, { ...this.#environment, signal: AbortSignal.abort() })

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto'
 import type { TlsServing } from '@samsa/base'
 import { SecurityConfigError, subjectName } from '@samsa/security'
-import { storeKey, type TlsEnds, whyApart } from './tls-ends.ts'
+import { storeKey, type TlsEnds, handshakeError } from './tls-ends.ts'
 
 /**
  * Rejects with `SecurityConfigError` if a running node must not switch from `old` to `next`: its principal would
@@ -13,19 +13,14 @@ export async function checkRenewal(
   door: TlsServing,
   nowMs: number,
 ): Promise<void> {
-  const complaint =
-    namesComplaint(old, next) ??
-    issuerError(old, next) ??
-    (await trustComplaint(old, next, door, nowMs))
-  if (complaint === undefined) return
+  const problem =
+    namesError(old, next) ?? issuerError(old, next) ?? (await trustError(old, next, door, nowMs))
+  if (problem === undefined) return
   const isSame = old.certificate?.fingerprint256 === next.certificate?.fingerprint256
-  throw new SecurityConfigError(
-    storeKey(next.inputs, isSame ? 'truststore' : 'keystore'),
-    complaint,
-  )
+  throw new SecurityConfigError(storeKey(next.inputs, isSame ? 'truststore' : 'keystore'), problem)
 }
 
-function namesComplaint(
+function namesError(
   { certificate: old }: TlsEnds,
   { certificate, inputs }: TlsEnds,
 ): string | undefined {
@@ -53,17 +48,17 @@ function issuerError(old: TlsEnds, next: TlsEnds): string | undefined {
   return `the issuer's certificate ${after.description}: replace it in the chain, or leave it out`
 }
 
-async function trustComplaint(
+async function trustError(
   old: TlsEnds,
   next: TlsEnds,
   door: TlsServing,
   nowMs: number,
 ): Promise<string | undefined> {
   // If the old settings are already broken, for example expired, they must not block the new ones.
-  if ((await whyApart(door, old.server, old.client, nowMs)) !== undefined) return undefined
+  if ((await handshakeError(door, old.server, old.client, nowMs)) !== undefined) return undefined
   const reason =
-    (await whyApart(door, next.server, old.client, nowMs)) ??
-    (await whyApart(door, old.server, next.client, nowMs))
+    (await handshakeError(door, next.server, old.client, nowMs)) ??
+    (await handshakeError(door, old.server, next.client, nowMs))
   return (
     reason &&
     `nodes with the old and the new settings could not connect to each other, because ${reason} (add a new ` +

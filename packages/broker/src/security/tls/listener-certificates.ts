@@ -27,14 +27,14 @@ export class ListenerCertificates {
   readonly #options: ListenerCertificatesOptions
   readonly #expiryWarnings: LogThrottle
   #ends: TlsEnds | undefined
-  #refused: { readonly inputs: TlsInputs; readonly untilMs: number } | undefined
+  #rejected: { readonly inputs: TlsInputs; readonly untilMs: number } | undefined
 
   constructor(use: TlsUse, options: ListenerCertificatesOptions) {
     this.use = use
     this.#options = options
     this.#expiryWarnings = new LogThrottle(options.clock, DAY_MS)
     this.#ends = undefined
-    this.#refused = undefined
+    this.#rejected = undefined
   }
 
   get ends(): TlsEnds {
@@ -72,13 +72,13 @@ export class ListenerCertificates {
       const inputs = new TlsInputs(tlsPropertiesOf(fallback.layers, this.use), disk)
       const ends = await readTlsEnds(this.use, inputs, door, clock.wallMs()).catch(() => undefined)
       if (ends === undefined) continue
-      if (!(await this.#wasJustRefused(layers))) {
+      if (!(await this.#wasJustRejected(layers))) {
         const message =
           `the dynamic TLS config cannot be used, so the static ${fallback.stores} is used: ` +
           'restore the file, or correct or delete the dynamic config with kafka-configs.sh or samsa config alter'
         logger.log('error', message, { listener: this.use.listenerName, reason: error.message })
       }
-      this.#refused = { inputs: failed, untilMs: clock.monotonicMs() + RETRY_MS }
+      this.#rejected = { inputs: failed, untilMs: clock.monotonicMs() + RETRY_MS }
       return ends
     }
     if (!layers.perBroker.has(error.key)) throw error
@@ -99,7 +99,8 @@ export class ListenerCertificates {
   /** Applies changed properties and files, or logs why it cannot. Calls must not overlap. */
   async renew(layers: ConfigLayers): Promise<void> {
     const inputs = await this.#changedInputs(layers)
-    if (inputs !== undefined && !(await this.#wasJustRefused(layers))) await this.#renewFrom(inputs)
+    if (inputs !== undefined && !(await this.#wasJustRejected(layers)))
+      await this.#renewFrom(inputs)
     this.#warnOfExpiry()
   }
 
@@ -108,12 +109,12 @@ export class ListenerCertificates {
     const listener = this.use.listenerName
     try {
       this.#ends = await this.#readRenewed(inputs)
-      this.#refused = undefined
+      this.#rejected = undefined
       const { certificate, expiresMs } = this.#ends
       const own = certificate && { serial: certificate.serialNumber, expires: isoTime(expiresMs) }
       logger.log('info', 'TLS settings renewed', { listener, ...own })
     } catch (error) {
-      this.#refused = { inputs, untilMs: clock.monotonicMs() + RETRY_MS }
+      this.#rejected = { inputs, untilMs: clock.monotonicMs() + RETRY_MS }
       const reason = (error as Error).message
       logger.log('warn', 'cannot use the changed TLS settings; keeping the previous ones', {
         listener,
@@ -135,10 +136,11 @@ export class ListenerCertificates {
     return isSame ? undefined : new TlsInputs(properties, this.#options.disk)
   }
 
-  async #wasJustRefused(layers: ConfigLayers): Promise<boolean> {
-    const refused = this.#refused
-    if (refused === undefined || this.#options.clock.monotonicMs() >= refused.untilMs) return false
-    return refused.inputs.areCurrent(tlsPropertiesOf(layers, this.use))
+  async #wasJustRejected(layers: ConfigLayers): Promise<boolean> {
+    const rejected = this.#rejected
+    if (rejected === undefined || this.#options.clock.monotonicMs() >= rejected.untilMs)
+      return false
+    return rejected.inputs.areCurrent(tlsPropertiesOf(layers, this.use))
   }
 
   #warnOfExpiry(): void {
@@ -151,8 +153,8 @@ export class ListenerCertificates {
       logger.log('warn', message, { listener: this.use.listenerName })
     }
     const leftMs = expiresMs - clock.wallMs()
-    const lifeMs = expiresMs - certificate.validFromDate.getTime()
-    if (leftMs > Math.min(NEAR_MS, lifeMs * NEAR_SHARE)) return
+    const lifetimeMs = expiresMs - certificate.validFromDate.getTime()
+    if (leftMs > Math.min(NEAR_MS, lifetimeMs * NEAR_SHARE)) return
     const [level, state] =
       leftMs < 0 ? (['error', 'has expired'] as const) : (['warn', 'expires soon'] as const)
     if (!this.#expiryWarnings.take(`${state} ${expiresMs}`)) return

@@ -18,7 +18,7 @@ import { ListenerCertificates } from './listener-certificates.ts'
 import { CLIENT_AUTH, tlsUsesOf } from './tls-uses.ts'
 
 /** Interval at which keystore and truststore files are checked for changes. */
-const LOOK_INTERVAL_MS = 5000
+const POLL_INTERVAL_MS = 5000
 
 export interface NodeCertificatesOptions extends Pick<Doors, 'clock' | 'disk' | 'net'> {
   readonly config: Pick<NodeConfig, 'number' | 'startup'>
@@ -81,7 +81,7 @@ export class NodeCertificates implements MetadataPublisher {
     await this.load(reader.image())
     for (const listener of this.listeners) this.#warnOfClientAuth(listener)
     reader.subscribe(this)
-    this.#lookLater()
+    this.#schedulePoll()
   }
 
   publish(delta: MetadataDelta, image: MetadataImage): void {
@@ -104,7 +104,7 @@ export class NodeCertificates implements MetadataPublisher {
    * Returns why the node cannot use `layers`, in which `keys` have changed, or undefined if the TLS settings are
    * valid.
    */
-  async complaintOf(layers: ConfigLayers, keys: readonly string[]): Promise<string | undefined> {
+  async validateConfig(layers: ConfigLayers, keys: readonly string[]): Promise<string | undefined> {
     try {
       for (const listener of this.listeners) {
         const prefix = `listener.name.${listener.use.listenerName.toLowerCase()}.`
@@ -156,10 +156,10 @@ export class NodeCertificates implements MetadataPublisher {
     }
   }
 
-  #lookLater(): void {
+  #schedulePoll(): void {
     if (this.#isClosed) return
-    this.#timer = this.#options.clock.setTimer(LOOK_INTERVAL_MS, () => {
-      void this.#renew().then(() => this.#lookLater())
+    this.#timer = this.#options.clock.setTimer(POLL_INTERVAL_MS, () => {
+      void this.#renew().then(() => this.#schedulePoll())
     })
   }
 

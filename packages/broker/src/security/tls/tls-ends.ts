@@ -27,14 +27,14 @@ export async function readTlsEnds(
   const read = async (role: 'server' | 'client'): Promise<TlsSettings> => {
     const readFile = (path: string): Promise<Uint8Array> => inputs.readFile(path)
     const settings = await readTlsSettings(inputs, role, { readFile, nowMs })
-    const reason = await whyFails(door, settings)
+    const reason = await checkWithOpenSsl(door, settings)
     if (reason === undefined) return settings
-    const complaint = `OpenSSL cannot use it with these settings (${reason})`
-    throw new SecurityConfigError(storeKey(inputs, 'keystore'), complaint)
+    const problem = `OpenSSL cannot use it with these settings (${reason})`
+    throw new SecurityConfigError(storeKey(inputs, 'keystore'), problem)
   }
   const server = use.isServed ? await read('server') : undefined
   const client = use.isDialled ? await read('client') : undefined
-  const reason = use.isInterBroker ? await whyApart(door, server, client, nowMs) : undefined
+  const reason = use.isInterBroker ? await handshakeError(door, server, client, nowMs) : undefined
   if (reason !== undefined) {
     throw new SecurityConfigError(
       storeKey(inputs, 'keystore'),
@@ -54,14 +54,14 @@ export async function readTlsEnds(
 }
 
 /** Returns why a handshake between these settings fails, or undefined if it succeeds or one side is absent. */
-export async function whyApart(
+export async function handshakeError(
   door: TlsServing,
   server: TlsSettings | undefined,
   client: TlsSettings | undefined,
   nowMs: number,
 ): Promise<string | undefined> {
   if (server?.identity === undefined || client === undefined) return undefined
-  const reason = await whyFails(door, server, client)
+  const reason = await checkWithOpenSsl(door, server, client)
   if (reason === undefined || client.trusted === undefined) return reason
   // Prefer the trust error, because it names the certificate.
   return whyUntrusted(server.identity, client.trusted, 'server', nowMs) ?? reason
@@ -74,7 +74,7 @@ export function storeKey(properties: SecurityProperties, kind: 'keystore' | 'tru
   return properties.nameOf(properties.get(inline) ? inline : `ssl.${kind}.location`)
 }
 
-function whyFails(
+function checkWithOpenSsl(
   door: TlsServing,
   ...ends: Parameters<TlsServing['check']>
 ): Promise<string | undefined> {

@@ -15,7 +15,7 @@ import {
   type DescribeStep,
   type ListStep,
   type ReplaceStep,
-  type ToldConfig,
+  type DescribedConfig,
 } from './apache.ts'
 import type { ConfigClient } from './config-client.ts'
 
@@ -53,7 +53,7 @@ export function list(client: ConfigClient, step: ListStep): ListStep['result'] {
   ]
 }
 
-const told = (config: DescribeConfigsResponseResultConfig): ToldConfig => [
+const describedConfig = (config: DescribeConfigsResponseResultConfig): DescribedConfig => [
   config.name,
   config.value,
   config.configSource,
@@ -75,6 +75,6 @@ export function describe(client: ConfigClient, step: DescribeStep): DescribeStep
     .results.map(({ errorCode, errorMessage, configs }) => [
       errorCode,
       errorMessage ?? '',
-      configs.map(told),
+      configs.map(describedConfig),
     ])
 }

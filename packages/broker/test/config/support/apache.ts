@@ -16,7 +16,7 @@ export interface AlterStep {
 }
 
 /** Name, value, source, read-only, sensitive, type, synonyms (name, value, source). */
-export type ToldConfig = readonly [
+export type DescribedConfig = readonly [
   string,
   string | null,
   number,
@@ -32,7 +32,7 @@ export interface DescribeStep {
   readonly result: readonly (readonly [
     code: number,
     message: string,
-    configs: readonly ToldConfig[],
+    configs: readonly DescribedConfig[],
   ])[]
 }
 

@@ -2,7 +2,7 @@ import { type NodeId, nodeId, silentLogger } from '@samsa/base'
 import type { Api } from '@samsa/protocol'
 import { type AnyHandler, type Authorizer, HandlerTable, InnerRequests } from '@samsa/network'
 import { LayeredNodeConfig } from '../../../src/node/layered-node-config.ts'
-import { RefusedTopics } from '../../../src/answers/refused-topics.ts'
+import { TopicCreationFailureLog } from '../../../src/answers/refused-topics.ts'
 import { brokerHandlers, controllerHandlers } from '../../../src/handlers/table.ts'
 import { InnerConnection } from '../../../src/quorum/inner-connection.ts'
 import { allowEverything, THIS_NODE } from '../../../src/security/authorizer.ts'
@@ -66,7 +66,7 @@ export class AdminNode implements Disposable {
       controller: this.bench.controller,
       quorum: this.bench.raft,
       replicas: data?.replicas ?? (nothingHosted as ReplicaManager),
-      refusedTopics: new RefusedTopics(clock, silentLogger),
+      topicCreationFailures: new TopicCreationFailureLog(clock, silentLogger),
     }
     // Admin handlers use no other services.
     this.services = services as AnyServices

@@ -49,8 +49,8 @@ export function samples(): Sample[] {
   for (const sample of readdirSync(folder)) {
     const data = join(folder, sample, 'data')
     if (!existsSync(data)) continue
-    const told = existsSync(join(folder, sample, 'expect')) ? 'expect' : 'expect-before-kill'
-    const path = join(folder, sample, told, 'metadata.json')
+    const reported = existsSync(join(folder, sample, 'expect')) ? 'expect' : 'expect-before-kill'
+    const path = join(folder, sample, reported, 'metadata.json')
     const expected = JSON.parse(readFileSync(path, 'utf8')) as Expected
     for (const node of readdirSync(data)) {
       found.push({ sample, node, directory: join(data, node), expected })

@@ -45,7 +45,7 @@ export interface Opened {
 }
 
 /** A temporary log directory on the real disk. `dispose` checks leases and removes it. */
-export class Workshop implements AsyncDisposable {
+export class MetadataFixture implements AsyncDisposable {
   readonly directory: string
   readonly doors: NodeDoors
   readonly memory: PooledMemory

@@ -8,7 +8,7 @@ import {
   alterPartitionResponseTopicPartition,
 } from '@samsa/protocol'
 
-interface Asked {
+interface PendingRequest {
   readonly request: AlterPartitionRequest
   readonly completion: Completion<AlterPartitionResponse | undefined>
 }
@@ -16,7 +16,7 @@ interface Asked {
 /** A fake active controller whose responses the test controls. */
 export class FakeController implements BrokersController {
   readonly channel: BrokersController['channel']
-  readonly asked: Asked[] = []
+  readonly requests: PendingRequest[] = []
   epoch = 9
 
   constructor() {
@@ -25,7 +25,7 @@ export class FakeController implements BrokersController {
       request: unknown,
     ): Completion<AlterPartitionResponse | undefined> => {
       const completion = new Completion<AlterPartitionResponse | undefined>()
-      this.asked.push({ request: request as AlterPartitionRequest, completion })
+      this.requests.push({ request: request as AlterPartitionRequest, completion })
       return completion
     }
     this.channel = { send: ask } as unknown as BrokersController['channel']
@@ -37,7 +37,7 @@ export class FakeController implements BrokersController {
 
   /** The ISR, with broker epochs, that the pending request proposes for each partition. */
   get wanted(): string[] {
-    const last = this.asked.at(-1)
+    const last = this.requests.at(-1)
     if (last === undefined || last.completion.isSettled) return []
     return last.request.topics.flatMap(({ partitions }) =>
       partitions.map(({ partitionIndex, partitionEpoch, newIsrWithEpochs }) => {
@@ -50,17 +50,17 @@ export class FakeController implements BrokersController {
   }
 
   /** Accepts the pending request. `other` overrides fields of each partition's result. */
-  answer(other: Partial<AlterPartitionResponseTopicPartition> = {}): void {
+  respond(other: Partial<AlterPartitionResponseTopicPartition> = {}): void {
     const { request, completion } = this.#last()
     const topics = request.topics.map(({ topicId, partitions }) => ({
       topicId,
-      partitions: partitions.map((asked) =>
+      partitions: partitions.map((requests) =>
         alterPartitionResponseTopicPartition({
-          partitionIndex: asked.partitionIndex,
+          partitionIndex: requests.partitionIndex,
           leaderId: request.brokerId,
-          leaderEpoch: asked.leaderEpoch,
-          isr: asked.newIsrWithEpochs.map(({ brokerId }) => brokerId),
-          partitionEpoch: asked.partitionEpoch + 1,
+          leaderEpoch: requests.leaderEpoch,
+          isr: requests.newIsrWithEpochs.map(({ brokerId }) => brokerId),
+          partitionEpoch: requests.partitionEpoch + 1,
           ...other,
         }),
       ),
@@ -70,13 +70,13 @@ export class FakeController implements BrokersController {
   }
 
   /** Fails the whole pending request with an error code, or with a timeout if undefined. */
-  refuse(errorCode: number | undefined): void {
+  reject(errorCode: number | undefined): void {
     const { completion } = this.#last()
     completion.resolve(errorCode === undefined ? undefined : alterPartitionResponse({ errorCode }))
   }
 
-  #last(): Asked {
-    const last = this.asked.at(-1)
+  #last(): PendingRequest {
+    const last = this.requests.at(-1)
     assert(last?.completion.isSettled === false, 'the controller has no pending request')
     return last
   }

@@ -3,19 +3,19 @@ import type { FollowedPartition, Followers } from '@samsa/replica'
 /** A fake replication that records its calls, and releases logs when the test allows. */
 export class HeldFollowers implements Followers {
   /** The recorded calls, such as `follow t-0 of 2 in 5` and `unfollow t-0`. */
-  readonly heard: string[] = []
+  readonly calls: string[] = []
   isHolding = false
   readonly #held: (() => void)[] = []
   readonly #followed: Map<string, FollowedPartition> = new Map()
 
   follow(partition: FollowedPartition, leader: number): void {
     const { topic, partition: index, leaderEpoch } = partition
-    this.heard.push(`follow ${topic}-${index} of ${leader} in ${leaderEpoch}`)
+    this.calls.push(`follow ${topic}-${index} of ${leader} in ${leaderEpoch}`)
     this.#followed.set(`${topic}-${index}`, partition)
   }
 
   unfollow({ topic, partition }: FollowedPartition, done: () => void): void {
-    this.heard.push(`unfollow ${topic}-${partition}`)
+    this.calls.push(`unfollow ${topic}-${partition}`)
     if (this.isHolding) this.#held.push(done)
     else done()
   }
@@ -26,7 +26,7 @@ export class HeldFollowers implements Followers {
     return this.#followed.get(name)!
   }
 
-  letGo(): void {
+  release(): void {
     this.isHolding = false
     for (const done of this.#held.splice(0)) done()
   }

@@ -25,12 +25,12 @@ interface NaivePartition {
   fetchOffset: number
   maxBytes: number
   currentLeaderEpoch: number
-  toldHighWatermark: number
-  toldLogStart: number
+  sentHighWatermark: number
+  sentLogStart: number
 }
 
 /** One partition of a fetch request. */
-export interface NaiveAsk {
+export interface NaiveRequest {
   readonly topic: string
   readonly index: number
   readonly fetchOffset: number
@@ -39,9 +39,9 @@ export interface NaiveAsk {
 }
 
 /** `topic-index`, error, high watermark, log start, records. */
-export type NaiveTold = readonly [string, number, number, number, readonly string[]]
+export type NaiveResult = readonly [string, number, number, number, readonly string[]]
 
-interface Look {
+interface PartitionRead {
   readonly partition: NaivePartition
   readonly isErroneous: boolean
   readonly errorCode: number
@@ -85,21 +85,21 @@ export class NaiveBroker {
   }
 
   /** A full fetch, in a new session. */
-  full(asks: readonly NaiveAsk[], maxBytes: number): NaiveTold[] {
+  full(asks: readonly NaiveRequest[], maxBytes: number): NaiveResult[] {
     const partitions: NaivePartition[] = []
     for (const ask of asks) update(partitions, ask)
-    const looks = this.#lookAt(partitions, maxBytes)
-    this.#session = looks.map(({ partition }) => partition)
-    for (const look of looks) tell(look)
-    return looks.map(told)
+    const reads = this.#readAll(partitions, maxBytes)
+    this.#session = reads.map(({ partition }) => partition)
+    for (const partitionRead of reads) markSent(partitionRead)
+    return reads.map(toResult)
   }
 
   /** An incremental fetch; undefined when the session ended because nothing is left in it. */
   incremental(
-    asks: readonly NaiveAsk[],
+    asks: readonly NaiveRequest[],
     forgotten: readonly (readonly [topic: string, index: number])[],
     maxBytes: number,
-  ): NaiveTold[] | undefined {
+  ): NaiveResult[] | undefined {
     const session = this.#session!
     for (const ask of asks) update(session, ask)
     this.#session = session.filter(
@@ -109,33 +109,33 @@ export class NaiveBroker {
       this.#session = undefined
       return undefined
     }
-    const looks = this.#lookAt(this.#session, maxBytes).filter(hasNews)
-    for (const look of looks) {
-      if (look.values.length > 0) {
-        this.#session = this.#session.filter((partition) => partition !== look.partition)
-        this.#session.push(look.partition)
+    const reads = this.#readAll(this.#session, maxBytes).filter(hasNews)
+    for (const partitionRead of reads) {
+      if (partitionRead.values.length > 0) {
+        this.#session = this.#session.filter((partition) => partition !== partitionRead.partition)
+        this.#session.push(partitionRead.partition)
       }
-      tell(look)
+      markSent(partitionRead)
     }
-    return looks.map(told)
+    return reads.map(toResult)
   }
 
-  #lookAt(partitions: readonly NaivePartition[], maxBytes: number): Look[] {
+  #readAll(partitions: readonly NaivePartition[], maxBytes: number): PartitionRead[] {
     let bytesLeft = maxBytes
     let hasData = false
-    const looks = partitions.map((partition) => {
-      const look = this.#look(partition, Math.min(partition.maxBytes, bytesLeft), !hasData)
-      if (look.sizeBytes > 0) hasData = true
-      bytesLeft = Math.max(0, bytesLeft - look.sizeBytes)
-      return look
+    const reads = partitions.map((partition) => {
+      const partitionRead = this.#look(partition, Math.min(partition.maxBytes, bytesLeft), !hasData)
+      if (partitionRead.sizeBytes > 0) hasData = true
+      bytesLeft = Math.max(0, bytesLeft - partitionRead.sizeBytes)
+      return partitionRead
     })
     return [
-      ...looks.filter(({ isErroneous }) => !isErroneous),
-      ...looks.filter(({ isErroneous }) => isErroneous),
+      ...reads.filter(({ isErroneous }) => !isErroneous),
+      ...reads.filter(({ isErroneous }) => isErroneous),
     ]
   }
 
-  #look(partition: NaivePartition, maxBytes: number, needsOne: boolean): Look {
+  #look(partition: NaivePartition, maxBytes: number, needsOne: boolean): PartitionRead {
     const { topic, index, fetchOffset, currentLeaderEpoch } = partition
     const log = this.log(topic, index)
     if (log === undefined) return failed(partition, 3, true)
@@ -161,14 +161,14 @@ export class NaiveBroker {
   }
 }
 
-function update(partitions: NaivePartition[], ask: NaiveAsk): void {
+function update(partitions: NaivePartition[], ask: NaiveRequest): void {
   const { topic, index, ...asked } = ask
   const known = partitions.find((one) => one.topic === topic && one.index === index)
   if (known !== undefined) Object.assign(known, asked)
-  else partitions.push({ topic, index, ...asked, toldHighWatermark: -1, toldLogStart: -1 })
+  else partitions.push({ topic, index, ...asked, sentHighWatermark: -1, sentLogStart: -1 })
 }
 
-function failed(partition: NaivePartition, errorCode: number, isErroneous: boolean): Look {
+function failed(partition: NaivePartition, errorCode: number, isErroneous: boolean): PartitionRead {
   const nothing = { highWatermark: -1, logStartOffset: -1, values: [], sizeBytes: 0 }
   return { partition, isErroneous, errorCode, ...nothing }
 }
@@ -179,18 +179,24 @@ function hasNews({
   highWatermark,
   logStartOffset,
   sizeBytes,
-}: Look): boolean {
-  const { toldHighWatermark, toldLogStart } = partition
-  const isNew = toldHighWatermark !== highWatermark || toldLogStart !== logStartOffset
+}: PartitionRead): boolean {
+  const { sentHighWatermark, sentLogStart } = partition
+  const isNew = sentHighWatermark !== highWatermark || sentLogStart !== logStartOffset
   return errorCode !== 0 || sizeBytes > 0 || isNew
 }
 
-function tell({ partition, errorCode, highWatermark, logStartOffset }: Look): void {
-  partition.toldHighWatermark = errorCode === 0 ? highWatermark : -1
-  partition.toldLogStart = logStartOffset
+function markSent({ partition, errorCode, highWatermark, logStartOffset }: PartitionRead): void {
+  partition.sentHighWatermark = errorCode === 0 ? highWatermark : -1
+  partition.sentLogStart = logStartOffset
 }
 
-const told = ({ partition, errorCode, highWatermark, logStartOffset, values }: Look): NaiveTold => [
+const toResult = ({
+  partition,
+  errorCode,
+  highWatermark,
+  logStartOffset,
+  values,
+}: PartitionRead): NaiveResult => [
   `${partition.topic}-${partition.index}`,
   errorCode,
   highWatermark,

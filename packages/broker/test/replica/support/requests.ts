@@ -134,7 +134,7 @@ export const partitionsOf = (response: FetchResponse): FetchResponseTopicPartiti
   response.responses.flatMap(({ partitions }) => partitions)
 
 /** Summarizes a fetch response as `topic-partition: values` or `topic-partition: error n`, in order. */
-export function told(response: FetchResponse): string[] {
+export function summarizeFetch(response: FetchResponse): string[] {
   return response.responses.flatMap(({ topic, partitions }) =>
     partitions.map(({ partitionIndex, errorCode, records }) => {
       const what = errorCode === 0 ? values(records).join(' ') : `error ${errorCode}`

@@ -7,7 +7,7 @@ import type { TestNode } from './test-node.ts'
 
 const VERSION = 17
 
-export interface FollowerAsk {
+export interface FollowerFetchOptions {
   readonly maxWaitMs?: number
   /** The id of an incremental session; use with `sessionEpoch`. */
   readonly sessionId?: number
@@ -32,7 +32,10 @@ export class TestFollower implements Disposable {
   }
 
   /** Fetches partition 0 of each topic from an offset, which acknowledges all earlier records. */
-  fetch(offsets: Readonly<Record<string, number>>, ask: FollowerAsk = {}): Promise<FetchResponse> {
+  fetch(
+    offsets: Readonly<Record<string, number>>,
+    ask: FollowerFetchOptions = {},
+  ): Promise<FetchResponse> {
     const { more = {}, ...fields } = ask
     const { id, epoch } = this
     const parts = Object.entries(offsets).map(
@@ -44,7 +47,7 @@ export class TestFollower implements Disposable {
   }
 
   /** Fetches one partition and returns its values or the error. */
-  async read(topic: string, at: number, ask: FollowerAsk = {}): Promise<string> {
+  async read(topic: string, at: number, ask: FollowerFetchOptions = {}): Promise<string> {
     const [partition] = partitionsOf(await this.fetch({ [topic]: at }, ask))
     if (partition === undefined) return 'nothing'
     const { errorCode, records } = partition
