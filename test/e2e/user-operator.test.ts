@@ -67,7 +67,7 @@ afterAll(async () => {
 
 async function begin(): Promise<void> {
   bench = new UserBench(admin)
-  bench.clock.standStill(Date.now() - bench.clock.wallMs())
+  bench.clock.advanceWithoutTimers(Date.now() - bench.clock.wallMs())
   await bench.setAuthority(authority)
 }
 
@@ -232,7 +232,7 @@ test('a certificate is renewed once on request, and when due during a maintenanc
   const expiry = () => new X509Certificate(bench.text('a', 'user.crt')).validToDate.getTime()
   const daysLeft = () => Math.round((expiry() - bench.clock.wallMs()) / DAY_MS)
   const after = async (days: number) => {
-    bench.clock.standStill(days * DAY_MS)
+    bench.clock.advanceWithoutTimers(days * DAY_MS)
     await bench.resync()
     return daysLeft()
   }

@@ -13,7 +13,7 @@ import {
   HistoryChecker,
   type HistoryReport,
   type Operation,
-  placesIn,
+  anomalyIndexes,
 } from '@samsa/testkit/history'
 import { BadHistoryError, mergedHistory } from './history-files.ts'
 
@@ -37,7 +37,7 @@ async function check(): Promise<HistoryReport> {
 
 /** Reads the operations that prove the anomalies in a second pass, because a history may not fit in memory. */
 async function proofsOf(report: HistoryReport): Promise<ReadonlyMap<number, Operation>> {
-  const places = placesIn(report)
+  const places = anomalyIndexes(report)
   const found = new Map<number, Operation>()
   if (places.size === 0) return found
   let place = 0

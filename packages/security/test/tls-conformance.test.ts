@@ -1,11 +1,11 @@
 import type { Net, TlsSettings } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import {
-  conforms,
+  defineConformanceTests,
   type DoorCase,
   type DoorWorld,
   netDataCases,
-  netLifeCases,
+  netLifecycleCases,
 } from '@samsa/testkit/conformance'
 import { acceptOne, pattern, pingPong } from '@samsa/testkit/conformance'
 import { expect } from 'vitest'
@@ -70,8 +70,10 @@ const pauseAmongRecords: DoorCase = {
   },
 }
 
-conforms('bytes under TLS', [...netDataCases, pauseAmongRecords], () => securedWorld(settings))
-conforms('connections under TLS 1.3', netLifeCases, () => securedWorld(settings))
-conforms('connections under TLS 1.2', netLifeCases, () =>
+defineConformanceTests('bytes under TLS', [...netDataCases, pauseAmongRecords], () =>
+  securedWorld(settings),
+)
+defineConformanceTests('connections under TLS 1.3', netLifecycleCases, () => securedWorld(settings))
+defineConformanceTests('connections under TLS 1.2', netLifecycleCases, () =>
   securedWorld({ ...settings, versions: ['TLSv1.2'] }),
 )

@@ -21,7 +21,7 @@ export interface HeldCalls {
 }
 
 /** Operation names used in errors, if they differ from the method name. */
-const told: Partial<Record<Operation, string>> = {
+const errorOperationNames: Partial<Record<Operation, string>> = {
   writev: 'write',
   writevNow: 'write',
   readNow: 'read',
@@ -29,7 +29,7 @@ const told: Partial<Record<Operation, string>> = {
 }
 /** Operations whose last argument is a callback. */
 const withCallback: readonly Operation[] = ['read', 'writev', 'datasync']
-const atOnce: readonly Operation[] = ['readNow', 'writevNow']
+const synchronousOperations: readonly Operation[] = ['readNow', 'writevNow']
 
 /** Wraps a disk so that a test can fail or block calls by operation and path. */
 export class FailingDisk {
@@ -55,8 +55,13 @@ export class FailingDisk {
       operations,
       path,
       apply: (name, where, _call, args) => {
-        const error = new DiskError(code, told[name] ?? name, where, 'fault injected by the test')
-        if (atOnce.includes(name)) throw error
+        const error = new DiskError(
+          code,
+          errorOperationNames[name] ?? name,
+          where,
+          'fault injected by the test',
+        )
+        if (synchronousOperations.includes(name)) throw error
         if (!withCallback.includes(name)) return Promise.reject(error)
         const done = args.at(-1) as Call
         void Promise.resolve().then(() => done(error, 0))

@@ -1,22 +1,26 @@
 import {
   clockCases,
   computeCases,
-  conforms,
+  defineConformanceTests,
   diskFileCases,
   diskNameCases,
   netDataCases,
-  netLifeCases,
+  netLifecycleCases,
   randomCases,
 } from '../src/conformance/index.ts'
 import { simulatedWorld } from './support/worlds.ts'
 
 for (const round of [1, 2]) {
   const seeded = (index: number) => simulatedWorld(round * 1000 + index)
-  conforms(`the simulated clock, round ${round}`, clockCases, seeded)
-  conforms(`the simulated random numbers, round ${round}`, randomCases, seeded)
-  conforms(`files of the simulated disk, round ${round}`, diskFileCases, seeded)
-  conforms(`names of the simulated disk, round ${round}`, diskNameCases, seeded)
-  conforms(`bytes of the simulated network, round ${round}`, netDataCases, seeded)
-  conforms(`connections of the simulated network, round ${round}`, netLifeCases, seeded)
-  conforms(`simulated tasks, round ${round}`, computeCases, seeded)
+  defineConformanceTests(`the simulated clock, round ${round}`, clockCases, seeded)
+  defineConformanceTests(`the simulated random numbers, round ${round}`, randomCases, seeded)
+  defineConformanceTests(`files of the simulated disk, round ${round}`, diskFileCases, seeded)
+  defineConformanceTests(`names of the simulated disk, round ${round}`, diskNameCases, seeded)
+  defineConformanceTests(`bytes of the simulated network, round ${round}`, netDataCases, seeded)
+  defineConformanceTests(
+    `connections of the simulated network, round ${round}`,
+    netLifecycleCases,
+    seeded,
+  )
+  defineConformanceTests(`simulated tasks, round ${round}`, computeCases, seeded)
 }

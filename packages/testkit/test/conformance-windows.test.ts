@@ -3,7 +3,7 @@ import fs from 'node:fs'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 
 import { textOf, writeText } from '../src/conformance/disk-calls.ts'
-import { conforms, diskFileCases, diskNameCases } from '../src/conformance/index.ts'
+import { defineConformanceTests, diskFileCases, diskNameCases } from '../src/conformance/index.ts'
 import { realWorld } from './support/worlds.ts'
 
 const real = { ...fs }
@@ -60,8 +60,8 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-conforms('files on Windows', diskFileCases, () => realWorld())
-conforms('names on Windows', diskNameCases, () => realWorld())
+defineConformanceTests('files on Windows', diskFileCases, () => realWorld())
+defineConformanceTests('names on Windows', diskNameCases, () => realWorld())
 
 test('a rename waits until another program has closed the target', async ({ onTestFinished }) => {
   const world = await realWorld()

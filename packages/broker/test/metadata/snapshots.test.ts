@@ -19,7 +19,7 @@ import {
   sameImage,
   SnapshotGenerator,
 } from '@samsa/metadata'
-import { StillClock, testUuid } from '@samsa/testkit/by-hand'
+import { FrozenClock, testUuid } from '@samsa/testkit/by-hand'
 import { config, partition, topic, neverRejected } from '@samsa/metadata/test-support'
 import { type Opened, quietSnapshots, tools, MetadataFixture } from './support/workshop.ts'
 
@@ -155,7 +155,7 @@ test('a node keeps running if writing a snapshot fails', async () => {
 })
 
 test('bytes before a snapshot from the leader do not count toward the next one', async () => {
-  const clock = new StillClock()
+  const clock = new FrozenClock()
   const written: number[] = []
   const generator = new SnapshotGenerator({
     clock,

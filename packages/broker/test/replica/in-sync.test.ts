@@ -118,7 +118,7 @@ test('a lagging follower leaves the ISR, and writes stop waiting for it', async 
 test('time during which the leader was frozen does not count as follower lag', async () => {
   await using it = await led({ isr: [1, 2, 3] })
   const { controller, node } = it
-  node.clock.standStill(LAG_MS * 4)
+  node.clock.advanceWithoutTimers(LAG_MS * 4)
   await node.clock.advance(LAG_MS / 2)
   await turn()
   await node.clock.advance(LAG_MS / 2)

@@ -50,7 +50,7 @@ async function mounted(overrides: readonly string[] = [], dynamic: Record<string
   })
   const clock = new ManualClock()
   // OpenSSL uses the machine's clock.
-  clock.standStill(nowMs - clock.wallMs())
+  clock.advanceWithoutTimers(nowMs - clock.wallMs())
   const lines: string[] = []
   const logger = entryLogger('warn', ({ fields, message }) =>
     lines.push(`${message} ${JSON.stringify(fields)}`),
@@ -75,7 +75,7 @@ async function mounted(overrides: readonly string[] = [], dynamic: Record<string
   await certificates.load(image)
   await certificates.follow({ image: () => image, subscribe: () => {} })
   const poll = async (afterMs = 5000): Promise<void> => {
-    clock.standStill(afterMs)
+    clock.advanceWithoutTimers(afterMs)
     await clock.advance(0)
     await expect.poll(() => clock.timerCount, { interval: 5 }).toBe(1)
   }

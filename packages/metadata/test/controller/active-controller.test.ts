@@ -19,7 +19,7 @@ import type { ControllerOperation } from '../../src/controller/controller.ts'
 import { emptyImage } from '../../src/image/empty-image.ts'
 import { MetadataReplayError } from '../../src/image/errors.ts'
 import { ListInterner } from '../../src/image/interner.ts'
-import { CountingRandom, StillClock, testUuid } from '@samsa/testkit/by-hand'
+import { CountingRandom, FrozenClock, testUuid } from '@samsa/testkit/by-hand'
 import { MemoryRaft } from '../support/memory-raft.ts'
 import { partition, removal, topic } from '../support/records.ts'
 import { ControllerBench, neverRejected } from '../support/controller-bench.ts'
@@ -146,7 +146,7 @@ test('atomic decisions use one batch, and others are split every 10,000 records'
 
 test('an inactive controller returns NOT_CONTROLLER', () => {
   const controller = new ActiveController({
-    clock: new StillClock(),
+    clock: new FrozenClock(),
     random: new CountingRandom(),
     raft: new MemoryRaft(),
     interner: new ListInterner(),

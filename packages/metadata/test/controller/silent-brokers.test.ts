@@ -54,7 +54,7 @@ test('a new controller gives every broker a full session, and a resigned one exp
 test('a stalled controller does not count the stall against broker sessions', async () => {
   const scene = new TimedController(1)
   await scene.clock.advance(2000)
-  scene.clock.standStill(60_000)
+  scene.clock.advanceWithoutTimers(60_000)
   await scene.clock.advance(SESSION_MS - 2000 - 2 * LOOK_MS)
   expect(scene.fenced).toEqual([])
   await scene.clock.advance(3 * LOOK_MS)

@@ -11,7 +11,7 @@ import { MetadataReplayError } from '../../src/image/errors.ts'
 import type { MetadataImage } from '../../src/image/image.ts'
 import { MetadataLoader } from '../../src/image/loader.ts'
 import type { MetadataPublisher } from '../../src/image/metadata-reader.ts'
-import { StillClock, testUuid } from '@samsa/testkit/by-hand'
+import { FrozenClock, testUuid } from '@samsa/testkit/by-hand'
 import { partition, removal, topic } from '../support/records.ts'
 
 function batch(baseOffset: number, records: readonly MetadataRecord[]): CommittedBatch {
@@ -46,7 +46,7 @@ class RecordingPublisher implements MetadataPublisher {
 }
 
 function setUp() {
-  const clock = new StillClock()
+  const clock = new FrozenClock()
   const failures: Error[] = []
   const loader = new MetadataLoader({ clock, onFailure: (error) => failures.push(error) })
   return { clock, failures, loader }

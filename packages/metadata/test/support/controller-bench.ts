@@ -16,7 +16,7 @@ import { ListInterner } from '../../src/image/interner.ts'
 import { MetadataLoader } from '../../src/image/loader.ts'
 import { MetadataReplay } from '../../src/image/replay.ts'
 import { sameImage } from '../../src/image/same.ts'
-import { CountingRandom, StillClock, testUuid } from '@samsa/testkit/by-hand'
+import { CountingRandom, FrozenClock, testUuid } from '@samsa/testkit/by-hand'
 import { MemoryRaft } from './memory-raft.ts'
 import { level } from './records.ts'
 
@@ -30,12 +30,12 @@ export class ControllerBench {
   readonly raft: MemoryRaft
   readonly loader: MetadataLoader
   readonly controller: ActiveController
-  readonly clock: StillClock
+  readonly clock: FrozenClock
 
   /** `given` is the content of the controller's server.properties. */
   constructor(metadataVersion: number = 30, given: Readonly<Record<string, string>> = {}) {
     this.raft = new MemoryRaft()
-    this.clock = new StillClock()
+    this.clock = new FrozenClock()
     const onFailure = (error: Error): never => {
       throw error
     }

@@ -117,7 +117,7 @@ test('after a long wait the newest ClientHello is handled first, then the others
   const { clock, dial } = await listening()
   const old = Array.from({ length: 10 }, () => dial('hello'))
   await until(() => old[0]!.isSecured, 'the first is secured')
-  clock.standStill(5000)
+  clock.advanceWithoutTimers(5000)
   const newest = dial('hello')
   let aheadCount = -1
   newest.start = () => void (aheadCount = old.filter(({ isSecured }) => isSecured).length)
@@ -133,7 +133,7 @@ test.each([
   const costMs = 20
   const timesMs: number[] = []
   const answerNext = (): boolean => {
-    clock.standStill(costMs)
+    clock.advanceWithoutTimers(costMs)
     return timesMs.push(clock.monotonicMs()) <= 300
   }
   new HandshakeThrottle({
@@ -153,7 +153,7 @@ test('a listener past its startup burst queues only what it can handle within se
   const clock = new ManualClock()
   let leftCount = 100
   const answerNext = (): boolean => {
-    clock.standStill(1.5)
+    clock.advanceWithoutTimers(1.5)
     return leftCount-- > 0
   }
   const pace = new HandshakeThrottle({

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import type { TlsIdentity, TlsSettings } from '@samsa/base'
 import { whyUntrusted } from '@samsa/security'
 import { createCa, issueIntermediateCa, issueCertificate } from '@samsa/security/issuing'
-import { StillClock } from '@samsa/testkit/by-hand'
+import { FrozenClock } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import type { CertificatePlan } from '../../src/certificates/certificate-plan.ts'
 import { certificatesOf, DAY_MS } from '../../src/certificates/pem.ts'
@@ -46,7 +46,7 @@ function ensureMutualTrust(
 
 /** Two simulated nodes that restart one at a time when their annotations are outdated. */
 class Cluster {
-  readonly clock = new StillClock()
+  readonly clock = new FrozenClock()
   readonly context = memoryContext(this.clock)
   readonly started = new Map<string, Started>()
   restarts = 0

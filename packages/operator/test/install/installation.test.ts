@@ -65,7 +65,7 @@ test('waiting for a CRD that is never established times out and names it', async
   const doors = setUp()
   const failed = applyInstallation(doors, settings).catch(String)
   await doors.clock.advance(100)
-  doors.clock.standStill(60_000)
+  doors.clock.advanceWithoutTimers(60_000)
   await doors.clock.advance(100)
   expect(await failed).toContain('kubectl describe crd kafkas.kafka.strimzi.io')
 })

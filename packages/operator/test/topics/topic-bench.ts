@@ -37,7 +37,7 @@ export class TopicBench extends EntityBench {
   }
 
   async create(...resource: Parameters<TopicBench['add']>): Promise<void> {
-    this.clock.standStill(1000)
+    this.clock.advanceWithoutTimers(1000)
     await this.add(...resource)
     await this.settle()
   }

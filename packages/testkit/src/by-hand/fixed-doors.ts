@@ -2,7 +2,7 @@ import type { Clock, Random, Timer, Uuid } from '@samsa/base'
 import { uuid } from '@samsa/base'
 
 /** A frozen clock. Timers and `afterIo` callbacks run only when the test calls `turn`. */
-export class StillClock implements Clock {
+export class FrozenClock implements Clock {
   nowMs = 1_750_000_000_000
   #waiting: (() => void)[] = []
 

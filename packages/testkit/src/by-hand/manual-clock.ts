@@ -37,7 +37,7 @@ export class ManualClock implements Clock {
   }
 
   /** Advances time without running timers, as if the process were paused. */
-  standStill(ms: number): void {
+  advanceWithoutTimers(ms: number): void {
     this.#nowMs += ms
   }
 

@@ -90,14 +90,14 @@ export const clockCases: readonly DoorCase[] = [
     async check({ doors: { clock } }) {
       const start = clock.monotonicMs()
       let last = start
-      let looks = 0
+      let reads = 0
       while (last < start + 2) {
         const now = clock.monotonicMs()
         expect(now).toBeGreaterThanOrEqual(last)
         last = now
-        looks++
+        reads++
       }
-      expect(looks).toBeGreaterThan(1)
+      expect(reads).toBeGreaterThan(1)
     },
   },
   {

@@ -99,16 +99,16 @@ export const computeCases: readonly DoorCase[] = [
   {
     promise: 'concurrent tasks each get their own result or error',
     async check({ doors: { compute } }) {
-      const answers = await Promise.allSettled(
+      const results = await Promise.allSettled(
         Array.from({ length: 40 }, (_, index) =>
           index % 10 === 9
             ? compute.run(failTask, `${index}`)
             : compute.run(sumTask, [Uint8Array.of(index)]),
         ),
       )
-      for (const [index, answer] of answers.entries()) {
-        if (index % 10 === 9) expect(answer.status).toBe('rejected')
-        else expect(answer).toMatchObject({ value: { sum: index, count: 1 } })
+      for (const [index, result] of results.entries()) {
+        if (index % 10 === 9) expect(result.status).toBe('rejected')
+        else expect(result).toMatchObject({ value: { sum: index, count: 1 } })
       }
     },
   },

@@ -25,16 +25,16 @@ export interface DoorCase {
 }
 
 /** Defines a test for each case, each with a new `DoorWorld`. */
-export function conforms(
+export function defineConformanceTests(
   title: string,
   cases: readonly DoorCase[],
-  makeWorld: (index: number) => Promise<DoorWorld>,
+  createWorld: (index: number) => Promise<DoorWorld>,
 ): void {
   describe(`${title}`, () => {
     const current: { world?: DoorWorld } = {}
-    let made = 0
+    let createdCount = 0
     beforeEach(async () => {
-      current.world = await makeWorld(made++)
+      current.world = await createWorld(createdCount++)
     })
     afterEach(async () => {
       await current.world?.close()

@@ -154,14 +154,14 @@ export const diskFileCases: readonly DoorCase[] = [
       const files = await Promise.all(
         ['a', 'b', 'c', 'd'].map((name) => disk.open(`${root}/${name}`, 'create')),
       )
-      let answers = 0
+      let completions = 0
       const syncs = files.flatMap((file) =>
         (['flush', 'quorum', 'flush', 'quorum', 'flush'] as const).map((syncClass) =>
-          syncFile(disk, file, syncClass).then(() => answers++),
+          syncFile(disk, file, syncClass).then(() => completions++),
         ),
       )
       await Promise.all(syncs)
-      expect(answers).toBe(20)
+      expect(completions).toBe(20)
       for (const file of files) await disk.close(file)
     },
   },

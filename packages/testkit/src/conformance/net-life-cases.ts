@@ -5,7 +5,7 @@ import type { DoorCase } from './conformance.ts'
 import { acceptOne, beginOne, listenOptions, pattern, pingPong, SocketProbe } from './net-probe.ts'
 
 /** Conformance cases for opening and closing connections and listeners. */
-export const netLifeCases: readonly DoorCase[] = [
+export const netLifecycleCases: readonly DoorCase[] = [
   {
     promise: 'a listener on port 0 reports its assigned port',
     async check(world) {
@@ -20,9 +20,9 @@ export const netLifeCases: readonly DoorCase[] = [
       const { net } = world.doors
       const listener = await net.listen(listenOptions(world, 0), () => {})
       const options = listenOptions(world, listener.address.port)
-      const refused = await net.listen(options, () => {}).catch((error: unknown) => error)
-      expect(refused).toBeInstanceOf(NetError)
-      expect(refused).toMatchObject({ code: 'NET_ADDRESS_IN_USE' })
+      const failure = await net.listen(options, () => {}).catch((error: unknown) => error)
+      expect(failure).toBeInstanceOf(NetError)
+      expect(failure).toMatchObject({ code: 'NET_ADDRESS_IN_USE' })
       await listener.close()
       const next = await net.listen(options, () => {})
       expect(next.address.port).toBe(options.port)

@@ -43,7 +43,7 @@ type AnyFunction = (...parameters: unknown[]) => unknown
 type Holder = Record<string, unknown>
 
 /** Location of a function that simulated code must not call. */
-interface Hidden {
+interface GuardedFunction {
   readonly holder: Holder
   readonly key: string
   readonly name: string
@@ -59,7 +59,7 @@ export function guardGlobals(
   onViolation: (error: Error) => void,
 ): () => void {
   const undo: (() => void)[] = []
-  for (const { holder, key, name } of hiddenFunctions()) {
+  for (const { holder, key, name } of guardedFunctions()) {
     const original = holder[key]
     if (typeof original !== 'function') continue
     const guarded = guardOf(original as AnyFunction, name, isForbidden, onViolation)
@@ -112,7 +112,7 @@ export function catchRejections(onRejection: (reason: unknown) => void): () => v
   }
 }
 
-function hiddenFunctions(): readonly Hidden[] {
+function guardedFunctions(): readonly GuardedFunction[] {
   const root = globalThis as unknown as Holder
   return [
     ...pick(root, '', ['setTimeout', 'setInterval', 'setImmediate', 'fetch']),
@@ -159,7 +159,7 @@ const subtleFunctions: readonly string[] = [
   'wrapKey',
 ]
 
-function pick(holder: object, prefix: string, keys: readonly string[]): readonly Hidden[] {
+function pick(holder: object, prefix: string, keys: readonly string[]): readonly GuardedFunction[] {
   const dot = prefix === '' ? '' : `${prefix}.`
   return keys.map((key) => ({ holder: holder as Holder, key, name: dot + key }))
 }
@@ -169,7 +169,7 @@ function every(
   prefix: string,
   matching: RegExp = /./,
   except: RegExp = /^(?!)/,
-): readonly Hidden[] {
+): readonly GuardedFunction[] {
   const keys = Object.keys(holder).filter((key) => matching.test(key) && !except.test(key))
   return pick(holder, prefix, keys)
 }
@@ -186,7 +186,7 @@ function guardOf(
   isForbidden: () => boolean,
   onViolation: (error: Error) => void,
 ): AnyFunction {
-  const refuse = (): void => {
+  const throwIfForbidden = (): void => {
     if (!isForbidden()) return
     const error = violation(name)
     onViolation(error)
@@ -194,11 +194,11 @@ function guardOf(
   }
   return new Proxy(original, {
     apply(target, self, parameters) {
-      refuse()
+      throwIfForbidden()
       return Reflect.apply(target, self, parameters) as unknown
     },
     construct(target, parameters, newTarget) {
-      refuse()
+      throwIfForbidden()
       return Reflect.construct(target, parameters, newTarget) as object
     },
   })
@@ -206,7 +206,7 @@ function guardOf(
 
 /** `new Date(5)` is allowed; `new Date()`, `Date()` and `Date.now()` read the real clock. */
 function guardedDate(isForbidden: () => boolean, onViolation: (error: Error) => void): unknown {
-  const refuse = (name: string): void => {
+  const throwIfForbidden = (name: string): void => {
     if (!isForbidden()) return
     const error = violation(name)
     onViolation(error)
@@ -214,15 +214,15 @@ function guardedDate(isForbidden: () => boolean, onViolation: (error: Error) => 
   }
   return new Proxy(Date, {
     apply(target, self, parameters) {
-      refuse('Date()')
+      throwIfForbidden('Date()')
       return Reflect.apply(target, self, parameters) as unknown
     },
     construct(target, parameters, newTarget) {
-      if (parameters.length === 0) refuse('new Date()')
+      if (parameters.length === 0) throwIfForbidden('new Date()')
       return Reflect.construct(target, parameters, newTarget) as object
     },
     get(target, key, receiver) {
-      if (key === 'now') refuse('Date.now')
+      if (key === 'now') throwIfForbidden('Date.now')
       return Reflect.get(target, key, receiver) as unknown
     },
   })

@@ -29,7 +29,7 @@ export function rename(volume: SimVolume, from: string, to: string): void {
   const { node } = source
   if (node === undefined) throw notFound('rename', from)
   if (node === target.node) return
-  if (target.node !== undefined) refuseReplacement(node, target.node, to)
+  if (target.node !== undefined) checkReplaceable(node, target.node, to)
   volume.journal.change([
     { directory: source.directory, name: source.name, node: undefined },
     { directory: target.directory, name: target.name, node },
@@ -37,7 +37,7 @@ export function rename(volume: SimVolume, from: string, to: string): void {
   if (target.node instanceof SimFile) volume.unlinked(target.node)
 }
 
-function refuseReplacement(
+function checkReplaceable(
   node: SimFile | SimDirectory,
   replaced: SimFile | SimDirectory,
   path: string,

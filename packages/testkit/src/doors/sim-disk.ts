@@ -257,14 +257,14 @@ export class SimDisk implements Disk {
   }
 
   #readNow(open: OpenFile, into: Uint8Array, position: number): number {
-    this.#strike('read', open.path)
+    this.#throwInjectedFault('read', open.path)
     const count = this.#descriptorOf(open).file.read(position, into)
     this.#process.record('disk.read', checksumOf(into.subarray(0, count), position))
     return count
   }
 
   #writeNow(open: OpenFile, pieces: readonly Uint8Array[], position: number): number {
-    this.#strike('write', open.path)
+    this.#throwInjectedFault('write', open.path)
     const { file, isWritable } = this.#descriptorOf(open)
     if (!isWritable) throw notWritable('write', open.path)
     const bytes = Buffer.concat(pieces)
@@ -313,7 +313,7 @@ export class SimDisk implements Disk {
       this.#later(this.#process.simulation.settings.diskMetadataUs, () => {
         this.#process.record(`disk.${operation}`, checksumOfText(path))
         try {
-          this.#strike(operation, path)
+          this.#throwInjectedFault(operation, path)
           resolve(action())
         } catch (error) {
           reject(error as Error)
@@ -332,7 +332,7 @@ export class SimDisk implements Disk {
     this.#process.simulation.spendUs(low)
   }
 
-  #strike(operation: DiskOperation, path: string): void {
+  #throwInjectedFault(operation: DiskOperation, path: string): void {
     const error = this.#volume.faults.strike(operation, path)
     if (error !== undefined) throw error
   }

@@ -17,7 +17,7 @@ import type { SimWorld } from './sim-world.ts'
  */
 export type KillMode = 'process' | CrashMode
 
-interface Life {
+interface Incarnation {
   readonly process: SimProcess
   readonly doors: Doors
 }
@@ -33,7 +33,7 @@ export class SimHost implements SimMachine {
   readonly volume: SimVolume
   readonly #simulation: SimWorld
   readonly #network: SimNetwork
-  #life: Life
+  #incarnation: Incarnation
   #state: HostState
   /** Offset added to the wall clock; changed by `jumpClock`. */
   wallOffsetMs: number
@@ -46,12 +46,12 @@ export class SimHost implements SimMachine {
     this.#simulation = simulation
     this.#network = network
     this.#state = 'running'
-    this.#life = this.#newLife(0)
+    this.#incarnation = this.#newIncarnation(0)
   }
 
   /** Doors of the currently running node. They stop working when it is killed. */
   get doors(): Doors {
-    return this.#life.doors
+    return this.#incarnation.doors
   }
 
   get state(): HostState {
@@ -59,7 +59,7 @@ export class SimHost implements SimMachine {
   }
 
   get process(): SimProcess {
-    return this.#life.process
+    return this.#incarnation.process
   }
 
   /** Kills the node between two events. None of its callbacks runs afterwards, not even for its sockets. */
@@ -78,7 +78,7 @@ export class SimHost implements SimMachine {
   restart(): Doors {
     assert(this.#state !== 'running', `${this.name} is already running`)
     this.#state = 'running'
-    this.#life = this.#newLife(this.process.life + 1)
+    this.#incarnation = this.#newIncarnation(this.process.life + 1)
     this.process.record('host.restart', 0)
     this.#network.retryHeld()
     return this.doors
@@ -100,7 +100,7 @@ export class SimHost implements SimMachine {
     this.wallOffsetMs += ms
   }
 
-  #newLife(life: number): Life {
+  #newIncarnation(life: number): Incarnation {
     const process = new SimProcess(this, this.#simulation, life)
     const random = this.#simulation.random(`host/${this.name}/${life}`)
     return {

@@ -146,9 +146,9 @@ export class SimNetwork implements Wire {
       throw new NetError('NET_ADDRESS_IN_USE', `listen on ${wanted.host}:${port}: address in use`)
     }
     const host = wanted.host === '' ? '0.0.0.0' : wanted.host
-    const made: SimListener = { process, address: { host, port }, ...listener }
-    this.#listeners.set(key, made)
-    return made
+    const created: SimListener = { process, address: { host, port }, ...listener }
+    this.#listeners.set(key, created)
+    return created
   }
 
   stopListening(listener: SimListener): void {
@@ -169,7 +169,7 @@ export class SimNetwork implements Wire {
         socket.onFailed('NET_UNREACHABLE', 'no such host'),
       )
     } else {
-      this.#knock(socket, target, this.#simulation.nowUs)
+      this.#sendSyn(socket, target, this.#simulation.nowUs)
     }
     return socket
   }
@@ -213,12 +213,12 @@ export class SimNetwork implements Wire {
   }
 
   /** Sends a SYN and repeats it every second until the target responds or the attempt times out. */
-  #knock(socket: SimSocket, target: SimMachine, sinceUs: number): void {
+  #sendSyn(socket: SimSocket, target: SimMachine, sinceUs: number): void {
     const from = socket.process.host
     this.#simulation.schedule(this.latencyUs(from, target), Phase.io, undefined, () => {
       if (socket.isDestroyed) return
       if (this.reaches(from, target) && this.reaches(target, from)) {
-        this.#answer(socket, target)
+        this.#handleSyn(socket, target)
         return
       }
       const { connectTimeoutMs } = this.#simulation.settings
@@ -227,12 +227,12 @@ export class SimNetwork implements Wire {
         return
       }
       this.#simulation.schedule(CONNECT_RETRY_US, Phase.io, undefined, () => {
-        this.#knock(socket, target, sinceUs)
+        this.#sendSyn(socket, target, sinceUs)
       })
     })
   }
 
-  #answer(client: SimSocket, target: SimMachine): void {
+  #handleSyn(client: SimSocket, target: SimMachine): void {
     const isRefused = this.#refusing.has(target.name) && target !== client.process.host
     const listener = isRefused
       ? undefined

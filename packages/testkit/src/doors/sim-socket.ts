@@ -90,7 +90,7 @@ export class SimSocket implements Socket, PipeEnd {
     for (const piece of pieces) sizeBytes += piece.length
     this.#unsentBytes += sizeBytes
     this.process.record('net.write', checksumOfPieces(pieces))
-    if (this.isDestroyed || this.#isEndWanted) this.#answerLater(sizeBytes, done, 'NET_CLOSED')
+    if (this.isDestroyed || this.#isEndWanted) this.#failWriteLater(sizeBytes, done, 'NET_CLOSED')
     else if (!this.isConnected) this.#early.push({ pieces, sizeBytes, done })
     else this.outbound?.write(pieces, sizeBytes, done)
   }
@@ -119,7 +119,7 @@ export class SimSocket implements Socket, PipeEnd {
   destroy(): void {
     if (this.isDestroyed) return
     this.process.record('net.destroy', this.local.port)
-    this.#leave()
+    this.#notifyPeerOfClose()
     this.#close('NET_CLOSED', null)
   }
 
@@ -162,11 +162,11 @@ export class SimSocket implements Socket, PipeEnd {
   abandon(isPowerCut: boolean): void {
     if (this.isDestroyed) return
     if (isPowerCut) this.isDestroyed = true
-    else this.#leave()
+    else this.#notifyPeerOfClose()
   }
 
   /** Notifies the peer: with a reset if unread data remains, otherwise with a FIN after the data in flight. */
-  #leave(): void {
+  #notifyPeerOfClose(): void {
     this.isDestroyed = true
     if (!this.isConnected || this.outbound === undefined) return
     if (this.hasUnread) this.outbound.reset()
@@ -199,12 +199,12 @@ export class SimSocket implements Socket, PipeEnd {
       count += next.length
       this.#received.shift()
     }
-    if (count > 0) this.#handData(count)
-    else if (this.#received[0] === 'fin') this.#handEnd()
+    if (count > 0) this.#deliverData(count)
+    else if (this.#received[0] === 'fin') this.#deliverEnd()
     this.#scheduleDelivery()
   }
 
-  #handData(count: number): void {
+  #deliverData(count: number): void {
     const bytes = this.#scratch.subarray(0, count)
     this.process.record('net.data', checksumOf(bytes))
     this.inbound?.acknowledge(count)
@@ -216,7 +216,7 @@ export class SimSocket implements Socket, PipeEnd {
     }
   }
 
-  #handEnd(): void {
+  #deliverEnd(): void {
     this.#received.shift()
     this.#isEndSeen = true
     this.process.record('net.onEnd', this.local.port)
@@ -235,20 +235,20 @@ export class SimSocket implements Socket, PipeEnd {
     this.#received = []
     const queued = [...this.#early.splice(0), ...(this.outbound?.takeQueued() ?? [])]
     this.process.simulation.schedule(0, Phase.io, this.process, () => {
-      for (const { sizeBytes, done } of queued) this.#answer(sizeBytes, done, code)
+      for (const { sizeBytes, done } of queued) this.#failWrite(sizeBytes, done, code)
       this.process.record('net.onClose', this.local.port)
       this.#onGone()
       this.#handlers?.onClose(error)
     })
   }
 
-  #answerLater(sizeBytes: number, done: WriteDone, code: NetFailure): void {
+  #failWriteLater(sizeBytes: number, done: WriteDone, code: NetFailure): void {
     this.process.simulation.schedule(0, Phase.io, this.process, () => {
-      this.#answer(sizeBytes, done, code)
+      this.#failWrite(sizeBytes, done, code)
     })
   }
 
-  #answer(sizeBytes: number, done: WriteDone, code: NetFailure): void {
+  #failWrite(sizeBytes: number, done: WriteDone, code: NetFailure): void {
     this.#unsentBytes -= sizeBytes
     done(
       new NetError(

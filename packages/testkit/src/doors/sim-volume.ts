@@ -12,7 +12,7 @@ import { SimFile } from './sim-file.ts'
 import { NameJournal, SimDirectory, twins } from './sim-names.ts'
 
 /** A resolved path: the parent directory, the last name, and the file or directory with that name, if any. */
-export interface Place {
+export interface ResolvedSimPath {
   readonly directory: SimDirectory
   readonly name: string
   readonly node: SimFile | SimDirectory | undefined
@@ -153,7 +153,7 @@ export class SimVolume {
   }
 
   /** Resolves a path. Throws `DISK_NOT_FOUND` if a parent directory is missing. */
-  find(operation: string, path: string): Place {
+  find(operation: string, path: string): ResolvedSimPath {
     const parts = partsOf(path)
     const name = parts.pop()
     let directory = this.#root

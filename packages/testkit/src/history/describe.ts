@@ -3,8 +3,8 @@ import type { HistoryReport } from './history-checker.ts'
 import { lineOf, type Operation } from './operation.ts'
 
 /** Returns the history indexes of the operations that `describe` prints. */
-export function placesIn({ anomalies: told }: HistoryReport): ReadonlySet<number> {
-  return new Set(told.flatMap(({ operations }) => operations))
+export function anomalyIndexes({ anomalies: reported }: HistoryReport): ReadonlySet<number> {
+  return new Set(reported.flatMap(({ operations }) => operations))
 }
 
 /**
@@ -12,20 +12,20 @@ export function placesIn({ anomalies: told }: HistoryReport): ReadonlySet<number
  * there are no anomalies.
  */
 export function describe(
-  { anomalies: told, counts }: HistoryReport,
-  operationAt: (place: number) => Operation | undefined,
+  { anomalies: reported, counts }: HistoryReport,
+  operationAt: (index: number) => Operation | undefined,
   eachMax: number = Infinity,
 ): readonly string[] {
   const lines: string[] = []
   for (const [name, count] of counts) {
     lines.push(`${count} times ${name}: ${anomalies[name]}`)
-    const ofKind = told.filter((anomaly) => anomaly.name === name).slice(0, eachMax)
+    const ofKind = reported.filter((anomaly) => anomaly.name === name).slice(0, eachMax)
     for (const { operations, what } of ofKind) {
       lines.push(`  ${what}`)
-      for (const place of operations) {
-        const operation = operationAt(place)
+      for (const index of operations) {
+        const operation = operationAt(index)
         lines.push(
-          `    ${place + 1}: ${operation === undefined ? '' : lineOf(operation).trimEnd()}`,
+          `    ${index + 1}: ${operation === undefined ? '' : lineOf(operation).trimEnd()}`,
         )
       }
     }

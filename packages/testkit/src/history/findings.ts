@@ -35,15 +35,15 @@ export interface Anomaly {
 }
 
 /** Maximum number of anomalies of each kind that are reported in full. */
-const TOLD_MAX = 20
+const REPORTED_MAX = 20
 
 /** Collects anomalies: counts all of them, but keeps only the first few of each kind. */
 export class Findings {
-  readonly told: Anomaly[]
+  readonly reported: Anomaly[]
   readonly counts: Map<AnomalyName, number>
 
   constructor() {
-    this.told = []
+    this.reported = []
     this.counts = new Map()
   }
 
@@ -51,8 +51,8 @@ export class Findings {
   add(name: AnomalyName, what: string, ...operations: readonly number[]): void {
     const count = (this.counts.get(name) ?? 0) + 1
     this.counts.set(name, count)
-    if (count > TOLD_MAX) return
-    const places = operations.filter((at) => at >= 0).sort((one, other) => one - other)
-    this.told.push({ name, what, operations: [...new Set(places)] })
+    if (count > REPORTED_MAX) return
+    const indexes = operations.filter((at) => at >= 0).sort((one, other) => one - other)
+    this.reported.push({ name, what, operations: [...new Set(indexes)] })
   }
 }

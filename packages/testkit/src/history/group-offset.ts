@@ -12,7 +12,7 @@ interface Commit {
 }
 
 /** An unexpected offset fetch result. Later operations decide whether it is a stale or a lost commit. */
-interface Doubt {
+interface SuspectFetch {
   readonly what: string
   readonly after: Commit
   readonly at: number
@@ -30,8 +30,8 @@ export class GroupOffset {
   readonly #findings: Findings
   #commits: Commit[]
   /** History index of each client's pending offset fetch. */
-  readonly #asking: Map<string, number>
-  #doubt: Doubt | undefined
+  readonly #pendingFetches: Map<string, number>
+  #suspect: SuspectFetch | undefined
   #highest: number
 
   constructor(name: string, findings: Findings) {
@@ -39,8 +39,8 @@ export class GroupOffset {
     this.#findings = findings
     // A new group has no committed offset.
     this.#commits = [{ offset: -1, client: '', sentAt: -1, doneAt: -1, replacedAt: -1 }]
-    this.#asking = new Map()
-    this.#doubt = undefined
+    this.#pendingFetches = new Map()
+    this.#suspect = undefined
     this.#highest = -1
   }
 
@@ -57,8 +57,8 @@ export class GroupOffset {
       const isBefore = commit.sentAt < 0 || (commit.doneAt >= 0 && commit.doneAt < done.sentAt)
       if (isBefore && commit.replacedAt < 0) commit.replacedAt = at
     }
-    if (this.#commits.length > HELD_MAX) this.#asking.clear()
-    if (this.#asking.size > 0) return
+    if (this.#commits.length > HELD_MAX) this.#pendingFetches.clear()
+    if (this.#pendingFetches.size > 0) return
     this.#commits = this.#commits.filter(({ replacedAt }) => replacedAt < 0)
   }
 
@@ -67,25 +67,27 @@ export class GroupOffset {
     this.#commits = this.#commits.filter((commit) => commit !== failed)
   }
 
-  asked(client: string, at: number): void {
-    this.#asking.set(client, at)
+  fetchStarted(client: string, at: number): void {
+    this.#pendingFetches.set(client, at)
   }
 
   fetched(client: string, offset: number, at: number): void {
-    const askedAt = this.#asking.get(client)
-    if (askedAt === undefined) return
-    this.#asking.delete(client)
-    const current = this.#commits.filter(({ replacedAt }) => replacedAt < 0 || replacedAt > askedAt)
+    const startedAt = this.#pendingFetches.get(client)
+    if (startedAt === undefined) return
+    this.#pendingFetches.delete(client)
+    const current = this.#commits.filter(
+      ({ replacedAt }) => replacedAt < 0 || replacedAt > startedAt,
+    )
     const fitting = current.find((commit) => commit.offset === offset)
     if (fitting !== undefined) {
       // If the commit that preceded the suspect fetch is visible again, it was only stale, not lost.
-      this.#decide(fitting === this.#doubt?.after ? 'stale-commit' : 'lost-commit')
+      this.#decide(fitting === this.#suspect?.after ? 'stale-commit' : 'lost-commit')
       return
     }
-    const last = current.findLast(({ doneAt }) => doneAt >= 0 && doneAt < askedAt) ?? current[0]!
+    const last = current.findLast(({ doneAt }) => doneAt >= 0 && doneAt < startedAt) ?? current[0]!
     const what = `${this.#name}: fetched offset ${offset}, but ${last.offset} was committed`
     if (offset > this.#highest) this.#findings.add('unwritten-commit', what, last.doneAt, at)
-    else this.#doubt ??= { what, after: last, at }
+    else this.#suspect ??= { what, after: last, at }
   }
 
   /** Ends the history. An unresolved suspect fetch counts as a lost commit. */
@@ -94,9 +96,10 @@ export class GroupOffset {
   }
 
   #decide(name: 'stale-commit' | 'lost-commit'): void {
-    const doubt = this.#doubt
-    this.#doubt = undefined
-    if (doubt !== undefined) this.#findings.add(name, doubt.what, doubt.after.doneAt, doubt.at)
+    const suspect = this.#suspect
+    this.#suspect = undefined
+    if (suspect !== undefined)
+      this.#findings.add(name, suspect.what, suspect.after.doneAt, suspect.at)
   }
 
   #sentBy(client: string, offset: number): Commit | undefined {

@@ -91,7 +91,7 @@ export class HistoryChecker {
       case 'commitFailed':
       case 'offsetAsked':
       case 'offsetFetched':
-        return this.#ofGroup(operation, at)
+        return this.#addGroupOperation(operation, at)
     }
   }
 
@@ -104,24 +104,24 @@ export class HistoryChecker {
       this.#figures.unreadRecords += unread
     }
     for (const offset of this.#offsets.values()) offset.finish()
-    const { counts, told } = this.#findings
-    return { anomalies: told, counts, figures: this.#figures }
+    const { counts, reported } = this.#findings
+    return { anomalies: reported, counts, figures: this.#figures }
   }
 
   #topic(name: string): TopicHistory {
     const known = this.#topics.get(name)
     if (known !== undefined) return known
-    const made = new TopicHistory(name, this.#rules.gaps?.[name] ?? 'never', this.#findings)
-    this.#topics.set(name, made)
-    return made
+    const created = new TopicHistory(name, this.#rules.gaps?.[name] ?? 'never', this.#findings)
+    this.#topics.set(name, created)
+    return created
   }
 
   #client(name: string): Client {
     const known = this.#clients.get(name)
     if (known !== undefined) return known
-    const made = { group: undefined, partitions: new Set<PartitionHistory>() }
-    this.#clients.set(name, made)
-    return made
+    const created = { group: undefined, partitions: new Set<PartitionHistory>() }
+    this.#clients.set(name, created)
+    return created
   }
 
   #read(operation: ReadOperation, at: number): void {
@@ -161,7 +161,7 @@ export class HistoryChecker {
     }
   }
 
-  #ofGroup(operation: GroupOperation, at: number): void {
+  #addGroupOperation(operation: GroupOperation, at: number): void {
     const { client, group, kind, offset = -1, partition, topic } = operation
     const name = `${group}, ${topic}-${partition}`
     let register = this.#offsets.get(name)
@@ -172,7 +172,7 @@ export class HistoryChecker {
     if (kind === 'commit') register.commit(client, offset, at)
     else if (kind === 'committed') register.committed(client, offset, at)
     else if (kind === 'commitFailed') register.commitFailed(client, offset)
-    else if (kind === 'offsetAsked') register.asked(client, at)
+    else if (kind === 'offsetAsked') register.fetchStarted(client, at)
     else register.fetched(client, offset, at)
   }
 }

@@ -1,4 +1,4 @@
-export { describe, placesIn } from './describe.ts'
+export { describe, anomalyIndexes } from './describe.ts'
 export { anomalies, type Anomaly, type AnomalyName } from './findings.ts'
 export {
   checkHistory,

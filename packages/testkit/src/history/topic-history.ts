@@ -35,9 +35,9 @@ export class TopicHistory {
   partition(partition: number): PartitionHistory {
     const known = this.partitions.get(partition)
     if (known !== undefined) return known
-    const made = new PartitionHistory(`${this.#name}-${partition}`, this.#gaps, this.#findings)
-    this.partitions.set(partition, made)
-    return made
+    const created = new PartitionHistory(`${this.#name}-${partition}`, this.#gaps, this.#findings)
+    this.partitions.set(partition, created)
+    return created
   }
 
   send({ acks, client, isIdempotent, partition, value }: SendOperation, at: number): void {
@@ -124,9 +124,9 @@ export class TopicHistory {
   #known(value: string): Write {
     const known = this.#writes.get(value)
     if (known !== undefined) return known
-    const made = new Write(value)
-    this.#writes.set(value, made)
-    return made
+    const created = new Write(value)
+    this.#writes.set(value, created)
+    return created
   }
 
   #checkRead(write: Write): void {
@@ -189,12 +189,12 @@ export class TopicHistory {
 
   /** Checks the order of one client's acknowledged writes to one partition. Unacknowledged writes may land later. */
   #checkOrder(write: Write, lasts: Map<string, Write>): void {
-    if (placeOf(write) < 0) return
+    if (offsetOf(write) < 0) return
     const key = `${write.partition} ${write.client}`
     const last = lasts.get(key)
     lasts.set(key, write)
-    if (last === undefined || placeOf(last) < placeOf(write)) return
-    const what = `${this.partition(write.partition).name}: ${textAt(placeOf(last), last)} was sent before ${textAt(placeOf(write), write)}`
+    if (last === undefined || offsetOf(last) < offsetOf(write)) return
+    const what = `${this.partition(write.partition).name}: ${textAt(offsetOf(last), last)} was sent before ${textAt(offsetOf(write), write)}`
     this.#findings.add(
       'reordered',
       what,
@@ -206,6 +206,6 @@ export class TopicHistory {
   }
 }
 
-function placeOf({ offset, readOffset }: Write): number {
+function offsetOf({ offset, readOffset }: Write): number {
   return offset >= 0 ? offset : readOffset
 }

@@ -15,7 +15,7 @@ export class MemoryDirectory {
 }
 
 /** A resolved path: the parent directory, the last name, and the file or directory with that name, if any. */
-interface Place {
+interface ResolvedMemoryPath {
   readonly directory: MemoryDirectory
   readonly name: string
   readonly node: MemoryFile | MemoryDirectory | undefined
@@ -45,7 +45,7 @@ export class MemoryVolume {
     return Math.floor(this.#wallMs())
   }
 
-  find(operation: string, path: string): Place {
+  find(operation: string, path: string): ResolvedMemoryPath {
     const parts = partsOf(path)
     const name = parts.pop() ?? ''
     let directory = this.#root
@@ -76,26 +76,26 @@ export class MemoryVolume {
   }
 
   makeDirectory(path: string): void {
-    const place = this.find('makeDirectory', path)
-    if (place.node !== undefined) {
+    const resolved = this.find('makeDirectory', path)
+    if (resolved.node !== undefined) {
       throw new DiskError('DISK_EXISTS', 'makeDirectory', path, 'it exists already')
     }
-    this.#put(place, new MemoryDirectory(++this.#lastInode))
+    this.#put(resolved, new MemoryDirectory(++this.#lastInode))
   }
 
   removeDirectory(path: string): void {
-    const place = this.find('removeDirectory', path)
-    if (!(place.node instanceof MemoryDirectory)) throw notFound('removeDirectory', path)
-    if (place.node.names.size > 0) throw isNotEmpty('removeDirectory', path)
-    this.#take(place)
+    const resolved = this.find('removeDirectory', path)
+    if (!(resolved.node instanceof MemoryDirectory)) throw notFound('removeDirectory', path)
+    if (resolved.node.names.size > 0) throw isNotEmpty('removeDirectory', path)
+    this.#take(resolved)
   }
 
   unlink(path: string): void {
-    const place = this.find('unlink', path)
-    if (place.node === undefined) throw notFound('unlink', path)
-    if (place.node instanceof MemoryDirectory) throw isDirectory('unlink', path)
-    this.#take(place)
-    this.#unlinked(place.node)
+    const resolved = this.find('unlink', path)
+    if (resolved.node === undefined) throw notFound('unlink', path)
+    if (resolved.node instanceof MemoryDirectory) throw isDirectory('unlink', path)
+    this.#take(resolved)
+    this.#unlinked(resolved.node)
   }
 
   rename(from: string, to: string): void {
@@ -135,14 +135,14 @@ export class MemoryVolume {
     if (file.isUnlinked && file.openCount === 0) file.drop()
   }
 
-  #put({ directory, name }: Place, node: MemoryFile | MemoryDirectory): void {
+  #put({ directory, name }: ResolvedMemoryPath, node: MemoryFile | MemoryDirectory): void {
     const nowMs = this.nowMs()
     directory.names.set(name, node)
     directory.modifiedMs = nowMs
     if (node.modifiedMs === 0) node.modifiedMs = nowMs
   }
 
-  #take({ directory, name }: Place): void {
+  #take({ directory, name }: ResolvedMemoryPath): void {
     directory.names.delete(name)
     directory.modifiedMs = this.nowMs()
   }

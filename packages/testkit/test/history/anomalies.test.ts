@@ -22,7 +22,7 @@ import {
   written,
 } from './steps.ts'
 
-interface Story {
+interface AnomalyCase {
   /** Exactly the anomalies that must be found. */
   readonly name: AnomalyName | readonly AnomalyName[]
   readonly history: readonly Operation[]
@@ -35,7 +35,7 @@ const transactional: HistoryRules = { gaps: { [TOPIC]: 'control' } }
 const first = written('a', 0)
 const two = [...first, ...written('b', 1)]
 
-const stories: Readonly<Record<string, Story>> = {
+const anomalyCases: Readonly<Record<string, AnomalyCase>> = {
   'another record replaced an acknowledged one': {
     name: 'lost-write',
     history: [...first, send('b', 'other'), read('b', 0)],
@@ -207,7 +207,7 @@ const stories: Readonly<Record<string, Story>> = {
   },
 }
 
-test.for(Object.entries(stories))(
+test.for(Object.entries(anomalyCases))(
   'the checker detects that %s',
   ([, { history, name, proof, rules }]) => {
     const report = checkHistory(history, rules)
@@ -218,8 +218,8 @@ test.for(Object.entries(stories))(
 )
 
 test('each anomaly has a test case', () => {
-  const told = new Set(Object.values(stories).flatMap(({ name }) => name))
-  expect([...told].sort()).toEqual(Object.keys(anomalies).sort())
+  const reported = new Set(Object.values(anomalyCases).flatMap(({ name }) => name))
+  expect([...reported].sort()).toEqual(Object.keys(anomalies).sort())
 })
 
 const allowed: Readonly<Record<string, readonly [history: readonly Operation[], HistoryRules?]>> = {
@@ -279,8 +279,8 @@ test.for(Object.entries(allowed))('there is no anomaly when %s', ([, [history, r
 
 test('a frequent anomaly is counted in full but reported only a few times', () => {
   const ghosts = Array.from({ length: 1000 }, (_, offset) => read(`ghost ${offset}`, offset))
-  const { anomalies: told, counts, figures } = checkHistory(ghosts)
-  expect(told).toHaveLength(20)
+  const { anomalies: reported, counts, figures } = checkHistory(ghosts)
+  expect(reported).toHaveLength(20)
   expect(counts.get('unwritten')).toBe(1000)
   expect(figures).toEqual({ operations: 1000, keptRecords: 0, unreadRecords: 0, reads: 1000 })
 })

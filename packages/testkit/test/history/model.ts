@@ -46,11 +46,11 @@ export class Model {
     const [from, committed] = [this.#positions[partition]!, this.#committed[partition]!]
     if (what === 'write' || what === 'lose' || what === 'refuse') {
       const written = { client: producer, ...place, value: `v${this.#values++}` }
-      this.#say({ kind: 'send', ...written, acks: -1, isIdempotent: true })
-      if (what === 'refuse') return this.#say({ kind: 'failed', ...written })
+      this.#record({ kind: 'send', ...written, acks: -1, isIdempotent: true })
+      if (what === 'refuse') return this.#record({ kind: 'failed', ...written })
       if (what === 'write' || isDone) log.push(written.value)
-      if (what === 'lose') return this.#say({ kind: 'unknown', ...written })
-      return this.#say({ kind: 'acknowledged', ...written, offset: log.length - 1 })
+      if (what === 'lose') return this.#record({ kind: 'unknown', ...written })
+      return this.#record({ kind: 'acknowledged', ...written, offset: log.length - 1 })
     }
     if (what === 'rebalance') return this.#rebalance()
     if (what === 'read') {
@@ -58,41 +58,41 @@ export class Model {
       if (value === undefined) return undefined
       this.#positions[partition] = from + 1
       const { client } = ofGroup
-      return this.#say({ kind: 'read', client, ...place, offset: from, value })
+      return this.#record({ kind: 'read', client, ...place, offset: from, value })
     }
     if (what === 'commit') {
       this.#committed[partition] = from
-      this.#say({ kind: 'commit', ...ofGroup, offset: from })
-      return this.#say({ kind: 'committed', ...ofGroup, offset: from })
+      this.#record({ kind: 'commit', ...ofGroup, offset: from })
+      return this.#record({ kind: 'committed', ...ofGroup, offset: from })
     }
-    this.#say({ kind: 'offsetAsked', ...ofGroup })
-    return this.#say({ kind: 'offsetFetched', ...ofGroup, offset: committed })
+    this.#record({ kind: 'offsetAsked', ...ofGroup })
+    return this.#record({ kind: 'offsetFetched', ...ofGroup, offset: committed })
   }
 
   /** The next member resumes at the committed offsets. */
   #rebalance(): void {
     const client = `member ${++this.#member}`
     const partitions = this.#logs.map((_, partition) => ({ topic: TOPIC, partition }))
-    this.#say({ kind: 'assigned', client, group: GROUP, generation: this.#member, partitions })
+    this.#record({ kind: 'assigned', client, group: GROUP, generation: this.#member, partitions })
     for (const { partition, topic } of partitions) {
       const offset = Math.max(this.#committed[partition]!, 0)
       this.#positions[partition] = offset
-      this.#say({ kind: 'position', client, topic, partition, offset })
+      this.#record({ kind: 'position', client, topic, partition, offset })
     }
   }
 
   #audit(): void {
     for (const [partition, log] of this.#logs.entries()) {
       const auditor = { client: 'auditor', topic: TOPIC, partition }
-      this.#say({ kind: 'position', ...auditor, offset: 0 })
+      this.#record({ kind: 'position', ...auditor, offset: 0 })
       for (const [offset, value] of log.entries()) {
-        this.#say({ kind: 'read', ...auditor, offset, value })
+        this.#record({ kind: 'read', ...auditor, offset, value })
       }
-      this.#say({ kind: 'end', ...auditor, offset: log.length })
+      this.#record({ kind: 'end', ...auditor, offset: log.length })
     }
   }
 
-  #say(operation: Operation): void {
+  #record(operation: Operation): void {
     this.history.push(operation)
   }
 }

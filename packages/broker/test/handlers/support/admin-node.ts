@@ -10,7 +10,7 @@ import type { ReplicaManager } from '@samsa/replica'
 import type { NodeServices } from '../../../src/handlers/services.ts'
 import { startupWith } from '@samsa/config/test-support'
 import { ControllerBench } from '@samsa/metadata/test-support'
-import { CountingRandom, StillClock } from '@samsa/testkit/by-hand'
+import { CountingRandom, FrozenClock } from '@samsa/testkit/by-hand'
 import { type AnyServices, CLOSED, TestClient } from '../../replica/support/test-client.ts'
 import type { TestNode } from '../../replica/support/test-node.ts'
 import { denyEverything } from './deny-everything.ts'
@@ -47,7 +47,7 @@ export class AdminNode implements Disposable {
     this.bench.loader.subscribe(config)
     const { data } = options
     // Not the bench's clock, which runs every pending timer.
-    const clock = data?.clock ?? new StillClock()
+    const clock = data?.clock ?? new FrozenClock()
     if (data !== undefined) this.bench.loader.subscribe(data.replicas)
     const self = new InnerConnection('CONTROLLER', THIS_NODE)
     const services: Partial<AnyServices> = {
