@@ -60,11 +60,11 @@ test.for(stories.map((story) => [story.name, story] as const))(
   'an operator killed before every API call reaches the same final state when %s',
   async ([name, story]) => {
     const [calm, { player, operator }] = sides as [Side, Side]
-    operator.fate = neverDies
+    operator.killPolicy = neverDies
     await Promise.all([calm.player.prepare(story), player.prepare(story)])
 
     operator.deaths.length = 0
-    operator.fate = diesBeforeEveryCall('once')
+    operator.killPolicy = diesBeforeEveryCall('once')
     const [wanted, end] = await Promise.all([calm.player.play(story), player.play(story)])
     const writes = operator.deaths.filter(({ isWrite }) => isWrite).length
     print(`${name}: ${operator.deaths.length} kills, ${writes} of them before a write`)

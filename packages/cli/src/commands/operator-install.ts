@@ -67,7 +67,7 @@ that kind, and with them their clusters.`,
     const namespace = options.namespace ?? kube.namespace
     try {
       const tell = (line: string): void => terminal.tell(line)
-      const doors = { api: kube.api, clock: new NodeClock(), tell }
+      const doors = { api: kube.api, clock: new NodeClock(), report: tell }
       await install.applyInstallation(doors, { namespace, watch, image })
     } finally {
       kube.close()

@@ -41,12 +41,12 @@ resource is rejected.`,
     for (const file of new Set(files)) {
       sources.push({ name: file === '-' ? 'stdin' : file, text: await textOf(file, terminal) })
     }
-    const { objects, remarks, refusals } = install.render(sources, options)
+    const { objects, remarks, errors } = install.render(sources, options)
     const manifests = install.manifestsText(objects)
     // Piped output is printed as bytes, unescaped: escaping would change plain YAML values for kubectl.
     await terminal.print(terminal.columns === undefined ? Buffer.from(manifests) : manifests)
     for (const remark of remarks) terminal.tell(escapeUnprintable(remark))
-    if (refusals.length > 0) throw new CommandError(refusals.map(escapeUnprintable).join('\n'))
+    if (errors.length > 0) throw new CommandError(errors.map(escapeUnprintable).join('\n'))
     return ExitCode.done
   },
 })

@@ -2,11 +2,11 @@ import type { X509Certificate } from 'node:crypto'
 import { isoTime, type TlsIdentity } from '@samsa/base'
 import type { Secret } from '../kube/objects.ts'
 import { secretText } from '../kube/secret-data.ts'
-import type { AuthorityRole } from '../model/names.ts'
-import { certificatesOf, expiryMsOf } from './pem.ts'
+import type { CaRole } from '../model/names.ts'
+import { parseCertificates, expiryMsOf } from './pem.ts'
 
-export interface Authority {
-  readonly role: AuthorityRole
+export interface ClusterCa {
+  readonly role: CaRole
   /**
    * The CA's key and certificate chain. Undefined for a user-provided clients CA without a key, which is only
    * trusted.
@@ -29,7 +29,7 @@ export interface Authority {
 }
 
 /** Returns all trusted certificates of a CA as PEM, the current one first. */
-export function trustedOf({ certificate, retired }: Authority): string[] {
+export function trustedOf({ certificate, retired }: ClusterCa): string[] {
   return [certificate, ...retired].map(String)
 }
 
@@ -42,7 +42,7 @@ export function generationOf(secret: Secret | undefined, name: string): number |
 export function retiredIn(secret: Secret | undefined): X509Certificate[] {
   return Object.keys(secret?.data ?? {})
     .filter((key) => key.endsWith('.crt') && key !== 'ca.crt')
-    .flatMap((key) => certificatesOf(secretText(secret, key)).slice(0, 1))
+    .flatMap((key) => parseCertificates(secretText(secret, key)).slice(0, 1))
 }
 
 /** Names retired certificates as Strimzi does: by expiry time, with a digit added if two expire together. */

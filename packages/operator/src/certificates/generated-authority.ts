@@ -9,38 +9,39 @@ import type { Labels, Secret } from '../kube/objects.ts'
 import { secretData, secretText } from '../kube/secret-data.ts'
 import { metadataOf } from '../model/metadata.ts'
 import {
-  authorityCertSecretName,
-  authorityKeySecretName,
-  type AuthorityRole,
+  caCertSecretName,
+  caKeySecretName,
+  type CaRole,
   ORGANIZATION,
   trustBundleName,
 } from '../model/names.ts'
 import { annotation } from '../resources/labels.ts'
 import { canonicalJson } from '../runtime/digest.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import { type Authority, generationOf, retiredFiles, retiredIn } from './authority.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { type ClusterCa, generationOf, retiredFiles, retiredIn } from './authority.ts'
 import type { CertificateInput } from './certificate-plan.ts'
 import { createPassword } from './password.ts'
-import { certificatesOf, expiryMsOf, identityOf, isPrivateKey, ownCertificateOf } from './pem.ts'
-import { isDue, type Renewal } from './renewal.ts'
+import { parseCertificates, expiryMsOf, identityOf, isPrivateKey, ownCertificateOf } from './pem.ts'
+import { needsRenewal, type Renewal } from './renewal.ts'
 
-export function generateAuthority(
-  input: CertificateInput,
-  role: AuthorityRole,
-  renewal: Renewal,
-): Authority {
+export function generateCa(input: CertificateInput, role: CaRole, renewal: Renewal): ClusterCa {
   const { plan, secrets, nowMs } = input
-  const certSecret = secrets.get(authorityCertSecretName(plan.name, role))
+  const certSecret = secrets.get(caCertSecretName(plan.name, role))
   // If the certificate Secret was deleted, recover the trusted certificates from the trust bundle.
   const known =
     certSecret === undefined
-      ? certificatesOf(secretText(secrets.get(trustBundleName(plan.name)), `${role}-ca.crt`))
-      : [...certificatesOf(secretText(certSecret, 'ca.crt')).slice(0, 1), ...retiredIn(certSecret)]
+      ? parseCertificates(secretText(secrets.get(trustBundleName(plan.name)), `${role}-ca.crt`))
+      : [
+          ...parseCertificates(secretText(certSecret, 'ca.crt')).slice(0, 1),
+          ...retiredIn(certSecret),
+        ]
   const { key, keyGeneration } = decideKey(input, role, renewal, known)
   const found = identityOf(key, known)
   const previous = found === undefined ? undefined : ownCertificateOf(found)
   const isKept =
-    previous !== undefined && !isDue(previous, renewal) && !asks(certSecret, annotation.forceRenew)
+    previous !== undefined &&
+    !needsRenewal(previous, renewal) &&
+    !isRequested(certSecret, annotation.forceRenew)
   const subject = { O: ORGANIZATION, CN: `${role}-ca v${keyGeneration}` }
   const identity = isKept
     ? { key, chain: [String(previous)] }
@@ -61,11 +62,11 @@ export function generateAuthority(
 
 function decideKey(
   { plan, secrets }: CertificateInput,
-  role: AuthorityRole,
+  role: CaRole,
   renewal: Renewal,
   known: readonly X509Certificate[],
 ): { key: string; keyGeneration: number } {
-  const name = authorityKeySecretName(plan.name, role)
+  const name = caKeySecretName(plan.name, role)
   const secret = secrets.get(name)
   const key = secretText(secret, 'ca.key')
   if (secret === undefined) {
@@ -75,7 +76,7 @@ function decideKey(
     return { key: createKey(), keyGeneration: Math.max(-1, ...generations) + 1 }
   }
   if (key === undefined || !isPrivateKey(key)) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Secret ${name} has no private key in ca.key. Restore the key, or delete the Secret to generate a new CA.`,
     )
   }
@@ -84,25 +85,25 @@ function decideKey(
   const expires =
     plan.spec[`${role}Ca`]?.certificateExpirationPolicy === 'replace-key' &&
     identity !== undefined &&
-    isDue(ownCertificateOf(identity), renewal)
-  if (!expires && !asks(secret, annotation.forceReplace)) return { key, keyGeneration }
+    needsRenewal(ownCertificateOf(identity), renewal)
+  if (!expires && !isRequested(secret, annotation.forceReplace)) return { key, keyGeneration }
   return { key: createKey(), keyGeneration: keyGeneration + 1 }
 }
 
-function asks(secret: Secret | undefined, request: string): boolean {
+function isRequested(secret: Secret | undefined, request: string): boolean {
   return secret?.metadata.annotations?.[request] === 'true'
 }
 
 /** Builds the two Secrets of a CA: first the key's, then the certificate's. */
-export function authoritySecrets(input: CertificateInput, authority: Authority): Secret[] {
+export function buildCaSecrets(input: CertificateInput, authority: ClusterCa): Secret[] {
   const { plan, secrets } = input
   const { role, identity, keyGeneration, certGeneration } = authority
   const isOwned = plan.spec[`${role}Ca`]?.generateSecretOwnerReference ?? true
   const secretOf = (name: string, request: string, annotations: Labels, data: Labels): Secret => {
     const live = secrets.get(name)
     // Setting the annotation to false makes the operator its field manager, so the next apply removes it.
-    const fulfilled = asks(live, request) ? { [request]: 'false' } : {}
-    const isTemplated = name === authorityCertSecretName(plan.name, 'cluster')
+    const fulfilled = isRequested(live, request) ? { [request]: 'false' } : {}
+    const isTemplated = name === caCertSecretName(plan.name, 'cluster')
     const template = isTemplated ? plan.spec.kafka.template?.['clusterCaCert']?.metadata : undefined
     const { ownerReferences, ...metadata } = metadataOf(
       plan,
@@ -126,13 +127,13 @@ export function authoritySecrets(input: CertificateInput, authority: Authority):
   }
   return [
     secretOf(
-      authorityKeySecretName(plan.name, role),
+      caKeySecretName(plan.name, role),
       annotation.forceReplace,
       { [annotation.caKeyGeneration]: String(keyGeneration) },
       secretData({ 'ca.key': identity!.key }),
     ),
     secretOf(
-      authorityCertSecretName(plan.name, role),
+      caCertSecretName(plan.name, role),
       annotation.forceRenew,
       { [annotation.caCertGeneration]: String(certGeneration) },
       certificateData(input, authority),
@@ -142,15 +143,15 @@ export function authoritySecrets(input: CertificateInput, authority: Authority):
 
 function certificateData(
   { plan, secrets, random }: CertificateInput,
-  authority: Authority,
+  authority: ClusterCa,
 ): Labels {
   const files = new Map([
     ['ca.crt', String(authority.certificate)],
     ...retiredFiles(authority.retired),
   ])
   const data = secretData(Object.fromEntries(files))
-  if (!plan.settings.makesPkcs12) return data
-  const live = secrets.get(authorityCertSecretName(plan.name, authority.role))
+  if (!plan.settings.generatesPkcs12) return data
+  const live = secrets.get(caCertSecretName(plan.name, authority.role))
   const { 'ca.p12': store, 'ca.password': kept, ...before } = live?.data ?? {}
   // A PKCS#12 store is salted, so recreating it in every pass would change the Secret each time.
   const isCurrent =

@@ -14,12 +14,12 @@ import {
 } from '../model/names.ts'
 import type { NodePlan } from '../model/plan.ts'
 import type { Listener } from '../resources/kafka.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { CertificateInput } from './certificate-plan.ts'
-import { certificatesOf, identityOf } from './pem.ts'
+import { parseCertificates, identityOf } from './pem.ts'
 import type { TlsIdentity } from '@samsa/base'
 
-export interface Leaf {
+export interface LeafCertificate {
   readonly secretName: string
   /** Base name of the `.crt` and `.key` entries in the Secret. */
   readonly file: string
@@ -33,10 +33,10 @@ export interface Leaf {
 }
 
 /** Lists all certificates that the cluster needs, the Cluster Operator's first. */
-export function leavesOf(
+export function listLeafCertificates(
   input: CertificateInput,
   given: ReadonlyMap<Listener, TlsIdentity>,
-): Leaf[] {
+): LeafCertificate[] {
   const { name, nodes, spec } = input.plan
   const files = new Map(
     [...given].map(([listener, identity]) => [listenerCertificateKey(listener), identity]),
@@ -45,7 +45,7 @@ export function leavesOf(
     componentLeaf(name, 'cluster-operator'),
     ...(spec.entityOperator?.topicOperator ? [componentLeaf(name, 'entity-topic-operator')] : []),
     ...(spec.entityOperator?.userOperator ? [componentLeaf(name, 'entity-user-operator')] : []),
-    ...nodes.map((node): Leaf => ({
+    ...nodes.map((node): LeafCertificate => ({
       secretName: node.podName,
       file: node.podName,
       component: 'kafka',
@@ -57,7 +57,7 @@ export function leavesOf(
   ]
 }
 
-function componentLeaf(cluster: string, component: Component): Leaf {
+function componentLeaf(cluster: string, component: Component): LeafCertificate {
   const isEntity = component !== 'cluster-operator'
   return {
     secretName: componentSecretName(cluster, component),
@@ -102,27 +102,30 @@ function hostsOf(
 }
 
 /** Reads the user-provided certificates of listeners that set `brokerCertChainAndKey`. */
-export function givenCertificates({ plan, secrets }: CertificateInput): Map<Listener, TlsIdentity> {
+export function readListenerCertificates({
+  plan,
+  secrets,
+}: CertificateInput): Map<Listener, TlsIdentity> {
   const given = new Map<Listener, TlsIdentity>()
   for (const listener of plan.listeners) {
     const source = listener.configuration?.brokerCertChainAndKey
     if (source === undefined) continue
     const secret = secrets.get(source.secretName)
-    const certificates = certificatesOf(secretText(secret, source.certificate))
+    const certificates = parseCertificates(secretText(secret, source.certificate))
     const identity = identityOf(secretText(secret, source.key), certificates)
     if (identity !== undefined) {
       given.set(listener, identity)
       continue
     }
-    const lack =
+    const problem =
       secret === undefined
         ? 'does not exist'
         : certificates.length === 0
           ? `has no certificate in ${source.certificate}`
           : `has no key in ${source.key} that matches its certificate`
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Secret ${source.secretName}, referenced in brokerCertChainAndKey of listener ${listener.name}, ` +
-        `${lack}. It must contain a PEM certificate and an unencrypted PEM key.`,
+        `${problem}. It must contain a PEM certificate and an unencrypted PEM key.`,
     )
   }
   return given

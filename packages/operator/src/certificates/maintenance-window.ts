@@ -3,7 +3,7 @@
  * month, day of week, and an optional year.
  */
 import { isoTime } from '@samsa/base'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { DAY_MS } from './pem.ts'
 
 interface Field {
@@ -27,7 +27,7 @@ const MONTH = 4
 const DAY_OF_WEEK = 5
 
 /**
- * Whether `nowMs` is in a maintenance window; always true if none is configured. Throws `RefusedResourceError` for
+ * Whether `nowMs` is in a maintenance window; always true if none is configured. Throws `InvalidResourceError` for
  * an invalid expression.
  */
 export function isInWindow(windows: readonly string[] | undefined, nowMs: number): boolean {
@@ -39,7 +39,7 @@ export function isInWindow(windows: readonly string[] | undefined, nowMs: number
       part.split(',').map((term) => matches(term, index, nowMs)),
     )
     if (parts.length < 6 || terms.flat().includes(undefined)) {
-      throw new RefusedResourceError(
+      throw new InvalidResourceError(
         `spec.maintenanceTimeWindows: ${JSON.stringify(window)} is not a supported cron expression. Use ` +
           'six fields, from second to day of week, as in "* * 0-1 ? * SUN,MON". W is not supported.',
       )

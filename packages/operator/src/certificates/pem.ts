@@ -4,7 +4,7 @@ import type { TlsIdentity } from '@samsa/base'
 export const DAY_MS = 86_400_000
 
 /** Parses all PEM certificates in the text, in order. Returns none if any is malformed. */
-export function certificatesOf(text: string | undefined): X509Certificate[] {
+export function parseCertificates(text: string | undefined): X509Certificate[] {
   const blocks = text?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
   try {
     return blocks.map((block) => new X509Certificate(block))

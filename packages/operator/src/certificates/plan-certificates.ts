@@ -15,9 +15,9 @@ import type { Labels, Pod, Secret } from '../kube/objects.ts'
 import { secretData, secretText } from '../kube/secret-data.ts'
 import { metadataOf } from '../model/metadata.ts'
 import {
-  authorityCertSecretName,
-  authorityKeySecretName,
-  type AuthorityRole,
+  caCertSecretName,
+  caKeySecretName,
+  type CaRole,
   entityOperatorName,
   ORGANIZATION,
   trustBundleName,
@@ -25,23 +25,23 @@ import {
 import type { ClusterPlan } from '../model/plan.ts'
 import { annotation, label } from '../resources/labels.ts'
 import { digestOf } from '../runtime/digest.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import { type Authority, trustedOf } from './authority.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { type ClusterCa, trustedOf } from './authority.ts'
 import type { CertificateInput, CertificatePlan } from './certificate-plan.ts'
-import { authoritySecrets, generateAuthority } from './generated-authority.ts'
-import { givenCertificates, type Leaf, leavesOf } from './leaves.ts'
+import { buildCaSecrets, generateCa } from './generated-authority.ts'
+import { readListenerCertificates, type LeafCertificate, listLeafCertificates } from './leaves.ts'
 import { isInWindow } from './maintenance-window.ts'
 import { operatorTlsOf } from './operator-tls.ts'
-import { expiryWarnings, readOwnAuthority } from './own-authority.ts'
-import { certificatesOf, identityOf, isIssuedBy, ownCertificateOf } from './pem.ts'
-import { isDue, lifetimeOf, type Renewal } from './renewal.ts'
+import { expiryWarnings, readUserProvidedCa } from './own-authority.ts'
+import { parseCertificates, identityOf, isIssuedBy, ownCertificateOf } from './pem.ts'
+import { needsRenewal, lifetimeOf, type Renewal } from './renewal.ts'
 
 /** Annotation on a certificate's Secret: the digest of the host names that it was issued for. */
 const HOSTS_HASH = 'samsa/hosts-hash'
 const roles = ['cluster', 'clients'] as const
 
 interface Issued {
-  readonly leaf: Leaf
+  readonly leaf: LeafCertificate
   readonly identity: TlsIdentity
   readonly hostsHash: string
   /** True if the certificate was signed by a CA key that is being replaced. */
@@ -51,10 +51,7 @@ interface Issued {
 /** Names of the Secrets that the user may have provided, which therefore lack the operator's label. */
 export function givenSecretNames({ name, listeners }: ClusterPlan): string[] {
   const names = [
-    ...roles.flatMap((role) => [
-      authorityKeySecretName(name, role),
-      authorityCertSecretName(name, role),
-    ]),
+    ...roles.flatMap((role) => [caKeySecretName(name, role), caCertSecretName(name, role)]),
     ...listeners.flatMap(
       ({ configuration }) => configuration?.brokerCertChainAndKey?.secretName ?? [],
     ),
@@ -62,17 +59,19 @@ export function givenSecretNames({ name, listeners }: ClusterPlan): string[] {
   return [...new Set(names)]
 }
 
-/** Computes the desired certificates and Secrets. Throws `RefusedResourceError` for an invalid spec or Secret. */
+/** Computes the desired certificates and Secrets. Throws `InvalidResourceError` for an invalid spec or Secret. */
 export function planCertificates(input: CertificateInput): CertificatePlan {
   const { plan, pods } = input
-  const given = givenCertificates(input)
+  const given = readListenerCertificates(input)
   const [found, clients] = [authorityOf(input, 'cluster'), authorityOf(input, 'clients')]
   const allShow = (name: string, valueOf: (holder: string) => string | undefined): boolean =>
     pods.every((pod) => pod.metadata.annotations?.[name] === valueOf(holderOf(plan, pod)))
 
   const trustHash = digestOf(bundleOf(found, clients))
   const isTrusted = allShow(annotation.trustHash, () => trustHash)
-  const issued = leavesOf(input, given).map((leaf) => issue(input, leaf, found, isTrusted))
+  const issued = listLeafCertificates(input, given).map((leaf) =>
+    issue(input, leaf, found, isTrusted),
+  )
   const shown = shownHashes(issued)
   const isOver =
     isTrusted &&
@@ -92,7 +91,7 @@ export function planCertificates(input: CertificateInput): CertificatePlan {
   )
   return {
     secrets: [
-      ...generated!.flatMap((authority) => authoritySecrets(input, authority)),
+      ...generated!.flatMap((authority) => buildCaSecrets(input, authority)),
       secretOf(metadataOf(plan, 'certificate-authority', trustBundleName(plan.name)), bundle),
       ...issued.map((one) => leafSecret(plan, one)),
     ],
@@ -118,21 +117,21 @@ export function planCertificates(input: CertificateInput): CertificatePlan {
   }
 }
 
-function isGenerated({ spec }: ClusterPlan, role: AuthorityRole): boolean {
+function isGenerated({ spec }: ClusterPlan, role: CaRole): boolean {
   return spec[`${role}Ca`]?.generateCertificateAuthority ?? true
 }
 
-function authorityOf(input: CertificateInput, role: AuthorityRole): Authority {
-  if (!isGenerated(input.plan, role)) return readOwnAuthority(input, role)
-  return generateAuthority(input, role, renewalOf(input, role))
+function authorityOf(input: CertificateInput, role: CaRole): ClusterCa {
+  if (!isGenerated(input.plan, role)) return readUserProvidedCa(input, role)
+  return generateCa(input, role, renewalOf(input, role))
 }
 
-function renewalOf({ plan: { spec }, nowMs }: CertificateInput, role: AuthorityRole): Renewal {
+function renewalOf({ plan: { spec }, nowMs }: CertificateInput, role: CaRole): Renewal {
   const lifetime = lifetimeOf(spec[`${role}Ca`], `spec.${role}Ca`)
   return { ...lifetime, nowMs, isInWindow: isInWindow(spec.maintenanceTimeWindows, nowMs) }
 }
 
-function bundleOf(cluster: Authority, clients: Authority): Labels {
+function bundleOf(cluster: ClusterCa, clients: ClusterCa): Labels {
   return {
     'cluster-ca.crt': trustedOf(cluster).join(''),
     'clients-ca.crt': trustedOf(clients).join(''),
@@ -162,14 +161,14 @@ function shownHashes(issued: readonly Issued[]): Map<string, string> {
  */
 function issue(
   input: CertificateInput,
-  leaf: Leaf,
-  authority: Authority,
+  leaf: LeafCertificate,
+  authority: ClusterCa,
   isTrusted: boolean,
 ): Issued {
   const secret = input.secrets.get(leaf.secretName)
   const kept = identityOf(
     secretText(secret, `${leaf.file}.key`),
-    certificatesOf(secretText(secret, `${leaf.file}.crt`)),
+    parseCertificates(secretText(secret, `${leaf.file}.crt`)),
   )
   const renewal = renewalOf(input, 'cluster')
   const hostsHash = digestOf(leaf.hosts)
@@ -181,7 +180,7 @@ function issue(
       authority.retired.some((old) => isIssuedBy(certificate, old))
     const isCurrent =
       kept.chain.slice(1).join() === authority.identity!.chain.join() && keptHash === hostsHash
-    if (isOld ? !isTrusted : isCurrent && !isDue(certificate, renewal))
+    if (isOld ? !isTrusted : isCurrent && !needsRenewal(certificate, renewal))
       return { leaf, identity: kept, hostsHash: keptHash, isOld }
   }
   try {
@@ -195,7 +194,7 @@ function issue(
     }
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Cannot issue a certificate for ${leaf.secretName}: ${error.message}. Check spec.clusterCa and the host names of the listeners.`,
     )
   }

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto'
-import type { AuthoritySpec } from '../resources/kafka.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { CaSpec } from '../resources/kafka.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { DAY_MS, expiryMsOf } from './pem.ts'
 
 export interface Renewal {
@@ -12,19 +12,19 @@ export interface Renewal {
 
 /** Reads and validates a CA's validity and renewal periods. `path` names the spec field in the error message. */
 export function lifetimeOf(
-  spec: AuthoritySpec | undefined,
+  spec: CaSpec | undefined,
   path: string,
 ): Pick<Renewal, 'validityDays' | 'renewalDays'> {
   const { validityDays = 365, renewalDays = 30 } = spec ?? {}
   if (renewalDays < validityDays) return { validityDays, renewalDays }
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `${path}: renewalDays (${renewalDays}) must be less than validityDays (${validityDays}), or every new ` +
       'certificate would need renewal immediately.',
   )
 }
 
 /** Whether a certificate must be renewed now. On its last day, renewal does not wait for a maintenance window. */
-export function isDue(
+export function needsRenewal(
   certificate: X509Certificate,
   { renewalDays, nowMs, isInWindow }: Renewal,
 ): boolean {

@@ -2,7 +2,7 @@
  * Like `Promise.all`, but rejects only after all promises have settled, so that no request of one pass overlaps the
  * next pass.
  */
-export async function allEnded<Value>(promises: readonly Promise<Value>[]): Promise<Value[]> {
+export async function awaitAll<Value>(promises: readonly Promise<Value>[]): Promise<Value[]> {
   await Promise.allSettled(promises)
   return Promise.all(promises)
 }

@@ -2,7 +2,7 @@ import type { CertificatePlan } from '../certificates/certificate-plan.ts'
 import { givenSecretNames, planCertificates } from '../certificates/plan-certificates.ts'
 import { podKind, secretKind } from '../kube/kinds.ts'
 import type { ClusterFacts, ClusterPlan } from '../model/plan.ts'
-import { allEnded } from './all-ended.ts'
+import { awaitAll } from './all-ended.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 export async function applyCertificates(
@@ -11,7 +11,7 @@ export async function applyCertificates(
   addresses: ClusterFacts['addresses'],
 ): Promise<CertificatePlan> {
   const { namespace } = plan
-  const given = await allEnded(
+  const given = await awaitAll(
     givenSecretNames(plan).map((name) => inventory.find(secretKind, { name, namespace })),
   )
   const secrets = [...inventory.observed(secretKind), ...given.filter((it) => it !== undefined)]

@@ -10,15 +10,15 @@ import type { ClusterAdmin, ClusterPass } from './cluster-pass.ts'
 import { sentence } from './pod-trouble.ts'
 
 /** Timeout for querying a cluster, so that an unresponsive one does not block other clusters in the work queue. */
-const ANSWER_MS_MAX = 5000
+const QUERY_TIMEOUT_MS = 5000
 
-export interface Broker {
+export interface BrokerPod {
   readonly id: number
   readonly podName: string
 }
 
 /** Why a query to the cluster failed. */
-export interface Silence {
+export interface QueryFailure {
   /** A sentence for the status condition. */
   readonly message: string
   /** True if mutual TLS between the operator and the brokers failed. */
@@ -26,27 +26,27 @@ export interface Silence {
 }
 
 /** Runs an admin query against the first reachable broker in `brokers`. */
-export type Ask = <Answer>(
-  brokers: readonly Broker[],
-  question: (admin: ClusterAdmin) => Promise<Answer>,
-) => Promise<Result<Answer, Silence>>
+export type QueryCluster = <Value>(
+  brokers: readonly BrokerPod[],
+  query: (admin: ClusterAdmin) => Promise<Value>,
+) => Promise<Result<Value, QueryFailure>>
 
 /** Creates a `QueryCluster` that connects to the replication listener, with a new client for each query. */
-export function askerOf(
+export function createClusterQuery(
   { context, options, findings }: ClusterPass,
   { name, namespace }: ClusterPlan,
   tls: TlsSettings,
-): Ask {
-  return async (brokers, question) => {
+): QueryCluster {
+  return async (brokers, query) => {
     if (brokers.length === 0) return failure({ message: 'No broker is running.' })
     const bootstrap = brokers.map(({ podName }) => ({
       host: podHost(name, namespace, podName),
       port: ports.replication,
     }))
     const admin = options.connect(bootstrap, tls)
-    const deadline = context.clock.setTimer(ANSWER_MS_MAX, () => admin.close())
+    const deadline = context.clock.setTimer(QUERY_TIMEOUT_MS, () => admin.close())
     try {
-      const response = await question(admin)
+      const response = await query(admin)
       findings.hasResponse = true
       return success(response)
     } catch (error) {
@@ -61,7 +61,7 @@ export function askerOf(
   }
 }
 
-export function brokersOf({ nodes }: ClusterPlan): Broker[] {
+export function brokersOf({ nodes }: ClusterPlan): BrokerPod[] {
   return nodes.filter(({ isBroker }) => isBroker)
 }
 
@@ -69,7 +69,7 @@ export function brokersOf({ nodes }: ClusterPlan): Broker[] {
 export function readyNodesOf(
   { inventory }: ClusterPass,
   role: 'brokerRole' | 'controllerRole',
-): Broker[] {
+): BrokerPod[] {
   return inventory
     .observed(podKind)
     .filter((pod) => isPodReady(pod) && pod.metadata.labels?.[label[role]] === 'true')

@@ -1,13 +1,16 @@
 import type { ClusterPlan } from '../model/plan.ts'
-import { type Ask, brokersOf } from './ask-cluster.ts'
-import type { Wait } from './cluster-pass.ts'
+import { type QueryCluster, brokersOf } from './ask-cluster.ts'
+import type { PassWait } from './cluster-pass.ts'
 
 /** Waits for all planned brokers to appear in DescribeCluster. Returns undefined once they do. */
-export async function awaitBrokers(plan: ClusterPlan, ask: Ask): Promise<Wait | undefined> {
+export async function awaitBrokers(
+  plan: ClusterPlan,
+  queryCluster: QueryCluster,
+): Promise<PassWait | undefined> {
   const brokers = brokersOf(plan)
-  const answer = await ask(brokers, (admin) => admin.describeCluster())
-  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
-  const listed = new Set(answer.value.brokers.map(({ nodeId }) => nodeId))
+  const response = await queryCluster(brokers, (admin) => admin.describeCluster())
+  if (!response.ok) return { message: response.failure.message, isPolled: true }
+  const listed = new Set(response.value.brokers.map(({ nodeId }) => nodeId))
   const missing = brokers.filter(({ id }) => !listed.has(id))
   if (missing.length === 0) return undefined
   const pods = missing.map(({ podName }) => podName).join(', ')

@@ -3,27 +3,30 @@ import { selectorLabels } from '../model/metadata.ts'
 import { isPodCurrent } from '../pod-sets/revision.ts'
 import { label } from '../resources/labels.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
-import type { Wait } from './cluster-pass.ts'
-import { troubleOf } from './pod-trouble.ts'
+import type { PassWait } from './cluster-pass.ts'
+import { describePodProblem } from './pod-trouble.ts'
 
-const TOLD_TROUBLES_MAX = 5
+const SHOWN_PROBLEMS_MAX = 5
 
 /** Waits for the node pods. Returns undefined once every pod in the pod sets is ready and up to date. */
-export function awaitNodes(sets: readonly StrimziPodSet[], pods: readonly Pod[]): Wait | undefined {
+export function awaitNodes(
+  sets: readonly StrimziPodSet[],
+  pods: readonly Pod[],
+): PassWait | undefined {
   const live = new Map(pods.map((pod) => [pod.metadata.name, pod]))
   const errors = sets.flatMap(({ status }) =>
     (status?.conditions ?? []).flatMap((it) => (it.type === 'Error' ? (it.message ?? []) : [])),
   )
-  const troubles = sets
+  const problems = sets
     .flatMap(({ spec }) => spec.pods)
     .flatMap((listed) => {
       const { name } = listed.metadata
       const pod = live.get(name)
       if (pod === undefined) return `Pod ${name} does not exist yet.`
-      if (!isPodReady(pod)) return troubleOf(pod)
+      if (!isPodReady(pod)) return describePodProblem(pod)
       return isPodCurrent(pod, listed) ? [] : `Pod ${name} needs a restart to apply a change.`
     })
-  return troubles.length === 0 ? undefined : waitOf([...errors, ...troubles])
+  return problems.length === 0 ? undefined : waitOf([...errors, ...problems])
 }
 
 /** Waits for the Entity Operator. Returns undefined once all pods of its Deployment are up to date and ready. */
@@ -31,14 +34,14 @@ export function awaitEntityOperator(
   cluster: string,
   deployment: Deployment | undefined,
   pods: readonly Pod[],
-): Wait | undefined {
+): PassWait | undefined {
   if (deployment === undefined || isRolledOut(deployment)) return undefined
   const component = selectorLabels({ name: cluster }, 'entity-operator')[label.name]
   const unready = pods.filter(
     (pod) => pod.metadata.labels?.[label.name] === component && !isPodReady(pod),
   )
   const rolling = `Deployment ${deployment.metadata.name} is not rolled out yet.`
-  return waitOf([rolling, ...unready.map(troubleOf)])
+  return waitOf([rolling, ...unready.map(describePodProblem)])
 }
 
 function isRolledOut({ metadata, spec, status = {} }: Deployment): boolean {
@@ -48,8 +51,10 @@ function isRolledOut({ metadata, spec, status = {} }: Deployment): boolean {
   return isCounted && counts.every((count) => count === (spec.replicas ?? 1))
 }
 
-function waitOf(troubles: readonly string[]): Wait {
-  const told = troubles.slice(0, TOLD_TROUBLES_MAX)
-  const untold = troubles.length - told.length
-  return { message: [...told, ...(untold > 0 ? [`And ${untold} more.`] : [])].join(' ') }
+function waitOf(problems: readonly string[]): PassWait {
+  const shown = problems.slice(0, SHOWN_PROBLEMS_MAX)
+  const omittedCount = problems.length - shown.length
+  return {
+    message: [...shown, ...(omittedCount > 0 ? [`And ${omittedCount} more.`] : [])].join(' '),
+  }
 }

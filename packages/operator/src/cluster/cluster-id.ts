@@ -24,7 +24,7 @@ export function knownClusterId({ kafka, pools, inventory }: ClusterPass): string
  * Chooses the cluster ID and writes it to the status before anything uses it, because volumes are formatted with
  * it.
  */
-export async function settleClusterId(pass: ClusterPass, plan: ClusterPlan): Promise<string> {
+export async function ensureClusterId(pass: ClusterPass, plan: ClusterPlan): Promise<string> {
   const { context, kafka, inventory, findings } = pass
   if (kafka.status?.clusterId) return kafka.status.clusterId
   const clusterId =

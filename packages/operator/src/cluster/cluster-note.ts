@@ -7,7 +7,7 @@ import type { StrimziPodSet } from '../resources/pod-set.ts'
 import { canonicalJson } from '../runtime/digest.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
-export interface Note<Value> {
+export interface StoredState<Value> {
   readonly found: Value
   /** Writes `next`, unless it equals the stored value. */
   readonly write: (next: Value) => Promise<void>
@@ -17,13 +17,13 @@ export interface Note<Value> {
  * Loads the state stored in annotation `name`. If the first controller is now in another pool, moves the annotation
  * there.
  */
-export async function openNote<Value extends object>(
+export async function loadStoredState<Value extends object>(
   { context, inventory }: ClusterPass,
   plan: ClusterPlan,
   sets: readonly StrimziPodSet[],
   name: string,
   blank: Value,
-): Promise<Note<Value>> {
+): Promise<StoredState<Value>> {
   const textOn = ({ metadata }: StrimziPodSet): string | undefined => metadata.annotations?.[name]
   const put = ({ metadata }: StrimziPodSet, text: string | null): Promise<unknown> =>
     context.api.patch(podSetKind, metadata, { metadata: { annotations: { [name]: text } } })

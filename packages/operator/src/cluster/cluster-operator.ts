@@ -1,18 +1,18 @@
 import { keyOf, type KubeObject, nameOfKey } from '../kube/objects.ts'
-import { controllerOf, isWatched, startWakers, type Waker } from '../pod-sets/wakers.ts'
+import { controllerOf, isWatched, startEventSources, type EventSource } from '../pod-sets/wakers.ts'
 import { kafkaKind, nodePoolKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import { type Pass, WorkQueue } from '../runtime/work-queue.ts'
-import type { PassOptions, Schedule } from './cluster-pass.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { type PassResult, WorkQueue } from '../runtime/work-queue.ts'
+import type { PassOptions, CheckSchedule } from './cluster-pass.ts'
 import { clustersWithInitBinding, removeInitBinding } from './init-binding.ts'
 import { type ClusterName, watchedKinds } from './observe.ts'
 import { reportPoolsWithoutKafka } from './pool-status.ts'
 import { RECHECK_MS, reconcileCluster } from './reconcile-cluster.ts'
 import { releaseTopics } from './release-topics.ts'
-import { removeRightsElsewhere } from './rights-elsewhere.ts'
+import { removeCrossNamespaceRbac } from './rights-elsewhere.ts'
 
 export type { ClusterAdmin } from './cluster-pass.ts'
 
@@ -29,19 +29,19 @@ export function startClusterOperator(
   options: ClusterOperatorOptions,
 ): Controller {
   const { namespaces, resourceSelector, identity } = options
-  const schedules = new Map<string, Schedule>()
+  const schedules = new Map<string, CheckSchedule>()
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
     reconcile: (key) => reconcile(context, options, kafkas, schedules, nameOfKey(key)),
   })
-  const kafkas: readonly Waker[] = startWakers(context, queue, namespaces, {
+  const kafkas: readonly EventSource[] = startEventSources(context, queue, namespaces, {
     kind: kafkaKind,
     labels: resourceSelector,
     resourceOf: ({ metadata }) => metadata.name,
     ignoresStatus: true,
   })
-  const pools = startWakers(context, queue, namespaces, {
+  const pools = startEventSources(context, queue, namespaces, {
     kind: nodePoolKind,
     labels: undefined,
     resourceOf: (pool) => clusterOf(pool) ?? '',
@@ -49,10 +49,10 @@ export function startClusterOperator(
   })
   const labels = `${managedSelector},${label.kind}=Kafka`
   const objects = watchedKinds.flatMap((kind) =>
-    startWakers(context, queue, namespaces, { kind, labels, resourceOf: clusterOf }),
+    startEventSources(context, queue, namespaces, { kind, labels, resourceOf: clusterOf }),
   )
   void wakeBoundClusters(context, queue, namespaces)
-  countResources(context, 'Kafka', () => kafkas.flatMap((waker) => [...waker.values()]).length)
+  countResources(context, 'Kafka', () => kafkas.flatMap((source) => [...source.values()]).length)
   context.logger.log('info', 'reconciling clusters', { identity })
   return controllerOf(queue, [...kafkas, ...pools, ...objects])
 }
@@ -82,15 +82,15 @@ async function wakeBoundClusters(
 async function reconcile(
   context: OperatorContext,
   options: ClusterOperatorOptions,
-  kafkas: readonly Waker[],
-  schedules: Map<string, Schedule>,
+  kafkas: readonly EventSource[],
+  schedules: Map<string, CheckSchedule>,
   cluster: ClusterName,
-): Promise<Pass> {
+): Promise<PassResult> {
   const kafka = cluster.name === '' ? undefined : await context.api.get(kafkaKind, cluster)
   if (kafka === undefined) {
     schedules.delete(keyOf(cluster))
     await releaseTopics(context, cluster)
-    await removeRightsElsewhere(context, options, cluster, 'deleted')
+    await removeCrossNamespaceRbac(context, options, cluster, 'deleted')
     await reportPoolsWithoutKafka(context, cluster)
     if (cluster.name !== '') await removeInitBinding(context.api, cluster)
     return {}
@@ -105,7 +105,7 @@ async function reconcile(
     )
   } catch (error) {
     // The status already reports the invalid resource, and an immediate retry would not help.
-    if (!(error instanceof RefusedResourceError)) throw error
+    if (!(error instanceof InvalidResourceError)) throw error
     return { againMs: Math.min(options.resyncMs, RECHECK_MS) }
   }
 }

@@ -55,15 +55,15 @@ export interface ClusterPass {
   readonly kafka: Kafka
   readonly pools: readonly KafkaNodePool[]
   readonly inventory: Inventory
-  readonly findings: Findings
-  readonly schedule: Schedule
+  readonly findings: PassFindings
+  readonly schedule: CheckSchedule
 }
 
 /**
  * In-memory state kept between passes, only to reduce requests to the cluster. It is safe to lose on an operator
  * restart.
  */
-export interface Schedule {
+export interface CheckSchedule {
   /** The earliest monotonic time of the next check for offline partitions. */
   partitionCheckMs: number
 }
@@ -76,11 +76,11 @@ export interface Plans {
   /** Brokers that `plan` keeps only because they still host replicas. */
   readonly occupiedBrokers: ReadonlySet<number>
   /** True if the skip-scaledown-check annotation allows removing brokers and volumes that still hold replicas. */
-  readonly givesUp: boolean
+  readonly skipsScaleDownCheck: boolean
 }
 
 /** Results that the steps collect for the status, even if the pass ends early. */
-export interface Findings {
+export interface PassFindings {
   /** The name of the current or most recent step. */
   step: string
   /** The `Kafka` status as last read or written. */
@@ -93,14 +93,14 @@ export interface Findings {
   /** Work remains that no watch event will trigger, so the pass must be requeued even if the cluster is ready. */
   isHeldBack?: boolean
   /** Work such as a reassignment is in progress and may finish within seconds, so the pass is requeued soon. */
-  isUnderWay?: boolean
+  isInProgress?: boolean
   /** A broker has responded to a request of this pass. */
   hasResponse?: boolean
   readonly warnings: Warning[]
 }
 
 /** Returns a function that runs a named step. If the step fails, the status reports its name. */
-export function stepperOf({
+export function createStepRunner({
   findings,
 }: ClusterPass): <Value>(name: string, take: () => Value) => Value {
   return (name, take) => {
@@ -110,7 +110,7 @@ export function stepperOf({
 }
 
 /** The reason that a pass ended before the cluster was ready. */
-export interface Wait {
+export interface PassWait {
   /** The message of the status condition. */
   readonly message: string
   /** No watch event ends this wait, so requeue after `POLL_MS`. */

@@ -2,7 +2,7 @@ import type { Warn } from '../model/plan.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import { quotaKeys } from '../resources/quota-keys.ts'
 import type { ClusterAdmin } from './cluster-pass.ts'
-import { reasonOf } from './live-configs.ts'
+import { rejectionReasonOf } from './live-configs.ts'
 
 const DEFAULT_USER = { user: null } as const
 
@@ -29,7 +29,7 @@ export async function applyDefaultQuotas(
   if (outcome.ok) return given !== undefined
   warn({
     reason: 'QuotasRefused',
-    message: `The cluster rejected spec.kafka.quotas: ${reasonOf(outcome.failure)}. Correct the quotas.`,
+    message: `The cluster rejected spec.kafka.quotas: ${rejectionReasonOf(outcome.failure)}. Correct the quotas.`,
   })
   return true
 }

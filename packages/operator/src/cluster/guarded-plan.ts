@@ -4,7 +4,7 @@
  */
 import { failure } from '@samsa/base'
 import { operatorTlsOf } from '../certificates/operator-tls.ts'
-import { certificatesOf, identityOf } from '../certificates/pem.ts'
+import { parseCertificates, identityOf } from '../certificates/pem.ts'
 import { claimKind, secretKind } from '../kube/kinds.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { keptClusterId, recordIn } from '../model/claim-record.ts'
@@ -14,26 +14,33 @@ import type { ClusterInput, ClusterPlan } from '../model/plan.ts'
 import { rememberedPools } from '../model/remembered-pools.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
-import { type Ask, askerOf, type Broker, readyNodesOf } from './ask-cluster.ts'
+import {
+  type QueryCluster,
+  createClusterQuery,
+  type BrokerPod,
+  readyNodesOf,
+} from './ask-cluster.ts'
 import { knownClusterId } from './cluster-id.ts'
 import type { ClusterPass, Plans } from './cluster-pass.ts'
-import { askHealth, holdersOf } from './health.ts'
+import { fetchHealth, brokersWithReplicas } from './health.ts'
 import { volumeObstacleOf } from './leaving-volumes.ts'
 import { metadataObstaclesOf, quorumHoldOf } from './quorum/quorum-hold.ts'
 import { isAnnotated } from './rolling/roll-nodes.ts'
 
-export async function guardedPlanOf(pass: ClusterPass): Promise<Plans> {
+export async function buildGuardedPlan(pass: ClusterPass): Promise<Plans> {
   const input = inputOf(pass)
   const wanted = planCluster(input)
-  const ask = storedAskerOf(pass, wanted)
-  const givesUp = isAnnotated(pass.kafka.metadata, annotation.skipScaleDownCheck)
-  const replicaHold = givesUp ? {} : await replicaHoldOf(pass, input, wanted, ask)
+  const queryCluster = createQueryWithStoredCertificate(pass, wanted)
+  const skipsScaleDownCheck = isAnnotated(pass.kafka.metadata, annotation.skipScaleDownCheck)
+  const replicaHold = skipsScaleDownCheck
+    ? {}
+    : await replicaHoldOf(pass, input, wanted, queryCluster)
   const occupiedStorage = new Map([
     ...(replicaHold.occupiedStorage ?? []),
-    ...(await metadataObstaclesOf(pass, input, wanted, ask)),
+    ...(await metadataObstaclesOf(pass, input, wanted, queryCluster)),
   ])
   const holds = {
-    ...(await quorumHoldOf(pass, input, wanted, ask)),
+    ...(await quorumHoldOf(pass, input, wanted, queryCluster)),
     ...replicaHold,
     ...(occupiedStorage.size > 0 && { occupiedStorage }),
   }
@@ -41,7 +48,7 @@ export async function guardedPlanOf(pass: ClusterPass): Promise<Plans> {
   const isHeldBack = Object.keys(holds).length > 0
   if (isHeldBack) pass.findings.isHeldBack = true
   const plan = isHeldBack ? planCluster(held) : wanted
-  return { plan, wanted, occupiedBrokers: held.occupiedBrokers, givesUp }
+  return { plan, wanted, occupiedBrokers: held.occupiedBrokers, skipsScaleDownCheck }
 }
 
 /**
@@ -52,17 +59,17 @@ async function replicaHoldOf(
   pass: ClusterPass,
   input: ClusterInput,
   wanted: ClusterPlan,
-  ask: Ask,
+  queryCluster: QueryCluster,
 ): Promise<Partial<ClusterInput>> {
   const brokers = readyNodesOf(pass, 'brokerRole')
-  const { occupiedBrokers, doubt } = await occupancyOf(wanted, ask, brokers)
+  const { occupiedBrokers, doubt } = await occupancyOf(wanted, queryCluster, brokers)
   const remembered = rememberedPools(wanted.name, input.podSets, input.records)
   const occupiedStorage = new Map<string, string>()
   for (const pool of wanted.pools) {
     const before = remembered.get(pool.name)
     // A broker kept for its replicas is restarted with the pool's new volumes like any other, so check it too.
     const keptIds = new Set([...pool.nodeIds, ...occupiedBrokers])
-    const obstacle = await volumeObstacleOf(pass, pool, before, keptIds, ask)
+    const obstacle = await volumeObstacleOf(pass, pool, before, keptIds, queryCluster)
     if (obstacle !== undefined) occupiedStorage.set(pool.name, obstacle)
   }
   if (occupiedBrokers.size + occupiedStorage.size === 0) return {}
@@ -86,13 +93,13 @@ function inputOf(pass: ClusterPass): ClusterInput {
 
 async function occupancyOf(
   { leavingBrokers }: ClusterPlan,
-  ask: Ask,
-  brokers: readonly Broker[],
+  queryCluster: QueryCluster,
+  brokers: readonly BrokerPod[],
 ): Promise<{ occupiedBrokers: ReadonlySet<number>; doubt?: string }> {
   if (leavingBrokers.length === 0) return { occupiedBrokers: new Set() }
-  const health = await askHealth(ask, brokers)
+  const health = await fetchHealth(queryCluster, brokers)
   if (!health.ok) return { occupiedBrokers: new Set(leavingBrokers), doubt: health.failure.message }
-  const holders = holdersOf(health.value)
+  const holders = brokersWithReplicas(health.value)
   return { occupiedBrokers: new Set(leavingBrokers.filter((id) => holders.has(id))) }
 }
 
@@ -100,7 +107,7 @@ async function occupancyOf(
  * Queries the cluster with the certificate stored by the previous pass, because this pass's certificate depends on
  * the plan.
  */
-function storedAskerOf(pass: ClusterPass, plan: ClusterPlan): Ask {
+function createQueryWithStoredCertificate(pass: ClusterPass, plan: ClusterPlan): QueryCluster {
   const file = (secret: string, name: string): string | undefined =>
     secretText(
       pass.inventory.observed(secretKind).find(({ metadata }) => metadata.name === secret),
@@ -108,10 +115,12 @@ function storedAskerOf(pass: ClusterPass, plan: ClusterPlan): Ask {
     )
   return async (brokers, question) => {
     const own = componentSecretName(plan.name, 'cluster-operator')
-    const chain = certificatesOf(file(own, 'cluster-operator.crt'))
+    const chain = parseCertificates(file(own, 'cluster-operator.crt'))
     const identity = identityOf(file(own, 'cluster-operator.key'), chain)
     if (identity === undefined) return failure({ message: 'The operator has no certificate yet.' })
-    const trusted = certificatesOf(file(trustBundleName(plan.name), 'cluster-ca.crt')).map(String)
-    return askerOf(pass, plan, operatorTlsOf(identity, trusted))(brokers, question)
+    const trusted = parseCertificates(file(trustBundleName(plan.name), 'cluster-ca.crt')).map(
+      String,
+    )
+    return createClusterQuery(pass, plan, operatorTlsOf(identity, trusted))(brokers, question)
   }
 }

@@ -1,6 +1,6 @@
 import { failure, type Result, type TopicPartition } from '@samsa/base'
 import { type PartitionDescription, type QuorumDescription, valueOf } from '@samsa/client'
-import type { Ask, Broker, Silence } from './ask-cluster.ts'
+import type { QueryCluster, BrokerPod, QueryFailure } from './ask-cluster.ts'
 import type { ClusterAdmin } from './cluster-pass.ts'
 
 export interface PartitionHealth extends PartitionDescription, TopicPartition {
@@ -9,7 +9,7 @@ export interface PartitionHealth extends PartitionDescription, TopicPartition {
 }
 
 /** The state of a cluster's quorum, brokers and partitions, as reported by the cluster. */
-export interface Health {
+export interface ClusterHealth {
   readonly quorum: QuorumDescription
   readonly unfenced: ReadonlySet<number>
   readonly partitions: readonly PartitionHealth[]
@@ -21,20 +21,22 @@ const IN_SYNC_MIN = 'min.insync.replicas'
  * Fetches the cluster's health. A broker's copy of the metadata may be stale, so this describes the quorum first,
  * then queries the first of `brokers` that has reached the metadata high watermark.
  */
-export async function askHealth(
-  ask: Ask,
-  brokers: readonly Broker[],
-): Promise<Result<Health, Silence>> {
-  const answer = await ask(brokers, (admin) => admin.describeQuorum())
-  if (!answer.ok) return answer
-  const quorum = answer.value
+export async function fetchHealth(
+  queryCluster: QueryCluster,
+  brokers: readonly BrokerPod[],
+): Promise<Result<ClusterHealth, QueryFailure>> {
+  const response = await queryCluster(brokers, (admin) => admin.describeQuorum())
+  if (!response.ok) return response
+  const quorum = response.value
   const current = [...quorum.voters, ...quorum.observers].filter(
     ({ logEndOffset }) => quorum.highWatermark >= 0 && logEndOffset >= quorum.highWatermark,
   )
-  const witnesses = brokers.filter(({ id }) => current.some(({ replicaId }) => replicaId === id))
-  if (witnesses.length === 0)
+  const caughtUpBrokers = brokers.filter(({ id }) =>
+    current.some(({ replicaId }) => replicaId === id),
+  )
+  if (caughtUpBrokers.length === 0)
     return failure({ message: 'No broker has caught up with the metadata log yet.' })
-  return ask(witnesses, async (admin) => {
+  return queryCluster(caughtUpBrokers, async (admin) => {
     const { brokers: listed } = await admin.describeCluster()
     const unfenced = new Set(listed.map(({ nodeId }) => nodeId))
     return { quorum, unfenced, partitions: await partitionsOf(admin) }
@@ -42,7 +44,7 @@ export async function askHealth(
 }
 
 /** Returns the IDs of the brokers that host replicas. */
-export function holdersOf({ partitions }: Health): ReadonlySet<number> {
+export function brokersWithReplicas({ partitions }: ClusterHealth): ReadonlySet<number> {
   return new Set(partitions.flatMap(({ replicas }) => replicas))
 }
 

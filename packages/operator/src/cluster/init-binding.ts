@@ -36,9 +36,9 @@ function clusterOf(binding: KubeObject): ClusterName[] {
 }
 
 /** Ignores 403 Forbidden, because the operator may have only namespaced permissions. */
-async function unlessForbidden<Value>(ask: () => Promise<Value>): Promise<Value | undefined> {
+async function unlessForbidden<Value>(request: () => Promise<Value>): Promise<Value | undefined> {
   try {
-    return await ask()
+    return await request()
   } catch (error) {
     if (hasStatus(error, httpStatus.forbidden)) return undefined
     throw error

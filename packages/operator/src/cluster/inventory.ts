@@ -1,14 +1,14 @@
 import type { KubeApi } from '../kube/api.ts'
 import { deploymentKind, type Kind, roleBindingKind } from '../kube/kinds.ts'
 import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
-import type { Desired } from '../model/plan.ts'
+import type { DesiredObject } from '../model/plan.ts'
 import { managedSelector } from '../resources/labels.ts'
 import { applyChanged } from '../runtime/apply-changed.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import { allEnded } from './all-ended.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { awaitAll } from './all-ended.ts'
 import { isOwn } from './observe.ts'
 
-export interface Place {
+export interface ObjectRef {
   readonly kind: Kind
   readonly name: ObjectName
 }
@@ -22,12 +22,12 @@ const NAMED_OBJECTS_MAX = 10
 export class Inventory {
   readonly #api: KubeApi
   readonly #cluster: string
-  readonly #observed: readonly Desired[]
+  readonly #observed: readonly DesiredObject[]
   /** Known objects by kind and name. An undefined value means that the object does not exist. */
   readonly #live = new Map<string, KubeObject | undefined>()
   readonly #wanted = new Set<string>()
 
-  constructor(api: KubeApi, cluster: string, observed: readonly Desired[]) {
+  constructor(api: KubeApi, cluster: string, observed: readonly DesiredObject[]) {
     this.#api = api
     this.#cluster = cluster
     this.#observed = observed
@@ -40,7 +40,7 @@ export class Inventory {
   }
 
   /** Returns the objects that existed at the start of the pass but were not applied by it. */
-  unwanted(): Desired[] {
+  unwanted(): DesiredObject[] {
     return this.#observed.filter(
       ({ kind, object }) => !this.#wanted.has(textOf(kind, object.metadata)),
     )
@@ -53,14 +53,14 @@ export class Inventory {
     return this.#live.get(text) as Of | undefined
   }
 
-  /** Throws `RefusedResourceError` if any of these names is taken by an object that the operator does not own. */
-  async refuseForeign(places: readonly Place[]): Promise<void> {
-    const found = await allEnded(places.map(({ kind, name }) => this.find(kind, name)))
-    const foreign = places.filter((_, at) => {
+  /** Throws `InvalidResourceError` if any of these names is taken by an object that the operator does not own. */
+  async rejectForeignObjects(refs: readonly ObjectRef[]): Promise<void> {
+    const found = await awaitAll(refs.map(({ kind, name }) => this.find(kind, name)))
+    const foreign = refs.filter((_, at) => {
       const object = found[at]
       return object !== undefined && !isOwn(this.#cluster, object)
     })
-    if (foreign.length > 0) throw foreignRefusal(foreign)
+    if (foreign.length > 0) throw foreignObjectsError(foreign)
   }
 
   /** Applies objects of one kind and returns their live state. */
@@ -72,19 +72,19 @@ export class Inventory {
    * Applies objects in parallel, except that RoleBindings follow their Roles (which the API server looks up) and
    * Deployments come last.
    */
-  async applyAll(desired: readonly Desired[]): Promise<Desired[]> {
-    await this.refuseForeign(desired.map(placeOf))
+  async applyAll(desired: readonly DesiredObject[]): Promise<DesiredObject[]> {
+    await this.rejectForeignObjects(desired.map(objectRefOf))
     const later = [roleBindingKind, deploymentKind]
     const waves = [
       desired.filter(({ kind }) => !later.includes(kind)),
       ...later.map((next) => desired.filter(({ kind }) => kind === next)),
     ]
-    const applied: Desired[] = []
-    for (const wave of waves) applied.push(...(await allEnded(wave.map((it) => this.#apply(it)))))
+    const applied: DesiredObject[] = []
+    for (const wave of waves) applied.push(...(await awaitAll(wave.map((it) => this.#apply(it)))))
     return applied
   }
 
-  async #apply({ kind, object }: Desired): Promise<Desired> {
+  async #apply({ kind, object }: DesiredObject): Promise<DesiredObject> {
     const text = textOf(kind, object.metadata)
     this.#wanted.add(text)
     const live = await applyChanged(this.#api, kind, object, this.#live.get(text))
@@ -93,11 +93,11 @@ export class Inventory {
   }
 }
 
-export function ofKind<Of extends KubeObject>(kind: Kind<Of>, all: readonly Desired[]): Of[] {
+export function ofKind<Of extends KubeObject>(kind: Kind<Of>, all: readonly DesiredObject[]): Of[] {
   return all.filter((one) => one.kind === kind).map(({ object }) => object as Of)
 }
 
-export function placeOf({ kind, object }: Desired): Place {
+export function objectRefOf({ kind, object }: DesiredObject): ObjectRef {
   return { kind, name: object.metadata }
 }
 
@@ -105,10 +105,10 @@ function textOf(kind: Kind, name: ObjectName): string {
   return `${kind.name} ${keyOf(name)}`
 }
 
-function foreignRefusal(places: readonly Place[]): RefusedResourceError {
-  const names = places.slice(0, NAMED_OBJECTS_MAX).map((it) => `${it.kind.name} ${it.name.name}`)
-  const more = places.length > names.length ? ` and ${places.length - names.length} more` : ''
-  return new RefusedResourceError(
+function foreignObjectsError(refs: readonly ObjectRef[]): InvalidResourceError {
+  const names = refs.slice(0, NAMED_OBJECTS_MAX).map((it) => `${it.kind.name} ${it.name.name}`)
+  const more = refs.length > names.length ? ` and ${refs.length - names.length} more` : ''
+  return new InvalidResourceError(
     `Objects that this operator did not create (they lack the label ${managedSelector}) use names that the ` +
       `cluster needs: ${names.join(', ')}${more}. They were not changed. If another operator manages this ` +
       'cluster, exclude it from this operator. Otherwise delete the objects, or use another name for the ' +

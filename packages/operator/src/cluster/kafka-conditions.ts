@@ -3,8 +3,8 @@ import { KubeError } from '../kube/kube-error.ts'
 import type { Condition } from '../kube/objects.ts'
 import { notReady } from '../runtime/conditions.ts'
 import { messageOf } from '../runtime/message-of.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import type { ClusterPass, Wait } from './cluster-pass.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import type { ClusterPass, PassWait } from './cluster-pass.ts'
 
 const CREATING = 'Creating'
 /** The NotReady reason for a cluster that has been ready before. */
@@ -17,7 +17,7 @@ export const creating: Condition = notReady(CREATING, 'Kafka cluster is being de
  * Builds the NotReady condition for a wait. The wait's duration is tracked only by the condition's
  * `lastTransitionTime`.
  */
-export function waitCondition(pass: ClusterPass, { message }: Wait): Condition {
+export function waitCondition(pass: ClusterPass, { message }: PassWait): Condition {
   const { context, options, kafka, findings } = pass
   const { conditions, observedGeneration, operatorLastSuccessfulVersion } = findings.status ?? {}
   const reason = operatorLastSuccessfulVersion === undefined ? CREATING : RECONCILING
@@ -31,7 +31,7 @@ export function waitCondition(pass: ClusterPass, { message }: Wait): Condition {
 }
 
 export function failureCondition(step: string, error: unknown): Condition {
-  if (error instanceof RefusedResourceError) return notReady(error.reason, error.message)
+  if (error instanceof InvalidResourceError) return notReady(error.reason, error.message)
   const reason =
     error instanceof KubeError ? 'KubernetesClientException' : 'ReconciliationException'
   return notReady(reason, `The step "${step}" failed: ${messageOf(error)}`)

@@ -7,11 +7,11 @@ const COMMAND_PREFIX = /^samsa( [a-z-]+)+: /
  * Extracts why a container failed from the tail of its log, whose first line may be truncated. Empty if the log
  * gives no reason.
  */
-export function failureIn(log: string): string {
+export function extractFailure(log: string): string {
   const lines = log.split('\n').map((line) => line.trim())
-  const told = lines.filter((line) => COMMAND_PREFIX.test(line))
-  if (told.length > 0) {
-    return told
+  const commandErrors = lines.filter((line) => COMMAND_PREFIX.test(line))
+  if (commandErrors.length > 0) {
+    return commandErrors
       .map((line) => line.replace(COMMAND_PREFIX, ''))
       .join(' ')
       .slice(0, LENGTH_MAX)

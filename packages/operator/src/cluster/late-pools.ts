@@ -1,7 +1,7 @@
 import type { ClusterPlan } from '../model/plan.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
-import type { ClusterPass, Wait } from './cluster-pass.ts'
+import type { ClusterPass, PassWait } from './cluster-pass.ts'
 import { listPools } from './observe.ts'
 
 /**
@@ -11,7 +11,7 @@ import { listPools } from './observe.ts'
 export async function awaitLatePools(
   { context, inventory, pools }: ClusterPass,
   plan: ClusterPlan,
-): Promise<Wait | undefined> {
+): Promise<PassWait | undefined> {
   if (inventory.observed(podSetKind).length > 0) return undefined
   const textOf = (all: readonly KafkaNodePool[]): string =>
     all.map(({ metadata }) => `${metadata.uid} ${metadata.generation}`).join()

@@ -10,7 +10,7 @@ import { claimName, type DataVolume, dataVolumesOf, logDirectory } from '../mode
 import { isPodCurrent } from '../pod-sets/revision.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
-import { type Ask, readyNodesOf } from './ask-cluster.ts'
+import { type QueryCluster, readyNodesOf } from './ask-cluster.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 const GIVE_UP = `discard the data by annotating the Kafka with ${annotation.skipScaleDownCheck}=true`
@@ -24,7 +24,7 @@ export async function volumeObstacleOf(
   pool: PoolPlan,
   before: RememberedPool | undefined,
   keptIds: ReadonlySet<number>,
-  ask: Ask,
+  queryCluster: QueryCluster,
 ): Promise<string | undefined> {
   if (before?.storage === undefined) return undefined
   const kept = new Set(dataVolumesOf(pool.spec.storage).map(({ name }) => name))
@@ -41,7 +41,7 @@ export async function volumeObstacleOf(
   }
   const brokerIds = before.brokerIds.filter((id) => keptIds.has(id))
   if (brokerIds.length === 0) return undefined
-  const answer = await ask(readyNodesOf(pass, 'brokerRole'), async (admin) =>
+  const response = await queryCluster(readyNodesOf(pass, 'brokerRole'), async (admin) =>
     [...(await admin.describeLogDirs({ brokerIds }))].flatMap(([id, directories]) =>
       leaving.flatMap((volume) => {
         const directory = valueOf(directories).find(({ path }) => path === logDirectory(volume, id))
@@ -55,8 +55,8 @@ export async function volumeObstacleOf(
       }),
     ),
   )
-  const [obstacle] = answer.ok
-    ? answer.value
+  const [obstacle] = response.ok
+    ? response.value
     : ['some brokers did not report whether the removed volumes hold replicas']
   return obstacle && `${obstacle} (wait until the replicas have moved, or ${GIVE_UP})`
 }

@@ -4,7 +4,7 @@ import type { KubeNode } from '../kube/objects.ts'
 import { kubeNodeAddress } from '../model/kube-node-address.ts'
 import type { ClusterFacts, ClusterPlan, ListenerAddresses } from '../model/plan.ts'
 import type { Listener, ListenerStatus } from '../resources/kafka.ts'
-import { allEnded } from './all-ended.ts'
+import { awaitAll } from './all-ended.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 /** Builds `status.listeners`. `certificates` has the certificates that clients must trust, by TLS listener name. */
@@ -55,6 +55,6 @@ async function machinesOf(
     return isBroker && name ? [{ id, name }] : []
   })
   const names = [...new Set(placed.map(({ name }) => name))]
-  const found = await allEnded(names.map((name) => context.api.get(kubeNodeKind, { name })))
+  const found = await awaitAll(names.map((name) => context.api.get(kubeNodeKind, { name })))
   return new Map(placed.map(({ id, name }) => [id, found[names.indexOf(name)]]))
 }

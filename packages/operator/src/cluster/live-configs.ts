@@ -43,16 +43,16 @@ export async function applyLiveConfigs(
   const entries = valueOf((await admin.describeConfigs([ALL_BROKERS]))[0]!)
   const current = new Map(entries.map(({ name, value }) => [name, value]))
   const changes = wanted.filter(([key, value]) => value === undefined || current.get(key) !== value)
-  const refused = await refusalsOf(admin, changes)
-  if (refused.size > 0) {
-    const reasons = [...refused].map(([key, reason]) => `${key} (${reason})`).join(', ')
+  const rejected = await applyChanges(admin, changes)
+  if (rejected.size > 0) {
+    const reasons = [...rejected].map(([key, reason]) => `${key} (${reason})`).join(', ')
     warn({
       reason: 'ConfigurationRefused',
       message: `The cluster rejected these changes to spec.kafka.config and keeps the previous values: ${reasons}. Correct them.`,
     })
   }
   const kept = Object.entries(recorded).filter(
-    ([key, leftAt]) => isInFile(leftAt) || refused.has(key),
+    ([key, leftAt]) => isInFile(leftAt) || rejected.has(key),
   )
   return Object.fromEntries(kept)
 }
@@ -61,17 +61,17 @@ export async function applyLiveConfigs(
  * Applies the changes together, since values may depend on each other. If that is rejected, applies them one by
  * one. Returns the rejection reasons by key.
  */
-async function refusalsOf(
+async function applyChanges(
   admin: ClusterAdmin,
   changes: readonly Change[],
 ): Promise<ReadonlyMap<string, string>> {
-  const refused = new Map<string, string>()
-  if (changes.length === 0 || (await alter(admin, changes)) === undefined) return refused
+  const rejected = new Map<string, string>()
+  if (changes.length === 0 || (await alter(admin, changes)) === undefined) return rejected
   for (const change of changes) {
     const reason = await alter(admin, [change])
-    if (reason !== undefined) refused.set(change[0], reason)
+    if (reason !== undefined) rejected.set(change[0], reason)
   }
-  return refused
+  return rejected
 }
 
 async function alter(admin: ClusterAdmin, changes: readonly Change[]): Promise<string | undefined> {
@@ -81,11 +81,11 @@ async function alter(admin: ClusterAdmin, changes: readonly Change[]): Promise<s
   const remove = changes.filter(([, value]) => value === undefined).map(([key]) => key)
   const change = { ...ALL_BROKERS, set: Object.fromEntries(set), remove }
   const outcome = (await admin.alterConfigs([change]))[0]!
-  return outcome.ok ? undefined : reasonOf(outcome.failure)
+  return outcome.ok ? undefined : rejectionReasonOf(outcome.failure)
 }
 
 /** Returns the broker's reason for rejecting a request. Rethrows any other error. */
-export function reasonOf(error: unknown): string {
+export function rejectionReasonOf(error: unknown): string {
   if (error instanceof RejectedError) return error.reason
   throw error
 }

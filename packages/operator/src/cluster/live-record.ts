@@ -7,7 +7,7 @@ import { liveConfigOf } from '../model/live-config.ts'
 import type { ClusterPlan } from '../model/plan.ts'
 import { annotation } from '../resources/labels.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
-import { openNote } from './cluster-note.ts'
+import { loadStoredState } from './cluster-note.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 export interface LiveRecord {
@@ -30,7 +30,7 @@ export async function recordLive(
   sets: readonly StrimziPodSet[],
 ): Promise<RecordedLive> {
   const blank: LiveRecord = { configs: {}, hasQuotas: false }
-  const note = await openNote(pass, plan, sets, annotation.liveSettings, blank)
+  const note = await loadStoredState(pass, plan, sets, annotation.liveSettings, blank)
   const { configs, hasQuotas } = note.found
   // Truncated to seconds, for comparison with a pod's `creationTimestamp`.
   const now = `${isoTime(pass.context.clock.wallMs()).slice(0, 19)}Z`

@@ -1,8 +1,8 @@
 import { podKind } from '../kube/kinds.ts'
 import type { ClusterPlan, Warn } from '../model/plan.ts'
 import { label } from '../resources/labels.ts'
-import { type Ask, brokersOf } from './ask-cluster.ts'
-import type { ClusterPass, Wait } from './cluster-pass.ts'
+import { type QueryCluster, brokersOf } from './ask-cluster.ts'
+import type { ClusterPass, PassWait } from './cluster-pass.ts'
 import { applyDefaultQuotas } from './default-quotas.ts'
 import { applyLiveConfigs } from './live-configs.ts'
 import type { RecordedLive } from './live-record.ts'
@@ -12,16 +12,16 @@ export async function applyLiveSettings(
   { inventory, findings }: ClusterPass,
   plan: ClusterPlan,
   { record, replace }: RecordedLive,
-  ask: Ask,
-): Promise<Wait | undefined> {
+  queryCluster: QueryCluster,
+): Promise<PassWait | undefined> {
   const spec = plan.spec.kafka
   const warn: Warn = (warning) => void findings.warnings.push(warning)
   const pods = inventory.observed(podKind).filter((pod) => pod.metadata.labels?.[label.poolName])
-  const answer = await ask(brokersOf(plan), async (admin) => ({
+  const response = await queryCluster(brokersOf(plan), async (admin) => ({
     configs: await applyLiveConfigs(admin, { spec, recorded: record.configs, pods }, warn),
     hasQuotas: record.hasQuotas && (await applyDefaultQuotas(admin, spec, warn)),
   }))
-  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
-  await replace(answer.value)
+  if (!response.ok) return { message: response.failure.message, isPolled: true }
+  await replace(response.value)
   return undefined
 }

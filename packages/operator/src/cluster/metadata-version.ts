@@ -1,8 +1,8 @@
 import type { ClusterPlan } from '../model/plan.ts'
 import { featureLevelOf, metadataVersionOf } from '../model/versions.ts'
-import { type Ask, brokersOf } from './ask-cluster.ts'
-import type { ClusterPass, Wait } from './cluster-pass.ts'
-import { reasonOf } from './live-configs.ts'
+import { type QueryCluster, brokersOf } from './ask-cluster.ts'
+import type { ClusterPass, PassWait } from './cluster-pass.ts'
+import { rejectionReasonOf } from './live-configs.ts'
 
 const FEATURE = 'metadata.version'
 
@@ -10,13 +10,13 @@ const FEATURE = 'metadata.version'
  * Updates `metadata.version`. Must run only after all nodes use the new image, because an older release may not
  * support the new level.
  */
-export async function moveMetadataVersion(
+export async function updateMetadataVersion(
   { findings }: ClusterPass,
   plan: ClusterPlan,
-  ask: Ask,
-): Promise<Wait | undefined> {
+  queryCluster: QueryCluster,
+): Promise<PassWait | undefined> {
   const wanted = featureLevelOf(plan.metadataVersion)
-  const answer = await ask(brokersOf(plan), async (admin) => {
+  const response = await queryCluster(brokersOf(plan), async (admin) => {
     const level = (await admin.describeFeatures()).find(({ name }) => name === FEATURE)?.level ?? 0
     if (level === wanted) return level
     try {
@@ -27,13 +27,13 @@ export async function moveMetadataVersion(
       findings.warnings.push({
         reason: 'MetadataUpdateFailed',
         message:
-          `Cannot update ${FEATURE} from ${present} to ${plan.metadataVersion}: ${reasonOf(error)}. To ` +
+          `Cannot update ${FEATURE} from ${present} to ${plan.metadataVersion}: ${rejectionReasonOf(error)}. To ` +
           `keep the current version, set spec.kafka.metadataVersion to ${present}.`,
       })
       return level
     }
   })
-  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
-  findings.metadataVersion = metadataVersionOf(answer.value)
+  if (!response.ok) return { message: response.failure.message, isPolled: true }
+  findings.metadataVersion = metadataVersionOf(response.value)
   return undefined
 }

@@ -1,8 +1,8 @@
 import { configMapKind, deploymentKind, type Kind, podKind, secretKind } from '../kube/kinds.ts'
 import {
-  authorityCertSecretName,
-  authorityKeySecretName,
-  type AuthorityRole,
+  caCertSecretName,
+  caKeySecretName,
+  type CaRole,
   componentSecretName,
   entityOperatorName,
   podSetName,
@@ -10,24 +10,18 @@ import {
 } from '../model/names.ts'
 import type { ClusterPlan } from '../model/plan.ts'
 import { podSetKind } from '../resources/kinds.ts'
-import type { Place } from './inventory.ts'
+import type { ObjectRef } from './inventory.ts'
 
-const ROLES: readonly AuthorityRole[] = ['cluster', 'clients']
+const ROLES: readonly CaRole[] = ['cluster', 'clients']
 
-export function authoritySecretNames(
-  cluster: string,
-  roles: readonly AuthorityRole[] = ROLES,
-): string[] {
-  return roles.flatMap((role) => [
-    authorityKeySecretName(cluster, role),
-    authorityCertSecretName(cluster, role),
-  ])
+export function caSecretNames(cluster: string, roles: readonly CaRole[] = ROLES): string[] {
+  return roles.flatMap((role) => [caKeySecretName(cluster, role), caCertSecretName(cluster, role)])
 }
 
 /** Lists the objects that later steps create, so that a name conflict is detected before the first write. */
-export function laterPlacesOf(plan: ClusterPlan): Place[] {
+export function listPlannedObjects(plan: ClusterPlan): ObjectRef[] {
   const { name: cluster, namespace, spec } = plan
-  const at = (kind: Kind, names: readonly string[]): Place[] =>
+  const at = (kind: Kind, names: readonly string[]): ObjectRef[] =>
     names.map((name) => ({ kind, name: { name, namespace } }))
   const pods = plan.nodes.map(({ podName }) => podName)
   const podSets = plan.pools.map((pool) => podSetName(cluster, pool.name))
@@ -36,7 +30,7 @@ export function laterPlacesOf(plan: ClusterPlan): Place[] {
     ...at(podSetKind, podSets),
     ...at(deploymentKind, spec.entityOperator === undefined ? [] : [entityOperatorName(cluster)]),
     ...[podKind, configMapKind, secretKind].flatMap((kind) => at(kind, pods)),
-    ...at(secretKind, authoritySecretNames(cluster, generated)),
+    ...at(secretKind, caSecretNames(cluster, generated)),
     ...at(secretKind, [trustBundleName(cluster), componentSecretName(cluster, 'cluster-operator')]),
   ]
 }

@@ -15,11 +15,11 @@ import {
 } from '../kube/kinds.ts'
 import type { KubeObject, Labels } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
-import type { Desired } from '../model/plan.ts'
+import type { DesiredObject } from '../model/plan.ts'
 import { nodePoolKind, podSetKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
-import { allEnded } from './all-ended.ts'
+import { awaitAll } from './all-ended.ts'
 
 export interface ClusterName {
   readonly name: string
@@ -58,13 +58,13 @@ export function isOwn(cluster: string, { metadata }: KubeObject): boolean {
 }
 
 /** Lists all objects that the operator has created for a cluster in its namespace. */
-export async function listOwn(api: KubeApi, cluster: ClusterName): Promise<Desired[]> {
+export async function listOwn(api: KubeApi, cluster: ClusterName): Promise<DesiredObject[]> {
   const scope = { namespace: cluster.namespace, labels: selectorOf(ownLabels(cluster.name)) }
   const lists = listedKinds.map(async (kind) => {
     const { items } = await api.list(kind, scope)
     return items.map((object) => ({ kind, object }))
   })
-  return (await allEnded(lists)).flat()
+  return (await awaitAll(lists)).flat()
 }
 
 /** Lists a cluster's node pools. An empty cluster name selects the pools without a cluster label. */

@@ -5,7 +5,7 @@ import { LOST_LOG_DIRS } from '../model/node-config.ts'
 import type { ClusterPlan } from '../model/plan.ts'
 import { annotation } from '../resources/labels.ts'
 import type { Warning } from '../runtime/conditions.ts'
-import { type Ask, type Broker, brokersOf, readyNodesOf } from './ask-cluster.ts'
+import { type QueryCluster, type BrokerPod, brokersOf, readyNodesOf } from './ask-cluster.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 import { boundedList, warnWithEvent } from './events.ts'
 
@@ -30,12 +30,12 @@ interface OfflinePartition extends TopicPartition {
 export async function warnOfOfflinePartitions(
   pass: ClusterPass,
   plan: ClusterPlan,
-  ask: Ask,
+  queryCluster: QueryCluster,
 ): Promise<void> {
   const { context, findings, kafka, schedule } = pass
   const nowMs = context.clock.monotonicMs()
   if (findings.hasResponse === true && nowMs >= schedule.partitionCheckMs) {
-    const listed = await ask(readyNodesOf(pass, 'brokerRole'), async (admin) => ({
+    const listed = await queryCluster(readyNodesOf(pass, 'brokerRole'), async (admin) => ({
       live: new Set((await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId)),
       topics: await admin.listTopics(),
     }))
@@ -61,7 +61,7 @@ export async function warnOfOfflinePartitions(
 export function offlineWarningsOf(
   topics: readonly TopicDescription[],
   live: ReadonlySet<number>,
-  brokers: readonly Broker[],
+  brokers: readonly BrokerPod[],
 ): Warning[] {
   const offline = topics.flatMap(({ name: topic, partitions }) =>
     partitions

@@ -13,7 +13,7 @@ import { label } from '../resources/labels.ts'
 import { notReady, type Warning, warningCondition } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { writeStatus } from '../runtime/write-status.ts'
-import { allEnded } from './all-ended.ts'
+import { awaitAll } from './all-ended.ts'
 import type { PassOptions } from './cluster-pass.ts'
 import type { ClusterName } from './observe.ts'
 
@@ -22,7 +22,7 @@ const APACHE_VOLUMES = 'ApacheKafkaVolumes'
 const NAMED_MAX = 3
 
 /** The reason that this operator does not reconcile a cluster. */
-export interface Obstacle extends Warning {
+export interface OperatorConflict extends Warning {
   /** Whether the other operator may still be writing the status. */
   readonly sharesStatus: boolean
 }
@@ -36,19 +36,19 @@ interface Variable {
  * Detects that another operator manages or created the cluster. Finds its pods only in the watched namespaces, but
  * finds the objects that it created wherever it runs.
  */
-export async function findObstacle(
+export async function findOperatorConflict(
   api: KubeApi,
   options: PassOptions,
   cluster: ClusterName,
   kafka: Kafka,
   isRunByUs: boolean,
-): Promise<Obstacle | undefined> {
+): Promise<OperatorConflict | undefined> {
   const strimzis = selectorOf({
     [label.cluster]: cluster.name,
     [label.name]: `${cluster.name}-kafka`,
   })
   const made = { namespace: cluster.namespace, labels: `${strimzis},!${label.managed}` }
-  const [sets = [], claims = [], ...pods] = await allEnded<readonly KubeObject[]>([
+  const [sets = [], claims = [], ...pods] = await awaitAll<readonly KubeObject[]>([
     ...[podSetKind, claimKind].map(async (kind: Kind) => (await api.list(kind, made)).items),
     ...options.namespaces.map((namespace) => listOperatorPods(api, namespace, kafka, isRunByUs)),
   ])
@@ -99,10 +99,10 @@ async function listOperatorPods(
 }
 
 /** Reports the conflict in the status. The other operator's conditions are kept, because users wait for its `Ready`. */
-export async function reportObstacle(
+export async function reportOperatorConflict(
   context: OperatorContext,
   kafka: Kafka,
-  obstacle: Obstacle,
+  obstacle: OperatorConflict,
 ): Promise<void> {
   const { status = {}, metadata } = kafka
   const theirs = (status.conditions ?? []).filter(

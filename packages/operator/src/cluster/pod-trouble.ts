@@ -1,8 +1,8 @@
 import type { ContainerStatus, Pod } from '../kube/objects.ts'
-import { failureIn } from './last-words.ts'
+import { extractFailure } from './last-words.ts'
 
 /** Explains in one sentence why a pod is not ready. */
-export function troubleOf({ metadata, spec, status = {} }: Pod): string {
+export function describePodProblem({ metadata, spec, status = {} }: Pod): string {
   const pod = `Pod ${metadata.name}`
   if (metadata.deletionTimestamp !== undefined) return `${pod} is being deleted.`
   const scheduled = status.conditions?.find(({ type }) => type === 'PodScheduled')
@@ -11,11 +11,13 @@ export function troubleOf({ metadata, spec, status = {} }: Pod): string {
   }
   if (status.phase === 'Pending' && !spec.nodeName) return `${pod} is not scheduled yet.`
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])]
-  const troubles = containers.filter(({ ready }) => !ready).map((it) => containerTrouble(pod, it))
-  return troubles.find((trouble) => trouble !== undefined) ?? `${pod} is not ready yet.`
+  const problems = containers
+    .filter(({ ready }) => !ready)
+    .map((it) => describeContainerProblem(pod, it))
+  return problems.find((problem) => problem !== undefined) ?? `${pod} is not ready yet.`
 }
 
-function containerTrouble(pod: string, container: ContainerStatus): string | undefined {
+function describeContainerProblem(pod: string, container: ContainerStatus): string | undefined {
   const { name, state = {}, lastState } = container
   const { reason, message } = state.waiting ?? {}
   const isStarting = reason === 'ContainerCreating' || reason === 'PodInitializing'
@@ -24,7 +26,7 @@ function containerTrouble(pod: string, container: ContainerStatus): string | und
   }
   const end = state.terminated ?? lastState?.terminated
   if (end === undefined || end.exitCode === 0) return undefined
-  const words = failureIn(end.message ?? '') || end.reason
+  const words = extractFailure(end.message ?? '') || end.reason
   return sentence(`${pod}: container ${name} exited with code ${end.exitCode}`, words)
 }
 

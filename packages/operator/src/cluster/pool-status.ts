@@ -6,14 +6,14 @@ import type { KafkaNodePool, NodePoolStatus } from '../resources/node-pool.ts'
 import { notReady } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { writeStatus } from '../runtime/write-status.ts'
-import { allEnded } from './all-ended.ts'
+import { awaitAll } from './all-ended.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 import { type ClusterName, listPools } from './observe.ts'
 
 const NO_KAFKA = 'KafkaNotFound'
 
 export async function reportPools(pass: ClusterPass): Promise<void> {
-  await allEnded(
+  await awaitAll(
     pass.pools.map((pool) => writeStatus(pass.context, nodePoolKind, pool, statusOf(pass, pool))),
   )
 }
@@ -31,7 +31,7 @@ export async function reportPoolsWithoutKafka(
     name === ''
       ? `The pool has no label ${label.cluster}. Set it to the name of a Kafka in namespace ${namespace}.`
       : `Kafka ${name} does not exist in namespace ${namespace}. Create it, or correct the pool's label ${label.cluster}.`
-  await allEnded(
+  await awaitAll(
     pools.map((pool) =>
       writeStatus(context, nodePoolKind, pool, {
         ...pool.status,

@@ -2,19 +2,25 @@ import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import { isPaused, ready } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import type { Pass } from '../runtime/work-queue.ts'
-import type { ClusterPass, Findings, PassOptions, Schedule, Wait } from './cluster-pass.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import type { PassResult } from '../runtime/work-queue.ts'
+import type {
+  ClusterPass,
+  PassFindings,
+  PassOptions,
+  CheckSchedule,
+  PassWait,
+} from './cluster-pass.ts'
 import { Inventory } from './inventory.ts'
 import { failureCondition, OVERDUE, waitCondition } from './kafka-conditions.ts'
 import { reportKafka, reportPause } from './kafka-status.ts'
 import { type ClusterName, listOwn, listPools } from './observe.ts'
-import { findObstacle, reportObstacle } from './other-operator.ts'
+import { findOperatorConflict, reportOperatorConflict } from './other-operator.ts'
 import { reportPools } from './pool-status.ts'
-import { takeSteps } from './steps.ts'
+import { runSteps } from './steps.ts'
 
 const POLL_MS = 500
-const UNDER_WAY_POLL_MS = 2000
+const IN_PROGRESS_POLL_MS = 2000
 /** Requeue interval for a cluster that is not ready, to notice a timeout or a change to an unwatched object. */
 export const RECHECK_MS = 15_000
 
@@ -24,26 +30,26 @@ export async function reconcileCluster(
   options: PassOptions,
   cluster: ClusterName,
   kafka: Kafka,
-  schedule: Schedule,
-): Promise<Pass> {
+  schedule: CheckSchedule,
+): Promise<PassResult> {
   if (kafka.metadata.deletionTimestamp !== undefined) return {}
   if (isPaused(kafka)) {
     await reportPause(context, kafka)
     return {}
   }
-  const findings: Findings = { step: 'observe', status: kafka.status, warnings: [] }
+  const findings: PassFindings = { step: 'observe', status: kafka.status, warnings: [] }
   const start = { context, options, kafka, findings }
   try {
     const { api } = context
     const [pools, own] = await Promise.all([listPools(api, cluster), listOwn(api, cluster)])
-    const obstacle = await findObstacle(api, options, cluster, kafka, own.length > 0)
+    const obstacle = await findOperatorConflict(api, options, cluster, kafka, own.length > 0)
     if (obstacle !== undefined) {
-      await reportObstacle(context, kafka, obstacle)
+      await reportOperatorConflict(context, kafka, obstacle)
       return { againMs: Math.min(options.resyncMs, RECHECK_MS) }
     }
     const pass = { ...start, pools, schedule, inventory: new Inventory(api, cluster.name, own) }
-    const wait = await takeSteps(pass).catch(async (error: unknown) => {
-      if (error instanceof RefusedResourceError) await reportPools(pass)
+    const wait = await runSteps(pass).catch(async (error: unknown) => {
+      if (error instanceof InvalidResourceError) await reportPools(pass)
       throw error
     })
     findings.step = 'status'
@@ -54,21 +60,21 @@ export async function reconcileCluster(
     const isRace = hasStatus(error, httpStatus.conflict)
     // If writing the status fails too, throw the original error.
     if (!isRace) await Promise.allSettled([reportKafka(start, condition)])
-    if (error instanceof RefusedResourceError) throw error
+    if (error instanceof InvalidResourceError) throw error
     throw new Error(condition.message, { cause: error })
   }
 }
 
 /** Writes the pools' statuses first, so that they are current when the `Kafka` becomes `Ready`. */
-async function report(pass: ClusterPass, wait: Wait | undefined): Promise<Pass> {
+async function report(pass: ClusterPass, wait: PassWait | undefined): Promise<PassResult> {
   const { resyncMs } = pass.options
   const condition = wait === undefined ? ready : waitCondition(pass, wait)
   await reportPools(pass)
   await reportKafka(pass, condition)
-  const { isHeldBack, isUnderWay } = pass.findings
+  const { isHeldBack, isInProgress } = pass.findings
   const delaysMs = [
     wait?.isPolled === true && condition.reason !== OVERDUE && POLL_MS,
-    isUnderWay === true && UNDER_WAY_POLL_MS,
+    isInProgress === true && IN_PROGRESS_POLL_MS,
     (wait !== undefined || isHeldBack === true) && RECHECK_MS,
   ]
   return { againMs: Math.min(resyncMs, ...delaysMs.filter((ms) => ms !== false)) }

@@ -4,7 +4,7 @@ import { claimsOf } from '../model/claims.ts'
 import type { ClusterPlan } from '../model/plan.ts'
 import { annotation, label } from '../resources/labels.ts'
 import { canonicalJson } from '../runtime/digest.ts'
-import { allEnded } from './all-ended.ts'
+import { awaitAll } from './all-ended.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 /**
@@ -28,5 +28,5 @@ export async function recordClaims(
     const annotations = { [annotation.claimRecord]: record }
     await context.api.patch(claimKind, metadata, { metadata: { annotations } })
   })
-  await allEnded(patches)
+  await awaitAll(patches)
 }

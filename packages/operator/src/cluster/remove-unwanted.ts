@@ -2,33 +2,33 @@ import { givenSecretNames } from '../certificates/plan-certificates.ts'
 import { claimKind, configMapKind, podKind, secretKind } from '../kube/kinds.ts'
 import type { PersistentVolumeClaim, Pod } from '../kube/objects.ts'
 import { needsInitBinding } from '../model/init-container.ts'
-import type { ClusterPlan, Desired } from '../model/plan.ts'
+import type { ClusterPlan, DesiredObject } from '../model/plan.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
-import { allEnded } from './all-ended.ts'
-import type { ClusterPass, Wait } from './cluster-pass.ts'
+import { awaitAll } from './all-ended.ts'
+import type { ClusterPass, PassWait } from './cluster-pass.ts'
 import { removeInitBinding } from './init-binding.ts'
-import { authoritySecretNames } from './needed-names.ts'
+import { caSecretNames } from './needed-names.ts'
 import { claimsOfPod } from './rolling/roll-nodes.ts'
 
 /** Deletes the operator's objects that this pass did not apply. Must run after all steps that apply objects. */
 export async function removeUnwanted(
   { context, inventory }: ClusterPass,
   plan: ClusterPlan,
-): Promise<Wait | undefined> {
-  const keptSecrets = new Set([...authoritySecretNames(plan.name), ...givenSecretNames(plan)])
+): Promise<PassWait | undefined> {
+  const keptSecrets = new Set([...caSecretNames(plan.name), ...givenSecretNames(plan)])
   const unwanted = inventory.unwanted().filter((one) => isRemovable(one, keptSecrets))
   // Include the pods that the pod sets listed until now, because one may be getting created at this moment.
   const listed = inventory.observed(podSetKind).flatMap(({ spec }) => spec.pods)
   const pods = [...inventory.observed(podKind), ...listed]
   const free = unwanted.filter((one) => !pods.some((pod) => isUsedBy(pod, one)))
-  await allEnded(free.map(({ kind, object }) => context.api.delete(kind, object.metadata)))
+  await awaitAll(free.map(({ kind, object }) => context.api.delete(kind, object.metadata)))
   if (!needsInitBinding(plan)) await removeInitBinding(context.api, plan)
   const user = pods.find((pod) => unwanted.some((one) => isUsedBy(pod, one)))
   return user && { message: `Pod ${user.metadata.name} is being removed.` }
 }
 
-function isRemovable({ kind, object }: Desired, keptSecrets: ReadonlySet<string>): boolean {
+function isRemovable({ kind, object }: DesiredObject, keptSecrets: ReadonlySet<string>): boolean {
   const { name, annotations, deletionTimestamp } = object.metadata
   // Pods are deleted by their own controllers.
   if (kind === podKind || deletionTimestamp !== undefined) return false
@@ -36,7 +36,7 @@ function isRemovable({ kind, object }: Desired, keptSecrets: ReadonlySet<string>
   return kind !== secretKind || !keptSecrets.has(name)
 }
 
-function isUsedBy(pod: Pod, { kind, object }: Desired): boolean {
+function isUsedBy(pod: Pod, { kind, object }: DesiredObject): boolean {
   const { name } = object.metadata
   if (kind === configMapKind || kind === secretKind) return name === pod.metadata.name
   return kind === claimKind && claimsOfPod(pod, [object as PersistentVolumeClaim]).length > 0

@@ -1,7 +1,7 @@
 import { claimKind, storageClassKind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { PersistentVolumeClaim } from '../kube/objects.ts'
-import { amountOf } from '../kube/quantity.ts'
+import { parseQuantity } from '../kube/quantity.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 const NAMED_CLAIMS_MAX = 5
@@ -16,20 +16,23 @@ export async function resizeClaims(
 ): Promise<PersistentVolumeClaim[]> {
   const live = new Map(pass.inventory.observed(claimKind).map((one) => [one.metadata.name, one]))
   const sized: PersistentVolumeClaim[] = []
-  const troubles: string[] = []
+  const problems: string[] = []
   for (const claim of wanted) {
     const found = live.get(claim.metadata.name) ?? claim
     const size = sizeOf(claim)
     // Kubernetes resizes only bound claims. Binding triggers another pass.
-    const isDue = amountOf(size) > amountOf(sizeOf(found)) && found.status?.phase === 'Bound'
+    const isDue =
+      parseQuantity(size) > parseQuantity(sizeOf(found)) && found.status?.phase === 'Bound'
     const obstacle = isDue ? await grow(pass, found, size) : undefined
     if (obstacle !== undefined)
-      troubles.push(`${found.metadata.name} at ${sizeOf(found)} (${obstacle})`)
-    const isAsWanted = isDue ? obstacle === undefined : amountOf(size) === amountOf(sizeOf(found))
+      problems.push(`${found.metadata.name} at ${sizeOf(found)} (${obstacle})`)
+    const isAsWanted = isDue
+      ? obstacle === undefined
+      : parseQuantity(size) === parseQuantity(sizeOf(found))
     const resources = { requests: { storage: isAsWanted ? size : sizeOf(found) } }
     sized.push({ ...claim, spec: { ...claim.spec, resources } })
   }
-  if (troubles.length > 0) pass.findings.warnings.push(warningOf(troubles))
+  if (problems.length > 0) pass.findings.warnings.push(warningOf(problems))
   return sized
 }
 
@@ -70,14 +73,15 @@ async function mayExpand({ context }: ClusterPass, name: string): Promise<boolea
   }
 }
 
-function warningOf(troubles: readonly string[]): { reason: string; message: string } {
-  const untold = troubles.length - NAMED_CLAIMS_MAX
-  const told =
-    troubles.slice(0, NAMED_CLAIMS_MAX).join(', ') + (untold > 0 ? ` and ${untold} more` : '')
+function warningOf(problems: readonly string[]): { reason: string; message: string } {
+  const omittedCount = problems.length - NAMED_CLAIMS_MAX
+  const shown =
+    problems.slice(0, NAMED_CLAIMS_MAX).join(', ') +
+    (omittedCount > 0 ? ` and ${omittedCount} more` : '')
   return {
     reason: 'PvcResizingWarning',
     message:
-      `These PersistentVolumeClaims cannot be expanded and keep their size: ${told}. Enable volume ` +
+      `These PersistentVolumeClaims cannot be expanded and keep their size: ${shown}. Enable volume ` +
       'expansion, or reassign the partitions to a new pool.',
   }
 }

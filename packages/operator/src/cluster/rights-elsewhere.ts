@@ -3,7 +3,7 @@ import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
 import { entityBindingName, entityOperatorName } from '../model/names.ts'
-import type { Desired } from '../model/plan.ts'
+import type { DesiredObject } from '../model/plan.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import type { PassOptions } from './cluster-pass.ts'
 import { type ClusterName, ownLabels } from './observe.ts'
@@ -13,11 +13,11 @@ import { releaseTopics } from './release-topics.ts'
  * Removes an Entity Operator's RBAC objects from namespaces that it no longer watches, since owner references do
  * not work across namespaces. The RoleBinding is deleted last, because only it identifies the cluster.
  */
-export async function removeRightsElsewhere(
+export async function removeCrossNamespaceRbac(
   context: OperatorContext,
   { namespaces, settings }: PassOptions,
   cluster: ClusterName,
-  wanted: readonly Desired[] | 'deleted',
+  wanted: readonly DesiredObject[] | 'deleted',
 ): Promise<void> {
   if (!settings.allowsWatchedNamespace || cluster.name === '') return
   const { api } = context
@@ -28,7 +28,7 @@ export async function removeRightsElsewhere(
   const labels = selectorOf(ownLabels(cluster.name))
   const removeIn = async (scope: string | undefined): Promise<void> => {
     const { items } = await api.list(roleBindingKind, { namespace: scope, labels })
-    for (const { metadata } of items.filter((binding) => isAwayFrom(cluster, binding))) {
+    for (const { metadata } of items.filter((binding) => isInOtherNamespace(cluster, binding))) {
       if (isWanted(roleBindingKind, metadata)) continue
       const { namespace = '' } = metadata
       const role = { name: entityOperatorName(cluster.name), namespace }
@@ -55,7 +55,7 @@ export async function removeRightsElsewhere(
   }
 }
 
-function isAwayFrom({ namespace }: ClusterName, binding: KubeObject): boolean {
+function isInOtherNamespace({ namespace }: ClusterName, binding: KubeObject): boolean {
   const [subject] = (binding['subjects'] ?? []) as readonly ObjectName[]
   return binding.metadata.namespace !== namespace && subject?.namespace === namespace
 }

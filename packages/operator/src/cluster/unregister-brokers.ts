@@ -1,6 +1,6 @@
 import type { ClusterPlan } from '../model/plan.ts'
-import { type Ask, brokersOf } from './ask-cluster.ts'
-import type { ClusterPass, Wait } from './cluster-pass.ts'
+import { type QueryCluster, brokersOf } from './ask-cluster.ts'
+import type { ClusterPass, PassWait } from './cluster-pass.ts'
 
 /**
  * Unregisters removed brokers once their pods are deleted. They are found from the cluster's registrations, however
@@ -9,10 +9,10 @@ import type { ClusterPass, Wait } from './cluster-pass.ts'
 export async function unregisterBrokers(
   { context }: ClusterPass,
   plan: ClusterPlan,
-  ask: Ask,
-): Promise<Wait | undefined> {
+  queryCluster: QueryCluster,
+): Promise<PassWait | undefined> {
   const brokers = brokersOf(plan)
-  const answer = await ask(brokers, async (admin) => {
+  const response = await queryCluster(brokers, async (admin) => {
     const { brokers: registered } = await admin.describeCluster({ includesFenced: true })
     const gone = registered.filter(({ nodeId }) => brokers.every(({ id }) => id !== nodeId))
     for (const { nodeId } of gone.filter(({ isFenced }) => isFenced)) {
@@ -22,8 +22,8 @@ export async function unregisterBrokers(
     }
     return gone.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
   })
-  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
-  if (answer.value.length === 0) return undefined
-  const message = `These brokers are not in any pool but are still registered and unfenced: ${answer.value.join(', ')}.`
+  if (!response.ok) return { message: response.failure.message, isPolled: true }
+  if (response.value.length === 0) return undefined
+  const message = `These brokers are not in any pool but are still registered and unfenced: ${response.value.join(', ')}.`
   return { message, isPolled: true }
 }

@@ -3,19 +3,19 @@ import type { KubeApi } from '../kube/api.ts'
 import { definitionKind, namespaceKind } from '../kube/kinds.ts'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { Condition, KubeObject } from '../kube/objects.ts'
-import type { Desired } from '../model/plan.ts'
+import type { DesiredObject } from '../model/plan.ts'
 import { definitionNameOf, definitionObjectOf, unpackDefinitions } from './definitions.ts'
 import type { InstallSettings } from './install-settings.ts'
 import { operatorObjectsOf } from './installation.ts'
 
 const ESTABLISHED_WITHIN_MS = 60_000
-const ASK_EVERY_MS = 100
+const POLL_INTERVAL_MS = 100
 
 export interface InstallDoors {
   readonly api: KubeApi
   readonly clock: Clock
   /** Prints a progress line. */
-  readonly tell: (line: string) => void
+  readonly report: (line: string) => void
 }
 
 interface DefinitionObject extends KubeObject {
@@ -40,8 +40,8 @@ export async function applyInstallation(
     const object = definitionObjectOf(definition, stored?.name)
     await apply(doors, { kind: definitionKind, object })
   }
-  for (const { kind } of definitions) await established(doors, definitionNameOf(kind))
-  doors.tell('The CRDs are established.')
+  for (const { kind } of definitions) await awaitEstablished(doors, definitionNameOf(kind))
+  doors.report('The CRDs are established.')
   for (const desired of operatorObjectsOf(settings)) await apply(doors, desired)
 }
 
@@ -58,17 +58,20 @@ async function checkWatched(
   }
 }
 
-async function apply({ api, tell }: InstallDoors, { kind, object }: Desired): Promise<void> {
+async function apply(
+  { api, report }: InstallDoors,
+  { kind, object }: DesiredObject,
+): Promise<void> {
   await api.apply(kind, object)
   const { name, namespace } = object.metadata
-  tell(`Applied ${kind.name} ${namespace === undefined ? '' : `${namespace}/`}${name}`)
+  report(`Applied ${kind.name} ${namespace === undefined ? '' : `${namespace}/`}${name}`)
 }
 
 async function liveDefinition(api: KubeApi, name: string): Promise<DefinitionObject | undefined> {
   return (await api.get(definitionKind, { name })) as DefinitionObject | undefined
 }
 
-async function established({ api, clock }: InstallDoors, name: string): Promise<void> {
+async function awaitEstablished({ api, clock }: InstallDoors, name: string): Promise<void> {
   const deadlineMs = clock.monotonicMs() + ESTABLISHED_WITHIN_MS
   for (;;) {
     const conditions = (await liveDefinition(api, name))?.status?.conditions ?? []
@@ -79,6 +82,6 @@ async function established({ api, clock }: InstallDoors, name: string): Promise<
         `CRD ${name} was not established within ${ESTABLISHED_WITHIN_MS / 1000} s. For the cause, run: kubectl describe crd ${name}`,
       )
     }
-    await new Promise<void>((resolve) => void clock.setTimer(ASK_EVERY_MS, resolve))
+    await new Promise<void>((resolve) => void clock.setTimer(POLL_INTERVAL_MS, resolve))
   }
 }

@@ -1,7 +1,7 @@
 import { failure, type Result, success } from '@samsa/base'
 import type { KubeObject } from '../kube/objects.ts'
-import { type Fault, faultsOf, withoutNulls } from './check-schema.ts'
-import type { Definition } from './definitions.ts'
+import { type SchemaViolation, validateSchema, withoutNulls } from './check-schema.ts'
+import type { CrdDefinition } from './definitions.ts'
 import type { Schema } from './schema.ts'
 
 const text: Schema = { type: 'string' }
@@ -35,13 +35,13 @@ const metadata: Schema = {
 
 /** Validates a manifest as the API server would. Returns the object that it would store, or the validation errors. */
 export function checkManifest(
-  { kind, versions, schema: own }: Definition,
+  { kind, versions, schema: own }: CrdDefinition,
   manifest: KubeObject,
-): Result<KubeObject, readonly Fault[]> {
+): Result<KubeObject, readonly SchemaViolation[]> {
   const apiVersion: Schema = { type: 'string', enum: versions.map((one) => `${kind.group}/${one}`) }
   const schema = { ...own, properties: { ...own.properties, apiVersion, metadata } }
   const { status: _, ...content } = manifest
   const object = withoutNulls(schema, content) as KubeObject
-  const faults = faultsOf(schema, object)
+  const faults = validateSchema(schema, object)
   return faults.length === 0 ? success(object) : failure(faults)
 }

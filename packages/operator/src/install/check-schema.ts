@@ -3,7 +3,7 @@ import type { Fields } from '../kube/objects.ts'
 import { type FieldPath, isFields } from './field-path.ts'
 import type { Schema } from './schema.ts'
 
-export interface Fault {
+export interface SchemaViolation {
   readonly path: FieldPath
   /** The error text that follows the field's name, such as `is missing.` */
   readonly message: string
@@ -21,14 +21,18 @@ const typeWords = {
 type TypeName = keyof typeof typeWords
 
 /** Validates a value like the API server's strict mode, which kubectl uses. CEL rules are not evaluated. */
-export function faultsOf(schema: Schema, value: unknown, path: FieldPath = []): Fault[] {
+export function validateSchema(
+  schema: Schema,
+  value: unknown,
+  path: FieldPath = [],
+): SchemaViolation[] {
   const message = typeFault(schema, value) ?? valueFault(schema, value)
   if (message !== undefined) return [{ path, message }]
   if (Array.isArray(value)) {
     const { items } = schema
     return items === undefined
       ? []
-      : value.flatMap((one, at) => faultsOf(items, one, [...path, at]))
+      : value.flatMap((one, at) => validateSchema(items, one, [...path, at]))
   }
   return isFields(value) ? fieldFaults(schema, value, path) : []
 }
@@ -90,11 +94,11 @@ function valueFault(schema: Schema, value: unknown): string | undefined {
   return isShort ? `must have at least ${minItems} item(s).` : undefined
 }
 
-function fieldFaults(schema: Schema, value: Fields, path: FieldPath): Fault[] {
+function fieldFaults(schema: Schema, value: Fields, path: FieldPath): SchemaViolation[] {
   const has = (name: string): boolean => Object.hasOwn(value, name)
   const faults = Object.entries(value).flatMap(([name, field]) => {
     const part = partOf(schema, name)
-    if (part !== undefined) return faultsOf(part, field, [...path, name])
+    if (part !== undefined) return validateSchema(part, field, [...path, name])
     if (schema['x-kubernetes-preserve-unknown-fields'] === true) return []
     const near = nearestName(name, Object.keys(schema.properties ?? {}))
     const remedy = near === undefined ? 'Remove it.' : `Did you mean ${near}?`

@@ -9,7 +9,7 @@ import type { Schema } from './schema.ts'
  * The CRD of one Strimzi kind. All versions share one schema, so that no version drops fields written through
  * another.
  */
-export interface Definition {
+export interface CrdDefinition {
   readonly kind: Kind
   readonly names: Fields
   readonly versions: readonly string[]
@@ -21,11 +21,13 @@ export interface Definition {
 type Reference = NonNullable<Schema['type']> | number
 
 interface Packed {
-  readonly resources: readonly (Omit<Definition, 'kind' | 'schema'> & { readonly shape: number })[]
+  readonly resources: readonly (Omit<CrdDefinition, 'kind' | 'schema'> & {
+    readonly shape: number
+  })[]
   readonly shapes: readonly Schema<Reference>[]
 }
 
-export function unpackDefinitions(): Definition[] {
+export function unpackDefinitions(): CrdDefinition[] {
   const { resources, shapes } = JSON.parse(packedDefinitions) as Packed
   const schemas: Schema[] = []
   const resolve = (part: Schema | Reference): Schema => {
@@ -52,7 +54,7 @@ export function definitionNameOf({ plural, group }: Kind): string {
 }
 
 /** Builds the CustomResourceDefinition object. */
-export function definitionObjectOf(definition: Definition, storedVersion = 'v1'): KubeObject {
+export function definitionObjectOf(definition: CrdDefinition, storedVersion = 'v1'): KubeObject {
   const { kind, names, versions, subresources, columns, schema } = definition
   return {
     ...typeOf(definitionKind),

@@ -2,8 +2,8 @@ import { secretKind, typeOf } from '../kube/kinds.ts'
 import type { Secret } from '../kube/objects.ts'
 import { type ComponentType, metadataOf } from '../model/metadata.ts'
 import {
-  authorityCertSecretName,
-  authorityKeySecretName,
+  caCertSecretName,
+  caKeySecretName,
   componentSecretName,
   trustBundleName,
 } from '../model/names.ts'
@@ -16,7 +16,7 @@ export function emptySecretsOf(plan: ClusterPlan): Secret[] {
     names.map((one) => ({ ...typeOf(secretKind), metadata: metadataOf(plan, component, one) }))
   const authorities = (['cluster', 'clients'] as const)
     .filter((role) => spec[`${role}Ca`]?.generateCertificateAuthority !== false)
-    .flatMap((role) => [authorityKeySecretName(name, role), authorityCertSecretName(name, role)])
+    .flatMap((role) => [caKeySecretName(name, role), caCertSecretName(name, role)])
   const entities = (['topic', 'user'] as const)
     .filter((entity) => spec.entityOperator?.[`${entity}Operator`] !== undefined)
     .map((entity) => componentSecretName(name, `entity-${entity}-operator`))

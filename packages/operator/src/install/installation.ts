@@ -1,12 +1,12 @@
 import { definitionKind, namespaceKind, typeOf } from '../kube/kinds.ts'
-import type { Desired } from '../model/plan.ts'
+import type { DesiredObject } from '../model/plan.ts'
 import { definitionObjectOf, unpackDefinitions } from './definitions.ts'
 import type { InstallSettings } from './install-settings.ts'
 import { operatorDeploymentOf } from './operator-deployment.ts'
 import { rolesOf } from './roles.ts'
 
 /** Builds all objects of the installation, in the order in which they are applied. */
-export function installationOf(settings: InstallSettings): Desired[] {
+export function installationOf(settings: InstallSettings): DesiredObject[] {
   const definitions = unpackDefinitions().map((definition) => ({
     kind: definitionKind,
     object: definitionObjectOf(definition),
@@ -15,7 +15,7 @@ export function installationOf(settings: InstallSettings): Desired[] {
 }
 
 /** Builds the objects of the installation other than the CRDs. */
-export function operatorObjectsOf(settings: InstallSettings): Desired[] {
+export function operatorObjectsOf(settings: InstallSettings): DesiredObject[] {
   // The Namespace gets no Samsa labels, because it may already exist and contain other workloads.
   const namespace = { ...typeOf(namespaceKind), metadata: { name: settings.namespace } }
   return [

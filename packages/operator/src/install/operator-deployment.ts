@@ -1,12 +1,12 @@
 import { deploymentKind } from '../kube/kinds.ts'
 import type { Container, Fields } from '../kube/objects.ts'
-import type { Desired } from '../model/plan.ts'
+import type { DesiredObject } from '../model/plan.ts'
 import { label } from '../resources/labels.ts'
 import { installed, type InstallSettings, OPERATOR_NAME } from './install-settings.ts'
 
 const HTTP_PORT = 8080
 
-export function operatorDeploymentOf(settings: InstallSettings): Desired {
+export function operatorDeploymentOf(settings: InstallSettings): DesiredObject {
   // The clusters' NetworkPolicies admit pods with this kind label.
   const labels = { name: OPERATOR_NAME, [label.kind]: 'cluster-operator' }
   const spec = {

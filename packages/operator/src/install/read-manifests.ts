@@ -11,7 +11,7 @@ import {
   parseAllDocuments,
 } from 'yaml'
 import type { KubeObject } from '../kube/objects.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { type FieldPath, isFields } from './field-path.ts'
 import { kubectlScalars } from './kubectl-scalars.ts'
 
@@ -24,22 +24,22 @@ export interface Manifest {
    * Returns a field's location, such as `kafka.yaml:12`. If the field is absent, returns that of its nearest
    * ancestor.
    */
-  placeOf(path: FieldPath): string
+  locationOf(path: FieldPath): string
 }
 
-type PlaceAt = (offset: number) => string
+type LocationAt = (offset: number) => string
 
 /**
  * Parses YAML or JSON manifests as kubectl does. `source` names the input in error messages. Throws
- * `RefusedResourceError`.
+ * `InvalidResourceError`.
  */
 export function readManifests(text: string, source: string): KubeObject[] {
-  return readPlacedManifests(text, source).map(({ object }) => object)
+  return readLocatedManifests(text, source).map(({ object }) => object)
 }
 
-export function readPlacedManifests(text: string, source: string): Manifest[] {
+export function readLocatedManifests(text: string, source: string): Manifest[] {
   const lineCounter = new LineCounter()
-  const placeAt: PlaceAt = (offset) => `${source}:${lineCounter.linePos(offset).line}`
+  const locationAt: LocationAt = (offset) => `${source}:${lineCounter.linePos(offset).line}`
   const documents = parseAllDocuments(text.replace(/^\uFEFF/, ''), {
     schema: 'failsafe',
     customTags: [...kubectlScalars],
@@ -51,27 +51,27 @@ export function readPlacedManifests(text: string, source: string): Manifest[] {
     lineCounter,
   })
   return documents.flatMap((document) => {
-    const value = valueOf(document, placeAt)
-    const placeOf = (path: FieldPath): string => placeAt(offsetOf(document.contents, path))
-    return value === null ? [] : manifestsIn(value, placeOf)
+    const value = valueOf(document, locationAt)
+    const locationOf = (path: FieldPath): string => locationAt(offsetOf(document.contents, path))
+    return value === null ? [] : manifestsIn(value, locationOf)
   })
 }
 
-function valueOf(document: Document.Parsed, placeAt: PlaceAt): unknown {
+function valueOf(document: Document.Parsed, locationAt: LocationAt): unknown {
   const [error] = document.errors
   if (error !== undefined) {
-    throw new RefusedResourceError(`${placeAt(error.pos[0])}: invalid YAML: ${error.message}.`)
+    throw new InvalidResourceError(`${locationAt(error.pos[0])}: invalid YAML: ${error.message}.`)
   }
-  checkAliases(document, placeAt)
+  checkAliases(document, locationAt)
   try {
     return document.toJS({ maxAliasCount: -1 })
   } catch (cause) {
-    const place = placeAt(document.range[0])
-    throw new RefusedResourceError(`${place}: invalid YAML: ${(cause as Error).message}.`)
+    const location = locationAt(document.range[0])
+    throw new InvalidResourceError(`${location}: invalid YAML: ${(cause as Error).message}.`)
   }
 }
 
-function checkAliases(document: Document.Parsed, placeAt: PlaceAt): void {
+function checkAliases(document: Document.Parsed, locationAt: LocationAt): void {
   const sizes = new Map<string, number>()
   let aliased = 0
   const sizeOf = (node: unknown): number => {
@@ -84,7 +84,7 @@ function checkAliases(document: Document.Parsed, placeAt: PlaceAt): void {
         size === undefined
           ? `alias *${node.source} does not refer to a complete anchor earlier in the document.`
           : `aliases expand this document by more than ${ALIASED_CHARACTERS_MAX} characters. Use fewer aliases.`
-      throw new RefusedResourceError(`${placeAt(node.range?.[0] ?? 0)}: ${fault}`)
+      throw new InvalidResourceError(`${locationAt(node.range?.[0] ?? 0)}: ${fault}`)
     }
     if (!isScalar(node) && !isCollection(node)) return 0
     if (node.anchor !== undefined) sizes.delete(node.anchor)
@@ -96,23 +96,23 @@ function checkAliases(document: Document.Parsed, placeAt: PlaceAt): void {
   sizeOf(document.contents)
 }
 
-function manifestsIn(value: unknown, placeOf: Manifest['placeOf']): Manifest[] {
-  const refuse = (fault: string): never => {
-    throw new RefusedResourceError(`${placeOf([])}: ${fault}.`)
+function manifestsIn(value: unknown, locationOf: Manifest['locationOf']): Manifest[] {
+  const reject = (fault: string): never => {
+    throw new InvalidResourceError(`${locationOf([])}: ${fault}.`)
   }
-  if (!isFields(value)) return refuse('a manifest must be a map with apiVersion, kind and metadata')
+  if (!isFields(value)) return reject('a manifest must be a map with apiVersion, kind and metadata')
   const { apiVersion, kind, metadata, items } = value
-  if (typeof kind !== 'string') return refuse('this manifest has no kind')
+  if (typeof kind !== 'string') return reject('this manifest has no kind')
   if (kind.endsWith('List') && (Array.isArray(items) || items === null)) {
     return (items ?? []).flatMap((item, at) =>
-      manifestsIn(item, (path) => placeOf(['items', at, ...path])),
+      manifestsIn(item, (path) => locationOf(['items', at, ...path])),
     )
   }
-  if (typeof apiVersion !== 'string') return refuse(`this ${kind} has no apiVersion`)
+  if (typeof apiVersion !== 'string') return reject(`this ${kind} has no apiVersion`)
   if (!isFields(metadata) || typeof metadata['name'] !== 'string') {
-    return refuse(`metadata.name of this ${kind} must be a string`)
+    return reject(`metadata.name of this ${kind} must be a string`)
   }
-  return [{ object: value as KubeObject, placeOf }]
+  return [{ object: value as KubeObject, locationOf }]
 }
 
 function offsetOf(root: unknown, path: FieldPath): number {

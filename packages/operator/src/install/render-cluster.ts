@@ -20,7 +20,7 @@ export interface RenderedCluster {
   readonly warnings: readonly string[]
 }
 
-/** Renders the objects of a new cluster. Throws `RefusedResourceError`. */
+/** Renders the objects of a new cluster. Throws `InvalidResourceError`. */
 export function renderCluster(
   kafka: Kafka,
   pools: readonly KafkaNodePool[],

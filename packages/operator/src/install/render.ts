@@ -5,11 +5,11 @@ import type { Kafka } from '../resources/kafka.ts'
 import { kafkaKind, nodePoolKind, podSetKind, topicKind, userKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { checkManifest } from './check-manifest.ts'
-import { type Definition, unpackDefinitions } from './definitions.ts'
+import { type CrdDefinition, unpackDefinitions } from './definitions.ts'
 import { pathText } from './field-path.ts'
-import { type Manifest, readPlacedManifests } from './read-manifests.ts'
+import { type Manifest, readLocatedManifests } from './read-manifests.ts'
 import { renderCluster } from './render-cluster.ts'
 
 export interface Source {
@@ -27,7 +27,7 @@ export interface Rendering {
   readonly objects: KubeObject[]
   /** Warnings and notices about skipped resources, one line each. */
   readonly remarks: string[]
-  readonly refusals: string[]
+  readonly errors: string[]
 }
 
 /** Kinds of Strimzi's API group that the operator does not run. */
@@ -48,10 +48,10 @@ interface Resource {
 
 /**
  * Renders the objects that the operator would create from the manifests in an empty Kubernetes cluster. Throws
- * `RefusedResourceError` if a manifest cannot be parsed.
+ * `InvalidResourceError` if a manifest cannot be parsed.
  */
 export function render(sources: readonly Source[], settings: RenderSettings): Rendering {
-  const rendering: Rendering = { objects: [], remarks: [], refusals: [] }
+  const rendering: Rendering = { objects: [], remarks: [], errors: [] }
   const resources = resourcesOf(sources, settings.namespace, rendering)
   const kafkas = resources.filter(({ kind }) => kind === kafkaKind.name)
   const pools = resources.filter(({ kind }) => kind === nodePoolKind.name)
@@ -76,15 +76,15 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
       rendering.objects.push(...objects)
       rendering.remarks.push(...warnings.map((warning) => `${title}: warning: ${warning}`))
     } catch (error) {
-      if (!(error instanceof RefusedResourceError)) throw error
-      rendering.refusals.push(`${title}: ${error.message}`)
+      if (!(error instanceof InvalidResourceError)) throw error
+      rendering.errors.push(`${title}: ${error.message}`)
     }
   }
   return rendering
 }
 
 /**
- * Records the cluster's object names in `owners`. Throws `RefusedResourceError` if another cluster already uses one
+ * Records the cluster's object names in `owners`. Throws `InvalidResourceError` if another cluster already uses one
  * of them.
  */
 function reserveNames(
@@ -95,7 +95,7 @@ function reserveNames(
   const names = objects.map(({ kind, metadata }) => `${kind} ${keyOf(metadata)}`)
   const taken = names.find((name) => owners.has(name))
   if (taken !== undefined) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `The name of ${taken} is also used by Kafka ${owners.get(taken)}. Rename one of the Kafkas or its pool.`,
     )
   }
@@ -133,10 +133,10 @@ function entityWarningOf(
 
 /** Reads all sources. Like kubectl, accepts an empty file only if another file contains a manifest. */
 function readSources(sources: readonly Source[], into: Rendering): Manifest[] {
-  const read = sources.map(({ text, name }) => readPlacedManifests(text, name))
+  const read = sources.map(({ text, name }) => readLocatedManifests(text, name))
   const manifests = read.flat()
   for (const { name } of sources.filter((_, at) => read[at]?.length === 0)) {
-    if (manifests.length === 0) into.refusals.push(`${name}: no manifests found.`)
+    if (manifests.length === 0) into.errors.push(`${name}: no manifests found.`)
     else into.remarks.push(`${name}: warning: no manifests found.`)
   }
   return manifests
@@ -147,11 +147,11 @@ function resourcesOf(sources: readonly Source[], namespace: string, into: Render
   const resources = new Map<string, Resource>()
   for (const manifest of readSources(sources, into)) {
     const { kind, metadata } = manifest.object
-    const title = `${manifest.placeOf([])}: ${kind} ${metadata.name}`
+    const title = `${manifest.locationOf([])}: ${kind} ${metadata.name}`
     const definition = definitions.find((one) => one.kind.name === kind)
     if (definition === undefined) {
       const error = kindErrorOf(manifest.object, definitions)
-      if (error !== undefined) into.refusals.push(`${title}: ${error}`)
+      if (error !== undefined) into.errors.push(`${title}: ${error}`)
       else into.remarks.push(`${title}: skipped: the operator does not manage this kind.`)
       continue
     }
@@ -174,7 +174,7 @@ function resourcesOf(sources: readonly Source[], namespace: string, into: Render
 /** Returns an error for a kind that is not in `definitions`; undefined if it may be valid for the API server. */
 function kindErrorOf(
   { apiVersion, kind }: KubeObject,
-  definitions: readonly Definition[],
+  definitions: readonly CrdDefinition[],
 ): string | undefined {
   const kinds = [...definitions.map((one) => one.kind.name), ...OTHER_KINDS]
   if (kinds.includes(kind)) return undefined
@@ -186,7 +186,7 @@ function kindErrorOf(
 }
 
 function checked(
-  definition: Definition,
+  definition: CrdDefinition,
   manifest: Manifest,
   into: Rendering,
 ): KubeObject | undefined {
@@ -194,8 +194,8 @@ function checked(
   if (result.ok) return result.value
   const { kind, metadata } = manifest.object
   for (const { path, message } of result.failure) {
-    const place = manifest.placeOf(path)
-    into.refusals.push(`${place}: ${kind} ${metadata.name}: ${pathText(path)} ${message}`)
+    const location = manifest.locationOf(path)
+    into.errors.push(`${location}: ${kind} ${metadata.name}: ${pathText(path)} ${message}`)
   }
   return undefined
 }

@@ -20,7 +20,7 @@ import {
 } from '../kube/kinds.ts'
 import type { Fields, ObjectName } from '../kube/objects.ts'
 import { INIT_ROLE } from '../model/names.ts'
-import type { Desired } from '../model/plan.ts'
+import type { DesiredObject } from '../model/plan.ts'
 import { kafkaKind, nodePoolKind, podSetKind, topicKind, userKind } from '../resources/kinds.ts'
 import { installed, type InstallSettings, OPERATOR_NAME } from './install-settings.ts'
 
@@ -71,8 +71,8 @@ function leaseRules(): Fields[] {
 }
 
 /** The operator's service account, its roles and their bindings. */
-export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): Desired[] {
-  const role = (kind: Kind, name: ObjectName, granted: Fields[]): Desired =>
+export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): DesiredObject[] {
+  const role = (kind: Kind, name: ObjectName, granted: Fields[]): DesiredObject =>
     installed(kind, name, { rules: granted })
   const namespaced = role(
     clusterRoleKind,
@@ -81,7 +81,10 @@ export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): De
   )
   const global = role(clusterRoleKind, { name: `${OPERATOR_NAME}-global` }, globalRules())
   const lease = role(roleKind, { name: `${OPERATOR_NAME}-lease`, namespace }, leaseRules())
-  const bind = ({ kind, object: { metadata } }: Desired, within: string | undefined): Desired => {
+  const bind = (
+    { kind, object: { metadata } }: DesiredObject,
+    within: string | undefined,
+  ): DesiredObject => {
     const content = {
       roleRef: { apiGroup: kind.group, kind: kind.name, name: metadata.name },
       subjects: [{ kind: serviceAccountKind.name, name: OPERATOR_NAME, namespace }],

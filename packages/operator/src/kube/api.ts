@@ -1,7 +1,7 @@
 import type { Kind } from './kinds.ts'
 import type { Fields, KubeObject, ObjectName } from './objects.ts'
 
-export interface Scope {
+export interface ListScope {
   /** The namespace; all namespaces if absent. */
   readonly namespace?: string | undefined
   /** A label selector, in the syntax of `kubectl -l`. */
@@ -31,10 +31,10 @@ export interface Watch {
  */
 export interface KubeApi {
   get<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined>
-  list<Of extends KubeObject>(kind: Kind<Of>, scope: Scope): Promise<Listing<Of>>
+  list<Of extends KubeObject>(kind: Kind<Of>, scope: ListScope): Promise<Listing<Of>>
   watch<Of extends KubeObject>(
     kind: Kind<Of>,
-    scope: Scope,
+    scope: ListScope,
     resourceVersion: string,
     onEvent: (event: WatchEvent<Of>) => void,
   ): Watch

@@ -1,5 +1,5 @@
 /** Parses a Kubernetes quantity, so that `1000m` equals `1` and `1024Mi` equals `1Gi`. Returns NaN if it is invalid. */
-export function amountOf(quantity: unknown): number {
+export function parseQuantity(quantity: unknown): number {
   if (typeof quantity !== 'string') return typeof quantity === 'number' ? quantity : NaN
   const [, digits, prefix, binary] = /^([\d.]+)([mkKMGTPE])(i?)$/.exec(quantity) ?? []
   if (prefix === undefined) return Number(quantity)

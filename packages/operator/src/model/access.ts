@@ -10,10 +10,10 @@ import { label } from '../resources/labels.ts'
 import { initBindingOf } from './init-container.ts'
 import { type ComponentType, metadataOf, selectorLabels } from './metadata.ts'
 import { kafkaName, ports } from './names.ts'
-import type { ClusterPlan, Desired } from './plan.ts'
+import type { ClusterPlan, DesiredObject } from './plan.ts'
 
 /** Builds the nodes' ServiceAccount, ClusterRoleBinding, NetworkPolicy and PodDisruptionBudget. */
-export function accessOf(plan: ClusterPlan): Desired[] {
+export function accessOf(plan: ClusterPlan): DesiredObject[] {
   const { nodes, settings, spec } = plan
   const { serviceAccount, podDisruptionBudget: budget } = spec.kafka.template ?? {}
   const name = kafkaName(plan.name)
@@ -22,7 +22,7 @@ export function accessOf(plan: ClusterPlan): Desired[] {
     desired(serviceAccountKind, metadataOf(plan, 'kafka', name, serviceAccount?.metadata)),
     ...initBindingOf(plan),
     ...networkPolicyOf(plan, 'kafka', `${plan.name}-network-policy-kafka`, ingressOf(plan)),
-    ...(settings.makesDisruptionBudgets
+    ...(settings.generatesDisruptionBudgets
       ? [
           desired(disruptionBudgetKind, metadataOf(plan, 'kafka', name, budget?.metadata), {
             spec: {
@@ -37,7 +37,7 @@ export function accessOf(plan: ClusterPlan): Desired[] {
   ]
 }
 
-export function desired(kind: Kind, metadata: ObjectMeta, content: Fields = {}): Desired {
+export function desired(kind: Kind, metadata: ObjectMeta, content: Fields = {}): DesiredObject {
   return { kind, object: { ...typeOf(kind), metadata, ...content } }
 }
 
@@ -47,8 +47,8 @@ export function networkPolicyOf(
   component: ComponentType,
   name: string,
   ingress: readonly Fields[],
-): Desired[] {
-  if (!plan.settings.makesNetworkPolicies) return []
+): DesiredObject[] {
+  if (!plan.settings.generatesNetworkPolicies) return []
   const podSelector = { matchLabels: selectorLabels(plan, component) }
   const spec = { podSelector, policyTypes: ['Ingress'], ingress }
   return [desired(networkPolicyKind, metadataOf(plan, component, name), { spec })]

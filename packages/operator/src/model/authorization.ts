@@ -1,5 +1,5 @@
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { type Component, componentCommonName, kafkaName, principalOf } from './names.ts'
 import type { ClusterPlan } from './plan.ts'
 import type { Property } from './properties.ts'
@@ -15,7 +15,7 @@ export function checkAuthorization({ authorization }: KafkaClusterSpec): void {
   if (authorization === undefined) return
   const { authorizerClass, superUsers = [], type } = authorization
   if (type === 'custom' && authorizerClass !== STANDARD_AUTHORIZER) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `spec.kafka.authorization.authorizerClass is ${authorizerClass ?? 'missing'}, but Samsa cannot load ` +
         `Java classes. Use the type simple, or ${STANDARD_AUTHORIZER}.`,
     )
@@ -23,7 +23,7 @@ export function checkAuthorization({ authorization }: KafkaClusterSpec): void {
   // `super.users` has no way to escape its separator or a placeholder.
   const user = superUsers.find((name) => /;|\$\{/.test(name))
   if (user === undefined) return
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `spec.kafka.authorization.superUsers has the invalid entry "${user}". List one user per entry, without ; or \${.`,
   )
 }

@@ -1,5 +1,5 @@
 import type { Listener } from '../resources/kafka.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { advertisedOf } from './addresses.ts'
 import { brokerServiceName, listenerBootstrapName } from './names.ts'
 import type { ClusterPlan, Warn } from './plan.ts'
@@ -14,7 +14,7 @@ export function checkListenerAddresses(plan: ClusterPlan, warn: Warn): void {
     const fault =
       nameFaultOf(plan, listener) ?? portFaultOf(plan, listener) ?? nodePortFaultOf(plan, listener)
     if (fault === undefined) continue
-    throw new RefusedResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
+    throw new InvalidResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
   }
 }
 

@@ -1,5 +1,5 @@
 import { label } from '../resources/labels.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { componentCommonName } from './names.ts'
 import type { ClusterPlan } from './plan.ts'
 
@@ -13,7 +13,7 @@ const COMMON_NAME_LENGTH_MAX = 64
 export function checkNames({ name, nodes }: ClusterPlan): void {
   const lengthMax = COMMON_NAME_LENGTH_MAX - componentCommonName('', 'entity-topic-operator').length
   if (name.length > lengthMax || !/^[a-z][a-z\d-]*$/.test(name)) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `${name} cannot be used in Service and certificate names. Give the Kafka a name of at most ` +
         `${lengthMax} characters that starts with a letter and has no dot.`,
     )
@@ -22,7 +22,7 @@ export function checkNames({ name, nodes }: ClusterPlan): void {
     ({ podName }) => podName.length > HOST_LENGTH_MAX || podName.includes('.'),
   )
   if (node === undefined) return
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `The pod name ${node.podName} must have at most ${HOST_LENGTH_MAX} characters and no dot. Rename pool ` +
       `${node.pool.name}.`,
   )
@@ -48,7 +48,7 @@ export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
     .flatMap((section) => Object.keys(section?.metadata?.annotations ?? {}))
     .find((key) => key.startsWith('samsa/'))
   if (annotated !== undefined) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Annotations with the prefix samsa/ are reserved for the operator. Remove ${annotated} from the ` +
         'templates of the Kafka and its pools.',
     )
@@ -62,7 +62,7 @@ export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
     .flatMap((labels) => Object.keys(labels ?? {}))
     .find((key) => key.startsWith('strimzi.io/') && key !== label.cluster)
   if (reserved === undefined) return
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `Labels with the prefix strimzi.io/ are reserved for the operator. Remove ${reserved} from the Kafka, ` +
       'its listeners, its pools and their templates.',
   )

@@ -1,4 +1,4 @@
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { ClusterPlan, NodePlan, Warn } from './plan.ts'
 import { nodeIdIn, type Remembered } from './remembered-pools.ts'
 import { userConfigOf } from './user-config.ts'
@@ -41,7 +41,7 @@ function checkChange(
   const when = isEphemeral
     ? 'if any of them has ephemeral storage'
     : 'before the cluster is running'
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `The controllers cannot change ${when}. They are ${[...voters].join(', ')}, and would become ` +
       `${pods.join(', ') || 'none'}. Undo the change. To add brokers, add a pool with only the broker role. ` +
       'To start a new, empty cluster, delete the Kafka and its PersistentVolumeClaims, and apply it again.',
@@ -73,7 +73,7 @@ export function checkReplication(
   const config = userConfigOf(spec.kafka)
   const excessive = NEEDING_BROKERS.find((key) => Number(config.get(key)) > brokers.length)
   if (excessive !== undefined && !awaitsNodes) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `spec.kafka.config sets ${excessive}=${config.get(excessive)}, which exceeds the number of brokers ` +
         `(${brokers.length}). Lower it, or add brokers.`,
     )
@@ -90,7 +90,7 @@ export function checkReplication(
 function checkRole(role: string, nodes: readonly NodePlan[], warn: Warn): void {
   const [first, second] = nodes
   if (first === undefined) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `The cluster has no ${role}. Add a KafkaNodePool with that role and at least one replica.`,
     )
   }

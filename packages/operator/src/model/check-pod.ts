@@ -1,5 +1,5 @@
 import type { Container, Fields, Pod } from '../kube/objects.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 
 const listIn = (owner: Fields, field: string): readonly Fields[] =>
   (owner[field] ?? []) as readonly Fields[]
@@ -9,7 +9,7 @@ export function checkPod(spec: Pod['spec']): void {
   const volumes = listIn(spec, 'volumes').map(({ name }) => String(name))
   const twice = repeatedIn(volumes)
   if (twice !== undefined) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `A pod would have two volumes named ${twice}. Rename the one in template.pod.`,
     )
   }
@@ -17,7 +17,7 @@ export function checkPod(spec: Pod['spec']): void {
   for (const container of containers) {
     const fault = faultOf(container, volumes)
     if (fault !== undefined) {
-      throw new RefusedResourceError(`Container ${container.name} ${fault}.`)
+      throw new InvalidResourceError(`Container ${container.name} ${fault}.`)
     }
   }
 }

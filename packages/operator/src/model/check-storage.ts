@@ -1,7 +1,7 @@
-import { amountOf } from '../kube/quantity.ts'
+import { parseQuantity } from '../kube/quantity.ts'
 import type { Storage } from '../resources/shared.ts'
 import { canonicalJson } from '../runtime/digest.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { Warn } from './plan.ts'
 import type { RememberedPool } from './remembered-pools.ts'
 import { type DataVolume, dataVolumesOf, isPersistent, metadataVolumeOf } from './volumes.ts'
@@ -10,7 +10,7 @@ import type { WantedPool } from './wanted-pools.ts'
 export function checkStorage({ name, spec: { storage } }: WantedPool): void {
   const fault = faultOf(storage)
   if (fault !== undefined) {
-    throw new RefusedResourceError(`The storage of pool ${name} ${fault}.`)
+    throw new InvalidResourceError(`The storage of pool ${name} ${fault}.`)
   }
 }
 
@@ -21,7 +21,7 @@ function faultOf(storage: Storage): string | undefined {
     const ids = new Set(volumes.map(({ spec }) => spec.id))
     if (ids.has(undefined) || ids.size < volumes.length) return 'needs a unique id for each volume'
   }
-  if (volumes.some((volume) => isPersistent(volume) && !(amountOf(volume.spec.size) > 0))) {
+  if (volumes.some((volume) => isPersistent(volume) && !(parseQuantity(volume.spec.size) > 0))) {
     return 'needs a size, such as 100Gi, for each persistent-claim'
   }
   if (volumes.filter(({ spec }) => spec.kraftMetadata === 'shared').length > 1) {
@@ -90,6 +90,6 @@ function volumeObstacleOf({ name, spec }: DataVolume, after: DataVolume): string
     (field) => canonicalJson(spec[field]) !== canonicalJson(after.spec[field]),
   )
   if (changed !== undefined) return `the ${changed} of volume ${name} cannot change`
-  const shrinks = amountOf(after.spec.size) < amountOf(spec.size)
+  const shrinks = parseQuantity(after.spec.size) < parseQuantity(spec.size)
   return shrinks ? `volume ${name} cannot shrink from ${spec.size}` : undefined
 }

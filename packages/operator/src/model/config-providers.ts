@@ -10,7 +10,8 @@ const FILES = 'strimzidir'
 const VARIABLES = 'strimzienv'
 const PACKAGE = 'org.apache.kafka.common.config.provider'
 
-export const fileIn = (folder: string, name: string): string => `\${${FILES}:${folder}:${name}}`
+export const fileIn = (directory: string, name: string): string =>
+  `\${${FILES}:${directory}:${name}}`
 export const variableNamed = (name: string): string => `\${${VARIABLES}:${name}}`
 
 /** Builds the config provider settings: the operator's providers, added to those in the user's configuration. */

@@ -88,7 +88,7 @@ function heapLimitOf(jvmOptions: JvmOptions | undefined): Named[] {
 
 /**
  * Builds a pod spec. Without a template, it meets the restricted Pod Security Standard. Throws
- * `RefusedResourceError`.
+ * `InvalidResourceError`.
  */
 export function podSpecOf(
   settings: ModelSettings,

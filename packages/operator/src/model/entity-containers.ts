@@ -11,8 +11,8 @@ import {
 } from './containers.ts'
 import { operatorLogArguments } from './logging.ts'
 import {
-  authorityCertSecretName,
-  authorityKeySecretName,
+  caCertSecretName,
+  caKeySecretName,
   bootstrapServiceName,
   componentSecretName,
   ports,
@@ -101,14 +101,14 @@ function userVariablesOf(
 ): Readonly<Record<string, string | undefined>> {
   return {
     STRIMZI_CA_NAMESPACE: namespace,
-    STRIMZI_CA_CERT_NAME: authorityCertSecretName(name, 'clients'),
-    STRIMZI_CA_KEY_NAME: authorityKeySecretName(name, 'clients'),
+    STRIMZI_CA_CERT_NAME: caCertSecretName(name, 'clients'),
+    STRIMZI_CA_KEY_NAME: caKeySecretName(name, 'clients'),
     STRIMZI_CA_VALIDITY: spec.clientsCa?.validityDays?.toString(),
     STRIMZI_CA_RENEWAL: spec.clientsCa?.renewalDays?.toString(),
     STRIMZI_MAINTENANCE_TIME_WINDOWS: spec.maintenanceTimeWindows?.join(';'),
     STRIMZI_SECRET_PREFIX: spec.entityOperator?.userOperator?.secretPrefix,
     STRIMZI_ACLS_ADMIN_API_SUPPORTED: String(spec.kafka.authorization !== undefined),
-    STRIMZI_PKCS12_KEYSTORE_GENERATION: settings.makesPkcs12 ? undefined : 'false',
+    STRIMZI_PKCS12_KEYSTORE_GENERATION: settings.generatesPkcs12 ? undefined : 'false',
     // The Entity Operator pod is replaced after the nodes, so all nodes already trust this CA generation.
     SAMSA_CLIENTS_CA_GENERATION: annotations[annotation.clientsCaCertGeneration],
   }

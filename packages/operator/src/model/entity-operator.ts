@@ -14,12 +14,12 @@ import { podSpecOf } from './containers.ts'
 import { entitiesOf, type Entity, entityContainerOf, entityVolumesOf } from './entity-containers.ts'
 import { metadataOf, selectorLabels } from './metadata.ts'
 import {
-  authorityCertSecretName,
-  authorityKeySecretName,
+  caCertSecretName,
+  caKeySecretName,
   entityBindingName,
   entityOperatorName,
 } from './names.ts'
-import type { ClusterFacts, ClusterPlan, Desired } from './plan.ts'
+import type { ClusterFacts, ClusterPlan, DesiredObject } from './plan.ts'
 
 const COMPONENT = 'entity-operator'
 
@@ -34,7 +34,7 @@ interface Grant {
  * Builds the Entity Operator's objects, with the Deployment after its dependencies. Empty if the `Kafka` enables
  * neither operator.
  */
-export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): Desired[] {
+export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): DesiredObject[] {
   const entities = entitiesOf(plan)
   if (entities.length === 0) return []
   const name = entityOperatorName(plan.name)
@@ -48,9 +48,9 @@ export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): Desire
   const grants = entities.flatMap((entity) => grantsOf(plan, entity))
   return [
     desired(serviceAccountKind, sectionMetadata(plan, 'serviceAccount')),
-    ...rightsOf(plan, grants),
+    ...buildRbac(plan, grants),
     ...networkPolicyOf(plan, COMPONENT, name, ingress),
-    ...(plan.settings.makesDisruptionBudgets ? [budget] : []),
+    ...(plan.settings.generatesDisruptionBudgets ? [budget] : []),
     desired(deploymentKind, sectionMetadata(plan, 'deployment'), {
       spec: {
         replicas: 1,
@@ -86,7 +86,7 @@ function grantsOf(plan: ClusterPlan, { is, namespace }: Entity): Grant[] {
   const secrets = rule(secretKind, [...read, 'create', 'patch', 'delete'])
   const watched = { is, namespace, rules: [rule(userKind, read), status, secrets] }
   if (namespace === plan.namespace) return [watched]
-  const resourceNames = [authorityCertSecretName, authorityKeySecretName].map((nameOf) =>
+  const resourceNames = [caCertSecretName, caKeySecretName].map((nameOf) =>
     nameOf(plan.name, 'clients'),
   )
   const authority = { ...rule(secretKind, ['get']), resourceNames }
@@ -94,7 +94,7 @@ function grantsOf(plan: ClusterPlan, { is, namespace }: Entity): Grant[] {
 }
 
 /** Builds one Role per namespace, and a RoleBinding for each operator that uses it. */
-function rightsOf(plan: ClusterPlan, grants: readonly Grant[]): Desired[] {
+function buildRbac(plan: ClusterPlan, grants: readonly Grant[]): DesiredObject[] {
   const name = entityOperatorName(plan.name)
   const binding = {
     roleRef: { apiGroup: roleKind.group, kind: roleKind.name, name },
@@ -102,10 +102,11 @@ function rightsOf(plan: ClusterPlan, grants: readonly Grant[]): Desired[] {
   }
   return [...Map.groupBy(grants, ({ namespace }) => namespace)].flatMap(([namespace, here]) => {
     // Kubernetes would delete an object whose owner is in another namespace.
-    const away = namespace === plan.namespace ? {} : { namespace, ownerReferences: undefined }
+    const crossNamespace =
+      namespace === plan.namespace ? {} : { namespace, ownerReferences: undefined }
     const placed = (section: string, own: string): ObjectMeta => ({
       ...sectionMetadata(plan, section, own),
-      ...away,
+      ...crossNamespace,
     })
     const rules = here.flatMap((grant) => grant.rules)
     return [

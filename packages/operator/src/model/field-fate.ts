@@ -11,52 +11,58 @@ export interface GivenField {
 }
 
 /** How the operator supports a field. Applies to all nested fields too, unless `fields` or `items` is set. */
-export interface Fate {
+export interface FieldSupport {
   readonly outcome: 'honoured' | 'warned' | 'refused'
   /**
    * The explanation: a short phrase for a warning; for an error, the rest of a sentence that starts with the
    * field's path.
    */
   readonly why?: string
-  readonly fields?: Fates
-  readonly items?: Fate
+  readonly fields?: FieldSupportMap
+  readonly items?: FieldSupport
   /** Returns a different rule if the value or its sibling fields require one. */
-  readonly instead?: (given: GivenField) => Fate | undefined
+  readonly instead?: (given: GivenField) => FieldSupport | undefined
 }
 
-export type Fates = Readonly<Record<string, Fate>>
+export type FieldSupportMap = Readonly<Record<string, FieldSupport>>
 
-export const honoured: Fate = { outcome: 'honoured' }
-export const warned = (why: string): Fate => ({ outcome: 'warned', why })
-export const refused = (why: string): Fate => ({ outcome: 'refused', why })
-export const section = (fields: Fates): Fate => ({ ...honoured, fields })
-export const listOf = (items: Fate): Fate => ({ ...honoured, items })
+export const honoured: FieldSupport = { outcome: 'honoured' }
+export const warned = (why: string): FieldSupport => ({ outcome: 'warned', why })
+export const refused = (why: string): FieldSupport => ({ outcome: 'refused', why })
+export const section = (fields: FieldSupportMap): FieldSupport => ({ ...honoured, fields })
+export const listOf = (items: FieldSupport): FieldSupport => ({ ...honoured, items })
 
 /** Applies one rule to all fields in `names`, a whitespace-separated list. */
-export function all(names: string, fate: Fate = honoured): Fates {
-  return Object.fromEntries(names.split(/\s+/).map((name) => [name, fate]))
+export function all(names: string, support: FieldSupport = honoured): FieldSupportMap {
+  return Object.fromEntries(names.split(/\s+/).map((name) => [name, support]))
 }
 
-export function unless(instead: NonNullable<Fate['instead']>, fate: Fate = honoured): Fate {
-  return { ...fate, instead: (given) => instead(given) ?? fate.instead?.(given) }
+export function unless(
+  instead: NonNullable<FieldSupport['instead']>,
+  support: FieldSupport = honoured,
+): FieldSupport {
+  return { ...support, instead: (given) => instead(given) ?? support.instead?.(given) }
 }
 
 /** Limits a field to objects of the given types. A CRD schema lists the fields of all types together. */
-export function forType(type: string, fate: Fate = honoured): Fate {
+export function forType(type: string, support: FieldSupport = honoured): FieldSupport {
   return unless(({ owner }) => {
     const given = String(owner['type'])
     return type.split(' ').includes(given) ? undefined : warned(`does not apply to type ${given}`)
-  }, fate)
+  }, support)
 }
 
-export function exceptValues(others: Fates, fate: Fate = honoured): Fate {
-  return unless(({ value }) => fateIn(others, String(value)), fate)
+export function exceptValues(
+  others: FieldSupportMap,
+  support: FieldSupport = honoured,
+): FieldSupport {
+  return unless(({ value }) => supportIn(others, String(value)), support)
 }
 
-export function exceptTypes(others: Fates, fate: Fate): Fate {
-  return unless(({ value }) => fateIn(others, String((value as Fields)['type'])), fate)
+export function exceptTypes(others: FieldSupportMap, support: FieldSupport): FieldSupport {
+  return unless(({ value }) => supportIn(others, String((value as Fields)['type'])), support)
 }
 
-export function fateIn(fates: Fates, name: string): Fate | undefined {
-  return Object.hasOwn(fates, name) ? fates[name] : undefined
+export function supportIn(supports: FieldSupportMap, name: string): FieldSupport | undefined {
+  return Object.hasOwn(supports, name) ? supports[name] : undefined
 }

@@ -7,8 +7,8 @@ import {
   all,
   exceptTypes,
   exceptValues,
-  type Fate,
-  type Fates,
+  type FieldSupport,
+  type FieldSupportMap,
   forType,
   honoured,
   listOf,
@@ -43,26 +43,27 @@ const jvmOptions = section({
   gcLoggingEnabled: exceptValues({ false: honoured }, noJava),
 })
 
-function logging(levelsOf: (loggers: Labels) => LogLevels): Fate {
+function logging(levelsOf: (loggers: Labels) => LogLevels): FieldSupport {
   const loggers = unless(({ value }) => {
     const { unused } = levelsOf(value as Labels)
-    const fateOf = (key: string): Fate => (unused.has(key) ? warned(unused.get(key)!) : honoured)
+    const supportOf = (key: string): FieldSupport =>
+      unused.has(key) ? warned(unused.get(key)!) : honoured
     return section(
-      Object.fromEntries(Object.keys(value as Labels).map((key) => [key, fateOf(key)])),
+      Object.fromEntries(Object.keys(value as Labels).map((key) => [key, supportOf(key)])),
     )
   })
   const external = warned('log4j files are not supported: set levels with type inline')
   return exceptTypes({ external }, section({ type: honoured, loggers, valueFrom: external }))
 }
 
-const podFields: Fates = {
+const podFields: FieldSupportMap = {
   metadata,
   ...all(`imagePullSecrets securityContext terminationGracePeriodSeconds affinity tolerations
     topologySpreadConstraints priorityClassName schedulerName hostAliases dnsPolicy dnsConfig enableServiceLinks
     tmpDirSizeLimit volumes hostUsers`),
 }
 
-function container(name: string): Fate {
+function container(name: string): FieldSupport {
   const variable = unless(({ value, plan }) =>
     isOwnVariable(plan, name, (value as { name: string }).name)
       ? warned('the operator sets this variable')
@@ -71,7 +72,7 @@ function container(name: string): Fate {
   return section({ env: listOf(variable), ...all('securityContext volumeMounts') })
 }
 
-const volumeFields: Fates = {
+const volumeFields: FieldSupportMap = {
   type: honoured,
   ...all('size class selector deleteClaim volumeAttributesClass', forType('persistent-claim')),
   sizeLimit: forType('ephemeral'),
@@ -104,12 +105,12 @@ const authentication = section({
   ),
 })
 
-const serviceOverrides: Fates = {
+const serviceOverrides: FieldSupportMap = {
   ...all('nodePort loadBalancerIP annotations labels externalIPs'),
   host: noRoutes,
 }
 
-const madeListener = section({
+const supportedListener = section({
   ...all('name port type tls networkPolicyPeers'),
   authentication,
   configuration: section({
@@ -128,9 +129,9 @@ const madeListener = section({
 
 /** An unsupported listener already has its own warning, which covers all its fields. */
 const listener = unless(({ value, plan }) => {
-  const isMade = plan.listeners.some(({ name }) => name === (value as { name: string }).name)
-  return isMade ? undefined : honoured
-}, madeListener)
+  const isSupported = plan.listeners.some(({ name }) => name === (value as { name: string }).name)
+  return isSupported ? undefined : honoured
+}, supportedListener)
 
 const outsideAuthorizer = refused(
   'requires Keycloak or OPA, which Samsa does not support: use type simple',
@@ -190,7 +191,7 @@ const metricsConfig = exceptTypes(
   ),
 )
 
-const poolTemplates: Fates = {
+const poolTemplates: FieldSupportMap = {
   ...all('podSet perPodService persistentVolumeClaim', object),
   pod: section({ ...podFields, templatedVolumes: honoured }),
   kafkaContainer: container('kafka'),
@@ -199,11 +200,11 @@ const poolTemplates: Fates = {
 }
 
 /** Marks a field that predates node pools. It applies only if the operator generates the implicit pool `kafka`. */
-function withoutPools(fate: Fate): Fate {
+function withoutPools(support: FieldSupport): FieldSupport {
   return unless(({ plan }) => {
     const isUsed = plan.pools.some(({ name, resource }) => name === 'kafka' && !resource)
     return isUsed ? undefined : warned('the node pools define their own')
-  }, fate)
+  }, support)
 }
 
 const kafka = section({
@@ -232,7 +233,7 @@ const kafka = section({
   }),
 })
 
-const operatorFields: Fates = {
+const operatorFields: FieldSupportMap = {
   ...all('watchedNamespace reconciliationIntervalMs resources'),
   reconciliationIntervalSeconds: unless(({ owner }) =>
     'reconciliationIntervalMs' in owner
@@ -280,7 +281,7 @@ const authority = section(
 )
 
 /** Support for the fields of `Kafka.spec`. */
-export const kafkaFate: Fate = section({
+export const kafkaFieldSupport: FieldSupport = section({
   kafka,
   entityOperator,
   ...all('clusterCa clientsCa', authority),
@@ -296,7 +297,7 @@ export const kafkaFate: Fate = section({
 })
 
 /** Support for the fields of `KafkaNodePool.spec`. */
-export const nodePoolFate: Fate = section({
+export const nodePoolFieldSupport: FieldSupport = section({
   ...all('replicas roles resources'),
   storage,
   jvmOptions,

@@ -4,7 +4,7 @@ import type { NodePoolSpec } from '../resources/node-pool.ts'
 import type { ClusterInput, PoolPlan, Warn } from './plan.ts'
 import { nodeIdIn, type Remembered, type RememberedPool } from './remembered-pools.ts'
 
-type Role = NodePoolSpec['roles'][number]
+type NodeRole = NodePoolSpec['roles'][number]
 
 /**
  * Returns the pools with unsafe changes held back. A deleted pool is included while its set has pods, so it is
@@ -36,7 +36,7 @@ function deletedPool(
   { nodeIds, brokerIds, podFields, storage = { type: 'ephemeral' } }: RememberedPool,
   controllerIds: ReadonlySet<number>,
 ): PoolPlan {
-  const roles: Role[] = []
+  const roles: NodeRole[] = []
   if (nodeIds.some((id) => controllerIds.has(id))) roles.push('controller')
   if (brokerIds.length > 0) roles.push('broker')
   return {
@@ -48,12 +48,12 @@ function deletedPool(
 }
 
 /** Returns the `ids` that the pool no longer has in the given role. */
-function leaving({ nodeIds, spec }: PoolPlan, role: Role, ids: readonly number[]): number[] {
+function leaving({ nodeIds, spec }: PoolPlan, role: NodeRole, ids: readonly number[]): number[] {
   return ids.filter((id) => !spec.roles.includes(role) || !nodeIds.includes(id))
 }
 
 /** Reverts any change that would remove the nodes `ids` or their role. */
-function keeping(pool: PoolPlan, role: Role, ids: readonly number[]): PoolPlan {
+function keeping(pool: PoolPlan, role: NodeRole, ids: readonly number[]): PoolPlan {
   if (leaving(pool, role, ids).length === 0) return pool
   const nodeIds = [...new Set([...pool.nodeIds, ...ids])].sort((one, other) => one - other)
   const roles = [...new Set([...pool.spec.roles, role])]

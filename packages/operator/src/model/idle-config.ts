@@ -6,7 +6,7 @@ const OF_TRANSACTIONS = /^(transaction(al)?|add\.partitions\.to\.txn)\./
  * Warns about `spec.kafka.config` keys that have no effect. Does not suggest removing them, because a later version
  * may use them.
  */
-export function warnOfIdleKeys(keys: readonly string[], warn: Warn): void {
+export function warnOfUnusedKeys(keys: readonly string[], warn: Warn): void {
   const waiting = keys.filter((key) => OF_TRANSACTIONS.test(key))
   if (waiting.length > 0) {
     warn({

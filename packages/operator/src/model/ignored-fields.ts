@@ -1,42 +1,46 @@
 import type { Fields } from '../kube/objects.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import { type Fate, fateIn, type GivenField } from './field-fate.ts'
-import { kafkaFate, nodePoolFate } from './field-fates.table.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { type FieldSupport, supportIn, type GivenField } from './field-fate.ts'
+import { kafkaFieldSupport, nodePoolFieldSupport } from './field-fates.table.ts'
 import type { ClusterPlan, Warn } from './plan.ts'
 
 /** A field that is ignored, rejected or unknown. */
 interface Finding {
   readonly path: string
   /** The field's rule; undefined if it is not in the table, since Strimzi's CRDs may be newer than this operator. */
-  readonly fate: Fate | undefined
+  readonly support: FieldSupport | undefined
 }
 
 /** Maximum field paths listed per cause, to keep the status readable and within the resource size limit. */
 const PATHS_NAMED_MAX = 20
 
-/** Checks the `Kafka` and its pools against the field support table. Throws `RefusedResourceError`. */
+/** Checks the `Kafka` and its pools against the field support table. Throws `InvalidResourceError`. */
 export function checkFields(plan: ClusterPlan, warn: Warn): void {
-  const ofSpec = (fate: Fate, value: unknown): Finding[] =>
-    findingsOf('spec', fate, { value, owner: {}, plan })
+  const ofSpec = (support: FieldSupport, value: unknown): Finding[] =>
+    findingsOf('spec', support, { value, owner: {}, plan })
   const findings = [
-    ...ofSpec(kafkaFate, plan.spec),
+    ...ofSpec(kafkaFieldSupport, plan.spec),
     ...plan.pools.flatMap(({ name, resource }) =>
-      ofSpec(nodePoolFate, resource?.spec).map(({ path, fate }) => ({
+      ofSpec(nodePoolFieldSupport, resource?.spec).map(({ path, support }) => ({
         path: `${path} of pool ${name}`,
-        fate,
+        support,
       })),
     ),
   ]
-  const refusals = findings.filter(({ fate }) => fate?.outcome === 'refused')
-  const refusal = refusals.find(({ path }) => path.endsWith('.type')) ?? refusals[0]
-  if (refusal !== undefined) throw new RefusedResourceError(`${refusal.path} ${refusal.fate?.why}.`)
+  const allRejected = findings.filter(({ support }) => support?.outcome === 'refused')
+  const rejected = allRejected.find(({ path }) => path.endsWith('.type')) ?? allRejected[0]
+  if (rejected !== undefined)
+    throw new InvalidResourceError(`${rejected.path} ${rejected.support?.why}.`)
 
-  const byCause = Map.groupBy(findings, ({ fate }) => fate?.why)
+  const byCause = Map.groupBy(findings, ({ support }) => support?.why)
   const unknown = byCause.get(undefined)
   byCause.delete(undefined)
   if (byCause.size > 0) {
-    const told = [...byCause].map(([why, group]) => `${pathsText(group)} (${why})`)
-    warn({ reason: 'IgnoredFields', message: `These fields have no effect: ${told.join('; ')}.` })
+    const descriptions = [...byCause].map(([why, group]) => `${pathsText(group)} (${why})`)
+    warn({
+      reason: 'IgnoredFields',
+      message: `These fields have no effect: ${descriptions.join('; ')}.`,
+    })
   }
   if (unknown === undefined) return
   warn({
@@ -45,12 +49,12 @@ export function checkFields(plan: ClusterPlan, warn: Warn): void {
   })
 }
 
-function findingsOf(path: string, listed: Fate | undefined, given: GivenField): Finding[] {
+function findingsOf(path: string, listed: FieldSupport | undefined, given: GivenField): Finding[] {
   const { value, plan } = given
   if (value === undefined || value === null) return []
-  const fate = listed?.instead?.(given) ?? listed
-  if (fate?.outcome !== 'honoured') return [{ path, fate }]
-  const { fields, items } = fate
+  const support = listed?.instead?.(given) ?? listed
+  if (support?.outcome !== 'honoured') return [{ path, support }]
+  const { fields, items } = support
   const owner = value as Fields
   if (items !== undefined) {
     return (value as readonly Fields[]).flatMap((item, at) => {
@@ -62,7 +66,7 @@ function findingsOf(path: string, listed: Fate | undefined, given: GivenField): 
   return Object.keys(owner)
     .sort()
     .flatMap((name) =>
-      findingsOf(`${path}.${name}`, fateIn(fields, name), { value: owner[name], owner, plan }),
+      findingsOf(`${path}.${name}`, supportIn(fields, name), { value: owner[name], owner, plan }),
     )
 }
 

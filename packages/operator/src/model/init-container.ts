@@ -8,7 +8,7 @@ import { advertisedOf } from './addresses.ts'
 import { containerOf, type Named } from './containers.ts'
 import { metadataOf } from './metadata.ts'
 import { INIT_ROLE, initBindingName, kafkaName, mountPaths } from './names.ts'
-import type { ClusterPlan, Desired, NodePlan } from './plan.ts'
+import type { ClusterPlan, DesiredObject, NodePlan } from './plan.ts'
 import { topologyKeyOf } from './rack.ts'
 
 /** The parts that the init container adds to a node's pod. */
@@ -24,8 +24,8 @@ const TOKEN_VOLUME = 'kube-api-access'
 const TOKEN_SECONDS = 3600
 
 export function initPartsOf(plan: ClusterPlan, node: NodePlan): InitParts {
-  const questions = questionsOf(plan, node)
-  if (questions.length === 0) return { volumes: [], mounts: [] }
+  const variables = initVariablesOf(plan, node)
+  if (variables.length === 0) return { volumes: [], mounts: [] }
   const { kafka } = plan.spec
   const { resources, template } = node.pool.spec
   const findings = { name: FINDINGS_VOLUME, mountPath: mountPaths.init }
@@ -33,7 +33,7 @@ export function initPartsOf(plan: ClusterPlan, node: NodePlan): InitParts {
     name: 'kafka-init',
     image: kafka.brokerRackInitImage ?? kafka.image,
     args: ['operator', 'init-node'],
-    env: [{ name: 'NODE_NAME', valueFrom: fieldOf('spec.nodeName') }, ...questions],
+    env: [{ name: 'NODE_NAME', valueFrom: fieldOf('spec.nodeName') }, ...variables],
     jvmOptions: undefined,
     // Reusing the Kafka container's resources keeps the pod's total requests and its QoS class unchanged.
     resources,
@@ -65,7 +65,7 @@ export function initPartsOf(plan: ClusterPlan, node: NodePlan): InitParts {
 const fieldOf = (fieldPath: string) => ({ fieldRef: { apiVersion: 'v1', fieldPath } })
 
 /** Builds the environment variables that select what `samsa operator init-node` looks up. */
-function questionsOf({ listeners, spec }: ClusterPlan, node: NodePlan): Named[] {
+function initVariablesOf({ listeners, spec }: ClusterPlan, node: NodePlan): Named[] {
   if (!node.isBroker) return []
   const key = topologyKeyOf(spec.kafka)
   const needsAddress = listeners.some(
@@ -78,11 +78,11 @@ function questionsOf({ listeners, spec }: ClusterPlan, node: NodePlan): Named[] 
 }
 
 export function needsInitBinding(plan: ClusterPlan): boolean {
-  return plan.nodes.some((node) => questionsOf(plan, node).length > 0)
+  return plan.nodes.some((node) => initVariablesOf(plan, node).length > 0)
 }
 
 /** Builds the ClusterRoleBinding for reading Kubernetes Nodes. It is cluster-scoped, so the `Kafka` cannot own it. */
-export function initBindingOf(plan: ClusterPlan): Desired[] {
+export function initBindingOf(plan: ClusterPlan): DesiredObject[] {
   if (!needsInitBinding(plan)) return []
   const template = plan.spec.kafka.template?.['clusterRoleBinding']
   const { name, labels, annotations } = metadataOf(

@@ -4,7 +4,7 @@ import type { Listener } from '../resources/kafka.ts'
 import { fileIn } from './config-providers.ts'
 import { allowedUrlProperties, customProperties, protocolOf } from './custom-authentication.ts'
 import {
-  type AuthorityRole,
+  type CaRole,
   initFiles,
   listenerCertificateKey,
   mountPaths,
@@ -111,7 +111,7 @@ function keystoreOf(file: string): Property[] {
 }
 
 /** Builds truststore settings that require a client certificate issued by the given CA. */
-function trustOf(authority: AuthorityRole): Property[] {
+function trustOf(authority: CaRole): Property[] {
   return [
     ['ssl.truststore.type', 'PEM'],
     ['ssl.truststore.certificates', fileIn(mountPaths.trustBundle, `${authority}-ca.crt`)],

@@ -1,6 +1,6 @@
 /** Names of a cluster's objects, hosts and paths, which match Strimzi's. `cluster` is the name of the `Kafka`. */
 
-export type AuthorityRole = 'cluster' | 'clients'
+export type CaRole = 'cluster' | 'clients'
 
 export const ports = { controlPlane: 9090, replication: 9091, http: 9404 } as const
 
@@ -57,13 +57,12 @@ export function initBindingName(cluster: {
 }
 
 /** The name of the Secret with a CA's `ca.key`. */
-export const authorityKeySecretName = (cluster: string, role: AuthorityRole): string =>
-  `${cluster}-${role}-ca`
+export const caKeySecretName = (cluster: string, role: CaRole): string => `${cluster}-${role}-ca`
 /**
  * The name of the Secret with a CA's `ca.crt`, `ca.p12` and `ca.password`, plus the old certificate during a key
  * replacement.
  */
-export const authorityCertSecretName = (cluster: string, role: AuthorityRole): string =>
+export const caCertSecretName = (cluster: string, role: CaRole): string =>
   `${cluster}-${role}-ca-cert`
 /**
  * The name of the Secret with `cluster-ca.crt` and `clients-ca.crt`, which contain all currently trusted

@@ -1,5 +1,5 @@
 import { annotation } from '../resources/labels.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { Warn } from './plan.ts'
 import type { WantedPool } from './wanted-pools.ts'
 
@@ -22,7 +22,7 @@ export function scaledNodeIds(
 ): number[] {
   const { replicas } = pool.spec
   if (replicas > REPLICAS_MAX) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Pool ${pool.name} has ${replicas} replicas, but the maximum is ${REPLICAS_MAX}. Add another pool.`,
     )
   }

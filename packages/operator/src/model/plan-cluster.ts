@@ -1,5 +1,5 @@
 import type { Warning } from '../runtime/conditions.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { checkAuthorization } from './authorization.ts'
 import { checkListenerAddresses } from './check-listener-addresses.ts'
 import { checkLabels, checkNames } from './check-names.ts'
@@ -16,13 +16,13 @@ import { rememberedPools, rememberedVoters } from './remembered-pools.ts'
 import { checkUserConfig } from './user-config.ts'
 import { planMetadataVersion } from './versions.ts'
 
-/** Plans the nodes and listeners of a cluster. Throws `RefusedResourceError`. */
+/** Plans the nodes and listeners of a cluster. Throws `InvalidResourceError`. */
 export function planCluster(input: ClusterInput): ClusterPlan {
   const { kafka, podSets, records, settings, isQuorumFixed = false } = input
   const { name, namespace = 'default' } = kafka.metadata
   const { spec } = kafka
   if (spec?.kafka === undefined) {
-    throw new RefusedResourceError('spec.kafka is missing. Add it, with at least one listener.')
+    throw new InvalidResourceError('spec.kafka is missing. Add it, with at least one listener.')
   }
   const warnings: Warning[] = []
   const warn: Warn = (warning) => void warnings.push(warning)
@@ -75,11 +75,11 @@ function nodesOf(cluster: string, pool: PoolPlan): NodePlan[] {
  * namespace (CVE-2026-55225).
  */
 function checkWatchedNamespace(plan: ClusterPlan): void {
-  const away = entitiesOf(plan).find(({ namespace }) => namespace !== plan.namespace)
-  if (away === undefined || plan.settings.allowsWatchedNamespace) return
-  throw new RefusedResourceError(
-    `spec.entityOperator.${away.is}Operator.watchedNamespace is set to another namespace, ` +
-      `${away.namespace}. Remove it, or set STRIMZI_ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED=true on the ` +
+  const foreign = entitiesOf(plan).find(({ namespace }) => namespace !== plan.namespace)
+  if (foreign === undefined || plan.settings.allowsWatchedNamespace) return
+  throw new InvalidResourceError(
+    `spec.entityOperator.${foreign.is}Operator.watchedNamespace is set to another namespace, ` +
+      `${foreign.namespace}. Remove it, or set STRIMZI_ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED=true on the ` +
       'Cluster Operator.',
   )
 }

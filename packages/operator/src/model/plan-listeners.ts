@@ -1,5 +1,5 @@
 import type { Listener } from '../resources/kafka.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { customFaultOf, OAUTH_ADVICE } from './custom-authentication.ts'
 import { ports } from './names.ts'
 import type { Warn } from './plan.ts'
@@ -7,7 +7,7 @@ import { controlPlanePort, httpPort, listenerPort, PORT_MAX, replicationPort } f
 
 type Type = Listener['type']
 
-const MADE: readonly Type[] = ['internal', 'nodeport', 'loadbalancer', 'cluster-ip']
+const SUPPORTED_TYPES: readonly Type[] = ['internal', 'nodeport', 'loadbalancer', 'cluster-ip']
 const ROUTED: readonly Type[] = ['route', 'tlsroute', 'ingress']
 const EXTERNAL: readonly Type[] = ['nodeport', 'loadbalancer', 'cluster-ip', ...ROUTED]
 const PORT_MIN = 9092
@@ -44,24 +44,24 @@ const TYPES_OF_OPTIONS: Readonly<Record<string, readonly Type[]>> = {
 /** Validates the listeners and returns those of a supported type. */
 export function planListeners(given: readonly Listener[] | undefined, warn: Warn): Listener[] {
   if (given === undefined || given.length === 0) {
-    throw new RefusedResourceError('spec.kafka.listeners is empty. Add a listener.')
+    throw new InvalidResourceError('spec.kafka.listeners is empty. Add a listener.')
   }
   for (const listener of given) {
     const fault =
       identityFaultOf(listener, given) ??
       securityFaultOf(listener) ??
       optionFaultOf(listener) ??
-      (MADE.includes(listener.type) ? customFaultOf(listener, warn) : undefined)
+      (SUPPORTED_TYPES.includes(listener.type) ? customFaultOf(listener, warn) : undefined)
     if (fault !== undefined) {
-      throw new RefusedResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
+      throw new InvalidResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
     }
-    if (MADE.includes(listener.type)) continue
+    if (SUPPORTED_TYPES.includes(listener.type)) continue
     warn({
       reason: 'UnsupportedListener',
-      message: `Listener ${listener.name} is ignored because its type ${listener.type} is not supported. Use one of ${MADE.join(', ')}.`,
+      message: `Listener ${listener.name} is ignored because its type ${listener.type} is not supported. Use one of ${SUPPORTED_TYPES.join(', ')}.`,
     })
   }
-  return given.filter(({ type }) => MADE.includes(type))
+  return given.filter(({ type }) => SUPPORTED_TYPES.includes(type))
 }
 
 function identityFaultOf(listener: Listener, all: readonly Listener[]): string | undefined {
@@ -85,7 +85,7 @@ function securityFaultOf({
   type,
 }: Listener): string | undefined {
   const login = authentication?.type
-  if (MADE.includes(type) && login === 'oauth') {
+  if (SUPPORTED_TYPES.includes(type) && login === 'oauth') {
     return `has authentication of type oauth, which needs Strimzi's Java classes: ${OAUTH_ADVICE}`
   }
   if (tls) return undefined
@@ -95,7 +95,7 @@ function securityFaultOf({
 }
 
 /** Whether an option is empty or has its default value, which is accepted for any listener type. */
-function isIdle(key: string, value: unknown): boolean {
+function isDefaultOption(key: string, value: unknown): boolean {
   if (typeof value === 'object') return Object.keys(value ?? {}).length === 0
   return (
     value === undefined ||
@@ -109,7 +109,7 @@ function optionFaultOf({ configuration = {}, type }: Listener): string | undefin
     .flatMap((options) => Object.entries(options))
     .find(
       ([key, value]) =>
-        !isIdle(key, value) &&
+        !isDefaultOption(key, value) &&
         Object.hasOwn(TYPES_OF_OPTIONS, key) &&
         TYPES_OF_OPTIONS[key]?.includes(type) === false,
     )

@@ -103,7 +103,7 @@ export interface ClusterFacts {
 }
 
 /** A desired object and its kind, for lists that mix kinds. */
-export interface Desired {
+export interface DesiredObject {
   readonly kind: Kind
   readonly object: KubeObject
 }

@@ -1,6 +1,6 @@
 import type { Fields } from '../kube/objects.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { fileIn, variableNamed } from './config-providers.ts'
 import { selectorLabels } from './metadata.ts'
 import { initFiles, mountPaths } from './names.ts'
@@ -23,12 +23,12 @@ export function checkRack({ rack }: KafkaClusterSpec): void {
   if (rack === undefined) return
   if (rack.type === 'environment-variable') {
     if (/^[a-z_][\w.-]*$/i.test(rack.envVarName ?? '')) return
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       'spec.kafka.rack has type environment-variable, so envVarName must be the name of an environment variable.',
     )
   }
   if (/^([a-z\d.-]{1,253}\/)?[A-Za-z\d][\w.-]{0,62}$/.test(rack.topologyKey ?? '')) return
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     'spec.kafka.rack.topologyKey must be a label key, such as topology.kubernetes.io/zone.',
   )
 }

@@ -10,9 +10,9 @@ export interface ModelSettings {
   readonly operatorNamespace: string | undefined
   readonly operatorNamespaceLabels: Labels | undefined
   readonly dnsDomain: string
-  readonly makesNetworkPolicies: boolean
-  readonly makesDisruptionBudgets: boolean
-  readonly makesPkcs12: boolean
+  readonly generatesNetworkPolicies: boolean
+  readonly generatesDisruptionBudgets: boolean
+  readonly generatesPkcs12: boolean
   /** Whether the Entity Operator may watch a namespace other than its cluster's. */
   readonly allowsWatchedNamespace: boolean
   /** Matches the labels of a resource that its objects do not inherit. */
@@ -30,9 +30,9 @@ export function defaultModelSettings(image: string): ModelSettings {
     operatorNamespace: undefined,
     operatorNamespaceLabels: undefined,
     dnsDomain: 'cluster.local',
-    makesNetworkPolicies: true,
-    makesDisruptionBudgets: true,
-    makesPkcs12: true,
+    generatesNetworkPolicies: true,
+    generatesDisruptionBudgets: true,
+    generatesPkcs12: true,
     allowsWatchedNamespace: false,
     excludedLabels: excludedLabelsDefault,
   }

@@ -2,8 +2,8 @@
 import { loadStaticConfig } from '@samsa/config'
 import { configText, mayBeRounded } from '../resources/config-text.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import { warnOfIdleKeys } from './idle-config.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { warnOfUnusedKeys } from './idle-config.ts'
 import type { Warn } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 
@@ -60,7 +60,7 @@ export function userConfigOf({ config = {} }: KafkaClusterSpec): ReadonlyMap<str
 function textOf(key: string, value: unknown): string {
   const text = configText(value)
   if (text !== undefined) return text
-  throw new RefusedResourceError(`spec.kafka.config: ${key} must be a string, number or boolean.`)
+  throw new InvalidResourceError(`spec.kafka.config: ${key} must be a string, number or boolean.`)
 }
 
 /** Whether a value contains a config provider placeholder, which can be resolved only in the pod. */
@@ -74,7 +74,7 @@ export function checkUserConfig(spec: KafkaClusterSpec, warn: Warn): void {
   const loaded = loadStaticConfig({ propertiesText: propertiesText([...TRIAL_NODE, ...known]) })
   if (!loaded.ok) {
     const faults = loaded.failure.map(({ message }) => message).join(' ')
-    throw new RefusedResourceError(`spec.kafka.config is invalid. ${faults}`)
+    throw new InvalidResourceError(`spec.kafka.config is invalid. ${faults}`)
   }
   const given = Object.keys(spec.config ?? {}).sort()
   const rounded = given.filter((key) => mayBeRounded(spec.config?.[key]))
@@ -94,5 +94,5 @@ export function checkUserConfig(spec: KafkaClusterSpec, warn: Warn): void {
   const { unusedKeys, warnings } = loaded.value
   const idle = new Set([...unusedKeys, ...warnings.map(({ key }) => key)])
   const ignored = known.map(([key]) => key).filter((key) => idle.has(key))
-  warnOfIdleKeys([...ignored, ...given.filter(isUnused)], warn)
+  warnOfUnusedKeys([...ignored, ...given.filter(isUnused)], warn)
 }

@@ -1,5 +1,5 @@
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { Warn } from './plan.ts'
 
 /** The Apache Kafka release that the nodes are compatible with, regardless of `spec.kafka.version`. */
@@ -29,7 +29,7 @@ export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string 
   const { version = KAFKA_VERSION, metadataVersion = NEWEST } = spec
   const age = compare(version, KAFKA_VERSION)
   if (!/^\d+\.\d+(\.\d+)?$/.test(version) || age > 0) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `spec.kafka.version is ${version}, but this Samsa release implements Kafka ${KAFKA_VERSION}. Use ` +
         'that version, or remove the field.',
       'UnsupportedKafkaVersionException',
@@ -58,7 +58,7 @@ function levelOf(given: string): string {
   )
   if (level !== undefined) return level
   if (release !== undefined && compare(given, OLDEST) < 0) return OLDEST
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `spec.kafka.metadataVersion is ${given}, which this Samsa release does not support. Set it to ${NEWEST}, or remove the field.`,
     'UnsupportedKafkaVersionException',
   )

@@ -1,7 +1,7 @@
 import type { Kafka, KafkaSpec } from '../resources/kafka.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { KafkaNodePool, NodePoolSpec } from '../resources/node-pool.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { ClusterInput, PoolPlan, Warn } from './plan.ts'
 
 export type WantedPool = Omit<PoolPlan, 'nodeIds'>
@@ -20,31 +20,31 @@ export function wantedPools(
 ): WantedPool[] {
   const given = pools.map(givenPool)
   if (given.some((pool) => pool.spec.roles.includes('controller'))) return given
-  const filled = filledPool(spec, given)
-  if (filled === undefined || (!running.has(filled.name) && awaitsPools(kafka, given))) {
+  const implicit = implicitPool(spec, given)
+  if (implicit === undefined || (!running.has(implicit.name) && awaitsPools(kafka, given))) {
     const lack = given.length === 0 ? 'has no KafkaNodePool' : 'has no controller pool'
     const roles = given.length === 0 ? 'the roles controller and broker' : 'the role controller'
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `The cluster ${lack}. Add a KafkaNodePool with ${roles} and the label ` +
         `${label.cluster}=${kafka.metadata.name}.`,
       'InvalidConfigurationException',
     )
   }
-  const { replicas, roles, storage } = filled.spec
+  const { replicas, roles, storage } = implicit.spec
   warn({
     reason: 'KafkaNodePoolFilledIn',
     message:
-      `No KafkaNodePool has the controller role, so the operator uses an implicit pool ${filled.name}: ` +
+      `No KafkaNodePool has the controller role, so the operator uses an implicit pool ${implicit.name}: ` +
       `replicas ${replicas}, roles ${roles.join(' and ')}, storage ${storage.type}. Create a KafkaNodePool ` +
       'with that name to take over its nodes.',
   })
-  return [...given, filled]
+  return [...given, implicit]
 }
 
 function givenPool(resource: KafkaNodePool): WantedPool {
   const { metadata, spec } = resource
   if (spec?.storage === undefined || !(spec.replicas >= 0) || !(spec.roles?.length > 0)) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `KafkaNodePool ${metadata.name} needs spec.replicas, spec.storage and at least one of spec.roles.`,
     )
   }
@@ -58,7 +58,7 @@ function awaitsPools({ metadata, spec }: Kafka, given: readonly WantedPool[]): b
   return given.length === 0 || isEnabled(annotation.kraft) || spec?.['zookeeper'] === undefined
 }
 
-function filledPool(spec: KafkaSpec, given: readonly WantedPool[]): WantedPool | undefined {
+function implicitPool(spec: KafkaSpec, given: readonly WantedPool[]): WantedPool | undefined {
   const isFree = (name: string): boolean => given.every((pool) => pool.name !== name)
   const pool = (name: string, roles: NodePoolSpec['roles'], from: Partial<NodePoolSpec>) => ({
     name,

@@ -3,9 +3,9 @@ import { createNodeDoors } from '@samsa/base/node'
 import { Admin } from '@samsa/client'
 import type { ClientSecurity } from '@samsa/security'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
-import type { Variables } from '../runtime/settings.ts'
+import type { EnvironmentReader } from '../runtime/settings.ts'
 import { readKafkaSecurity } from './kafka-security.ts'
-import type { ProcessOptions, Work } from './operator-process.ts'
+import type { ProcessOptions, OperatorWork } from './operator-process.ts'
 import type { PemTexts } from './tls-secrets.ts'
 
 const BOOTSTRAP = 'STRIMZI_KAFKA_BOOTSTRAP_SERVERS'
@@ -24,17 +24,17 @@ export interface EntityProcessOptions extends ProcessOptions {
 
 /** Sets up an operator that uses one admin client for one cluster: the Topic Operator or the User Operator. */
 export async function entityWork(
-  variables: Variables,
+  variables: EnvironmentReader,
   file: CommandConfig | undefined,
   usualClientId: string,
   readSecrets: () => Promise<PemTexts>,
   start: (context: OperatorContext, admin: Admin, security: ClientSecurity) => Controller,
-): Promise<Work> {
+): Promise<OperatorWork> {
   const doors = createNodeDoors()
   const named = variables.addresses(BOOTSTRAP)
   const bootstrap =
     (named.length > 0 ? named : file?.bootstrap) ??
-    variables.refuse(BOOTSTRAP, 'the HOST:PORT of a broker')
+    variables.reject(BOOTSTRAP, 'the HOST:PORT of a broker')
   const clientId = variables.text('STRIMZI_CLIENT_ID') ?? file?.clientId ?? usualClientId
   const security =
     file?.security ?? (await readKafkaSecurity(variables, doors, await readSecrets()))

@@ -12,7 +12,7 @@ export interface KubeChoice {
   readonly context?: string | undefined
 }
 
-const SERVICE_ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount'
+const SERVICE_ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount'
 
 /**
  * Finds the API server credentials, using the first of: `--kubeconfig`, KUBECONFIG, the pod's service account,
@@ -21,13 +21,13 @@ const SERVICE_ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount'
 export async function findAccess(
   { kubeconfig, context }: KubeChoice,
   environment: Environment,
-  accountFolder: string = SERVICE_ACCOUNT_FOLDER,
+  accountDirectory: string = SERVICE_ACCOUNT_DIRECTORY,
 ): Promise<KubeAccess> {
   const listed = (environment['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '')
   const host = environment['KUBERNETES_SERVICE_HOST']
   if (host && kubeconfig === undefined && context === undefined && listed.length === 0) {
     const port = Number(environment['KUBERNETES_SERVICE_PORT'] || 443)
-    return accessOfPod(new URL(`https://${addressText({ host, port })}`), accountFolder)
+    return accessOfPod(new URL(`https://${addressText({ host, port })}`), accountDirectory)
   }
   const usual =
     listed.length > 0 ? listed : [join(environment['HOME'] ?? homedir(), '.kube/config')]
@@ -42,9 +42,9 @@ export async function findAccess(
   return accessOfKubeconfig(paths, context, environment)
 }
 
-async function accessOfPod(server: URL, folder: string): Promise<KubeAccess> {
+async function accessOfPod(server: URL, directory: string): Promise<KubeAccess> {
   const read = async (name: string): Promise<string> =>
-    (await readSettingFile(join(folder, name), "a file of the pod's service account")).trim()
+    (await readSettingFile(join(directory, name), "a file of the pod's service account")).trim()
   return {
     server,
     trusted: await read('ca.crt'),

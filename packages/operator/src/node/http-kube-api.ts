@@ -1,13 +1,13 @@
 import type { Clock, Random } from '@samsa/base'
-import type { KubeApi, Listing, Scope, Watch, WatchEvent } from '../kube/api.ts'
+import type { KubeApi, Listing, ListScope, Watch, WatchEvent } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { Fields, KubeObject, ObjectName } from '../kube/objects.ts'
 import type { KubeAccess } from './kube-access.ts'
 import { bodyOf, ensureSuccess, isResourceUnknown, withoutManagedFields } from './kube-answer.ts'
-import { type Call, requestOf, subjectOf } from './kube-call.ts'
+import { type KubeCall, requestOf, subjectOf } from './kube-call.ts'
 import { Discovery } from './kube-discovery.ts'
-import { type Answer, KubeTransport, type Stream } from './kube-transport.ts'
+import { type KubeResponse, KubeTransport, type ResponseStream } from './kube-transport.ts'
 import { watchLines } from './watch-lines.ts'
 
 const fieldManager = 'samsa-operator'
@@ -41,17 +41,17 @@ export class HttpKubeApi implements KubeApi {
   }
 
   async get<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined> {
-    const call: Call = { method: 'GET', ...placeOf(kind, name) }
-    const answer = await this.#send(call)
-    if (answer.status === httpStatus.notFound && !isResourceUnknown(answer)) return undefined
-    return withoutManagedFields(bodyOf(answer, `get ${subjectOf(call)}`) as Of)
+    const call: KubeCall = { method: 'GET', ...targetOf(kind, name) }
+    const response = await this.#send(call)
+    if (response.status === httpStatus.notFound && !isResourceUnknown(response)) return undefined
+    return withoutManagedFields(bodyOf(response, `get ${subjectOf(call)}`) as Of)
   }
 
-  async list<Of extends KubeObject>(kind: Kind<Of>, scope: Scope): Promise<Listing<Of>> {
+  async list<Of extends KubeObject>(kind: Kind<Of>, scope: ListScope): Promise<Listing<Of>> {
     const items: Of[] = []
     for (let next: string | undefined; ;) {
       const query = { labelSelector: scope.labels, limit: String(PAGE_ITEMS_MAX), continue: next }
-      const call: Call = { method: 'GET', kind, namespace: scope.namespace, query }
+      const call: KubeCall = { method: 'GET', kind, namespace: scope.namespace, query }
       const page = bodyOf(await this.#send(call), `list ${subjectOf(call)}`) as Page<Of>
       const type = { apiVersion: page.apiVersion, kind: kind.name }
       for (const item of page.items ?? []) items.push(withoutManagedFields({ ...item, ...type }))
@@ -62,7 +62,7 @@ export class HttpKubeApi implements KubeApi {
 
   watch<Of extends KubeObject>(
     kind: Kind<Of>,
-    { namespace, labels }: Scope,
+    { namespace, labels }: ListScope,
     resourceVersion: string,
     onEvent: (event: WatchEvent<Of>) => void,
   ): Watch {
@@ -74,7 +74,7 @@ export class HttpKubeApi implements KubeApi {
       resourceVersion,
       labelSelector: labels,
     }
-    const call: Call = { method: 'GET', kind, namespace, query }
+    const call: KubeCall = { method: 'GET', kind, namespace, query }
     const what = `watch ${subjectOf(call)}`
     const closing = new AbortController()
     const { signal } = closing
@@ -84,7 +84,7 @@ export class HttpKubeApi implements KubeApi {
       onText,
       silenceMsMax: seconds * 1000 + WATCH_GRACE_MS,
     })
-      .then((answer) => ensureSuccess(answer, what))
+      .then((response) => ensureSuccess(response, what))
       .catch((error: unknown) => {
         if (!signal.aborted) throw error
       })
@@ -104,7 +104,7 @@ export class HttpKubeApi implements KubeApi {
   apply<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
     return this.#write('apply', {
       method: 'PATCH',
-      ...placeOf(kind, object.metadata),
+      ...targetOf(kind, object.metadata),
       query: { fieldManager, force: 'true' },
       body: {
         type: 'application/apply-patch+yaml',
@@ -116,7 +116,7 @@ export class HttpKubeApi implements KubeApi {
   patch<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName, patch: Fields): Promise<Of> {
     return this.#write('patch', {
       method: 'PATCH',
-      ...placeOf(kind, name),
+      ...targetOf(kind, name),
       query: { fieldManager },
       body: { type: 'application/merge-patch+json', of: () => patch },
     })
@@ -128,9 +128,9 @@ export class HttpKubeApi implements KubeApi {
       { op: 'test', path: '/metadata/uid', value: metadata.uid },
       { op: 'add', path: '/status', value: status },
     ]
-    const call: Call = {
+    const call: KubeCall = {
       method: 'PATCH',
-      ...placeOf(kind, metadata),
+      ...targetOf(kind, metadata),
       subresource: 'status',
       query: { fieldManager },
       body: { type: 'application/json-patch+json', of: () => steps },
@@ -152,14 +152,14 @@ export class HttpKubeApi implements KubeApi {
     const { uid } = name
     const options = { propagationPolicy: 'Background', ...(uid && { preconditions: { uid } }) }
     const body = { type: 'application/json', of: () => options }
-    const call: Call = { method: 'DELETE', ...placeOf(kind, name), body }
-    const answer = await this.#send(call)
-    const isReplaced = answer.status === httpStatus.conflict && uid !== undefined
-    if (answer.status === httpStatus.notFound || isReplaced) return
-    ensureSuccess(answer, `delete ${subjectOf(call)}`)
+    const call: KubeCall = { method: 'DELETE', ...targetOf(kind, name), body }
+    const response = await this.#send(call)
+    const isReplaced = response.status === httpStatus.conflict && uid !== undefined
+    if (response.status === httpStatus.notFound || isReplaced) return
+    ensureSuccess(response, `delete ${subjectOf(call)}`)
   }
 
-  async #write<Of extends KubeObject>(verb: string, call: Call): Promise<Of> {
+  async #write<Of extends KubeObject>(verb: string, call: KubeCall): Promise<Of> {
     return withoutManagedFields(bodyOf(await this.#send(call), `${verb} ${subjectOf(call)}`) as Of)
   }
 
@@ -167,18 +167,18 @@ export class HttpKubeApi implements KubeApi {
    * Sends a request. CRDs can be upgraded while the operator runs, so if the API version is no longer served,
    * discovery is repeated.
    */
-  async #send(call: Call, stream?: Stream): Promise<Answer> {
+  async #send(call: KubeCall, stream?: ResponseStream): Promise<KubeResponse> {
     const known = await this.#discovery.apiVersionOf(call.kind)
-    const answer = await this.#transport.send(requestOf(call, known), stream)
-    if (!isResourceUnknown(answer)) return answer
+    const response = await this.#transport.send(requestOf(call, known), stream)
+    if (!isResourceUnknown(response)) return response
     const served = await this.#discovery.discover(call.kind)
-    return served === known ? answer : this.#transport.send(requestOf(call, served), stream)
+    return served === known ? response : this.#transport.send(requestOf(call, served), stream)
   }
 }
 
-function placeOf(
+function targetOf(
   kind: Kind,
   { name, namespace }: ObjectName,
-): Pick<Call, 'kind' | 'namespace'> & ObjectName {
+): Pick<KubeCall, 'kind' | 'namespace'> & ObjectName {
   return { kind, namespace, name }
 }

@@ -6,7 +6,7 @@ import { kubeNodeKind } from '../kube/kinds.ts'
 import type { KubeNode } from '../kube/objects.ts'
 import { kubeNodeAddress, nodeAddressTypes } from '../model/kube-node-address.ts'
 import { initFiles } from '../model/names.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 
 export interface InitNodeOptions {
   /** The name of the Kubernetes Node. */
@@ -18,7 +18,7 @@ export interface InitNodeOptions {
 }
 
 /**
- * Writes the files and returns their contents by name. Rejects with `RefusedResourceError`, `KubeError` or a file
+ * Writes the files and returns their contents by name. Rejects with `InvalidResourceError`, `KubeError` or a file
  * system error.
  */
 export async function initNode(
@@ -27,7 +27,7 @@ export async function initNode(
 ): Promise<Record<string, string>> {
   const machine = await api.get(kubeNodeKind, { name: nodeName })
   if (machine === undefined) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Kubernetes Node ${nodeName} does not exist. Delete the pod so that it is rescheduled.`,
     )
   }
@@ -42,7 +42,7 @@ export async function initNode(
 function rackOf({ metadata: { labels = {}, name } }: KubeNode, key: string): string {
   const rack = Object.hasOwn(labels, key) ? labels[key] : undefined
   if (rack) return rack
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `Kubernetes Node ${name} has no value for the label ${key}. Add the label, or change spec.kafka.rack.topologyKey.`,
   )
 }
@@ -53,7 +53,7 @@ function addressFilesOf(machine: KubeNode): Record<string, string> {
     const host = kubeNodeAddress(machine, preferred)
     if (host !== undefined)
       return [initFiles.address(preferred), host.includes(':') ? `[${host}]` : host]
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Kubernetes Node ${machine.metadata.name} has no address in its status. Set advertisedHost for the ` +
         'brokers of the nodeport listener.',
     )

@@ -7,7 +7,7 @@ import {
   type SecurityProperties,
 } from '@samsa/security'
 import { SettingsError } from '../runtime/settings-error.ts'
-import type { Variables } from '../runtime/settings.ts'
+import type { EnvironmentReader } from '../runtime/settings.ts'
 import { jaasOf } from '../users/jaas.ts'
 import { readSettingFile } from './read-setting-file.ts'
 import type { PemTexts } from './tls-secrets.ts'
@@ -41,7 +41,7 @@ const tlsVariables = [
  * that names the variable.
  */
 export async function readKafkaSecurity(
-  variables: Variables,
+  variables: EnvironmentReader,
   doors: Doors,
   fromSecrets: PemTexts = new Map(),
 ): Promise<ClientSecurity> {
@@ -57,9 +57,9 @@ export async function readKafkaSecurity(
   const wantsLogin = variables.flag('STRIMZI_SASL_ENABLED', false)
   const hasTls = protocol?.endsWith('SSL') ?? wantsTls
   const hasLogin = protocol?.startsWith('SASL') ?? wantsLogin
-  if (wantsTls && !hasTls) variables.refuse(PROTOCOL, 'SSL or SASL_SSL when TLS is enabled')
+  if (wantsTls && !hasTls) variables.reject(PROTOCOL, 'SSL or SASL_SSL when TLS is enabled')
   if (wantsLogin && !hasLogin) {
-    variables.refuse(PROTOCOL, 'SASL_SSL or SASL_PLAINTEXT when STRIMZI_SASL_ENABLED is true')
+    variables.reject(PROTOCOL, 'SASL_SSL or SASL_PLAINTEXT when STRIMZI_SASL_ENABLED is true')
   }
   const readFile = async (path: string): Promise<Uint8Array> => readSmallFileSync(path)
   const sources = { ...doors, readFile, nowMs: doors.clock.wallMs() }
@@ -73,7 +73,7 @@ export async function readKafkaSecurity(
 }
 
 async function tlsProperties(
-  variables: Variables,
+  variables: EnvironmentReader,
   fromSecrets: PemTexts,
 ): Promise<SecurityProperties> {
   const values = new Map<string, string | undefined>(
@@ -94,7 +94,7 @@ async function tlsProperties(
   return { get: (key) => values.get(key), nameOf: (key) => names.get(key) ?? key }
 }
 
-function loginProperties(variables: Variables): SecurityProperties {
+function loginProperties(variables: EnvironmentReader): SecurityProperties {
   const missing = (name: string): never => {
     throw new SettingsError(`${name} is not set, but SASL authentication requires it.`)
   }

@@ -1,11 +1,11 @@
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { KubeObject } from '../kube/objects.ts'
-import type { Answer } from './kube-transport.ts'
+import type { KubeResponse } from './kube-transport.ts'
 
 const QUOTED_CHARACTERS_MAX = 200
 
 /** The Kubernetes `Status` object in an error response. */
-export interface Refusal {
+export interface KubeStatus {
   readonly code?: number
   readonly message?: string
   readonly details?: { readonly name?: string }
@@ -15,14 +15,14 @@ export interface Refusal {
  * Parses a response body. Throws `KubeError` with the server's message for an error status. `what` describes the
  * request, such as `list pods`.
  */
-export function bodyOf(answer: Answer, what: string): unknown {
-  ensureSuccess(answer, what)
-  return jsonOf(answer.text, what)
+export function bodyOf(response: KubeResponse, what: string): unknown {
+  ensureSuccess(response, what)
+  return jsonOf(response.text, what)
 }
 
-export function ensureSuccess({ status, text }: Answer, what: string): void {
+export function ensureSuccess({ status, text }: KubeResponse, what: string): void {
   if (status >= 200 && status < 300) return
-  const reason = refusalOf(text).message ?? text.trim().slice(0, QUOTED_CHARACTERS_MAX)
+  const reason = parseStatus(text).message ?? text.trim().slice(0, QUOTED_CHARACTERS_MAX)
   throw new KubeError(status, `cannot ${what} (${status}): ${reason}`)
 }
 
@@ -36,8 +36,8 @@ export function jsonOf(text: string, what: string): unknown {
 }
 
 /** Whether a 404 is about the resource type or its version. A 404 about one object includes the object's name. */
-export function isResourceUnknown({ status, text }: Answer): boolean {
-  return status === httpStatus.notFound && !refusalOf(text).details?.name
+export function isResourceUnknown({ status, text }: KubeResponse): boolean {
+  return status === httpStatus.notFound && !parseStatus(text).details?.name
 }
 
 export function withoutManagedFields<Of extends KubeObject>(object: Of): Of {
@@ -51,9 +51,9 @@ export function withoutManagedFields<Of extends KubeObject>(object: Of): Of {
  * Parses the `Status` in an error response. Returns an empty object if it is not JSON, as with a proxy's error
  * page.
  */
-function refusalOf(text: string): Refusal {
+function parseStatus(text: string): KubeStatus {
   try {
-    return (JSON.parse(text) as Refusal | null) ?? {}
+    return (JSON.parse(text) as KubeStatus | null) ?? {}
   } catch {
     return {}
   }

@@ -4,7 +4,7 @@ import { rootOf } from './kube-discovery.ts'
 import type { KubeRequest } from './kube-transport.ts'
 
 /** An API request for a kind whose API version has not been resolved yet. */
-export interface Call {
+export interface KubeCall {
   readonly method: KubeRequest['method']
   readonly kind: Kind
   readonly namespace: string | undefined
@@ -15,7 +15,7 @@ export interface Call {
   readonly body?: { readonly type: string; readonly of: (apiVersion: string) => unknown }
 }
 
-export function requestOf(call: Call, apiVersion: string): KubeRequest {
+export function requestOf(call: KubeCall, apiVersion: string): KubeRequest {
   const { method, kind, namespace, name, subresource, query = {}, body } = call
   const within = kind.isNamespaced && namespace !== undefined ? ['namespaces', namespace] : []
   const segments = [...within, kind.plural, name, subresource].filter((one) => one !== undefined)
@@ -29,7 +29,7 @@ export function requestOf(call: Call, apiVersion: string): KubeRequest {
 }
 
 /** Describes a request's target for messages, such as `Pod kafka/one` or `pods in kafka`. */
-export function subjectOf({ kind, namespace, name }: Call): string {
+export function subjectOf({ kind, namespace, name }: KubeCall): string {
   const isWithin = kind.isNamespaced && namespace !== undefined
   if (name === undefined) return isWithin ? `${kind.plural} in ${namespace}` : kind.plural
   return `${kind.name} ${isWithin ? `${namespace}/` : ''}${name}`

@@ -20,18 +20,18 @@ export class Discovery {
 
   /** Queries the server, bypassing the cache. Rejects with status 404 if it serves none of the kind's versions. */
   discover(kind: Kind): Promise<string> {
-    const found = this.#ask(kind)
+    const found = this.#findServedVersion(kind)
     this.#found.set(resourceName(kind), found)
     found.catch(() => this.#found.delete(resourceName(kind)))
     return found
   }
 
-  async #ask(kind: Kind): Promise<string> {
+  async #findServedVersion(kind: Kind): Promise<string> {
     for (const version of kind.versions) {
       const apiVersion = apiVersionOf(kind, version)
-      const answer = await this.#transport.send({ method: 'GET', path: rootOf(apiVersion) })
-      if (answer.status === httpStatus.notFound) continue
-      const { resources } = bodyOf(answer, `discover ${apiVersion}`) as {
+      const response = await this.#transport.send({ method: 'GET', path: rootOf(apiVersion) })
+      if (response.status === httpStatus.notFound) continue
+      const { resources } = bodyOf(response, `discover ${apiVersion}`) as {
         resources?: readonly { name: string }[]
       }
       if (resources?.some(({ name }) => name === kind.plural)) return apiVersion

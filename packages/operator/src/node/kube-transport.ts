@@ -12,13 +12,13 @@ export interface KubeRequest {
   readonly body?: { readonly type: string; readonly text: string } | undefined
 }
 
-export interface Answer {
+export interface KubeResponse {
   readonly status: number
   readonly text: string
 }
 
 /** Receives a successful response incrementally, instead of through `KubeResponse.text`. */
-export interface Stream {
+export interface ResponseStream {
   /** Aborts the request, which then rejects. */
   readonly signal: AbortSignal
   readonly silenceMsMax: number
@@ -26,7 +26,7 @@ export interface Stream {
 }
 
 const REQUEST_MS_MAX = 30_000
-const ANSWER_CHARACTERS_MAX = 128 * 1024 * 1024
+const RESPONSE_CHARACTERS_MAX = 128 * 1024 * 1024
 /** Idle connections are closed after this time, which is shorter than typical load balancer idle timeouts. */
 const IDLE_MS_MAX = 30_000
 /** The same retry limits as client-go. */
@@ -36,7 +36,7 @@ const UNAUTHORIZED = 401
 const TOO_MANY_REQUESTS = 429
 const SERVER_ERROR_MIN = 500
 
-interface Response extends Answer {
+interface Response extends KubeResponse {
   readonly retryAfter: string | undefined
 }
 
@@ -71,13 +71,13 @@ export class KubeTransport {
    * Resolves with the response, whatever its status. Rejects with a `KubeError` of status 0 if there is no
    * response.
    */
-  async send(asked: KubeRequest, stream?: Stream): Promise<Answer> {
+  async send(kubeRequest: KubeRequest, stream?: ResponseStream): Promise<KubeResponse> {
     try {
-      return await this.#sendPatiently(asked, stream)
+      return await this.#sendWithRetries(kubeRequest, stream)
     } catch (cause) {
       if (cause instanceof KubeError) throw cause
       const { message, code } = cause as NodeJS.ErrnoException
-      const what = `${asked.method} ${this.#access.server.origin}${asked.path.split('?')[0]}`
+      const what = `${kubeRequest.method} ${this.#access.server.origin}${kubeRequest.path.split('?')[0]}`
       throw new KubeError(httpStatus.none, `${what} failed: ${message || code}`, { cause })
     }
   }
@@ -89,26 +89,29 @@ export class KubeTransport {
     this.#agent.destroy()
   }
 
-  async #sendPatiently(asked: KubeRequest, stream: Stream | undefined): Promise<Answer> {
+  async #sendWithRetries(
+    kubeRequest: KubeRequest,
+    stream: ResponseStream | undefined,
+  ): Promise<KubeResponse> {
     let hasNewCredentials = false
     for (let retries = 0; ; retries++) {
-      const answer = await this.#abortable(stream, (ending) =>
-        this.#exchange(asked, stream, ending),
+      const response = await this.#abortable(stream, (ending) =>
+        this.#exchange(kubeRequest, stream, ending),
       )
-      const pauseMs = retryDelayMsOf(answer)
+      const pauseMs = retryDelayMsOf(response)
       if (pauseMs !== undefined && retries < RETRIES_MAX) {
         await this.#abortable(stream, ({ signal }) => this.#pause(pauseMs, signal))
-      } else if (answer.status === UNAUTHORIZED && !hasNewCredentials) {
+      } else if (response.status === UNAUTHORIZED && !hasNewCredentials) {
         hasNewCredentials = true
         this.#access.credentials.forget?.()
       } else {
-        return answer
+        return response
       }
     }
   }
 
   async #abortable<Result>(
-    stream: Stream | undefined,
+    stream: ResponseStream | undefined,
     work: (ending: AbortController) => Promise<Result>,
   ): Promise<Result> {
     if (this.#isClosed) throw new Error('the client is closed')
@@ -138,8 +141,8 @@ export class KubeTransport {
   }
 
   async #exchange(
-    asked: KubeRequest,
-    stream: Stream | undefined,
+    kubeRequest: KubeRequest,
+    stream: ResponseStream | undefined,
     ending: AbortController,
   ): Promise<Response> {
     const credentials = await this.#access.credentials.current()
@@ -147,22 +150,22 @@ export class KubeTransport {
       this.#clock.setTimer(ms, () => ending.abort(new Error(`no response within ${ms} ms`)))
     let timer = limit(REQUEST_MS_MAX)
     try {
-      const response = await this.#open(asked, credentials, ending.signal)
+      const response = await this.#open(kubeRequest, credentials, ending.signal)
       const status = response.statusCode ?? httpStatus.none
       const reader = status === 200 ? stream : undefined
-      const heard = (): void => {
+      const resetTimeout = (): void => {
         if (reader === undefined) return
         timer.cancel()
         timer = limit(reader.silenceMsMax)
       }
-      heard()
+      resetTimeout()
       let text = ''
       // The decoder buffers a multi-byte character that is split across chunks.
       for await (const piece of response.setEncoding('utf8') as AsyncIterable<string>) {
-        heard()
+        resetTimeout()
         if (reader === undefined) text += piece
         else reader.onText(piece)
-        if (text.length > ANSWER_CHARACTERS_MAX) throw new Error('the response is too large')
+        if (text.length > RESPONSE_CHARACTERS_MAX) throw new Error('the response is too large')
       }
       return { status, text, retryAfter: response.headers['retry-after'] }
     } finally {
@@ -171,17 +174,17 @@ export class KubeTransport {
   }
 
   #open(
-    asked: KubeRequest,
+    kubeRequest: KubeRequest,
     credentials: Credentials,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
     const { server, trusted, serverName, skipsVerification } = this.#access
-    const { method, path, body } = asked
+    const { method, path, body } = kubeRequest
     const { token, cert, key } = credentials
     const tunnel: TunnelOptions = { tunnelSignal: signal }
     signal.throwIfAborted()
     return new Promise((resolve, reject) => {
-      let isAnswered = false
+      let hasResponse = false
       const sent = request(server.origin, {
         method,
         path: server.pathname.replace(/\/$/, '') + path,
@@ -204,15 +207,15 @@ export class KubeTransport {
         ...(serverName && { servername: serverName }),
       })
       sent.on('response', (response) => {
-        isAnswered = true
+        hasResponse = true
         resolve(response)
       })
       sent.on('error', (error: NodeJS.ErrnoException) => {
         // The server may close a keep-alive connection just as it is reused. All methods except POST are safe to
         // resend.
-        const isStale = !isAnswered && sent.reusedSocket && error.code === 'ECONNRESET'
+        const isStale = !hasResponse && sent.reusedSocket && error.code === 'ECONNRESET'
         if (isStale && method !== 'POST' && !signal.aborted) {
-          resolve(this.#open(asked, credentials, signal))
+          resolve(this.#open(kubeRequest, credentials, signal))
         } else reject(error)
       })
       sent.end(body?.text)

@@ -3,7 +3,7 @@ import { NodeClock, NodeRandom } from '@samsa/base/node'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { LeaderElection } from '../runtime/leader-election.ts'
 import type { LeaseSettings } from '../runtime/lease.ts'
-import { type Environment, Variables } from '../runtime/settings.ts'
+import { type Environment, EnvironmentReader } from '../runtime/settings.ts'
 import type { KubeChoice } from './find-access.ts'
 import { openHealthPort } from './health-port.ts'
 import { type OpenKubeApi, openKubeApi } from './open-kube-api.ts'
@@ -19,7 +19,7 @@ export interface ProcessOptions extends KubeChoice {
 }
 
 /** The operator-specific part of a process: its controller and optional leader election. */
-export interface Work {
+export interface OperatorWork {
   /** Leader election settings. If absent, the controller starts immediately. */
   readonly lease?: LeaseSettings | undefined
   start(context: OperatorContext): Controller
@@ -35,11 +35,11 @@ export interface RunningOperator {
 /** Starts an operator process: API client, health port and leader election. Rejects with `SettingsError`. */
 export async function startProcess(
   options: ProcessOptions,
-  prepare: (variables: Variables, kube: OpenKubeApi) => Promise<Work>,
+  prepare: (variables: EnvironmentReader, kube: OpenKubeApi) => Promise<OperatorWork>,
 ): Promise<RunningOperator> {
   const kube = await openKubeApi(options, options.environment)
   try {
-    const variables = new Variables(options.environment)
+    const variables = new EnvironmentReader(options.environment)
     const work = await prepare(variables, kube)
     const unread = variables.unread().join(', ')
     if (unread !== '')
@@ -52,7 +52,7 @@ export async function startProcess(
 }
 
 async function run(
-  work: Work,
+  work: OperatorWork,
   kube: OpenKubeApi,
   options: ProcessOptions,
 ): Promise<RunningOperator> {

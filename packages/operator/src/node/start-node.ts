@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type Logger, parseProperties } from '@samsa/base'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { moveMetadataLog, sync } from './start-node-metadata.ts'
 
 export { configFiles, mountPaths } from '../model/names.ts'
@@ -27,7 +27,7 @@ export interface NodeVolumes {
 
 /**
  * Marks and formats new volumes, and moves the metadata log to its configured directory. Rejects with
- * `RefusedResourceError` before writing anything, or with a file system error.
+ * `InvalidResourceError` before writing anything, or with a file system error.
  */
 export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Promise<void> {
   const { clusterId, format, logDirs, metadataLogDir } = volumes
@@ -35,9 +35,9 @@ export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Prom
   for (const directory of logDirs) {
     const volume = dirname(directory)
     const names = await readdir(volume)
-    if (names.includes(MARKER)) await refuseOtherCluster(directory, clusterId)
+    if (names.includes(MARKER)) await rejectOtherCluster(directory, clusterId)
     else {
-      await refuseApacheData(volume, names)
+      await rejectApacheData(volume, names)
       unmarked.push(volume)
     }
   }
@@ -54,10 +54,10 @@ export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Prom
 
 const isFormatted = (directory: string): boolean => existsSync(join(directory, META_PROPERTIES))
 
-async function refuseApacheData(volume: string, names: readonly string[]): Promise<void> {
+async function rejectApacheData(volume: string, names: readonly string[]): Promise<void> {
   for (const name of names.filter((one) => /^kafka-log\d+$/.test(one))) {
     if ((await readdir(join(volume, name))).length === 0) continue
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `${join(volume, name)} was written by Apache Kafka and is left unchanged, because its data may need ` +
         'transactions or the new group protocols, which Samsa does not support. Run it with Strimzi again, ' +
         'and copy the topics to a Samsa cluster with another name.',
@@ -65,12 +65,12 @@ async function refuseApacheData(volume: string, names: readonly string[]): Promi
   }
 }
 
-async function refuseOtherCluster(directory: string, clusterId: string): Promise<void> {
+async function rejectOtherCluster(directory: string, clusterId: string): Promise<void> {
   if (!isFormatted(directory)) return
   const meta = parseProperties(await readFile(join(directory, META_PROPERTIES), 'utf8'))
   const found = meta.ok ? meta.value.get('cluster.id') : undefined
   if (found === undefined || found === clusterId) return
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `${directory} belongs to cluster ${found}, but this Kafka has the cluster ID ${clusterId}. To keep the ` +
       `data, set status.clusterId of the Kafka and its pools to ${found}. To start empty, delete the ` +
       'PersistentVolumeClaims and the pod.',

@@ -4,7 +4,7 @@ import { KubeError } from '../kube/kube-error.ts'
 import type { Secret } from '../kube/objects.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { SettingsError } from '../runtime/settings-error.ts'
-import type { Variables } from '../runtime/settings.ts'
+import type { EnvironmentReader } from '../runtime/settings.ts'
 
 /** Names of the variables that refer to TLS Secrets. They differ between Strimzi's Topic Operator and User Operator. */
 export interface TlsSecretVariables {
@@ -21,7 +21,7 @@ export type PemTexts = ReadonlyMap<string, { readonly variable: string; readonly
 /** Reads the TLS Secrets that the environment variables refer to. Rejects with `SettingsError`. */
 export async function readTlsSecrets(
   api: KubeApi,
-  variables: Variables,
+  variables: EnvironmentReader,
   names: TlsSecretVariables,
   watchedNamespace: string,
 ): Promise<PemTexts> {
@@ -59,7 +59,7 @@ export async function readTlsSecrets(
 
 async function secretOf(
   api: KubeApi,
-  variables: Variables,
+  variables: EnvironmentReader,
   variable: string,
   namespace: string,
 ): Promise<Secret | undefined> {

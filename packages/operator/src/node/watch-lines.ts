@@ -1,14 +1,14 @@
 import type { WatchEvent } from '../kube/api.ts'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { KubeObject } from '../kube/objects.ts'
-import { jsonOf, type Refusal, withoutManagedFields } from './kube-answer.ts'
+import { jsonOf, type KubeStatus, withoutManagedFields } from './kube-answer.ts'
 
 /** Maximum length of a watch event. etcd limits objects to 1.5 MiB by default, and their JSON is larger. */
 export const LINE_CHARACTERS_MAX: number = 8 * 1024 * 1024
 
 type Line<Of> =
   | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK'; readonly object: Of }
-  | { readonly type: 'ERROR'; readonly object: Refusal }
+  | { readonly type: 'ERROR'; readonly object: KubeStatus }
 
 /**
  * Returns a parser for a watch stream, which accepts text split at any point and calls `onEvent` for each event. It

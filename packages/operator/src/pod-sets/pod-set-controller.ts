@@ -5,7 +5,7 @@ import { label, managedSelector } from '../resources/labels.ts'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { WorkQueue } from '../runtime/work-queue.ts'
 import { reconcilePodSet } from './reconcile-pod-set.ts'
-import { controllerOf, startWakers } from './wakers.ts'
+import { controllerOf, startEventSources } from './wakers.ts'
 
 export interface PodSetControllerOptions {
   /** The watched namespaces; an undefined entry means all namespaces. */
@@ -28,13 +28,13 @@ export function startPodSetController(
     reconcile: (key) => reconcilePodSet(context, nameOfKey(key)),
   })
   return controllerOf(queue, [
-    ...startWakers(context, queue, namespaces, {
+    ...startEventSources(context, queue, namespaces, {
       kind: podSetKind,
       labels: managedSelector,
       resourceOf: ({ metadata }) => metadata.name,
       ignoresStatus: true,
     }),
-    ...startWakers(context, queue, namespaces, {
+    ...startEventSources(context, queue, namespaces, {
       kind: podKind,
       labels: managedSelector,
       resourceOf: ({ metadata }) => metadata.labels?.[label.controllerName],

@@ -14,7 +14,7 @@ import { label } from '../resources/labels.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { messageOf } from '../runtime/message-of.ts'
-import type { Pass } from '../runtime/work-queue.ts'
+import type { PassResult } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { isPodCurrent } from './revision.ts'
 
@@ -22,7 +22,10 @@ import { isPodCurrent } from './revision.ts'
  * Reconciles a pod set. A failure for one pod does not block the others; it is written to the status, and the pass
  * then rejects.
  */
-export async function reconcilePodSet(context: OperatorContext, name: ObjectName): Promise<Pass> {
+export async function reconcilePodSet(
+  context: OperatorContext,
+  name: ObjectName,
+): Promise<PassResult> {
   const { api } = context
   const scope = { namespace: name.namespace, labels: selectorOf(memberLabels(name)) }
   const [set, { items }] = await Promise.all([api.get(podSetKind, name), api.list(podKind, scope)])

@@ -1,4 +1,4 @@
-import type { Scope } from '../kube/api.ts'
+import type { ListScope } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
 import type { Controller } from '../runtime/context.ts'
@@ -6,9 +6,9 @@ import { digestOf } from '../runtime/digest.ts'
 import { Informer, type InformerDoors } from '../runtime/informer.ts'
 import type { WorkQueue } from '../runtime/work-queue.ts'
 
-export interface WakerOptions {
+export interface EventSourceOptions {
   readonly kind: Kind
-  readonly labels: Scope['labels']
+  readonly labels: ListScope['labels']
   /** Maps an object to the name of the resource to reconcile, in the same namespace; undefined for none. */
   readonly resourceOf: (object: KubeObject) => string | undefined
   /** Ignores status-only changes. Set for kinds whose status the operator writes itself. */
@@ -16,23 +16,26 @@ export interface WakerOptions {
 }
 
 /** The small part of a watched object that is cached in memory. */
-export interface Trace extends KubeObject {
+export interface WatchedSummary extends KubeObject {
   readonly wakes: string | undefined
   readonly digest: string | undefined
 }
 
-export type Waker = Informer<KubeObject, Trace>
+export type EventSource = Informer<KubeObject, WatchedSummary>
 
 /** Starts one informer per namespace. They only trigger passes, which read the objects that they need themselves. */
-export function startWakers(
+export function startEventSources(
   doors: InformerDoors,
   queue: WorkQueue,
   namespaces: readonly (string | undefined)[],
-  options: WakerOptions,
-): Waker[] {
+  options: EventSourceOptions,
+): EventSource[] {
   const { kind, labels } = options
-  const keep = (object: KubeObject): Trace => traceOf(object, options)
-  const onChange = (current: Trace | undefined, previous: Trace | undefined): void => {
+  const keep = (object: KubeObject): WatchedSummary => summarize(object, options)
+  const onChange = (
+    current: WatchedSummary | undefined,
+    previous: WatchedSummary | undefined,
+  ): void => {
     if (current?.digest !== undefined && current.digest === previous?.digest) return
     for (const key of new Set([previous?.wakes, current?.wakes])) {
       if (key !== undefined) queue.add(key)
@@ -47,24 +50,27 @@ export function startWakers(
  * Combines a queue and its informers into a `Controller`. It is synced once every namespace has been tried and one
  * has been listed, so a failing namespace does not make the operator unready.
  */
-export function controllerOf(queue: WorkQueue, wakers: readonly Waker[]): Controller {
-  const byNamespace = [...Map.groupBy(wakers, ({ namespace }) => namespace).values()]
+export function controllerOf(queue: WorkQueue, sources: readonly EventSource[]): Controller {
+  const byNamespace = [...Map.groupBy(sources, ({ namespace }) => namespace).values()]
   const listed = byNamespace.map((group) => Promise.all(group.map(({ synced }) => synced)))
-  const attempts = wakers.map(({ attempted }) => attempted)
+  const attempts = sources.map(({ attempted }) => attempted)
   return {
     synced: Promise.all([Promise.race(listed), ...attempts]).then(() => {}),
     stop: () => {
-      for (const waker of wakers) waker.stop()
+      for (const source of sources) source.stop()
       return queue.stop()
     },
   }
 }
 
-export function isWatched(wakers: readonly Waker[], name: ObjectName): boolean {
-  return wakers.some((waker) => waker.get(keyOf(name)) !== undefined)
+export function isWatched(sources: readonly EventSource[], name: ObjectName): boolean {
+  return sources.some((source) => source.get(keyOf(name)) !== undefined)
 }
 
-function traceOf(object: KubeObject, { kind, resourceOf, ignoresStatus }: WakerOptions): Trace {
+function summarize(
+  object: KubeObject,
+  { kind, resourceOf, ignoresStatus }: EventSourceOptions,
+): WatchedSummary {
   const { name, namespace, resourceVersion, ...rest } = object.metadata
   const resource = resourceOf(object)
   return {

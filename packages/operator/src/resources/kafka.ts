@@ -10,8 +10,8 @@ export interface Kafka extends KubeObject {
 export interface KafkaSpec extends Fields {
   readonly kafka: KafkaClusterSpec
   readonly entityOperator?: EntityOperatorSpec
-  readonly clusterCa?: AuthoritySpec
-  readonly clientsCa?: AuthoritySpec
+  readonly clusterCa?: CaSpec
+  readonly clientsCa?: CaSpec
   /** Quartz cron expressions, in UTC. */
   readonly maintenanceTimeWindows?: readonly string[]
 }
@@ -125,7 +125,7 @@ export interface EntityContainerSpec extends Fields {
   readonly jvmOptions?: JvmOptions
 }
 
-export interface AuthoritySpec {
+export interface CaSpec {
   readonly generateCertificateAuthority?: boolean
   readonly generateSecretOwnerReference?: boolean
   readonly validityDays?: number

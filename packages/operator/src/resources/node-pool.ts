@@ -1,7 +1,7 @@
 import type { Condition, Fields, KubeObject } from '../kube/objects.ts'
 import type { JvmOptions, Storage, Templates } from './shared.ts'
 
-export type Role = 'controller' | 'broker'
+export type NodePoolRole = 'controller' | 'broker'
 
 export interface KafkaNodePool extends KubeObject {
   readonly spec?: NodePoolSpec
@@ -10,7 +10,7 @@ export interface KafkaNodePool extends KubeObject {
 
 export interface NodePoolSpec {
   readonly replicas: number
-  readonly roles: readonly Role[]
+  readonly roles: readonly NodePoolRole[]
   readonly storage: Storage
   readonly resources?: Fields | undefined
   readonly jvmOptions?: JvmOptions | undefined
@@ -22,7 +22,7 @@ export interface NodePoolStatus {
   readonly observedGeneration?: number | undefined
   readonly nodeIds?: readonly number[]
   readonly clusterId?: string
-  readonly roles?: readonly Role[]
+  readonly roles?: readonly NodePoolRole[]
   readonly replicas?: number
   readonly labelSelector?: string
 }

@@ -1,7 +1,7 @@
 import type { KubeApi } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import type { KubeObject } from '../kube/objects.ts'
-import { amountOf } from '../kube/quantity.ts'
+import { parseQuantity } from '../kube/quantity.ts'
 import { annotation } from '../resources/labels.ts'
 import { digestOf } from './digest.ts'
 
@@ -32,7 +32,7 @@ const quantityFields: readonly string[] = ['requests', 'limits', 'sizeLimit']
  */
 function isWithin(wanted: unknown, live: unknown, isQuantity = false): boolean {
   if (wanted === undefined || wanted === null) return true
-  if (isQuantity && amountOf(wanted) === amountOf(live)) return true
+  if (isQuantity && parseQuantity(wanted) === parseQuantity(live)) return true
   if (typeof wanted !== 'object') return wanted === live || (live === undefined && !wanted)
   if (Array.isArray(wanted)) {
     const items: readonly unknown[] = Array.isArray(live) ? live : []

@@ -36,7 +36,7 @@ export class BatchQueue {
   /** Pending retry timers, with the keys that each will requeue. */
   readonly #retries = new Map<Timer, Set<string>>()
   #linger: Timer | undefined
-  #isLookDue = false
+  #isStartScheduled = false
   #isStopped = false
 
   constructor(options: BatchQueueOptions) {
@@ -47,11 +47,11 @@ export class BatchQueue {
     if (this.#isStopped) return
     for (const keys of this.#retries.values()) keys.delete(key)
     this.#waiting.add(key)
-    if (this.#isLookDue) return
-    this.#isLookDue = true
+    if (this.#isStartScheduled) return
+    this.#isStartScheduled = true
     // Start at the end of the event loop turn, so that its other events join the same batch.
     this.#options.clock.endOfTurn(() => {
-      this.#isLookDue = false
+      this.#isStartScheduled = false
       this.#startWaiting()
     })
   }

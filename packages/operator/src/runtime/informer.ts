@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random, Timer } from '@samsa/base'
-import type { KubeApi, Scope, Watch, WatchEvent } from '../kube/api.ts'
+import type { KubeApi, ListScope, Watch, WatchEvent } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
@@ -15,7 +15,7 @@ export interface InformerDoors {
 
 export interface InformerOptions<Of extends KubeObject, Kept extends KubeObject> {
   readonly kind: Kind<Of>
-  readonly scope: Scope
+  readonly scope: ListScope
   /** Reduces an object to the part that is cached. */
   readonly keep: (object: Of) => Kept
   /** Called after the cache is updated. `previous` is undefined for a new object, and `current` for a deleted one. */

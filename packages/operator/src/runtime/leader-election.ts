@@ -25,7 +25,7 @@ export class LeaderElection {
   #attempt: Promise<void>
   #startedAttempts = 0
   /** The number of the latest attempt that learned who holds the Lease. */
-  #answeredAttempt = 0
+  #latestResolvedAttempt = 0
   #retry: Timer | undefined
   #deadline: Timer | undefined
   #state: 'running' | 'stopping' | 'ended' | 'lost' = 'running'
@@ -70,8 +70,8 @@ export class LeaderElection {
     const holder = await this.#claim.claim().catch((error: unknown) => {
       if (!hasStatus(error, httpStatus.conflict)) this.#warn('acquire or renew', error)
     })
-    if (this.#isOver() || attempt < this.#answeredAttempt) return
-    if (holder !== undefined) this.#answeredAttempt = attempt
+    if (this.#isOver() || attempt < this.#latestResolvedAttempt) return
+    if (holder !== undefined) this.#latestResolvedAttempt = attempt
     if (holder === identity) this.#hold(untilMs - clock.monotonicMs())
     else if (holder !== undefined) this.#follow(holder)
     if (!this.#isOver() && attempt === this.#startedAttempts) this.#retryAfter(retryMs)

@@ -4,7 +4,7 @@ import { BrokerError } from '@samsa/base'
  * A resource is invalid or unsupported. Its status shows the error until the resource, or an object it refers to,
  * is changed.
  */
-export class RefusedResourceError extends BrokerError {
+export class InvalidResourceError extends BrokerError {
   override readonly name = 'RefusedResourceError'
   readonly code = 'OPERATOR_RESOURCE_REFUSED'
   /** The condition reason. Uses Strimzi's reason if there is one. */

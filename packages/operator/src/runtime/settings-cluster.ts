@@ -1,10 +1,10 @@
 import { defaultModelSettings, type ModelSettings } from '../model/settings.ts'
 import type { LeaseSettings } from './lease.ts'
 import { SettingsError } from './settings-error.ts'
-import { isNamespaceName, readResyncMs, type Variables } from './settings.ts'
+import { isNamespaceName, readResyncMs, type EnvironmentReader } from './settings.ts'
 
 /** Where the operator process is running. */
-export interface Whereabouts {
+export interface ProcessLocation {
   /** The default namespace, from the service account or the kubeconfig context. */
   readonly namespace: string
   readonly isInPod: boolean
@@ -30,8 +30,8 @@ export interface ClusterOperatorSettings {
 
 /** Reads the settings from the environment variables of Strimzi's Cluster Operator. Throws `SettingsError`. */
 export function readClusterSettings(
-  variables: Variables,
-  here: Whereabouts,
+  variables: EnvironmentReader,
+  here: ProcessLocation,
 ): ClusterOperatorSettings {
   const identity = variables.text('STRIMZI_LEADER_ELECTION_IDENTITY') ?? here.name
   const model = readModel(variables, here)
@@ -50,15 +50,21 @@ export function readClusterSettings(
   }
 }
 
-function readNamespaces(variables: Variables, home: string): readonly (string | undefined)[] {
+function readNamespaces(
+  variables: EnvironmentReader,
+  home: string,
+): readonly (string | undefined)[] {
   const names = variables.list('STRIMZI_NAMESPACE')
   if (names.length === 0) return [home]
   if (names.length === 1 && names[0] === '*') return [undefined]
   if (names.every(isNamespaceName)) return names
-  return variables.refuse('STRIMZI_NAMESPACE', 'a comma-separated list of namespaces, or only *')
+  return variables.reject('STRIMZI_NAMESPACE', 'a comma-separated list of namespaces, or only *')
 }
 
-function readModel(variables: Variables, here: Whereabouts): Omit<ModelSettings, 'image'> {
+function readModel(
+  variables: EnvironmentReader,
+  here: ProcessLocation,
+): Omit<ModelSettings, 'image'> {
   const { image: _, ...defaults } = defaultModelSettings('')
   const pullPolicies = ['Always', 'IfNotPresent', 'Never']
   return {
@@ -70,15 +76,15 @@ function readModel(variables: Variables, here: Whereabouts): Omit<ModelSettings,
       (here.isInPod ? here.namespace : undefined),
     operatorNamespaceLabels: variables.labels('STRIMZI_OPERATOR_NAMESPACE_LABELS'),
     dnsDomain: variables.text('KUBERNETES_SERVICE_DNS_DOMAIN') ?? defaults.dnsDomain,
-    makesNetworkPolicies: variables.flag(
+    generatesNetworkPolicies: variables.flag(
       'STRIMZI_NETWORK_POLICY_GENERATION',
-      defaults.makesNetworkPolicies,
+      defaults.generatesNetworkPolicies,
     ),
-    makesDisruptionBudgets: variables.flag(
+    generatesDisruptionBudgets: variables.flag(
       'STRIMZI_POD_DISRUPTION_BUDGET_GENERATION',
-      defaults.makesDisruptionBudgets,
+      defaults.generatesDisruptionBudgets,
     ),
-    makesPkcs12: variables.flag('STRIMZI_PKCS12_KEYSTORE_GENERATION', defaults.makesPkcs12),
+    generatesPkcs12: variables.flag('STRIMZI_PKCS12_KEYSTORE_GENERATION', defaults.generatesPkcs12),
     allowsWatchedNamespace: variables.flag(
       'STRIMZI_ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED',
       defaults.allowsWatchedNamespace,
@@ -88,7 +94,7 @@ function readModel(variables: Variables, here: Whereabouts): Omit<ModelSettings,
   }
 }
 
-function readLease(variables: Variables, identity: string, home: string): LeaseSettings {
+function readLease(variables: EnvironmentReader, identity: string, home: string): LeaseSettings {
   const prefix = 'STRIMZI_LEADER_ELECTION'
   const durationMs = variables.milliseconds(`${prefix}_LEASE_DURATION_MS`, 15_000)
   const renewMsMax = variables.milliseconds(`${prefix}_RENEW_DEADLINE_MS`, 10_000)

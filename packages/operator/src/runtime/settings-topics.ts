@@ -1,4 +1,4 @@
-import { readResyncMs, type Variables } from './settings.ts'
+import { readResyncMs, type EnvironmentReader } from './settings.ts'
 
 export interface TopicOperatorSettings {
   readonly namespace: string
@@ -9,7 +9,10 @@ export interface TopicOperatorSettings {
 }
 
 /** Reads the settings from the environment variables of Strimzi's Topic Operator. Throws `SettingsError`. */
-export function readTopicSettings(variables: Variables, home: string): TopicOperatorSettings {
+export function readTopicSettings(
+  variables: EnvironmentReader,
+  home: string,
+): TopicOperatorSettings {
   return {
     namespace: variables.namespace('STRIMZI_NAMESPACE') ?? home,
     labels: variables.selector('STRIMZI_RESOURCE_LABELS'),

@@ -1,9 +1,9 @@
 import { isInWindow } from '../certificates/maintenance-window.ts'
 import { excludedLabelsDefault } from '../model/settings.ts'
-import { RefusedResourceError } from './refused-resource-error.ts'
-import { readResyncMs, type Variables } from './settings.ts'
+import { InvalidResourceError } from './refused-resource-error.ts'
+import { readResyncMs, type EnvironmentReader } from './settings.ts'
 
-export interface ClientsAuthoritySettings {
+export interface ClientsCaSettings {
   readonly namespace: string
   /** Names of the clients CA's Secrets. If undefined, users of type tls are rejected. */
   readonly secrets: { readonly certificate: string; readonly key: string } | undefined
@@ -19,11 +19,11 @@ export interface UserOperatorSettings {
   readonly secretPrefix: string
   /** Matches the labels of a KafkaUser that its Secret does not inherit. */
   readonly excludedLabels: RegExp
-  readonly authority: ClientsAuthoritySettings
+  readonly authority: ClientsCaSettings
   readonly validityDays: number
   readonly renewalDays: number
   readonly maintenanceWindows: readonly string[]
-  readonly makesPkcs12: boolean
+  readonly generatesPkcs12: boolean
   readonly managesAcls: boolean
   /** Matches users whose ACLs, quotas and credentials are kept even without a KafkaUser. */
   readonly ignoredUsers: RegExp | undefined
@@ -32,12 +32,12 @@ export interface UserOperatorSettings {
 }
 
 /** Reads the settings from the environment variables of Strimzi's User Operator. Throws `SettingsError`. */
-export function readUserSettings(variables: Variables, home: string): UserOperatorSettings {
+export function readUserSettings(variables: EnvironmentReader, home: string): UserOperatorSettings {
   const namespace = variables.namespace('STRIMZI_NAMESPACE') ?? home
   const validityDays = wholeNumber(variables, 'STRIMZI_CA_VALIDITY') ?? 365
   const renewalDays = wholeNumber(variables, 'STRIMZI_CA_RENEWAL') ?? 30
   if (renewalDays >= validityDays) {
-    variables.refuse('STRIMZI_CA_VALIDITY', `more days than STRIMZI_CA_RENEWAL (${renewalDays})`)
+    variables.reject('STRIMZI_CA_VALIDITY', `more days than STRIMZI_CA_RENEWAL (${renewalDays})`)
   }
   return {
     namespace,
@@ -49,13 +49,13 @@ export function readUserSettings(variables: Variables, home: string): UserOperat
     validityDays,
     renewalDays,
     maintenanceWindows: windowsOf(variables, 'STRIMZI_MAINTENANCE_TIME_WINDOWS'),
-    makesPkcs12: variables.flag('STRIMZI_PKCS12_KEYSTORE_GENERATION', true),
+    generatesPkcs12: variables.flag('STRIMZI_PKCS12_KEYSTORE_GENERATION', true),
     managesAcls: variables.flag('STRIMZI_ACLS_ADMIN_API_SUPPORTED', true),
     ignoredUsers: variables.pattern('STRIMZI_IGNORED_USERS_PATTERN'),
   }
 }
 
-function authorityOf(variables: Variables, namespace: string): ClientsAuthoritySettings {
+function authorityOf(variables: EnvironmentReader, namespace: string): ClientsCaSettings {
   const certificate = variables.text('STRIMZI_CA_CERT_NAME')
   const key = variables.text('STRIMZI_CA_KEY_NAME')
   return {
@@ -65,19 +65,19 @@ function authorityOf(variables: Variables, namespace: string): ClientsAuthorityS
   }
 }
 
-function wholeNumber(variables: Variables, name: string): number | undefined {
+function wholeNumber(variables: EnvironmentReader, name: string): number | undefined {
   const text = variables.text(name)
   if (text === undefined) return undefined
-  return /^\d{1,9}$/.test(text) ? Number(text) : variables.refuse(name, 'a non-negative integer')
+  return /^\d{1,9}$/.test(text) ? Number(text) : variables.reject(name, 'a non-negative integer')
 }
 
-function windowsOf(variables: Variables, name: string): string[] {
+function windowsOf(variables: EnvironmentReader, name: string): string[] {
   const windows = (variables.text(name) ?? '').split(';').filter((one) => one.trim() !== '')
   try {
     isInWindow(windows, 0)
     return windows
   } catch (error) {
-    if (!(error instanceof RefusedResourceError)) throw error
-    return variables.refuse(name, 'semicolon-separated cron expressions such as * * 0-1 ? * SUN')
+    if (!(error instanceof InvalidResourceError)) throw error
+    return variables.reject(name, 'semicolon-separated cron expressions such as * * 0-1 ? * SUN')
   }
 }

@@ -16,7 +16,7 @@ const LABEL = new RegExp(String.raw`^(${KEY})\s*=\s*(${VALUE})$`)
  * Reads typed settings from environment variables. An empty variable counts as unset. Invalid values throw
  * `SettingsError`.
  */
-export class Variables {
+export class EnvironmentReader {
   readonly #environment: Environment
   // Names of the variables read so far. STRIMZI_LOG_LEVEL is read by the CLI, for its logger.
   readonly #read = new Set(['STRIMZI_LOG_LEVEL'])
@@ -43,7 +43,7 @@ export class Variables {
     return this.exact(name)?.trim() || undefined
   }
 
-  refuse(name: string, wanted: string): never {
+  reject(name: string, wanted: string): never {
     throw new SettingsError(
       `${name} must be ${wanted}, got ${JSON.stringify(this.text(name) ?? '')}.`,
     )
@@ -59,14 +59,14 @@ export class Variables {
     const text = this.text(name)?.toLowerCase()
     if (text === undefined) return undefined
     const wanted = `${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`
-    return choices.find((choice) => choice.toLowerCase() === text) ?? this.refuse(name, wanted)
+    return choices.find((choice) => choice.toLowerCase() === text) ?? this.reject(name, wanted)
   }
 
   milliseconds(name: string, fallback: number): number {
     const text = this.text(name)
     if (text === undefined) return fallback
     if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= TIME_MS_MAX) return Number(text)
-    return this.refuse(name, `a number of milliseconds from 1 to ${TIME_MS_MAX}`)
+    return this.reject(name, `a number of milliseconds from 1 to ${TIME_MS_MAX}`)
   }
 
   /** Reads a comma-separated list, without duplicates. */
@@ -78,7 +78,7 @@ export class Variables {
   labels(name: string): Labels | undefined {
     const pairs = this.list(name).map((item) => {
       const [, key = '', value = ''] =
-        LABEL.exec(item) ?? this.refuse(name, 'labels such as team=data,stage=test')
+        LABEL.exec(item) ?? this.reject(name, 'labels such as team=data,stage=test')
       return [key, value] as const
     })
     return pairs.length === 0 ? undefined : Object.fromEntries(pairs)
@@ -87,7 +87,7 @@ export class Variables {
   selector(name: string): string | undefined {
     const text = this.text(name)
     if (text === undefined || SELECTOR.test(text)) return text
-    return this.refuse(name, 'a label selector such as team=data,stage!=test')
+    return this.reject(name, 'a label selector such as team=data,stage!=test')
   }
 
   /** Reads a regular expression that must match the whole string, like Java's `matches`. */
@@ -96,21 +96,21 @@ export class Variables {
     try {
       return text === undefined ? undefined : new RegExp(`^(?:${new RegExp(text).source})$`)
     } catch {
-      return this.refuse(name, 'a valid JavaScript regular expression')
+      return this.reject(name, 'a valid JavaScript regular expression')
     }
   }
 
   namespace(name: string): string | undefined {
     const text = this.text(name)
     if (text === undefined || isNamespaceName(text)) return text
-    return this.refuse(name, 'the name of one namespace')
+    return this.reject(name, 'the name of one namespace')
   }
 
   addresses(name: string): Address[] {
     return this.list(name).map((item) => {
       const [, host, port] = /^(?:\w+:\/\/)?\[?([^\s/]+?)\]?:(\d{1,5})$/.exec(item) ?? []
       if (host !== undefined && Number(port) <= 65_535) return { host, port: Number(port) }
-      return this.refuse(name, 'a comma-separated list of HOST:PORT')
+      return this.reject(name, 'a comma-separated list of HOST:PORT')
     })
   }
 }
@@ -120,6 +120,6 @@ export function isNamespaceName(text: string): boolean {
 }
 
 /** Reads the interval at which unchanged resources are reconciled again. */
-export function readResyncMs(variables: Variables): number {
+export function readResyncMs(variables: EnvironmentReader): number {
   return variables.milliseconds('STRIMZI_FULL_RECONCILIATION_INTERVAL_MS', 120_000)
 }

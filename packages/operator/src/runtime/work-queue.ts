@@ -3,7 +3,7 @@ import { backoffMs } from './backoff.ts'
 import { messageOf } from './message-of.ts'
 
 /** The result of a pass: when to run the next one. A watch event can trigger it sooner. */
-export interface Pass {
+export interface PassResult {
   /** The requeue delay. If absent, the next pass runs only after a change. */
   readonly againMs?: number | undefined
 }
@@ -15,7 +15,7 @@ export interface WorkQueueOptions {
   /** Maximum number of keys processed concurrently. */
   readonly concurrency: number
   /** Runs one pass. If it rejects, the error is logged and the key is retried with backoff. */
-  readonly reconcile: (key: string) => Promise<Pass>
+  readonly reconcile: (key: string) => Promise<PassResult>
 }
 
 /**

@@ -6,7 +6,7 @@ export const FINALIZER = 'strimzi.io/topic-operator'
 export const MANAGED = 'strimzi.io/managed'
 export const CONFLICT = 'ResourceConflict'
 
-export type Role =
+export type TopicClaimRole =
   /** The resource whose spec is applied to the topic. */
   | { readonly is: 'owner' }
   | { readonly is: 'rival'; readonly owner: KafkaTopic }
@@ -16,10 +16,10 @@ export type Role =
   /** The resource is being deleted, and its topic is kept. */
   | { readonly is: 'leaver' }
 
-export interface Claim {
+export interface TopicClaim {
   readonly topic: string
   readonly resource: KafkaTopic
-  readonly role: Role
+  readonly role: TopicClaimRole
 }
 
 export function wantedName({ spec, metadata }: KafkaTopic): string {
@@ -52,12 +52,12 @@ export function claimsOn(
   topic: string,
   resources: readonly KafkaTopic[],
   usesFinalizers: boolean,
-): Claim[] {
+): TopicClaim[] {
   const ranked = resources.filter(isManaged).sort(byRank)
   // A paused resource still counts as the owner, so that others cannot take its topic.
   const owner = ranked.find((one) => !isDeleted(one))
   const firstHeld = usesFinalizers ? ranked.find(hasFinalizer) : undefined
-  const roleOf = (resource: KafkaTopic): Role => {
+  const roleOf = (resource: KafkaTopic): TopicClaimRole => {
     if (isDeleted(resource)) {
       return {
         is: resource === firstHeld && takesTopic(resource, resources) ? 'deleter' : 'leaver',

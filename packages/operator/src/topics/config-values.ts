@@ -5,10 +5,10 @@ import { parseValue, topicKeys } from '@samsa/config'
  * `compact, delete`.
  */
 export function isSameValue(key: string, one: string, other: string): boolean {
-  return one === other || toldAs(key, one) === toldAs(key, other)
+  return one === other || normalize(key, one) === normalize(key, other)
 }
 
-function toldAs(name: string, text: string): string {
+function normalize(name: string, text: string): string {
   const key = topicKeys.get(name)
   const parsed = key === undefined ? undefined : parseValue(key, text)
   return parsed?.ok === true ? parsed.value.text : text.trim()

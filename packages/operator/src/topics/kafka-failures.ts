@@ -1,5 +1,5 @@
 import { type ClientError, RejectedError } from '@samsa/client'
-import type { Verdict } from './topic-status.ts'
+import type { TopicResult } from './topic-status.ts'
 
 export const UNKNOWN_TOPIC = 'UNKNOWN_TOPIC_OR_PARTITION'
 
@@ -9,12 +9,13 @@ const TOO_EARLY: readonly string[] = [UNKNOWN_TOPIC, 'TOPIC_ALREADY_EXISTS']
  * Errors that may be transient: brokers may still be starting, or the queried broker may not know the newest
  * partitions.
  */
-const PASSING: readonly string[] = ['INVALID_REPLICATION_FACTOR', 'INVALID_PARTITIONS']
+const TRANSIENT: readonly string[] = ['INVALID_REPLICATION_FACTOR', 'INVALID_PARTITIONS']
 
 /** A fixed status message, so that retries do not rewrite the status. The client's varying error goes to the log. */
-export const AWAY = 'Kafka cannot be reached. The operator keeps trying; its log has the cause.'
+export const KAFKA_UNREACHABLE =
+  'Kafka cannot be reached. The operator keeps trying; its log has the cause.'
 
-export function isRefusal(error: ClientError, errorName: string): boolean {
+export function isKafkaError(error: ClientError, errorName: string): boolean {
   return error instanceof RejectedError && error.errorName === errorName
 }
 
@@ -22,19 +23,19 @@ export function isRefusal(error: ClientError, errorName: string): boolean {
  * Converts a failed request into the topic's result. Permanent errors are retried only after a change or at the
  * next resync.
  */
-export function verdictOn(error: ClientError): Verdict {
-  const failed = (message: string, isOpen: boolean): Verdict => ({
+export function resultOfError(error: ClientError): TopicResult {
+  const failed = (message: string, shouldRetry: boolean): TopicResult => ({
     problems: [{ reason: 'KafkaError', message }],
-    isOpen,
+    shouldRetry,
   })
   // The operator is stopping, which is not a Kafka problem.
-  if (error.code === 'CLIENT_CLOSED') return { problems: [], isOpen: true }
-  if (!(error instanceof RejectedError)) return failed(AWAY, true)
+  if (error.code === 'CLIENT_CLOSED') return { problems: [], shouldRetry: true }
+  if (!(error instanceof RejectedError)) return failed(KAFKA_UNREACHABLE, true)
   const { errorName, reason } = error
-  if (TOO_EARLY.includes(errorName)) return { problems: [], isOpen: true }
+  if (TOO_EARLY.includes(errorName)) return { problems: [], shouldRetry: true }
   const advice =
     errorName === 'TOPIC_DELETION_DISABLED'
       ? ' Set delete.topic.enable=true on the brokers, or keep the topic with the annotation strimzi.io/managed: "false".'
       : ''
-  return failed(`${reason} (${errorName}).${advice}`, PASSING.includes(errorName))
+  return failed(`${reason} (${errorName}).${advice}`, TRANSIENT.includes(errorName))
 }

@@ -3,9 +3,9 @@ import { ClientError, type Outcome, type Outcomes, RejectedError } from '@samsa/
 import type { KafkaTopic } from '../resources/topic.ts'
 import type { AdminOf } from '../runtime/context.ts'
 import { claimedName } from './claims.ts'
-import { isRefusal, UNKNOWN_TOPIC, verdictOn } from './kafka-failures.ts'
+import { isKafkaError, UNKNOWN_TOPIC, resultOfError } from './kafka-failures.ts'
 import { type AlterableConfigs, changesOf, type LiveTopic, newTopicOf } from './plan-topic.ts'
-import type { Verdict } from './topic-status.ts'
+import type { TopicResult } from './topic-status.ts'
 
 export type TopicAdmin = AdminOf<
   | 'describeTopics'
@@ -17,9 +17,9 @@ export type TopicAdmin = AdminOf<
 >
 
 /** Reconciliation results by topic name. */
-export type Verdicts = ReadonlyMap<string, Verdict>
+export type TopicResults = ReadonlyMap<string, TopicResult>
 
-const DONE: Verdict = { problems: [], isOpen: false }
+const DONE: TopicResult = { problems: [], shouldRetry: false }
 
 /** Applies a batch of topic changes to Kafka, with one request per kind of change. */
 export class KafkaTopics {
@@ -33,23 +33,23 @@ export class KafkaTopics {
     this.#logger = logger
   }
 
-  async delete(names: readonly string[]): Promise<Verdicts> {
-    const outcomes = await this.#ask(names, () => this.#admin.deleteTopics(names))
-    const verdicts = new Map<string, Verdict>()
+  async delete(names: readonly string[]): Promise<TopicResults> {
+    const outcomes = await this.#request(names, () => this.#admin.deleteTopics(names))
+    const results = new Map<string, TopicResult>()
     for (const [name, outcome] of outcomes) {
       if (outcome.ok) this.#logger.log('info', 'deleted a topic', { topic: name })
-      const isGone = outcome.ok || isRefusal(outcome.failure, UNKNOWN_TOPIC)
-      verdicts.set(name, isGone ? DONE : verdictOn(outcome.failure))
+      const isGone = outcome.ok || isKafkaError(outcome.failure, UNKNOWN_TOPIC)
+      results.set(name, isGone ? DONE : resultOfError(outcome.failure))
     }
-    return verdicts
+    return results
   }
 
   /**
    * Creates or alters topics to match their owners. For a new resource, CreateTopics is tried first, because the
    * controller's response is authoritative and a broker may still describe a topic that was just deleted.
    */
-  async converge(owners: readonly KafkaTopic[]): Promise<Verdicts> {
-    const verdicts = new Map<string, Verdict>()
+  async converge(owners: readonly KafkaTopic[]): Promise<TopicResults> {
+    const results = new Map<string, TopicResult>()
     const created = await this.#create(owners.filter((one) => one.status?.topicId === undefined))
     const toDescribe = owners.map(claimedName).filter((name) => {
       const outcome = created.get(name)
@@ -63,28 +63,28 @@ export class KafkaTopics {
       if (outcome === undefined) continue
       if (outcome.ok) present.push([owner, outcome.value])
       else if (created.has(name)) continue
-      else if (isRefusal(outcome.failure, UNKNOWN_TOPIC)) lost.push(owner)
-      else verdicts.set(name, verdictOn(outcome.failure))
+      else if (isKafkaError(outcome.failure, UNKNOWN_TOPIC)) lost.push(owner)
+      else results.set(name, resultOfError(outcome.failure))
     }
     for (const [name, outcome] of [...created, ...(await this.#create(lost))]) {
-      verdicts.set(
+      results.set(
         name,
-        outcome.ok ? { ...DONE, topicId: outcome.value.topicId } : verdictOn(outcome.failure),
+        outcome.ok ? { ...DONE, topicId: outcome.value.topicId } : resultOfError(outcome.failure),
       )
     }
-    return new Map([...verdicts, ...(await this.#alter(present))])
+    return new Map([...results, ...(await this.#alter(present))])
   }
 
   #create(owners: readonly KafkaTopic[]): Promise<Outcomes<{ readonly topicId: string }>> {
     const topics = owners.map((owner) => newTopicOf(owner, this.#alterable))
-    return this.#ask(namesOf(topics), () => this.#admin.createTopics(topics))
+    return this.#request(namesOf(topics), () => this.#admin.createTopics(topics))
   }
 
   async #describe(names: readonly string[]): Promise<Outcomes<LiveTopic>> {
-    const topics = await this.#ask(names, () => this.#admin.describeTopics(names))
+    const topics = await this.#request(names, () => this.#admin.describeTopics(names))
     const known = names.filter((name) => topics.get(name)?.ok)
     const queries = known.map((name) => ({ type: 'topic', name }) as const)
-    const entries = await this.#askInOrder(known, () => this.#admin.describeConfigs(queries))
+    const entries = await this.#requestInOrder(known, () => this.#admin.describeConfigs(queries))
     const liveOf = (name: string): Outcome<LiveTopic> => {
       const topic = topics.get(name)!
       if (!topic.ok) return topic
@@ -103,7 +103,7 @@ export class KafkaTopics {
     return new Map(names.map((name) => [name, liveOf(name)]))
   }
 
-  async #alter(present: readonly (readonly [KafkaTopic, LiveTopic])[]): Promise<Verdicts> {
+  async #alter(present: readonly (readonly [KafkaTopic, LiveTopic])[]): Promise<TopicResults> {
     const plans = present.map(([owner, live]) => ({
       name: claimedName(owner),
       topicId: live.topicId,
@@ -111,32 +111,35 @@ export class KafkaTopics {
     }))
     const configs = plans.flatMap((plan) => plan.configs ?? [])
     const partitions = plans.flatMap((plan) => plan.partitions ?? [])
-    const answers = await Promise.all([
-      this.#askInOrder(namesOf(configs), () => this.#admin.alterConfigs(configs)),
-      this.#ask(namesOf(partitions), () => this.#admin.createPartitions(partitions)),
+    const responses = await Promise.all([
+      this.#requestInOrder(namesOf(configs), () => this.#admin.alterConfigs(configs)),
+      this.#request(namesOf(partitions), () => this.#admin.createPartitions(partitions)),
     ])
     return new Map(
       plans.map(({ name, topicId, problems }) => {
-        const outcomes = answers.flatMap((answer) => answer.get(name) ?? [])
-        const failed = outcomes.flatMap((one) => (one.ok ? [] : verdictOn(one.failure)))
-        const all = [...problems, ...failed.flatMap((verdict) => verdict.problems)]
-        return [name, { topicId, problems: all, isOpen: failed.some(({ isOpen }) => isOpen) }]
+        const outcomes = responses.flatMap((response) => response.get(name) ?? [])
+        const failed = outcomes.flatMap((one) => (one.ok ? [] : resultOfError(one.failure)))
+        const all = [...problems, ...failed.flatMap((result) => result.problems)]
+        return [
+          name,
+          { topicId, problems: all, shouldRetry: failed.some(({ shouldRetry }) => shouldRetry) },
+        ]
       }),
     )
   }
 
-  #askInOrder<Value>(
+  #requestInOrder<Value>(
     names: readonly string[],
     request: () => Promise<readonly Outcome<Value>[]>,
   ): Promise<Outcomes<Value>> {
-    return this.#ask(
+    return this.#request(
       names,
       async () => new Map((await request()).map((one, at) => [names[at]!, one])),
     )
   }
 
   /** Sends a request, unless there are no topics. If the whole request fails, every topic gets the error. */
-  async #ask<Value>(
+  async #request<Value>(
     names: readonly string[],
     request: () => Promise<Outcomes<Value>>,
   ): Promise<Outcomes<Value>> {

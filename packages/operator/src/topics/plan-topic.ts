@@ -10,7 +10,7 @@ import { isSameValue } from './config-values.ts'
 export type AlterableConfigs = 'all' | readonly string[]
 
 /** A reason that a KafkaTopic is not ready. */
-export interface Problem {
+export interface TopicProblem {
   readonly reason: 'NotSupported' | 'InvalidConfig' | 'KafkaError'
   readonly message: string
 }
@@ -29,7 +29,7 @@ export interface TopicChanges {
   readonly partitions: MorePartitions | undefined
   readonly configs: ConfigChange | undefined
   /** Requested changes that are not supported. They do not block the other changes. */
-  readonly problems: readonly Problem[]
+  readonly problems: readonly TopicProblem[]
 }
 
 const isAlterable = (alterable: AlterableConfigs, key: string): boolean =>
@@ -43,7 +43,7 @@ function alterableEntries({ spec }: KafkaTopic, alterable: AlterableConfigs): [s
 export function specProblem(
   resource: KafkaTopic,
   alterable: AlterableConfigs,
-): Problem | undefined {
+): TopicProblem | undefined {
   const [had, wanted] = [claimedName(resource), wantedName(resource)]
   if (had !== wanted) {
     const message =

@@ -1,10 +1,10 @@
 import { topicKind } from '../resources/kinds.ts'
 import type { OperatorContext } from '../runtime/context.ts'
-import { type Claim, claimedName, claimsOn, isDeleted } from './claims.ts'
-import type { KafkaTopics, Verdicts } from './kafka-topics.ts'
+import { type TopicClaim, claimedName, claimsOn, isDeleted } from './claims.ts'
+import type { KafkaTopics, TopicResults } from './kafka-topics.ts'
 import { type AlterableConfigs, specProblem, warningsOf } from './plan-topic.ts'
 import type { TopicResources } from './topic-resources.ts'
-import { bystanderStatus, ownerStatus, type Verdict } from './topic-status.ts'
+import { bystanderStatus, ownerStatus, type TopicResult } from './topic-status.ts'
 import { TopicWrites } from './topic-writes.ts'
 
 /** State shared by all passes of one Topic Operator. */
@@ -42,56 +42,56 @@ export async function reconcileTopics(
   const claims = topics.flatMap((topic) =>
     claimsOn(topic, resources.claiming(topic), usesFinalizers),
   )
-  const verdicts = new Map(await deleteAbandoned(work, abandoned))
+  const results = new Map(await deleteAbandoned(work, abandoned))
 
   // Add finalizers before calling Kafka, so that no topic is created that could outlive its resource.
   await writes.forEach(claims, async ({ resource, role }) => {
     if (!usesFinalizers || role.is === 'leaver') await writes.setFinalizer(resource, false)
     else if (role.is === 'owner') await writes.setFinalizer(resource, true)
   })
-  const due = claims.filter(({ topic }) => !writes.failedTopics.has(topic) && !verdicts.has(topic))
+  const due = claims.filter(({ topic }) => !writes.failedTopics.has(topic) && !results.has(topic))
   const owners = due.filter(({ role }) => role.is === 'owner')
   const deleters = due.filter(({ role }) => role.is === 'deleter')
-  for (const entry of await deleteOwned(work, deleters)) verdicts.set(...entry)
-  for (const entry of await converge(work, owners)) verdicts.set(...entry)
+  for (const entry of await deleteOwned(work, deleters)) results.set(...entry)
+  for (const entry of await converge(work, owners)) results.set(...entry)
 
   await writes.forEach(claims, (claim) => {
     const { topic, resource, role } = claim
     if (role.is !== 'owner' && role.is !== 'deleter')
       return writes.setStatus(resource, bystanderStatus(claim))
-    const verdict = verdicts.get(topic)!
-    if (isDeleted(resource) && isDone(verdict)) return writes.setFinalizer(resource, false)
+    const result = results.get(topic)!
+    if (isDeleted(resource) && isDone(result)) return writes.setFinalizer(resource, false)
     return writes.setStatus(
       resource,
-      ownerStatus(claim, verdict, warningsOf(resource, alterableConfigs)),
+      ownerStatus(claim, result, warningsOf(resource, alterableConfigs)),
     )
   })
-  const topicsWhere = (holds: (verdict: Verdict) => boolean): Set<string> =>
+  const topicsWhere = (holds: (result: TopicResult) => boolean): Set<string> =>
     new Set([
       ...writes.failedTopics,
-      ...verdicts.keys().filter((topic) => holds(verdicts.get(topic)!)),
+      ...results.keys().filter((topic) => holds(results.get(topic)!)),
     ])
   return {
-    open: topicsWhere(({ isOpen }) => isOpen),
+    open: topicsWhere(({ shouldRetry }) => shouldRetry),
     failed: topicsWhere(({ problems }) => problems.length > 0),
   }
 }
 
-function isDone({ problems, isOpen }: Verdict): boolean {
-  return problems.length === 0 && !isOpen
+function isDone({ problems, shouldRetry }: TopicResult): boolean {
+  return problems.length === 0 && !shouldRetry
 }
 
 /**
  * Deletes abandoned topics and returns those to retry. A permanent error is only logged, because no resource is
  * left to report it.
  */
-async function deleteAbandoned(work: TopicWork, topics: readonly string[]): Promise<Verdicts> {
-  const pending = new Map<string, Verdict>()
-  for (const [topic, verdict] of await work.kafka.delete(topics)) {
-    const [problem] = verdict.problems
-    if (verdict.isOpen) {
+async function deleteAbandoned(work: TopicWork, topics: readonly string[]): Promise<TopicResults> {
+  const pending = new Map<string, TopicResult>()
+  for (const [topic, result] of await work.kafka.delete(topics)) {
+    const [problem] = result.problems
+    if (result.shouldRetry) {
       work.abandoned.add(topic)
-      pending.set(topic, verdict)
+      pending.set(topic, result)
     } else if (problem !== undefined) {
       work.context.logger.log('warn', 'cannot delete a topic', { topic, reason: problem.message })
     }
@@ -103,7 +103,10 @@ async function deleteAbandoned(work: TopicWork, topics: readonly string[]): Prom
  * Deletes the topics of deleted resources. This is irreversible, so the cached state is first confirmed with the
  * API server.
  */
-async function deleteOwned(work: TopicWork, deleters: readonly Claim[]): Promise<Verdicts> {
+async function deleteOwned(
+  work: TopicWork,
+  deleters: readonly TopicClaim[],
+): Promise<TopicResults> {
   if (deleters.length === 0) return new Map()
   const { items } = await work.context.api.list(topicKind, { namespace: work.namespace })
   const live = Map.groupBy(
@@ -115,17 +118,17 @@ async function deleteOwned(work: TopicWork, deleters: readonly Claim[]): Promise
       ({ resource, role }) => role.is === 'deleter' && resource.metadata.uid === metadata.uid,
     ),
   )
-  const verdicts = await work.kafka.delete(confirmed.map(({ topic }) => topic))
+  const results = await work.kafka.delete(confirmed.map(({ topic }) => topic))
   return new Map(
-    deleters.map(({ topic }) => [topic, verdicts.get(topic) ?? { problems: [], isOpen: true }]),
+    deleters.map(({ topic }) => [topic, results.get(topic) ?? { problems: [], shouldRetry: true }]),
   )
 }
 
-async function converge(work: TopicWork, owners: readonly Claim[]): Promise<Verdicts> {
-  const refused = new Map<string, Verdict>()
+async function converge(work: TopicWork, owners: readonly TopicClaim[]): Promise<TopicResults> {
+  const refused = new Map<string, TopicResult>()
   for (const { topic, resource } of owners) {
     const problem = specProblem(resource, work.alterableConfigs)
-    if (problem !== undefined) refused.set(topic, { problems: [problem], isOpen: false })
+    if (problem !== undefined) refused.set(topic, { problems: [problem], shouldRetry: false })
   }
   const sound = owners.filter(({ topic }) => !refused.has(topic)).map(({ resource }) => resource)
   return new Map([...refused, ...(await work.kafka.converge(sound))])

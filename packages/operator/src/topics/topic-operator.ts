@@ -5,7 +5,7 @@ import { BATCHING, BatchQueue } from '../runtime/batch-queue.ts'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { Informer } from '../runtime/informer.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import { claimedName, takesTopic } from './claims.ts'
 import { KafkaTopics, type TopicAdmin } from './kafka-topics.ts'
 import type { AlterableConfigs } from './plan-topic.ts'
@@ -96,7 +96,7 @@ async function measuredBatch(
     topics.map((topic) =>
       measured(work.context, topicKind.name, work.namespace, async () => {
         if ((await batch).failed.has(topic))
-          throw new RefusedResourceError(`${topic} is not ready.`)
+          throw new InvalidResourceError(`${topic} is not ready.`)
       }),
     ),
   )

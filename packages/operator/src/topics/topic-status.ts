@@ -2,18 +2,18 @@
 import type { KafkaTopic } from '../resources/topic.ts'
 import { paused, ready, type Warning, warningCondition } from '../runtime/conditions.ts'
 import type { Condition } from '../kube/objects.ts'
-import { type Claim, CONFLICT } from './claims.ts'
-import type { Problem } from './plan-topic.ts'
+import { type TopicClaim, CONFLICT } from './claims.ts'
+import type { TopicProblem } from './plan-topic.ts'
 
 export type TopicStatus = NonNullable<KafkaTopic['status']>
 
 /** The result of reconciling one topic. */
-export interface Verdict {
+export interface TopicResult {
   /** The topic's ID, if the topic is known to exist. */
   readonly topicId?: string
-  readonly problems: readonly Problem[]
+  readonly problems: readonly TopicProblem[]
   /** True if a retry may help. If there are also no problems, the outcome is not known yet. */
-  readonly isOpen: boolean
+  readonly shouldRetry: boolean
 }
 
 function unready(reason: string, message: string): Condition {
@@ -24,7 +24,7 @@ function unready(reason: string, message: string): Condition {
  * Builds the status of a resource that does not control its topic. Only a paused one keeps `topicName`, which binds
  * it to the topic.
  */
-export function bystanderStatus({ topic, resource, role }: Claim): TopicStatus | undefined {
+export function bystanderStatus({ topic, resource, role }: TopicClaim): TopicStatus | undefined {
   const observedGeneration = resource.metadata.generation
   if (role.is === 'paused') {
     const { topicName, topicId } = resource.status ?? {}
@@ -42,12 +42,12 @@ export function bystanderStatus({ topic, resource, role }: Claim): TopicStatus |
 }
 
 export function ownerStatus(
-  { topic, resource }: Claim,
-  { topicId, problems, isOpen }: Verdict,
+  { topic, resource }: TopicClaim,
+  { topicId, problems, shouldRetry }: TopicResult,
   warnings: readonly Warning[],
 ): TopicStatus | undefined {
   const [first] = problems
-  if (first === undefined && isOpen) return undefined
+  if (first === undefined && shouldRetry) return undefined
   const message = [...new Set(problems.map((problem) => problem.message))].join(' ')
   return {
     observedGeneration: resource.metadata.generation,

@@ -6,7 +6,7 @@ import type { OperatorContext } from '../runtime/context.ts'
 import { forEachLimited } from '../runtime/for-each-limited.ts'
 import { messageOf } from '../runtime/message-of.ts'
 import { writeStatus } from '../runtime/write-status.ts'
-import { type Claim, FINALIZER, hasFinalizer } from './claims.ts'
+import { type TopicClaim, FINALIZER, hasFinalizer } from './claims.ts'
 import type { TopicStatus } from './topic-status.ts'
 
 /** The Kubernetes writes of one batch. A failed write blocks only its own topic. */
@@ -21,7 +21,10 @@ export class TopicWrites {
   }
 
   /** Runs `write` for each claim, skipping topics that have already failed. */
-  async forEach(claims: readonly Claim[], write: (claim: Claim) => Promise<void>): Promise<void> {
+  async forEach(
+    claims: readonly TopicClaim[],
+    write: (claim: TopicClaim) => Promise<void>,
+  ): Promise<void> {
     await forEachLimited(claims, async (claim) => {
       if (this.failedTopics.has(claim.topic)) return
       await write(claim).catch((error: unknown) => this.#fail(claim, error))
@@ -48,7 +51,7 @@ export class TopicWrites {
     if (written !== resource) this.#onWritten(written)
   }
 
-  #fail({ topic, resource }: Claim, error: unknown): void {
+  #fail({ topic, resource }: TopicClaim, error: unknown): void {
     this.failedTopics.add(topic)
     // Do not log a conflict or deletion: the watch will deliver the change.
     if (hasStatus(error, httpStatus.conflict) || hasStatus(error, httpStatus.notFound)) return

@@ -2,7 +2,7 @@
 import type { Acl } from '@samsa/client'
 import { quotaKeys } from '../resources/quota-keys.ts'
 import type { AclRule, KafkaUser } from '../resources/user.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 
 /** The desired ACLs, quotas and password of one user, who authenticates as `name` or `CN=name`. */
 export interface Access {
@@ -38,13 +38,13 @@ export function resourceNameOf(username: string): string | undefined {
 
 /**
  * Builds a KafkaUser's desired state, except for the password, which comes from its Secret. Throws
- * `RefusedResourceError`.
+ * `InvalidResourceError`.
  */
 export function accessOf(user: KafkaUser): Access {
   const { authentication, authorization, quotas = {} } = user.spec ?? {}
   const { length } = user.metadata.name
   if (authentication?.type === 'tls' && length > COMMON_NAME_LENGTH_MAX) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `metadata.name has ${length} characters, but a certificate's common name is limited to ` +
         `${COMMON_NAME_LENGTH_MAX}. Give the KafkaUser a shorter name.`,
     )
@@ -67,18 +67,18 @@ export function accessOf(user: KafkaUser): Access {
 function aclsOf(rule: AclRule, username: string, path: string): Acl[] {
   const { resource, host = '*', type = 'allow', operation, operations = [] } = rule
   if (operation !== undefined && operations.length > 0) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `${path} sets both operation and operations. Use only operations.`,
     )
   }
   const named = operation === undefined ? operations : [operation]
   if (named.length === 0) {
-    throw new RefusedResourceError(`${path} has no operations. Add at least one, such as Read.`)
+    throw new InvalidResourceError(`${path} has no operations. Add at least one, such as Read.`)
   }
   const isCluster = resource.type === 'cluster'
   const resourceName = isCluster ? 'kafka-cluster' : resource.name
   if (!resourceName) {
-    throw new RefusedResourceError(`${path}.resource has no name. Set one, or use "*" for all.`)
+    throw new InvalidResourceError(`${path}.resource has no name. Set one, or use "*" for all.`)
   }
   return named.map((name) => ({
     resourceType: resource.type,

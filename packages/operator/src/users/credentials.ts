@@ -3,21 +3,21 @@ import type { Random, TlsIdentity } from '@samsa/base'
 import { issueCertificate, buildKeystore } from '@samsa/security/issuing'
 import { isInWindow } from '../certificates/maintenance-window.ts'
 import { createPassword } from '../certificates/password.ts'
-import { certificatesOf, identityOf, isIssuedBy, ownCertificateOf } from '../certificates/pem.ts'
-import { isDue, lifetimeOf } from '../certificates/renewal.ts'
+import { parseCertificates, identityOf, isIssuedBy, ownCertificateOf } from '../certificates/pem.ts'
+import { needsRenewal, lifetimeOf } from '../certificates/renewal.ts'
 import type { Labels, Secret } from '../kube/objects.ts'
 import { secretData, secretText } from '../kube/secret-data.ts'
 import { annotation } from '../resources/labels.ts'
 import type { KafkaUser } from '../resources/user.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
-import { type ClientsAuthority, NO_AUTHORITY } from './clients-authority.ts'
+import { type ClientsCa, CLIENTS_CA_NOT_READY } from './clients-authority.ts'
 import { jaasOf } from './jaas.ts'
 
-export interface CertificateInput {
+export interface UserCertificateInput {
   readonly user: KafkaUser
   readonly live: Secret | undefined
-  readonly authority: ClientsAuthority
+  readonly authority: ClientsCa
   readonly settings: UserOperatorSettings
   readonly nowMs: number
   readonly random: Random
@@ -28,21 +28,21 @@ export function scramData(username: string, password: string): Labels {
   return secretData({ password, 'sasl.jaas.config': jaas })
 }
 
-/** Builds the Secret data of a TLS user, issuing a certificate if needed. Throws `RefusedResourceError`. */
-export function certificateData(input: CertificateInput): Labels {
+/** Builds the Secret data of a TLS user, issuing a certificate if needed. Throws `InvalidResourceError`. */
+export function certificateData(input: UserCertificateInput): Labels {
   const { user, live, authority, settings, nowMs, random } = input
   const { validityDays = settings.validityDays, renewalDays = settings.renewalDays } =
     user.spec?.authentication ?? {}
   const lifetime = lifetimeOf({ validityDays, renewalDays }, 'spec.authentication')
   const kept = identityOf(
     secretText(live, 'user.key'),
-    certificatesOf(secretText(live, 'user.crt')),
+    parseCertificates(secretText(live, 'user.crt')),
   )
   if (!authority.isTrusted) {
     if (kept !== undefined) return live!.data!
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       'The clients CA has changed. The certificate will be issued once all brokers have been restarted to trust the new CA.',
-      NO_AUTHORITY,
+      CLIENTS_CA_NOT_READY,
     )
   }
   const renewal = { ...lifetime, nowMs, isInWindow: isInWindow(settings.maintenanceWindows, nowMs) }
@@ -51,14 +51,14 @@ export function certificateData(input: CertificateInput): Labels {
     live?.metadata.annotations?.[annotation.forceRenew] !== 'true' &&
     secretText(live, 'ca.crt') === String(authority.certificate) &&
     isIssuedBy(ownCertificateOf(kept), authority.certificate) &&
-    !isDue(ownCertificateOf(kept), renewal)
+    !needsRenewal(ownCertificateOf(kept), renewal)
   const { key, chain } = isKept ? kept : issue(input, validityDays)
   const data = secretData({
     'ca.crt': String(authority.certificate),
     'user.crt': chain[0]!,
     'user.key': key,
   })
-  if (!settings.makesPkcs12) return data
+  if (!settings.generatesPkcs12) return data
   const password = secretText(live, 'user.password')
   const store = live?.data?.['user.p12']
   if (isKept && password && store) {
@@ -71,13 +71,13 @@ export function certificateData(input: CertificateInput): Labels {
   return { ...data, ...secretData({ 'user.p12': made, 'user.password': next }) }
 }
 
-function issue({ user, authority, nowMs }: CertificateInput, days: number): TlsIdentity {
+function issue({ user, authority, nowMs }: UserCertificateInput, days: number): TlsIdentity {
   try {
     const subject = { CN: user.metadata.name }
     return issueCertificate(authority.identity, { subject, usages: ['client'], nowMs, days })
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Cannot issue a certificate: ${error.message}. Check spec.authentication and the clients CA.`,
     )
   }

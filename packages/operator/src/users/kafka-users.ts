@@ -1,7 +1,7 @@
 import { failure, type Logger, success } from '@samsa/base'
 import { type Acl, ClientError, type Outcome } from '@samsa/client'
 import type { AdminOf } from '../runtime/context.ts'
-import { isRefusal } from '../topics/kafka-failures.ts'
+import { isKafkaError } from '../topics/kafka-failures.ts'
 import { type AccessChanges, changesOf, type LiveAccess, nothingLive } from './access-changes.ts'
 import { type Access, PRINCIPAL_PREFIX, resourceNameOf } from './access.ts'
 
@@ -83,14 +83,14 @@ export class KafkaUsers {
       itemsOf: (one: AccessChanges & { readonly name: string }) => readonly Item[],
       request: (items: Item[]) => Promise<readonly Outcome<unknown>[]>,
     ): Promise<void> => {
-      const asked = changes.flatMap((one) => itemsOf(one).map((item) => ({ ...one, item })))
-      if (asked.length === 0) return
-      const outcomes = await request(asked.map(({ item }) => item)).catch((error: unknown) => {
+      const entries = changes.flatMap((one) => itemsOf(one).map((item) => ({ ...one, item })))
+      if (entries.length === 0) return
+      const outcomes = await request(entries.map(({ item }) => item)).catch((error: unknown) => {
         if (!(error instanceof ClientError)) throw error
-        return asked.map(() => failure(error))
+        return entries.map(() => failure(error))
       })
       const done = new Set<string>()
-      for (const [at, { name }] of asked.entries()) {
+      for (const [at, { name }] of entries.entries()) {
         const outcome = outcomes[at]!
         if (outcome.ok) done.add(name)
         else if (!failures.has(name)) failures.set(name, outcome.failure)
@@ -120,7 +120,7 @@ export class KafkaUsers {
       const outcome = outcomes.get(user)!
       if (outcome.ok && password !== null) this.#knownPasswords.set(user, password)
       // The credential was already removed, and the broker that described it had stale metadata.
-      const isGone = !outcome.ok && isRefusal(outcome.failure, 'RESOURCE_NOT_FOUND')
+      const isGone = !outcome.ok && isKafkaError(outcome.failure, 'RESOURCE_NOT_FOUND')
       return isGone ? success(undefined) : outcome
     })
   }
@@ -129,7 +129,7 @@ export class KafkaUsers {
     try {
       return this.#managesAcls ? await this.#admin.describeAcls() : undefined
     } catch (error) {
-      if (error instanceof ClientError && isRefusal(error, 'SECURITY_DISABLED')) return undefined
+      if (error instanceof ClientError && isKafkaError(error, 'SECURITY_DISABLED')) return undefined
       throw error
     }
   }

@@ -5,13 +5,13 @@ import type { KafkaUser } from '../resources/user.ts'
 import { isPaused } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { forEachLimited } from '../runtime/for-each-limited.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { type Access, accessOf, noAccess } from './access.ts'
-import { type ClientsAuthority, readClientsAuthority } from './clients-authority.ts'
+import { type ClientsCa, readClientsCa } from './clients-authority.ts'
 import type { KafkaUsers, LiveUsers } from './kafka-users.ts'
-import { settleSecret } from './settle-secret.ts'
+import { reconcileSecret } from './settle-secret.ts'
 import { statusOf } from './user-status.ts'
 
 /** State shared by all passes of one User Operator. */
@@ -36,13 +36,13 @@ export async function reconcileUsers(
 ): Promise<ReadonlyMap<string, Error>> {
   const { context, settings } = work
   const users = names.flatMap((name) => work.resourceOf(name) ?? [])
-  const strangers = names.filter((name) => work.resourceOf(name) === undefined)
+  const orphans = names.filter((name) => work.resourceOf(name) === undefined)
   const failures = new Map<string, Error>()
   const fail = (name: string, error: unknown): void => {
     if (failures.has(name)) return
     const failure = error instanceof Error ? error : new Error(String(error))
     failures.set(name, failure)
-    if (failure instanceof RefusedResourceError || hasStatus(error, httpStatus.conflict)) return
+    if (failure instanceof InvalidResourceError || hasStatus(error, httpStatus.conflict)) return
     context.logger.log('warn', 'reconciliation failed', { user: name, reason: failure.message })
   }
   const forEachUser = (act: (user: KafkaUser, name: string) => Promise<void>) =>
@@ -51,8 +51,8 @@ export async function reconcileUsers(
       return act(user, name).catch((error: unknown) => fail(name, error))
     })
 
-  let read: Promise<ClientsAuthority> | undefined
-  const authority = () => (read ??= readClientsAuthority(context.api, settings.authority))
+  let read: Promise<ClientsCa> | undefined
+  const authority = () => (read ??= readClientsCa(context.api, settings.authority))
   const wanted = new Map<string, Access>()
   const secrets = new Map<string, string>()
   await forEachUser(async (user, name) => {
@@ -60,15 +60,15 @@ export async function reconcileUsers(
     const access = accessOf(user)
     // Set the access first, so that permissions are revoked even if the Secret cannot be written.
     wanted.set(name, access)
-    const secret = await settleSecret({ context, settings, authority }, user)
+    const secret = await reconcileSecret({ context, settings, authority }, user)
     if (secret !== undefined) secrets.set(name, secret.metadata.name)
     wanted.set(name, { ...access, password: secretText(secret, 'password') ?? null })
   })
 
   try {
-    for (const [name, error] of await converge(work, wanted, strangers)) fail(name, error)
+    for (const [name, error] of await converge(work, wanted, orphans)) fail(name, error)
   } catch (error) {
-    for (const name of [...wanted.keys(), ...strangers]) fail(name, error)
+    for (const name of [...wanted.keys(), ...orphans]) fail(name, error)
   }
 
   await forEachUser(async (user, name) => {
@@ -81,15 +81,15 @@ export async function reconcileUsers(
 async function converge(
   work: UserWork,
   wanted: ReadonlyMap<string, Access>,
-  strangers: readonly string[],
+  orphans: readonly string[],
 ): Promise<ReadonlyMap<string, Error>> {
-  if (wanted.size + strangers.length === 0) return new Map()
+  if (wanted.size + orphans.length === 0) return new Map()
   const live = await work.kafka.describe()
-  const gone = await confirmedGone(work, removable(work.settings, live, strangers))
+  const gone = await confirmedGone(work, removable(work.settings, live, orphans))
   const all = new Map([...wanted, ...gone.map((name) => [name, noAccess(name)] as const)])
   const unenforced = [...wanted].filter(([, { acls }]) => acls.length > 0 && !live.hasAuthorizer)
   return new Map<string, Error>([
-    ...unenforced.map(([name]) => [name, new RefusedResourceError(NO_AUTHORIZER)] as const),
+    ...unenforced.map(([name]) => [name, new InvalidResourceError(NO_AUTHORIZER)] as const),
     ...(await work.kafka.converge(all, live)),
   ])
 }

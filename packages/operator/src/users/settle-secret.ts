@@ -4,23 +4,26 @@ import type { Labels, Secret } from '../kube/objects.ts'
 import { secretText } from '../kube/secret-data.ts'
 import type { KafkaUser } from '../resources/user.ts'
 import type { OperatorContext } from '../runtime/context.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
-import type { ClientsAuthority } from './clients-authority.ts'
+import type { ClientsCa } from './clients-authority.ts'
 import { certificateData, scramData } from './credentials.ts'
 import { isAdoptable, isSecretOf, secretNameOf, secretOf, secretPatch } from './user-secret.ts'
 
 export interface SecretWork {
   readonly context: OperatorContext
   readonly settings: UserOperatorSettings
-  readonly authority: () => Promise<ClientsAuthority>
+  readonly authority: () => Promise<ClientsCa>
 }
 
 /**
  * Creates, updates or deletes a user's Secret, and returns it if the authentication type has one. Rejects with
- * `RefusedResourceError` or `KubeError`.
+ * `InvalidResourceError` or `KubeError`.
  */
-export async function settleSecret(work: SecretWork, user: KafkaUser): Promise<Secret | undefined> {
+export async function reconcileSecret(
+  work: SecretWork,
+  user: KafkaUser,
+): Promise<Secret | undefined> {
   const { context, settings } = work
   const name = secretNameOf(user, settings)
   const live = await context.api.get(secretKind, { name, namespace: settings.namespace })
@@ -31,7 +34,7 @@ export async function settleSecret(work: SecretWork, user: KafkaUser): Promise<S
     return undefined
   }
   if (isForeign && !isAdoptable(user, live)) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Secret ${name} already exists, and its labels or owner show that it does not belong to this ` +
         'KafkaUser. It was not changed. Rename the KafkaUser, or delete the Secret if it is unused.',
       'ForeignSecret',
@@ -63,18 +66,18 @@ async function givenPassword(
   if (source === undefined) return undefined
   const path = 'spec.authentication.password.valueFrom.secretKeyRef'
   const { name, key } = source.valueFrom.secretKeyRef ?? {}
-  if (!name || !key) throw new RefusedResourceError(`${path} needs a name and a key.`)
+  if (!name || !key) throw new InvalidResourceError(`${path} needs a name and a key.`)
   const secret = await context.api.get(secretKind, { name, namespace })
   const password = secretText(secret, key)
   // Reject a private key: it would be copied into the user's Secret, and a cluster's keys grant super user access.
   if (password?.includes('PRIVATE KEY-----')) {
-    throw new RefusedResourceError(
+    throw new InvalidResourceError(
       `Secret ${name}, referenced by ${path}, has a private key in ${key}. Refer to a key that holds a password.`,
     )
   }
   if (password) return password
   const lack = secret === undefined ? 'does not exist' : `has no value for ${key}`
-  throw new RefusedResourceError(
+  throw new InvalidResourceError(
     `Secret ${name}, referenced by ${path}, ${lack}. Put the password there.`,
   )
 }

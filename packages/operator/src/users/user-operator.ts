@@ -32,8 +32,8 @@ export function startUserOperator(
     reconcile: async (keys) => {
       const names = keys.filter((key) => key !== SWEEP)
       const failed = await measuredBatch(work, names)
-      const isOpen = keys.includes(SWEEP) && !(await sweep(work, queue))
-      return isOpen ? [...failed, SWEEP] : failed
+      const shouldRetry = keys.includes(SWEEP) && !(await sweep(work, queue))
+      return shouldRetry ? [...failed, SWEEP] : failed
     },
   })
   const users = new Informer<KafkaUser>(context, {
@@ -107,8 +107,8 @@ async function measuredBatch(work: UserWork, names: readonly string[]): Promise<
 async function sweep(work: UserWork, queue: BatchQueue): Promise<boolean> {
   try {
     const live = await work.kafka.describe()
-    const strangers = [...live.byName.keys()].filter((name) => work.resourceOf(name) === undefined)
-    for (const name of removable(work.settings, live, strangers)) queue.add(name)
+    const orphans = [...live.byName.keys()].filter((name) => work.resourceOf(name) === undefined)
+    for (const name of removable(work.settings, live, orphans)) queue.add(name)
     return true
   } catch (error) {
     const reason = messageOf(error)

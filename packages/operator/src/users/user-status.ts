@@ -4,8 +4,8 @@ import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Condition } from '../kube/objects.ts'
 import type { KafkaUser } from '../resources/user.ts'
 import { isPaused, notReady, paused, ready } from '../runtime/conditions.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
-import { AWAY } from '../topics/kafka-failures.ts'
+import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { KAFKA_UNREACHABLE } from '../topics/kafka-failures.ts'
 import { usernameOf } from './access.ts'
 
 /** Returns undefined if the failure is unrelated to the user: a write conflict, or the operator stopping. */
@@ -26,8 +26,8 @@ export function statusOf(
 }
 
 function conditionOf(failure: Error): Condition {
-  if (failure instanceof RefusedResourceError) return notReady(failure.reason, failure.message)
+  if (failure instanceof InvalidResourceError) return notReady(failure.reason, failure.message)
   if (failure instanceof RejectedError) return notReady('KafkaError', failure.message)
-  if (failure instanceof ClientError) return notReady('KafkaError', AWAY)
+  if (failure instanceof ClientError) return notReady('KafkaError', KAFKA_UNREACHABLE)
   return notReady(failure.name, failure.message)
 }

@@ -5,7 +5,7 @@ import { createCa, issueIntermediateCa, issueCertificate } from '@samsa/security
 import { FrozenClock } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import type { CertificatePlan } from '../../src/certificates/certificate-plan.ts'
-import { certificatesOf, DAY_MS } from '../../src/certificates/pem.ts'
+import { parseCertificates, DAY_MS } from '../../src/certificates/pem.ts'
 import { planCertificates } from '../../src/certificates/plan-certificates.ts'
 import { podKind, secretKind, typeOf } from '../../src/kube/kinds.ts'
 import type { Labels, Pod, Secret } from '../../src/kube/objects.ts'
@@ -83,7 +83,7 @@ class Cluster {
   }
 
   certificates(name: string, key: string): string[] {
-    return certificatesOf(secretText(this.secret(name), key)).map(String)
+    return parseCertificates(secretText(this.secret(name), key)).map(String)
   }
 
   generations(): (string | undefined)[] {
@@ -99,7 +99,7 @@ class Cluster {
     await this.context.api.apply(secretKind, secret)
   }
 
-  async ask(name: string, request: string): Promise<void> {
+  async annotate(name: string, request: string): Promise<void> {
     await this.context.api.patch(
       secretKind,
       { name, namespace },
@@ -200,7 +200,7 @@ test.each([false, true])(
   async (isKilled) => {
     const cluster = await running()
     const key = cluster.secret('c-cluster-ca')!.data
-    await cluster.ask('c-cluster-ca-cert', annotation.forceRenew)
+    await cluster.annotate('c-cluster-ca-cert', annotation.forceRenew)
     await cluster.settle({ isKilled })
     expect([cluster.generations(), cluster.restarts, cluster.secret('c-cluster-ca')!.data]).toEqual(
       [['0', '1'], 2, key],
@@ -216,7 +216,7 @@ test.each([false, true])(
   async (isKilled) => {
     const cluster = await running()
     const [old] = cluster.certificates('c-cluster-ca-cert', 'ca.crt')
-    await cluster.ask('c-cluster-ca', annotation.forceReplace)
+    await cluster.annotate('c-cluster-ca', annotation.forceReplace)
     await cluster.settle({ isKilled })
     expect([cluster.generations(), cluster.restarts]).toEqual([['1', '1'], 6])
     const current = cluster.certificates('c-cluster-ca-cert', 'ca.crt')
@@ -242,7 +242,7 @@ test.each([
 test('an old clients CA is trusted until it expires', async () => {
   const cluster = await running({ clusterCa: { validityDays: 1000 } })
   cluster.clock.nowMs += 100 * DAY_MS
-  await cluster.ask('c-clients-ca', annotation.forceReplace)
+  await cluster.annotate('c-clients-ca', annotation.forceReplace)
   await cluster.settle()
   expect([
     cluster.certificates('c-trustbundle', 'clients-ca.crt').length,

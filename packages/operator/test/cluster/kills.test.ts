@@ -37,13 +37,15 @@ test.for(stories.map((story, at) => [story.name, story, SEED + at] as const))(
   { timeout: TEST_MS_MAX },
   async ([, story, seed]) => {
     const { player, operator } = killed
-    operator.fate = neverDies
+    operator.killPolicy = neverDies
     await Promise.all([calm.player.prepare(story), player.prepare(story)])
     const wanted = await calm.player.play(story)
     expect(withoutEntityOperator(wanted.restarts)).toEqual(expectedRestarts(story))
 
     operator.deaths.length = 0
-    operator.fate = isEverywhere ? diesBeforeEveryCall('after each write') : diesByChance(seed)
+    operator.killPolicy = isEverywhere
+      ? diesBeforeEveryCall('after each write')
+      : diesByChance(seed)
     expect(await player.play(story)).toEqual(wanted)
     expect(operator.deaths).not.toEqual([])
   },

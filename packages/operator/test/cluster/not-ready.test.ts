@@ -1,7 +1,7 @@
 import { ClientError } from '@samsa/client'
 import { expect, test } from 'vitest'
 import type { ClusterAdmin } from '../../src/cluster/cluster-pass.ts'
-import { troubleOf } from '../../src/cluster/pod-trouble.ts'
+import { describePodProblem } from '../../src/cluster/pod-trouble.ts'
 import { deploymentKind, podKind, typeOf } from '../../src/kube/kinds.ts'
 import { httpStatus } from '../../src/kube/kube-error.ts'
 import type { ContainerStatus } from '../../src/kube/objects.ts'
@@ -33,7 +33,7 @@ test.each<[PodStatus, string]>([
   ],
 ])("a pod's problem is described in one sentence (%#)", (status, sentence) => {
   const pod = { ...typeOf(podKind), metadata: named('p'), spec: { containers: [] }, status }
-  expect(troubleOf(pod)).toBe(sentence)
+  expect(describePodProblem(pod)).toBe(sentence)
 })
 
 test('a new cluster names the pod that it waits for, times out, and still gets ready', async () => {

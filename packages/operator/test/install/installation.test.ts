@@ -10,9 +10,9 @@ import { MemoryApi } from '../support/index.ts'
 const settings: InstallSettings = { namespace: 'ops', watch: undefined, image: 'samsa:1' }
 const established = { conditions: [{ type: 'Established', status: 'True' }] }
 
-function setUp(): { api: MemoryApi; clock: ManualClock; tell: () => void } {
+function setUp(): { api: MemoryApi; clock: ManualClock; report: () => void } {
   const clock = new ManualClock()
-  return { api: new MemoryApi(clock), clock, tell: () => {} }
+  return { api: new MemoryApi(clock), clock, report: () => {} }
 }
 
 test.for([

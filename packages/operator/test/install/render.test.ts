@@ -36,8 +36,8 @@ function rendered(text: string): Rendering {
 }
 
 test('a Kafka and its pool become the objects of a cluster, with Secrets that are empty', () => {
-  const { objects, remarks, refusals } = rendered(kafka)
-  expect([...remarks, ...refusals]).toEqual([])
+  const { objects, remarks, errors } = rendered(kafka)
+  expect([...remarks, ...errors]).toEqual([])
   expect(
     objects.map(({ kind, metadata }) => `${kind} ${metadata.namespace}/${metadata.name}`),
   ).toEqual(
@@ -87,15 +87,15 @@ test.for([
 ] as const)(
   'replacing %j with %j is rejected, and nothing is rendered',
   ([right, wrong, message]) => {
-    const { objects, refusals } = rendered(kafka.replace(right, wrong))
-    expect(refusals).toEqual([expect.stringContaining(message)])
+    const { objects, errors } = rendered(kafka.replace(right, wrong))
+    expect(errors).toEqual([expect.stringContaining(message)])
     expect(objects).toEqual([])
   },
 )
 
 test('other kinds, and a pool without its Kafka, are named and skipped', () => {
-  const { remarks, refusals } = rendered(kafka.replace('kind: Kafka\n', 'kind: KafkaBridge\n'))
-  expect(refusals).toEqual([])
+  const { remarks, errors } = rendered(kafka.replace('kind: Kafka\n', 'kind: KafkaBridge\n'))
+  expect(errors).toEqual([])
   expect(remarks).toEqual([
     expect.stringContaining('f:1: KafkaBridge shop: skipped'),
     expect.stringContaining('f:15: KafkaNodePool main: skipped'),
@@ -109,14 +109,14 @@ test("Strimzi's examples render, except those with OAuth or Keycloak", ({ skip }
     for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       const text = file.endsWith('.yaml') ? readFileSync(join(folder, file), 'utf8') : ''
       if (!/^kind: Kafka(Topic|User)?$/m.test(text) || /oauth|keycloak/i.test(text)) continue
-      expect(rendered(text).refusals, `${release}/${file}`).toEqual([])
+      expect(rendered(text).errors, `${release}/${file}`).toEqual([])
     }
   }
 })
 
 test("a mistyped kind is rejected, and Strimzi's other kinds are skipped", () => {
   const as = (kind: string) => rendered(kafka.replace('kind: KafkaNodePool', `kind: ${kind}`))
-  expect(as('KafkaNodepool').refusals[0]).toMatch(/unknown kind. Did you mean KafkaNodePool\?$/)
+  expect(as('KafkaNodepool').errors[0]).toMatch(/unknown kind. Did you mean KafkaNodePool\?$/)
   expect(as('KafkaConnect').remarks).toEqual([expect.stringContaining('main: skipped')])
 })
 
@@ -129,27 +129,27 @@ test.for([
   ['KafkaConect', 'Did you mean KafkaConnect?'],
   ['Topic', 'Use one of Kafka, '],
 ])("the kind %s in Strimzi's group is rejected", ([kind, advice]) => {
-  const { refusals } = rendered(kafka.replace('kind: Kafka\n', `kind: ${kind}\n`))
-  expect(refusals).toEqual([expect.stringContaining(`unknown kind. ${advice}`)])
+  const { errors } = rendered(kafka.replace('kind: Kafka\n', `kind: ${kind}\n`))
+  expect(errors).toEqual([expect.stringContaining(`unknown kind. ${advice}`)])
 })
 
 test('an empty file is an error on its own, and a warning next to another file', () => {
-  expect(rendered('# nothing\n---\n').refusals).toEqual(['f: no manifests found.'])
+  expect(rendered('# nothing\n---\n').errors).toEqual(['f: no manifests found.'])
   const sources = [
     { name: 'a', text: '' },
     { name: 'b', text: kafka },
   ]
   expect(render(sources, { namespace: 'kafka', image: 'samsa:1' })).toMatchObject({
     remarks: ['a: warning: no manifests found.'],
-    refusals: [],
+    errors: [],
   })
 })
 
 test('if two clusters need the same object names, the second is rejected', () => {
   const first = kafka.replace('name: main', 'name: eu-main')
   const second = kafka.replaceAll(': shop', ': shop-eu')
-  const { objects, refusals } = rendered(`${first}---\n${second}`)
-  expect(refusals).toEqual([
+  const { objects, errors } = rendered(`${first}---\n${second}`)
+  expect(errors).toEqual([
     expect.stringMatching(
       /Kafka shop-eu: .*data-shop-eu-main-0 is also used by Kafka kafka\/shop\./,
     ),

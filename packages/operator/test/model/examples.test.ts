@@ -8,7 +8,7 @@ import { configFiles } from '../../src/model/names.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import type { Kafka } from '../../src/resources/kafka.ts'
 import { label } from '../../src/resources/labels.ts'
-import { RefusedResourceError } from '../../src/runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../../src/runtime/refused-resource-error.ts'
 import {
   type Example,
   expectedOutcomes,
@@ -41,7 +41,7 @@ function outcomeOf(manifest: Kafka, { name, objects }: Example): string {
     expect(text.length, `${name}: ${text}`).toBeLessThan(WARNINGS_LENGTH_MAX)
     return madeOutcome(warnings)
   } catch (error) {
-    if (error instanceof RefusedResourceError) return refusedOutcome(error.reason, error.message)
+    if (error instanceof InvalidResourceError) return refusedOutcome(error.reason, error.message)
     throw error
   }
 }

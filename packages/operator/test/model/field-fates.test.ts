@@ -3,32 +3,32 @@ import { unpackDefinitions } from '../../src/install/definitions.ts'
 import { type FieldPath, pathText } from '../../src/install/field-path.ts'
 import { renderCluster } from '../../src/install/render-cluster.ts'
 import type { Schema } from '../../src/install/schema.ts'
-import type { Fate } from '../../src/model/field-fate.ts'
-import { kafkaFate, nodePoolFate } from '../../src/model/field-fates.table.ts'
+import type { FieldSupport } from '../../src/model/field-fate.ts'
+import { kafkaFieldSupport, nodePoolFieldSupport } from '../../src/model/field-fates.table.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import { annotation } from '../../src/resources/labels.ts'
-import { RefusedResourceError } from '../../src/runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../../src/runtime/refused-resource-error.ts'
 import { kafkaOf, poolOf } from '../support/resources.ts'
 
 interface Field {
   /** The field's path. It starts with `Kafka` or `KafkaNodePool`, meaning that resource's `spec`. */
   readonly path: FieldPath
   readonly schema: Schema | undefined
-  readonly fate: Fate | undefined
+  readonly support: FieldSupport | undefined
 }
 
 /** Lists the fields of both the schema and the support table, down to the table's depth. */
 function fieldsOf(field: Field): Field[] {
-  const { path, schema, fate } = field
-  if (fate?.items !== undefined) {
-    return fieldsOf({ path: [...path, 0], schema: schema?.items, fate: fate.items })
+  const { path, schema, support } = field
+  if (support?.items !== undefined) {
+    return fieldsOf({ path: [...path, 0], schema: schema?.items, support: support.items })
   }
-  if (fate?.fields === undefined) return [field]
-  return Object.keys({ ...schema?.properties, ...fate.fields }).flatMap((name) =>
+  if (support?.fields === undefined) return [field]
+  return Object.keys({ ...schema?.properties, ...support.fields }).flatMap((name) =>
     fieldsOf({
       path: [...path, name],
       schema: schema?.properties?.[name],
-      fate: fate.fields?.[name],
+      support: support.fields?.[name],
     }),
   )
 }
@@ -36,21 +36,21 @@ function fieldsOf(field: Field): Field[] {
 const fields = unpackDefinitions()
   .slice(0, 2)
   .flatMap(({ kind, schema }) => {
-    const fate = kind.name === 'Kafka' ? kafkaFate : nodePoolFate
-    return fieldsOf({ path: [kind.name], schema: schema.properties?.['spec'], fate })
+    const support = kind.name === 'Kafka' ? kafkaFieldSupport : nodePoolFieldSupport
+    return fieldsOf({ path: [kind.name], schema: schema.properties?.['spec'], support })
   })
 
 const textOf = ({ path }: Field): string => pathText(path)
 
 test('every schema field is in the support table, and every table entry is in the schema', () => {
   expect(fields.length).toBeGreaterThan(300)
-  expect(fields.filter(({ fate }) => fate === undefined).map(textOf)).toEqual([])
+  expect(fields.filter(({ support }) => support === undefined).map(textOf)).toEqual([])
   expect(fields.filter(({ schema }) => schema === undefined).map(textOf)).toEqual([])
 })
 
 test('only OAuth, Keycloak and OPA fields are rejected', () => {
   const owners = fields
-    .filter(({ fate }) => fate?.outcome === 'refused')
+    .filter(({ support }) => support?.outcome === 'refused')
     .map(({ path }) => pathText(path.slice(0, -1)))
   expect(new Set(owners)).toEqual(
     new Set(['Kafka.kafka.listeners[0].authentication', 'Kafka.kafka.authorization']),
@@ -151,7 +151,7 @@ function madeOf(specs: unknown): string | undefined {
     )
     return JSON.stringify(objects, (key, value: unknown) => (ECHOES.includes(key) ? '' : value))
   } catch (error) {
-    if (error instanceof RefusedResourceError) return undefined
+    if (error instanceof InvalidResourceError) return undefined
     throw error
   }
 }
@@ -179,7 +179,7 @@ function hasEffect(field: Field): boolean {
 
 test('every supported field changes the rendered objects', () => {
   const honoured = fields
-    .filter(({ fate }) => fate?.outcome === 'honoured')
+    .filter(({ support }) => support?.outcome === 'honoured')
     .filter((field) => !ELSEWHERE.some(([pattern]) => pattern.test(textOf(field))))
   expect(honoured.filter((field) => !hasEffect(field)).map(textOf)).toEqual([])
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { failureCondition } from '../../src/cluster/kafka-conditions.ts'
-import { failureIn } from '../../src/cluster/last-words.ts'
+import { extractFailure } from '../../src/cluster/last-words.ts'
 import { renderCluster } from '../../src/install/render-cluster.ts'
 import type { Labels } from '../../src/kube/objects.ts'
 import { nodeLogArguments, operatorLogArguments } from '../../src/model/logging.ts'
@@ -166,7 +166,7 @@ test.for([
   ['exec format error', 'exec format error'],
   ['', ''],
 ] as const)('for a log that ends with %j, the status shows %j', ([end, failure]) => {
-  expect(failureIn(log + end)).toBe(failure)
+  expect(extractFailure(log + end)).toBe(failure)
 })
 
 test.for<[string, () => unknown]>([

@@ -7,7 +7,7 @@ import type { ClusterPlan } from '../../src/model/plan.ts'
 import { portOfTemplate } from '../../src/model/port-template.ts'
 import { servicesOf } from '../../src/model/services.ts'
 import type { Listener } from '../../src/resources/kafka.ts'
-import { RefusedResourceError } from '../../src/runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../../src/runtime/refused-resource-error.ts'
 import { factsOf, kafkaOf, planOf, poolOf } from '../support/resources.ts'
 
 const KAFKA = 'org.apache.kafka.common.security'
@@ -164,6 +164,6 @@ test.for<[string, Partial<Listener>]>([
   ['Kerberos', custom({})],
   ['needs a string', custom({ a: {} })],
 ])('the error for an invalid listener says "%s"', ([words, listener]) => {
-  expect(() => planWith(listener)).toThrow(RefusedResourceError)
+  expect(() => planWith(listener)).toThrow(InvalidResourceError)
   expect(() => planWith(listener)).toThrow(words)
 })

@@ -121,7 +121,11 @@ test('internal ports are open only to the cluster and its operator, and one node
   })
   expect(policy?.object).toHaveProperty('spec.ingress.1.from.length', 3)
   expect(budget?.object).toHaveProperty('spec.minAvailable', 2)
-  const without = { ...settings, makesNetworkPolicies: false, makesDisruptionBudgets: false }
+  const without = {
+    ...settings,
+    generatesNetworkPolicies: false,
+    generatesDisruptionBudgets: false,
+  }
   expect(accessOf(planOf({ settings: without }))).toHaveLength(1)
 })
 

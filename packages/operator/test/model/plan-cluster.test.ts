@@ -4,7 +4,7 @@ import { podSetsOf } from '../../src/model/pod-sets.ts'
 import type { KafkaClusterSpec, Listener } from '../../src/resources/kafka.ts'
 import type { NodePoolSpec } from '../../src/resources/node-pool.ts'
 import type { Storage, Volume } from '../../src/resources/shared.ts'
-import { RefusedResourceError } from '../../src/runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../../src/runtime/refused-resource-error.ts'
 import { factsOf, kafkaOf, planOf, poolOf } from '../support/resources.ts'
 
 const setsOf = (plan: ClusterPlan) => podSetsOf(plan, factsOf(plan))
@@ -264,6 +264,6 @@ test.for<[string, Partial<ClusterInput>]>([
     { kafka: kafkaOf({ entityOperator: { topicOperator: { watchedNamespace: 'other' } } }) },
   ],
 ])('the error says "%s"', ([words, input]) => {
-  expect(() => planOf(input)).toThrow(RefusedResourceError)
+  expect(() => planOf(input)).toThrow(InvalidResourceError)
   expect(() => planOf(input)).toThrow(words)
 })

@@ -5,10 +5,10 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { podKind } from '../../src/kube/kinds.ts'
 import { findAccess } from '../../src/node/find-access.ts'
 import { openKubeApi } from '../../src/node/open-kube-api.ts'
-import { httpsServer, kubeconfigText, temporaryFolder } from './https-server.ts'
+import { httpsServer, kubeconfigText, temporaryDirectory } from './https-server.ts'
 
 async function setUp() {
-  const folder = temporaryFolder()
+  const folder = temporaryDirectory()
   const server = await httpsServer(({ headers }) =>
     headers.authorization === 'Bearer x' ? [401, {}] : [200, { metadata: {} }],
   )
@@ -44,7 +44,7 @@ test("a kubeconfig's certificate, key and token file reach the server", async ()
   await (
     await open(kubeconfigText(server, { ...user, tokenFile: 'token' }))
   )()
-  expect(server.heard).toMatchObject([
+  expect(server.received).toMatchObject([
     { clientName: 'me', headers: { authorization: 'Bearer secret' } },
   ])
 })
@@ -55,7 +55,7 @@ test('a server with an untrusted certificate receives no token', async () => {
     kubeconfigText({ ...server, trusted: other.server.trusted }, { token: 't' }),
   )
   await expect(get()).rejects.toThrow('certificate')
-  expect(server.heard).toEqual([])
+  expect(server.received).toEqual([])
 })
 
 test('the first KUBECONFIG file that defines a name wins, and missing files are skipped', async () => {

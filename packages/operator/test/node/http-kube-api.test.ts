@@ -5,7 +5,7 @@ import { configMapKind } from '../../src/kube/kinds.ts'
 import { HttpKubeApi } from '../../src/node/http-kube-api.ts'
 import { LINE_CHARACTERS_MAX, watchLines } from '../../src/node/watch-lines.ts'
 import { topicKind } from '../../src/resources/kinds.ts'
-import { type Heard, httpsServer, type Reply } from './https-server.ts'
+import { type ReceivedRequest, httpsServer, type Reply } from './https-server.ts'
 
 const name = { namespace: 'kafka', name: 'one' }
 const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...name, uid: 'u' } }
@@ -16,7 +16,7 @@ const inTurn =
   (): Reply | undefined =>
     replies.shift()
 
-async function connected(reply: (heard: Heard) => Reply | undefined) {
+async function connected(reply: (heard: ReceivedRequest) => Reply | undefined) {
   const server = await httpsServer(reply)
   const clock = new ManualClock()
   const credentials = { current: async () => ({ token: 't' }) }
@@ -31,24 +31,24 @@ async function watching() {
   const all = await connected(() => undefined)
   const events: unknown[] = []
   const watch = all.api.watch(configMapKind, {}, '7', (event) => events.push(event))
-  await until(() => all.heard.length === 1, 'the watch')
-  return { ...all, ...all.heard[0]!, events, watch }
+  await until(() => all.received.length === 1, 'the watch')
+  return { ...all, ...all.received[0]!, events, watch }
 }
 
 test('get strips managed fields, returns undefined for missing objects, and reuses its connection', async () => {
-  const { api, heard, connections } = await connected(inTurn([200, served], notFound))
+  const { api, received, connections } = await connected(inTurn([200, served], notFound))
   expect(await api.get(configMapKind, name)).toEqual(object)
   expect(await api.get(configMapKind, { ...name, name: 'a/b?c' })).toBeUndefined()
-  expect(heard[1]!.line).toBe('GET /api/v1/namespaces/kafka/configmaps/a%2Fb%3Fc')
+  expect(received[1]!.line).toBe('GET /api/v1/namespaces/kafka/configmaps/a%2Fb%3Fc')
   expect(connections()).toBe(1)
 })
 
 test('an empty name never addresses the whole collection', async () => {
-  const { api, heard } = await connected(() => [200, {}])
+  const { api, received } = await connected(() => [200, {}])
   await expect(api.delete(configMapKind, { ...name, name: '' })).rejects.toThrow(
     'is not a valid Kubernetes name',
   )
-  expect(heard).toEqual([])
+  expect(received).toEqual([])
 })
 
 test('a list follows its pages and gives each item its type', async () => {
@@ -56,15 +56,15 @@ test('a list follows its pages and gives each item its type', async () => {
     const metadata = { resourceVersion: '9', continue: next }
     return [200, { apiVersion: 'v1', metadata, items: [{ metadata: served.metadata }] }]
   }
-  const { api, heard } = await connected(inTurn(page('more'), page('')))
+  const { api, received } = await connected(inTurn(page('more'), page('')))
   const listing = await api.list(configMapKind, { labels: 'a in (b)' })
   expect(listing).toEqual({ items: [object, object], resourceVersion: '9' })
-  expect(heard[1]!.query).toMatchObject({ continue: 'more', labelSelector: 'a in (b)' })
+  expect(received[1]!.query).toMatchObject({ continue: 'more', labelSelector: 'a in (b)' })
 })
 
 test('the served API version is discovered once, and again when it is removed', async () => {
   let version: string | undefined = 'v1beta2'
-  const { api, heard } = await connected(({ line, body }) => {
+  const { api, received } = await connected(({ line, body }) => {
     if (!line.includes(`/${version}`)) return [404, '404 page not found']
     if (version === 'v1' && line.includes('beta')) return [404, { details: {} }]
     return [200, body || { resources: [{ name: 'kafkatopics' }] }]
@@ -72,7 +72,7 @@ test('the served API version is discovered once, and again when it is removed', 
   const apply = async () =>
     (await api.apply(topicKind, { ...object, kind: 'KafkaTopic' })).apiVersion
   expect([await apply(), await apply()]).toEqual(Array(2).fill('kafka.strimzi.io/v1beta2'))
-  expect(heard).toHaveLength(3)
+  expect(received).toHaveLength(3)
   version = 'v1'
   expect(await apply()).toBe('kafka.strimzi.io/v1')
   version = undefined
@@ -80,47 +80,49 @@ test('the served API version is discovered once, and again when it is removed', 
 })
 
 test("an apply is forced with the operator's field manager, in JSON that is also valid YAML", async () => {
-  const { api, heard } = await connected(() => [200, served])
+  const { api, received } = await connected(() => [200, served])
   await api.apply(configMapKind, { ...object, data: { a: 'é\u0085' } })
-  expect(heard[0]!.query).toEqual({ fieldManager: 'samsa-operator', force: 'true' })
-  expect(heard[0]!.headers['content-type']).toBe('application/apply-patch+yaml')
-  expect(heard[0]!.body).toContain('"é\\u0085"')
+  expect(received[0]!.query).toEqual({ fieldManager: 'samsa-operator', force: 'true' })
+  expect(received[0]!.headers['content-type']).toBe('application/apply-patch+yaml')
+  expect(received[0]!.body).toContain('"é\\u0085"')
 })
 
 test('setStatus fails with 404 for a recreated object, and with 422 for a schema violation', async () => {
   const invalid: Reply = [422, { message: 'rejected' }]
   const replaced: Reply = [200, { metadata: { ...name, uid: 'other' } }]
-  const { api, heard } = await connected(inTurn(invalid, replaced, invalid, [200, served]))
+  const { api, received } = await connected(inTurn(invalid, replaced, invalid, [200, served]))
   await expect(api.setStatus(configMapKind, object, {})).rejects.toMatchObject({ status: 404 })
   await expect(api.setStatus(configMapKind, object, {})).rejects.toMatchObject({ status: 422 })
-  expect(heard[0]!.body).toContain('{"op":"test","path":"/metadata/uid","value":"u"}')
+  expect(received[0]!.body).toContain('{"op":"test","path":"/metadata/uid","value":"u"}')
 })
 
 test("delete keeps a newer object, and an error includes the server's message", async () => {
-  const { api, heard } = await connected(inTurn([409, {}], notFound, [403, { message: 'no role' }]))
+  const { api, received } = await connected(
+    inTurn([409, {}], notFound, [403, { message: 'no role' }]),
+  )
   await api.delete(configMapKind, object.metadata)
   await api.delete(configMapKind, name)
   await expect(api.delete(configMapKind, name)).rejects.toThrow(
     'cannot delete ConfigMap kafka/one (403): no role',
   )
   const options = { propagationPolicy: 'Background', preconditions: { uid: 'u' } }
-  expect(JSON.parse(heard[0]!.body)).toEqual(options)
+  expect(JSON.parse(received[0]!.body)).toEqual(options)
 })
 
 test('a 503 without Retry-After is not retried, and one with it ten times', async () => {
   const plain = await connected(() => [503, {}])
   await expect(plain.api.get(configMapKind, name)).rejects.toMatchObject({ status: 503 })
-  const { api, heard, clock } = await connected(() => [503, {}, { 'retry-after': '0' }])
+  const { api, received, clock } = await connected(() => [503, {}, { 'retry-after': '0' }])
   const setTimer = clock.setTimer.bind(clock)
   clock.setTimer = (ms, callback) => (ms === 0 && queueMicrotask(callback), setTimer(ms, callback))
   await expect(api.create(configMapKind, object)).rejects.toMatchObject({ status: 503 })
-  expect([plain.heard.length, heard.length]).toEqual([1, 11])
+  expect([plain.received.length, received.length]).toEqual([1, 11])
 })
 
 test.for([429, 500, 503])(
   'a request that gets %d is sent again after its Retry-After',
   async (status) => {
-    const { api, heard, clock } = await connected(
+    const { api, received, clock } = await connected(
       inTurn([status, {}, { 'retry-after': '3' }], [200, served]),
     )
     const delays: number[] = []
@@ -128,25 +130,25 @@ test.for([429, 500, 503])(
     clock.setTimer = (ms, callback) => (delays.push(ms), setTimer(ms, callback))
     const got = api.get(configMapKind, name)
     await until(() => delays.includes(3000), 'the pause')
-    expect(heard).toHaveLength(1)
+    expect(received).toHaveLength(1)
     await clock.advance(3000)
     expect(await got).toEqual(object)
   },
 )
 
 test('a keep-alive connection that the server closed is replaced', async () => {
-  const { api, heard } = await connected(inTurn([200, served], undefined, [200, served]))
+  const { api, received } = await connected(inTurn([200, served], undefined, [200, served]))
   await api.get(configMapKind, name)
   const got = api.get(configMapKind, name)
-  await until(() => heard.length === 2, 'the second request')
-  heard[1]!.response.destroy()
+  await until(() => received.length === 2, 'the second request')
+  received[1]!.response.destroy()
   expect(await got).toEqual(object)
 })
 
 test('a request without a response times out, and none is sent after close', async () => {
-  const { api, heard, clock } = await connected(() => undefined)
+  const { api, received, clock } = await connected(() => undefined)
   const got = api.get(configMapKind, name).catch((error: unknown) => error)
-  await until(() => heard.length === 1, 'the request')
+  await until(() => received.length === 1, 'the request')
   await clock.advance(30_000)
   expect(await got).toMatchObject({ status: 0, message: expect.stringContaining('no response') })
   api.close()

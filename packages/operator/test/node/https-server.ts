@@ -11,7 +11,7 @@ import type { TlsIdentity } from '@samsa/base'
 import { createCa, issueCertificate } from '@samsa/security/issuing'
 import { onTestFinished } from 'vitest'
 
-export interface Heard {
+export interface ReceivedRequest {
   /** The method and path, such as `GET /path`, without the query. */
   readonly line: string
   readonly query: Readonly<Record<string, string>>
@@ -28,20 +28,20 @@ export interface HttpsServer {
   readonly url: URL
   readonly authority: TlsIdentity
   readonly trusted: string
-  readonly heard: readonly Heard[]
+  readonly received: readonly ReceivedRequest[]
   readonly connections: () => number
 }
 
 /** Starts an HTTPS server on loopback that runs until the test ends. */
 export async function httpsServer(
-  reply: (heard: Heard) => Reply | undefined,
+  reply: (received: ReceivedRequest) => Reply | undefined,
 ): Promise<HttpsServer> {
   const nowMs = Date.now()
   const authority = createCa({ subject: { CN: 'kubernetes' }, nowMs })
   const own = issueCertificate(authority, { subject: { CN: 'api' }, hosts: ['127.0.0.1'], nowMs })
   const trusted = authority.chain.join('')
   const tls = { key: own.key, cert: own.chain[0], ca: trusted, requestCert: true }
-  const heard: Heard[] = []
+  const received: ReceivedRequest[] = []
   let connections = 0
   const server = createServer({ ...tls, rejectUnauthorized: false }, (request, response) => {
     void text(request).then((body) => {
@@ -50,7 +50,7 @@ export async function httpsServer(
       const clientName = (request.socket as TLSSocket).getPeerCertificate().subject?.CN
       const line = `${request.method} ${path}`
       const one = { line, query, headers: request.headers, body, clientName, response }
-      heard.push(one)
+      received.push(one)
       const [status, answer, headers] = reply(one) ?? []
       if (status === undefined) return
       response.writeHead(status, headers)
@@ -61,10 +61,10 @@ export async function httpsServer(
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => server.close().closeAllConnections())
   const url = new URL(`https://127.0.0.1:${(server.address() as AddressInfo).port}`)
-  return { url, authority, trusted, heard, connections: () => connections }
+  return { url, authority, trusted, received, connections: () => connections }
 }
 
-export function temporaryFolder(): string {
+export function temporaryDirectory(): string {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-operator-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   return folder

@@ -7,13 +7,13 @@ import { ManualClock, until } from '@samsa/testkit/by-hand'
 import { expect, onTestFinished, test } from 'vitest'
 import { podKind, typeOf } from '../../src/kube/kinds.ts'
 import { readKafkaSecurity } from '../../src/node/kafka-security.ts'
-import { startProcess, type Work } from '../../src/node/operator-process.ts'
+import { startProcess, type OperatorWork } from '../../src/node/operator-process.ts'
 import { ownImage } from '../../src/node/own-image.ts'
 import type { OperatorContext } from '../../src/runtime/context.ts'
 import { countResources, measured } from '../../src/runtime/metrics.ts'
-import { type Environment, Variables } from '../../src/runtime/settings.ts'
+import { type Environment, EnvironmentReader } from '../../src/runtime/settings.ts'
 import { MemoryApi } from '../support/index.ts'
-import { httpsServer, kubeconfigText, temporaryFolder } from './https-server.ts'
+import { httpsServer, kubeconfigText, temporaryDirectory } from './https-server.ts'
 
 const lease = {
   name: 'l',
@@ -24,7 +24,7 @@ const lease = {
   retryMs: 1,
 }
 
-async function started(work: Work, leader: () => string = () => '') {
+async function started(work: OperatorWork, leader: () => string = () => '') {
   const server = await httpsServer(() => [
     200,
     {
@@ -32,7 +32,7 @@ async function started(work: Work, leader: () => string = () => '') {
       spec: { holderIdentity: leader() },
     },
   ])
-  const kubeconfig = join(temporaryFolder(), 'config')
+  const kubeconfig = join(temporaryDirectory(), 'config')
   writeFileSync(kubeconfig, kubeconfigText(server, {}))
   const logged = new Map<string, LogFields | undefined>()
   const log = (_: string, message: string, fields?: LogFields) => void logged.set(message, fields)
@@ -108,10 +108,10 @@ test("the image is that of the operator's container, not of a sidecar", async ()
 })
 
 const securityOf = (environment: Environment) =>
-  readKafkaSecurity(new Variables(environment), createNodeDoors())
+  readKafkaSecurity(new EnvironmentReader(environment), createNodeDoors())
 
 test('PEM files enable mutual TLS, and an error names the variable of the invalid file', async () => {
-  const [folder, nowMs] = [temporaryFolder(), Date.now()]
+  const [folder, nowMs] = [temporaryDirectory(), Date.now()]
   const authority = createCa({ subject: { CN: 'ca' }, nowMs })
   const { key, chain } = issueCertificate(authority, { subject: { CN: 'me' }, nowMs })
   const texts = { TRUSTED: authority.chain[0]!, CERTIFICATE: chain[0]!, KEY: key }

@@ -10,7 +10,7 @@ import { podKind } from '../../src/kube/kinds.ts'
 import { chooseProxy } from '../../src/node/choose-proxy.ts'
 import { KubeconfigEntry } from '../../src/node/kubeconfig.ts'
 import { openKubeApi } from '../../src/node/open-kube-api.ts'
-import { httpsServer, kubeconfigText, temporaryFolder } from './https-server.ts'
+import { httpsServer, kubeconfigText, temporaryDirectory } from './https-server.ts'
 
 const ESTABLISHED = 'HTTP/1.1 200 OK\r\n\r\n'
 const SOCKS_LOGIN = ['\x05\x02', '\x01\x00', '\x05\x00\x00\x01\x7f\x00\x00\x01\x00\x00']
@@ -46,7 +46,7 @@ async function behindProxy(
   await once(proxy.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void proxy.close())
   const url = `${protocol}://me:p%40ss@127.0.0.1:${(proxy.address() as AddressInfo).port}`
-  const kubeconfig = join(temporaryFolder(), 'config')
+  const kubeconfig = join(temporaryDirectory(), 'config')
   const reach = { ...server, trusted: trusted ?? server.trusted }
   writeFileSync(kubeconfig, kubeconfigText(reach, { token: 't' }, { 'proxy-url': url }))
   const { api, close } = await openKubeApi({ kubeconfig }, {})
@@ -67,7 +67,7 @@ test.for(['http', 'https'])(
     await get()
     expect(received).toEqual([expect.stringContaining(`CONNECT ${server.url.host} HTTP/1.1`)])
     expect(received[0]).toContain(`Basic ${btoa('me:p@ss')}`)
-    expect(server.heard).toHaveLength(2)
+    expect(server.received).toHaveLength(2)
   },
 )
 
@@ -91,7 +91,7 @@ test.for([
   async ([protocol, replies, reason]) => {
     const { server, get } = await behindProxy(protocol, replies)
     await expect(get()).rejects.toThrow(new RegExp(`failed: proxy 127.0.0.1:\\d+: .*${reason}$`))
-    expect(server.heard).toEqual([])
+    expect(server.received).toEqual([])
   },
 )
 
@@ -99,7 +99,7 @@ test("the server's certificate is verified through a proxy", async () => {
   const other = await httpsServer(() => undefined)
   const { server, get } = await behindProxy('http', [ESTABLISHED], other.trusted)
   await expect(get()).rejects.toThrow('certificate')
-  expect(server.heard).toEqual([])
+  expect(server.received).toEqual([])
 })
 
 test.for(['http', 'socks5'])('close aborts a request whose %s proxy hangs', async (protocol) => {

@@ -1,7 +1,7 @@
 import type { LogDirectory } from '@samsa/client'
 import { describe, expect, test } from 'vitest'
 import { COPIES_MAX, nextCopies } from '../../src/cluster/draining/next-copies.ts'
-import { MOVES_MAX, nextMoves } from '../../src/cluster/draining/next-moves.ts'
+import { REASSIGNMENTS_MAX, nextReassignments } from '../../src/cluster/draining/next-moves.ts'
 import { podKind } from '../../src/kube/kinds.ts'
 import { kafkaKind, nodePoolKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'
@@ -27,7 +27,7 @@ describe('a broker that is being removed', () => {
   test('is cordoned, drained in small batches, deleted and unregistered; a new broker with its ID has no cordon', async () => {
     const { story, memory, scale } = await withTopic(Array.from({ length: 30 }, () => [2]))
     await scale(1)
-    expect([memory.moves.size, [...memory.cordons]]).toEqual([MOVES_MAX, [[2, '*']]])
+    expect([memory.moves.size, [...memory.cordons]]).toEqual([REASSIGNMENTS_MAX, [[2, '*']]])
     expect(warningOf(story, MOVING)).toContain('reassigned from brokers 2: 30.')
     expect(story.condition()?.type).toBe('Ready')
     memory.isCopyingStalled = false
@@ -75,24 +75,24 @@ describe('a broker that is being removed', () => {
   })
 
   test('is drained from other replicas if it is down; leaderless partitions stay and block no others', async () => {
-    const offline = Array.from({ length: MOVES_MAX }, () => [2])
+    const offline = Array.from({ length: REASSIGNMENTS_MAX }, () => [2])
     const { story, memory, scale } = await withTopic([...offline, [2, 0]])
     story.kubelet.hold('my-b-2')
     await story.settle()
     await scale(1)
-    expect([...memory.moves.keys()]).toEqual([`orders-${MOVES_MAX}`])
+    expect([...memory.moves.keys()]).toEqual([`orders-${REASSIGNMENTS_MAX}`])
     expect(warningOf(story, MOVING)).toContain('orders-0 has no leader to copy from')
   })
 
   test('is drained even if reassignments of leaderless partitions never finish', async () => {
-    const offline = Array.from({ length: MOVES_MAX }, () => [9])
+    const offline = Array.from({ length: REASSIGNMENTS_MAX }, () => [9])
     const { memory, scale } = await withTopic([...offline, [2]])
     for (const [partition, from] of offline.entries()) {
       const move = { topic: 'orders', partition, from, to: [0], endMs: 0 }
       memory.moves.set(`orders-${partition}`, move)
     }
     await scale(1)
-    expect(memory.moves.has(`orders-${MOVES_MAX}`)).toBe(true)
+    expect(memory.moves.has(`orders-${REASSIGNMENTS_MAX}`)).toBe(true)
   })
 
   test('keeps its partitions until the remaining brokers are unfenced', async () => {
@@ -130,7 +130,7 @@ describe('a broker that is being removed', () => {
     const moving = [{ ...orders, replicas: [2, 0], addingReplicas: [2], removingReplicas: [0] }]
     const unfenced = [{ nodeId: 1 }]
     const view = { assignments: moving, moving, unfenced, staying: [1], leaving: [0, 2] }
-    expect(nextMoves({ ...view, leaderless: new Set() })).toMatchObject({
+    expect(nextReassignments({ ...view, leaderless: new Set() })).toMatchObject({
       moves: [{ replicas: [1] }],
       left: 1,
     })
@@ -227,8 +227,8 @@ describe('a volume that is being removed', () => {
   test('moves a few replicas at a time to the volumes with the most space, and names one that does not fit', () => {
     const sizes = [500, ...Array.from({ length: 20 }, () => 10)]
     const all = [directory('old', 900, sizes), directory('a', 100, []), directory('b', 160, [])]
-    const { copies, left, homeless } = nextCopies(all, ['old'])
-    expect([copies.length, left, homeless]).toEqual([COPIES_MAX, 21, 'old-0'])
+    const { copies, left, unplaceable } = nextCopies(all, ['old'])
+    expect([copies.length, left, unplaceable]).toEqual([COPIES_MAX, 21, 'old-0'])
     expect(copies.filter(({ path }) => path === 'b')).toHaveLength(8)
   })
 })

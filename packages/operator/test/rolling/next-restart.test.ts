@@ -2,7 +2,7 @@ import { failure, success, ZERO_UUID } from '@samsa/base'
 import { testUuid } from '@samsa/testkit/by-hand'
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 import { expect, test } from 'vitest'
-import type { Health } from '../../src/cluster/health.ts'
+import type { ClusterHealth } from '../../src/cluster/health.ts'
 import { nextRestart, type RollView } from '../../src/cluster/rolling/next-restart.ts'
 import type { NodeState, RollNode } from '../../src/cluster/rolling/roll-nodes.ts'
 
@@ -38,7 +38,7 @@ interface Facts {
   readonly partitions?: readonly (readonly [replicas: number[], inSync: number[], min: number])[]
 }
 
-function healthOf(nodes: readonly RollNode[], facts: Facts): Health {
+function healthOf(nodes: readonly RollNode[], facts: Facts): ClusterHealth {
   const { leaderId = 0, behind = [], fenced = [], partitions = [] } = facts
   const voters = nodes
     .filter(({ id, isController }) => isController && facts.voteless?.includes(id) !== true)

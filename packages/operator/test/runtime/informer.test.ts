@@ -15,40 +15,40 @@ async function setUp() {
   }
   for (const name of ['a', 'b', 'c']) await put(name)
   const [list, watch] = [vi.spyOn(api, 'list'), vi.spyOn(api, 'watch')]
-  const told: string[] = []
+  const changes: string[] = []
   const informer = new Informer(context, {
     kind: configMapKind,
     scope: {},
     keep: (object) => object,
     onChange: (now, before) =>
-      told.push(`${before?.metadata.name ?? ''}>${now?.metadata.name ?? ''}`),
+      changes.push(`${before?.metadata.name ?? ''}>${now?.metadata.name ?? ''}`),
   })
   await informer.synced
   await turn()
-  expect(told.splice(0)).toEqual(['>a', '>b', '>c'])
-  return { clock, api, put, list, watch, told, informer }
+  expect(changes.splice(0)).toEqual(['>a', '>b', '>c'])
+  return { clock, api, put, list, watch, changes, informer }
 }
 
 test('an ended watch resumes from its last event without a new list', async () => {
-  const { clock, api, put, list, told } = await setUp()
+  const { clock, api, put, list, changes } = await setUp()
   await put('a', 'new')
   await clock.advance(5000)
   api.endWatches()
   await put('d')
   await turn()
   await clock.advance(0)
-  expect(told).toEqual(['a>a', '>d'])
+  expect(changes).toEqual(['a>a', '>d'])
   expect(list).toHaveBeenCalledOnce()
 })
 
 test('after the resource version expires, only the differences are reported', async () => {
-  const { clock, api, put, told, informer } = await setUp()
+  const { clock, api, put, changes, informer } = await setUp()
   api.endWatches({ forgets: true })
   await put('a', 'new')
   await api.delete(configMapKind, { namespace: 'n', name: 'b' })
   await turn()
   await clock.advance(1000)
-  expect(told).toEqual(['b>', 'a>a'])
+  expect(changes).toEqual(['b>', 'a>a'])
   expect(informer.get('n/a')?.data).toEqual({ value: 'new' })
 })
 

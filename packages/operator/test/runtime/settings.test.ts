@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest'
 import { readClusterSettings } from '../../src/runtime/settings-cluster.ts'
 import { readTopicSettings } from '../../src/runtime/settings-topics.ts'
-import { type Environment, Variables } from '../../src/runtime/settings.ts'
+import { type Environment, EnvironmentReader } from '../../src/runtime/settings.ts'
 
 const here = { namespace: 'home', isInPod: true, name: 'pod' }
-const cluster = (environment: Environment) => readClusterSettings(new Variables(environment), here)
-const topics = (environment: Environment) => readTopicSettings(new Variables(environment), 'home')
+const cluster = (environment: Environment) =>
+  readClusterSettings(new EnvironmentReader(environment), here)
+const topics = (environment: Environment) =>
+  readTopicSettings(new EnvironmentReader(environment), 'home')
 
 test("without variables an operator watches its own namespace, with Strimzi's defaults", () => {
   expect(cluster({})).toMatchObject({
@@ -13,7 +15,7 @@ test("without variables an operator watches its own namespace, with Strimzi's de
     resyncMs: 120_000,
     operationMsMax: 300_000,
     lease: undefined,
-    model: { operatorNamespace: 'home', makesNetworkPolicies: true },
+    model: { operatorNamespace: 'home', generatesNetworkPolicies: true },
   })
   expect(topics({})).toMatchObject({
     namespace: 'home',

@@ -1,20 +1,23 @@
 import { ManualClock, turn } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import { type Pass, WorkQueue } from '../../src/runtime/work-queue.ts'
+import { type PassResult, WorkQueue } from '../../src/runtime/work-queue.ts'
 import { memoryContext } from '../support/index.ts'
 
 function setUp() {
   const clock = new ManualClock()
   const keys: string[] = []
-  const passes: PromiseWithResolvers<Pass>[] = []
-  const reconcile = (key: string): Promise<Pass> => {
+  const passes: PromiseWithResolvers<PassResult>[] = []
+  const reconcile = (key: string): Promise<PassResult> => {
     keys.push(key)
     passes.push(Promise.withResolvers())
     return passes.at(-1)!.promise
   }
   const queue = new WorkQueue({ ...memoryContext(clock), concurrency: 2, reconcile })
   const add = (...all: string[]): Promise<void> => (all.forEach((key) => queue.add(key)), turn())
-  const end = (at: number, pass: Pass = {}): Promise<void> => (passes[at]!.resolve(pass), turn())
+  const end = (at: number, pass: PassResult = {}): Promise<void> => (
+    passes[at]!.resolve(pass),
+    turn()
+  )
   return { clock, keys, passes, queue, add, end }
 }
 

@@ -8,16 +8,16 @@ export interface Call {
 }
 
 /** Decides before each call, across all restarts of the operator, whether to kill it instead. */
-export type Fate = (call: Call) => boolean
+export type KillPolicy = (call: Call) => boolean
 
-export const neverDies: Fate = () => false
+export const neverDies: KillPolicy = () => false
 
 /**
  * Kills the operator before each call that it has not yet been killed before. Each repetition of a write counts as
  * a new call. Reads count `'once'`, since a kill before a read leaves the same state as the last write, or again
  * `'after each write'`.
  */
-export function diesBeforeEveryCall(reads: 'once' | 'after each write'): Fate {
+export function diesBeforeEveryCall(reads: 'once' | 'after each write'): KillPolicy {
   const writesDue = new Set<string>()
   const readsMet = new Set<string>()
   return ({ text, isWrite }) => {
@@ -34,7 +34,7 @@ export function diesBeforeEveryCall(reads: 'once' | 'after each write'): Fate {
 }
 
 /** Kills the operator at random: on average before every fourth write and every 200th read. */
-export function diesByChance(seed: number): Fate {
+export function diesByChance(seed: number): KillPolicy {
   const random = new SeededRandom(seed)
   return ({ isWrite }) => random.integer(isWrite ? 4 : 200) === 0
 }

@@ -2,14 +2,14 @@ import {
   type ClusterOperatorOptions,
   startClusterOperator,
 } from '../../src/cluster/cluster-operator.ts'
-import type { KubeApi, Scope, Watch } from '../../src/kube/api.ts'
+import type { KubeApi, ListScope, Watch } from '../../src/kube/api.ts'
 import type { Kind } from '../../src/kube/kinds.ts'
 import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
 import type { ObjectName } from '../../src/kube/objects.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
 import type { Controller, OperatorContext } from '../../src/runtime/context.ts'
-import { type Call, type Fate, neverDies } from './fates.ts'
+import { type Call, type KillPolicy, neverDies } from './fates.ts'
 
 type Connect = ClusterOperatorOptions['connect']
 
@@ -18,7 +18,7 @@ type Connect = ClusterOperatorOptions['connect']
  * not sent, calls in flight lose their responses, later calls fail, and a new operator starts.
  */
 export class MortalOperator {
-  fate: Fate = neverDies
+  killPolicy: KillPolicy = neverDies
   /** The calls before which the operator was killed. */
   readonly deaths: Call[] = []
   /** The monotonic time of the operator's last call. */
@@ -45,7 +45,7 @@ export class MortalOperator {
   }
 
   async stop(): Promise<void> {
-    this.fate = neverDies
+    this.killPolicy = neverDies
     await this.#restart
     await this.#end()
   }
@@ -55,9 +55,9 @@ export class MortalOperator {
   }
 
   #start(): void {
-    const life = new Life((call) => {
+    const incarnation = new Incarnation((call) => {
       this.lastCallMs = this.#context.clock.monotonicMs()
-      if (!this.fate(call)) return false
+      if (!this.killPolicy(call)) return false
       this.deaths.push(call)
       // Restart asynchronously, because the first calls are made while the controllers are being created.
       this.#restart = Promise.resolve()
@@ -65,8 +65,8 @@ export class MortalOperator {
         .then(() => this.#start())
       return true
     })
-    const context = { ...this.#context, api: mortalApi(this.#context.api, life) }
-    const options = { ...this.#options, connect: mortalConnect(this.#options.connect, life) }
+    const context = { ...this.#context, api: mortalApi(this.#context.api, incarnation) }
+    const options = { ...this.#options, connect: mortalConnect(this.#options.connect, incarnation) }
     this.#controllers = [
       startClusterOperator(context, options),
       startPodSetController(context, options),
@@ -74,23 +74,23 @@ export class MortalOperator {
   }
 }
 
-class Life {
-  readonly #fate: Fate
+class Incarnation {
+  readonly #killPolicy: KillPolicy
   #isOver = false
 
-  constructor(fate: Fate) {
-    this.#fate = fate
+  constructor(killPolicy: KillPolicy) {
+    this.#killPolicy = killPolicy
   }
 
   /** Throws if this incarnation is dead or is killed at this call. */
   before(call: Call): void {
-    this.#isOver ||= this.#fate(call)
+    this.#isOver ||= this.#killPolicy(call)
     this.#check()
   }
 
-  async send<Answer>(call: Call, ask: () => Promise<Answer>): Promise<Answer> {
+  async send<Value>(call: Call, perform: () => Promise<Value>): Promise<Value> {
     this.before(call)
-    return ask().finally(() => this.#check())
+    return perform().finally(() => this.#check())
   }
 
   #check(): void {
@@ -98,24 +98,30 @@ class Life {
   }
 }
 
-function mortalApi(api: KubeApi, life: Life): KubeApi {
+function mortalApi(api: KubeApi, incarnation: Incarnation): KubeApi {
   const reading = (verb: string, kind: Kind, what: string | undefined): Call => ({
     text: `${verb} ${kind.name} ${what ?? ''}`,
     isWrite: false,
   })
-  const write = <Answer>(verb: string, kind: Kind, of: ObjectName, ask: () => Promise<Answer>) => {
+  const write = <Value>(
+    verb: string,
+    kind: Kind,
+    of: ObjectName,
+    perform: () => Promise<Value>,
+  ) => {
     // Omit an Event's name, which differs each time.
     const name = kind.name === 'Event' ? '' : of.name
-    return life.send({ text: `${verb} ${kind.name} ${name}`, isWrite: true }, ask)
+    return incarnation.send({ text: `${verb} ${kind.name} ${name}`, isWrite: true }, perform)
   }
-  const watch = (kind: Kind, { labels }: Scope, open: () => Watch): Watch => {
-    life.before(reading('watch', kind, labels))
+  const watch = (kind: Kind, { labels }: ListScope, open: () => Watch): Watch => {
+    incarnation.before(reading('watch', kind, labels))
     return open()
   }
   return {
     watch: (kind, scope, ...rest) => watch(kind, scope, () => api.watch(kind, scope, ...rest)),
-    get: (kind, of) => life.send(reading('get', kind, of.name), () => api.get(kind, of)),
-    list: (kind, of) => life.send(reading('list', kind, of.labels), () => api.list(kind, of)),
+    get: (kind, of) => incarnation.send(reading('get', kind, of.name), () => api.get(kind, of)),
+    list: (kind, of) =>
+      incarnation.send(reading('list', kind, of.labels), () => api.list(kind, of)),
     create: (kind, of) => write('create', kind, of.metadata, () => api.create(kind, of)),
     apply: (kind, of) => write('apply', kind, of.metadata, () => api.apply(kind, of)),
     patch: (kind, of, patch) => write('patch', kind, of, () => api.patch(kind, of, patch)),
@@ -125,7 +131,7 @@ function mortalApi(api: KubeApi, life: Life): KubeApi {
   }
 }
 
-function mortalConnect(connect: Connect, life: Life): Connect {
+function mortalConnect(connect: Connect, incarnation: Incarnation): Connect {
   return (...target) =>
     new Proxy(connect(...target), {
       get(admin, method: string) {
@@ -133,7 +139,7 @@ function mortalConnect(connect: Connect, life: Life): Connect {
         if (method === 'close') return member.bind(admin)
         const isWrite = !/^(describe|list)/.test(method)
         return (...words: unknown[]) =>
-          life.send({ text: `${method} ${JSON.stringify(words)}`, isWrite }, () =>
+          incarnation.send({ text: `${method} ${JSON.stringify(words)}`, isWrite }, () =>
             member.apply(admin, words),
           )
       },

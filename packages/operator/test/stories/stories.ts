@@ -1,6 +1,6 @@
 /** A test scenario: a change that a user makes to a cluster of three combined nodes. */
 import { claimKind, secretKind } from '../../src/kube/kinds.ts'
-import { authorityCertSecretName, authorityKeySecretName } from '../../src/model/names.ts'
+import { caCertSecretName, caKeySecretName } from '../../src/model/names.ts'
 import { kafkaKind, nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'
 import type { Storage } from '../../src/resources/shared.ts'
@@ -102,11 +102,11 @@ export const keyReplacement: Story = {
   after: creation,
   restarts: 3,
   begin(stage) {
-    const name = named(stage, authorityKeySecretName(CLUSTER, 'cluster'))
+    const name = named(stage, caKeySecretName(CLUSTER, 'cluster'))
     return stage.api.patch(secretKind, name, request(annotation.forceReplace))
   },
   async isOver(stage) {
-    const name = named(stage, authorityCertSecretName(CLUSTER, 'cluster'))
+    const name = named(stage, caCertSecretName(CLUSTER, 'cluster'))
     const files = Object.keys((await stage.api.get(secretKind, name))?.data ?? {})
     const marks = (await clusterPods(stage)).map(({ metadata }) => metadata.annotations ?? {})
     return (

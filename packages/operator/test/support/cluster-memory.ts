@@ -73,14 +73,14 @@ export class ClusterMemory {
 export interface View {
   readonly nodes: readonly SimulatedNode[]
   /** The broker that handles the request. */
-  readonly asked: SimulatedNode
+  readonly handler: SimulatedNode
   readonly memory: ClusterMemory
   readonly clusterId: string
   readonly nowMs: number
 }
 
 /** Returns the IDs of all voters, and the voter nodes that are up. */
-export function electorateOf({ nodes, memory: { voters } }: Pick<View, 'nodes' | 'memory'>): {
+export function votersOf({ nodes, memory: { voters } }: Pick<View, 'nodes' | 'memory'>): {
   readonly ids: readonly number[]
   readonly up: readonly SimulatedNode[]
 } {

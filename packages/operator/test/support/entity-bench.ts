@@ -23,7 +23,7 @@ export class EntityBench {
   readonly #context = memoryContext(this.clock)
   readonly #admin: Admin
   #operator: Controller | undefined
-  #life = { isOver: false }
+  #incarnation = { isOver: false }
   #runningCalls = 0
 
   constructor(admin: Admin) {
@@ -34,7 +34,7 @@ export class EntityBench {
   protected async run(
     start: (context: OperatorContext, admin: Admin) => Controller,
   ): Promise<void> {
-    this.#life = { isOver: false }
+    this.#incarnation = { isOver: false }
     const watch: KubeApi['watch'] = (kind, scope, version, onEvent) =>
       this.api.watch(kind, scope, version, (event) => {
         if (this.#held === undefined) onEvent(event)
@@ -50,7 +50,7 @@ export class EntityBench {
 
   /** Kills the operator: none of its later calls is performed. */
   async kill(): Promise<void> {
-    this.#life.isOver = true
+    this.#incarnation.isOver = true
     await this.#operator?.stop()
   }
 
@@ -72,11 +72,11 @@ export class EntityBench {
   }
 
   /** Buffers watch events until the returned function is called, which delivers or drops them. */
-  holdEvents(): (fate: 'delivered' | 'lost') => Promise<void> {
+  holdEvents(): (outcome: 'delivered' | 'lost') => Promise<void> {
     const held: (() => void)[] = (this.#held = [])
-    return async (fate) => {
+    return async (outcome) => {
       this.#held = undefined
-      if (fate === 'lost') this.api.endWatches({ forgets: true })
+      if (outcome === 'lost') this.api.endWatches({ forgets: true })
       else for (const deliver of held) deliver()
       await this.settle()
       await this.pass(1000)
@@ -84,7 +84,7 @@ export class EntityBench {
   }
 
   #intercepted<Door extends object>(door: Door, killed: Error, spared: Partial<Door>): Door {
-    const life = this.#life
+    const life = this.#incarnation
     const methodOf =
       (method: string) =>
       async (...parameters: unknown[]) => {

@@ -1,5 +1,5 @@
 import { type Clock, isoTime } from '@samsa/base'
-import type { KubeApi, Listing, Scope, Watch, WatchEvent } from '../../src/kube/api.ts'
+import type { KubeApi, Listing, ListScope, Watch, WatchEvent } from '../../src/kube/api.ts'
 import type { Kind } from '../../src/kube/kinds.ts'
 import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
 import { type Fields, keyOf, type KubeObject, type ObjectName } from '../../src/kube/objects.ts'
@@ -38,7 +38,7 @@ export class MemoryApi implements KubeApi {
   }
 
   /** Returns stored objects directly, without a request, for assertions. */
-  all<Of extends KubeObject>(kind: Kind<Of>, scope: Scope = {}): Of[] {
+  all<Of extends KubeObject>(kind: Kind<Of>, scope: ListScope = {}): Of[] {
     return [...this.#stored.values()]
       .filter((one) => one.kind.name === kind.name && isIn(one.object, scope))
       .map(({ object }) => copyOf(object) as Of)
@@ -56,13 +56,13 @@ export class MemoryApi implements KubeApi {
     return object === undefined ? undefined : (copyOf(object) as Of)
   }
 
-  async list<Of extends KubeObject>(kind: Kind<Of>, scope: Scope): Promise<Listing<Of>> {
+  async list<Of extends KubeObject>(kind: Kind<Of>, scope: ListScope): Promise<Listing<Of>> {
     return { items: this.all(kind, scope), resourceVersion: String(this.#version) }
   }
 
   watch<Of extends KubeObject>(
     kind: Kind<Of>,
-    scope: Scope,
+    scope: ListScope,
     resourceVersion: string,
     onEvent: (event: WatchEvent<Of>) => void,
   ): Watch {
@@ -213,7 +213,7 @@ function without(live: Fields, before: unknown, now: unknown): Fields {
   return Object.fromEntries(entries)
 }
 
-function isIn({ metadata }: KubeObject, { namespace, labels = '' }: Scope): boolean {
+function isIn({ metadata }: KubeObject, { namespace, labels = '' }: ListScope): boolean {
   if (namespace !== undefined && metadata.namespace !== namespace) return false
   return labels.split(',').every((term) => {
     const [, not, key = '', operator, value] = /^(!?)([^!=]*)(?:(!?=)=?(.*))?$/.exec(term)!
@@ -226,7 +226,7 @@ function isIn({ metadata }: KubeObject, { namespace, labels = '' }: Scope): bool
 /** Converts a change to a watch event. An object that stops matching the selector is reported as DELETED. */
 function eventOf(
   { current, previous, version }: Change,
-  scope: Scope,
+  scope: ListScope,
 ): WatchEvent<KubeObject> | undefined {
   const wasIn = previous !== undefined && isIn(previous, scope)
   if (current !== undefined && isIn(current, scope)) {

@@ -10,7 +10,7 @@ import {
 import { testUuid } from '@samsa/testkit/by-hand'
 import type { ClusterAdmin } from '../../src/cluster/cluster-pass.ts'
 import { ports } from '../../src/model/names.ts'
-import { type ClusterMemory, electorateOf, type View } from './cluster-memory.ts'
+import { type ClusterMemory, votersOf, type View } from './cluster-memory.ts'
 import { movesAdminOf, replicasDuring } from './simulated-moves.ts'
 
 const HIGH_WATERMARK = 100
@@ -78,7 +78,7 @@ function quorumAdminOf(
       const refuse = (why: string) =>
         new RejectedError('UpdateFeatures', INVALID_UPDATE_VERSION, why)
       if (update!.name === KRAFT_VERSION) {
-        const { ids, up } = electorateOf(view)
+        const { ids, up } = votersOf(view)
         if (up.length < ids.length || memory.refusedKeys.has(KRAFT_VERSION)) throw refuse('Not so.')
         memory.voters = new Map(up.map(({ id, directoryId }) => [id, directoryId]))
         return
@@ -110,7 +110,7 @@ function questionsOf(reach: () => Promise<View>): Pick<ClusterAdmin, Question> {
     describeQuorum: async () => quorumOf(await reach()),
     async listTopics() {
       const view = await reach()
-      return topicsOf(view, view.memory.lagging.has(view.asked.id))
+      return topicsOf(view, view.memory.lagging.has(view.handler.id))
     },
     async describeCluster({ includesFenced = false } = {}) {
       const view = await reach()
@@ -121,7 +121,7 @@ function questionsOf(reach: () => Promise<View>): Pick<ClusterAdmin, Question> {
         port: ports.replication,
         ...(!up.has(nodeId) && { isFenced: true as const }),
       }))
-      return { clusterId: view.clusterId, controllerId: view.asked.id, brokers }
+      return { clusterId: view.clusterId, controllerId: view.handler.id, brokers }
     },
     async describeConfigs(queries) {
       const { memory } = await reach()
@@ -157,7 +157,7 @@ export function inSyncMinOf({ topics, configs }: ClusterMemory, topic: string): 
 
 function quorumOf(view: View): QuorumDescription {
   const { nodes, memory, nowMs } = view
-  const { ids, up } = electorateOf(view)
+  const { ids, up } = votersOf(view)
   const replicaOf = (id: number, directoryId: Uuid, isUp: boolean) => ({
     replicaId: id,
     directoryId,

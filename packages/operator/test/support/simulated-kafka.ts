@@ -15,7 +15,7 @@ import { podSetKind } from '../../src/resources/kinds.ts'
 import { label } from '../../src/resources/labels.ts'
 import {
   ClusterMemory,
-  electorateOf,
+  votersOf,
   type SimulatedNode,
   type SimulatedTopic,
   type View,
@@ -105,7 +105,7 @@ export class SimulatedKafka {
     const node = nodes.find(({ podName, isUp }) => podName === name && isUp)
     if (node === undefined) return []
     const memory = this.memoryOf({ name: cluster, namespace })
-    const { ids, up } = electorateOf({ nodes, memory })
+    const { ids, up } = votersOf({ nodes, memory })
     if (listed.every(({ metadata }) => metadata.name !== name)) {
       return ids.includes(node.id) ? [`Deleting ${name} has taken a voter away.`] : []
     }
@@ -138,7 +138,7 @@ export class SimulatedKafka {
     const isNew = ({ id, directoryId, isUp }: SimulatedNode): boolean =>
       isUp && memory.voters?.get(id) !== directoryId
     if (nodes.filter(({ isController }) => isController).every(isNew)) memory.voters = undefined
-    const { ids, up } = electorateOf({ nodes, memory })
+    const { ids, up } = votersOf({ nodes, memory })
     if (asked === undefined || up.length * 2 <= ids.length) {
       throw new ClientError('CLIENT_TIMED_OUT', 'No broker responded.')
     }
@@ -151,7 +151,7 @@ export class SimulatedKafka {
     const files = (await this.#api.get(configMapKind, { name: asked.podName, namespace }))?.data
     memory.featureLevel ??= featureLevelOf(files?.['metadata.version'] ?? '')
     const clusterId = files?.['cluster.id'] ?? ''
-    return { nodes, asked, memory, clusterId, nowMs: this.#clock.wallMs() }
+    return { nodes, handler: asked, memory, clusterId, nowMs: this.#clock.wallMs() }
   }
 
   #directoryOf(uid: string | undefined): Uuid {

@@ -69,13 +69,13 @@ export function replicasDuring({ from, to }: SimulatedMove): number[] {
 function directoryOf({ failedDirectories, stored }: ClusterMemory, path: string): LogDirectory {
   const room = { totalBytes: -1, usableBytes: -1 }
   if (failedDirectories.has(path)) return { path, errorCode: STORAGE_ERROR, ...room, replicas: [] }
-  const told = (isFuture: boolean) => {
+  const describeReplica = (isFuture: boolean) => {
     return ({ topic, partition }: TopicPartition) =>
       ({ topic, partition, sizeBytes: 1, offsetLag: 0, isFuture }) as const
   }
   const replicas = [
-    ...stored.filter((replica) => replica.path === path).map(told(false)),
-    ...stored.filter(({ copy }) => copy?.path === path).map(told(true)),
+    ...stored.filter((replica) => replica.path === path).map(describeReplica(false)),
+    ...stored.filter(({ copy }) => copy?.path === path).map(describeReplica(true)),
   ]
   return { path, errorCode: 0, ...room, replicas }
 }

@@ -12,7 +12,7 @@ import { readTlsSecrets } from '../../src/node/tls-secrets.ts'
 import type { EntityOperatorSpec } from '../../src/resources/kafka.ts'
 import { kafkaKind, topicKind } from '../../src/resources/kinds.ts'
 import { readUserSettings } from '../../src/runtime/settings-users.ts'
-import { type Environment, Variables } from '../../src/runtime/settings.ts'
+import { type Environment, EnvironmentReader } from '../../src/runtime/settings.ts'
 import { kafka, named, pool, readyStory, Story } from '../cluster/fixture.ts'
 import { MemoryApi } from '../support/memory-api.ts'
 import { factsOf, kafkaOf, planOf } from '../support/resources.ts'
@@ -45,7 +45,9 @@ test('the Entity Operator has the enabled containers, and is not created without
 test("the User Operator reads the Kafka's settings from its container's environment", () => {
   const [container] = containersOf({ userOperator: { secretPrefix: 'p-', watchedNamespace: 'a' } })
   const env = container!['env'] as { name: string; value: string }[]
-  const variables = new Variables(Object.fromEntries(env.map(({ name, value }) => [name, value])))
+  const variables = new EnvironmentReader(
+    Object.fromEntries(env.map(({ name, value }) => [name, value])),
+  )
   expect(readUserSettings(variables, 'home')).toMatchObject({
     namespace: 'a',
     labels: 'strimzi.io/cluster=my-cluster',
@@ -77,7 +79,7 @@ test.each([
   ['STRIMZI_MAINTENANCE_TIME_WINDOWS', 'at night'],
   ['STRIMZI_IGNORED_USERS_PATTERN', '('],
 ])('an invalid %s is rejected, and the error names the variable', (name, value) => {
-  expect(() => readUserSettings(new Variables({ [name]: value }), 'home')).toThrow(name)
+  expect(() => readUserSettings(new EnvironmentReader({ [name]: value }), 'home')).toThrow(name)
 })
 
 test('TLS settings for Kafka can come from Secrets, and errors name the variable', async () => {
@@ -103,7 +105,7 @@ test('TLS settings for Kafka can come from Secrets, and errors name the variable
     certificateName: 'CERT',
   }
   const securityOf = async (environment: Environment) => {
-    const variables = new Variables(environment)
+    const variables = new EnvironmentReader(environment)
     const texts = await readTlsSecrets(api, variables, names, 'kafka')
     return readKafkaSecurity(variables, createNodeDoors(), texts)
   }

@@ -6,9 +6,9 @@ import type { ObjectMeta } from '../../src/kube/objects.ts'
 import { secretData } from '../../src/kube/secret-data.ts'
 import { userKind } from '../../src/resources/kinds.ts'
 import { readUserSettings } from '../../src/runtime/settings-users.ts'
-import { Variables } from '../../src/runtime/settings.ts'
-import { readClientsAuthority } from '../../src/users/clients-authority.ts'
-import { settleSecret } from '../../src/users/settle-secret.ts'
+import { EnvironmentReader } from '../../src/runtime/settings.ts'
+import { readClientsCa } from '../../src/users/clients-authority.ts'
+import { reconcileSecret } from '../../src/users/settle-secret.ts'
 import { memoryContext } from '../support/context.ts'
 
 test('a KafkaUser cannot copy a CA key into its Secret as a password', async () => {
@@ -25,9 +25,9 @@ test('a KafkaUser cannot copy a CA key into its Secret as a password', async () 
     metadata: { name: 'a', namespace },
     spec: { authentication: { type: 'scram-sha-512', password } },
   })
-  const settings = readUserSettings(new Variables({}), namespace)
-  const authority = () => readClientsAuthority(api, settings.authority)
-  await expect(settleSecret({ context, settings, authority }, user)).rejects.toThrow(
+  const settings = readUserSettings(new EnvironmentReader({}), namespace)
+  const authority = () => readClientsCa(api, settings.authority)
+  await expect(reconcileSecret({ context, settings, authority }, user)).rejects.toThrow(
     'has a private key in ca.key',
   )
   expect(api.all(secretKind)).toHaveLength(1)
@@ -50,9 +50,9 @@ async function restore(metadata: Partial<ObjectMeta>) {
     metadata: { ...name, labels: { 'strimzi.io/cluster': 'c' } },
     spec: { authentication: { type: 'scram-sha-512' } },
   })
-  const settings = readUserSettings(new Variables({}), name.namespace)
-  const authority = () => readClientsAuthority(api, settings.authority)
-  return { api, user, data, settle: () => settleSecret({ context, settings, authority }, user) }
+  const settings = readUserSettings(new EnvironmentReader({}), name.namespace)
+  const authority = () => readClientsCa(api, settings.authority)
+  return { api, user, data, settle: () => reconcileSecret({ context, settings, authority }, user) }
 }
 
 test.for([

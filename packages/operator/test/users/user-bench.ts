@@ -6,7 +6,7 @@ import { userKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'
 import type { KafkaUser } from '../../src/resources/user.ts'
 import { readUserSettings } from '../../src/runtime/settings-users.ts'
-import { type Environment, Variables } from '../../src/runtime/settings.ts'
+import { type Environment, EnvironmentReader } from '../../src/runtime/settings.ts'
 import { startUserOperator } from '../../src/users/user-operator.ts'
 import { EntityBench } from '../support/entity-bench.ts'
 
@@ -14,7 +14,7 @@ const namespace = 'kafka'
 
 export class UserBench extends EntityBench {
   start(environment: Environment = {}): Promise<void> {
-    const variables = new Variables({
+    const variables = new EnvironmentReader({
       STRIMZI_LABELS: 'strimzi.io/cluster=c',
       STRIMZI_CA_CERT_NAME: 'c-clients-ca-cert',
       STRIMZI_CA_KEY_NAME: 'c-clients-ca',

@@ -52,7 +52,7 @@ export class OperatorWorld {
     this.operator = new MortalOperator(context, NAMESPACE, (bootstrap) =>
       beside.client(new Admin({ clock, net, random, ...LIMITS, bootstrap, clientId: 'operator' })),
     )
-    this.operator.fate = diesByChance(simulation.seed)
+    this.operator.killPolicy = diesByChance(simulation.seed)
     const until: Stage['until'] = (what, holds) => this.until(what, holds)
     this.stage = { api, namespace: NAMESPACE, until, valuesOf: async () => [] }
   }

@@ -2,7 +2,7 @@
  * The reassignments and cordons that the operator started. Kafka does not track who started one, so the operator
  * records its own beforehand.
  */
-import type { Note } from '../cluster-note.ts'
+import type { StoredState } from '../cluster-note.ts'
 
 export interface Drains {
   /** Brokers being drained. If one is no longer to be removed, its reassignments are cancelled. */
@@ -17,10 +17,10 @@ export interface Drains {
 export const noDrains: Drains = { emptied: [], cordoned: [] }
 
 export class DrainRecord {
-  readonly #note: Note<Drains>
+  readonly #note: StoredState<Drains>
   #drains: Drains
 
-  constructor(note: Note<Drains>) {
+  constructor(note: StoredState<Drains>) {
     this.#note = note
     this.#drains = note.found
   }

@@ -3,15 +3,15 @@ import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesOf } from '../../model/volumes.ts'
 import { annotation } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
-import { type Ask, type Broker, brokersOf, readyNodesOf } from '../ask-cluster.ts'
-import { openNote } from '../cluster-note.ts'
-import type { ClusterPass, Plans, Wait } from '../cluster-pass.ts'
-import { askHealth, holdersOf } from '../health.ts'
+import { type QueryCluster, type BrokerPod, brokersOf, readyNodesOf } from '../ask-cluster.ts'
+import { loadStoredState } from '../cluster-note.ts'
+import type { ClusterPass, Plans, PassWait } from '../cluster-pass.ts'
+import { fetchHealth, brokersWithReplicas } from '../health.ts'
 import { liftCordons, setCordons, WHOLE_BROKER } from './cordons.ts'
 import { DrainRecord, noDrains } from './drain-record.ts'
-import { type Draining, MOVING } from './draining.ts'
-import { cancelMoves, emptyBrokers } from './empty-brokers.ts'
-import { emptyVolumes, type Shedding, sheddingsOf } from './empty-volumes.ts'
+import { type DrainContext, MOVING } from './draining.ts'
+import { cancelReassignments, drainBrokers } from './empty-brokers.ts'
+import { drainVolumes, type VolumeDrain, findVolumeDrains } from './empty-volumes.ts'
 
 /**
  * Advances draining by one step. The cluster stays ready meanwhile; this returns a wait only if a restart would
@@ -19,53 +19,57 @@ import { emptyVolumes, type Shedding, sheddingsOf } from './empty-volumes.ts'
  */
 export async function drain(
   pass: ClusterPass,
-  { plan, wanted, occupiedBrokers, givesUp }: Plans,
+  { plan, wanted, occupiedBrokers, skipsScaleDownCheck }: Plans,
   sets: readonly StrimziPodSet[],
-  ask: Ask,
-): Promise<Wait | undefined> {
+  queryCluster: QueryCluster,
+): Promise<PassWait | undefined> {
   const { findings } = pass
-  const record = new DrainRecord(await openNote(pass, plan, sets, annotation.drains, noDrains))
+  const record = new DrainRecord(
+    await loadStoredState(pass, plan, sets, annotation.drains, noDrains),
+  )
   const brokers = readyNodesOf(pass, 'brokerRole')
   const running = new Set(brokers.map(({ id }) => id))
   // Run each part as a separate query, so that one unresponsive broker does not block the other parts.
-  const attempt = async <Value>(part: (draining: Draining) => Promise<Value>) => {
-    const answer = await ask(brokers, (admin) => part({ admin, record, findings, running }))
-    if (answer.ok) return answer.value
-    findings.warnings.push({ reason: MOVING, message: answer.failure.message })
+  const attempt = async <Value>(part: (draining: DrainContext) => Promise<Value>) => {
+    const response = await queryCluster(brokers, (admin) =>
+      part({ admin, record, findings, running }),
+    )
+    if (response.ok) return response.value
+    findings.warnings.push({ reason: MOVING, message: response.failure.message })
     findings.isHeldBack = true
     return undefined
   }
 
   const staying = brokersOf(wanted).map(({ id }) => id)
-  const sheddings = givesUp ? [] : sheddingsOf(pass, wanted)
+  const volumeDrains = skipsScaleDownCheck ? [] : findVolumeDrains(pass, wanted)
   // Drained nodes that still run as brokers until the rolling restart reaches them.
   const retiring = plan.nodes.filter(({ id, isBroker }) => !isBroker && running.has(id))
   const present = [...brokersOf(plan), ...retiring].map(({ id }) => id)
   const gone = record.of('emptied').filter((id) => !present.includes(id))
   await record.remove('emptied', gone)
   const returned = record.of('emptied').filter((id) => staying.includes(id))
-  if (returned.length > 0) await attempt((draining) => cancelMoves(draining, returned))
+  if (returned.length > 0) await attempt((draining) => cancelReassignments(draining, returned))
   const freed = record
     .of('cordoned')
     .filter((id) => staying.includes(id) && running.has(id))
-    .filter((id) => sheddings.every((shedding) => shedding.id !== id))
+    .filter((id) => volumeDrains.every((volumeDrain) => volumeDrain.id !== id))
   if (freed.length > 0) await attempt(({ admin }) => liftCordons(admin, record, freed))
 
   if (retiring.length > 0) {
     const cordons = new Map(retiring.map(({ id }) => [id, WHOLE_BROKER]))
     await attempt(({ admin }) => setCordons(admin, record, cordons))
   }
-  const refilled = givesUp ? [] : await refilledOf(retiring, ask, brokers)
+  const refilled = skipsScaleDownCheck ? [] : await refilledOf(retiring, queryCluster, brokers)
   if (occupiedBrokers.size + refilled.length > 0) {
     const leaving = [...wanted.leavingBrokers, ...refilled.map(({ id }) => id)]
-    await attempt((draining) => emptyBrokers(draining, staying, leaving))
+    await attempt((draining) => drainBrokers(draining, staying, leaving))
   }
   if (refilled.length > 0)
     return waitOf(refilled[0]!, 'it is losing the broker role, and has received replicas')
-  if (sheddings.length === 0) return undefined
-  const busy = await attempt((draining) => emptyVolumes(draining, sheddings))
-  const doubtful = busy ?? sheddings.filter(({ id }) => running.has(id))
-  const late = doubtful.find((shedding) => !isKept(shedding, plan))
+  if (volumeDrains.length === 0) return undefined
+  const busy = await attempt((draining) => drainVolumes(draining, volumeDrains))
+  const doubtful = busy ?? volumeDrains.filter(({ id }) => running.has(id))
+  const late = doubtful.find((volumeDrain) => !isKept(volumeDrain, plan))
   return late && waitOf(late, 'a volume that is being removed may have received replicas')
 }
 
@@ -74,22 +78,22 @@ export async function drain(
  * is restarted then.
  */
 async function refilledOf(
-  retiring: readonly Broker[],
-  ask: Ask,
-  brokers: readonly Broker[],
-): Promise<readonly Broker[]> {
+  retiring: readonly BrokerPod[],
+  queryCluster: QueryCluster,
+  brokers: readonly BrokerPod[],
+): Promise<readonly BrokerPod[]> {
   if (retiring.length === 0) return []
-  const health = await askHealth(ask, brokers)
-  const holders = health.ok ? holdersOf(health.value) : new Set()
+  const health = await fetchHealth(queryCluster, brokers)
+  const holders = health.ok ? brokersWithReplicas(health.value) : new Set()
   return retiring.filter(({ id }) => holders.has(id))
 }
 
-function waitOf({ podName }: Broker, reason: string): Wait {
+function waitOf({ podName }: BrokerPod, reason: string): PassWait {
   const message = `Pod ${podName} cannot be restarted yet: ${reason} since it was drained.`
   return { message, isPolled: true }
 }
 
-function isKept({ id, paths }: Shedding, { nodes }: ClusterPlan): boolean {
+function isKept({ id, paths }: VolumeDrain, { nodes }: ClusterPlan): boolean {
   const { storage } = nodes.find((node) => node.id === id)!.pool.spec
   const kept = logDirectoriesOf(storage, id)
   return paths.every((path) => kept.includes(path))

@@ -1,14 +1,14 @@
 import { partitionNameOf } from '@samsa/base'
 import { setCordons, WHOLE_BROKER } from './cordons.ts'
-import { type Draining, MOVING, REFUSED, reportProgress } from './draining.ts'
-import { nextMoves } from './next-moves.ts'
+import { type DrainContext, MOVING, REFUSED, reportProgress } from './draining.ts'
+import { nextReassignments } from './next-moves.ts'
 
 /**
  * Starts the next reassignments off the `leaving` brokers. Nothing is cordoned or reassigned unless every partition
  * has a target.
  */
-export async function emptyBrokers(
-  { admin, record, findings, running }: Draining,
+export async function drainBrokers(
+  { admin, record, findings, running }: DrainContext,
   staying: readonly number[],
   leaving: readonly number[],
 ): Promise<void> {
@@ -27,7 +27,7 @@ export async function emptyBrokers(
     assignments.flatMap((it) => (it.leaderId < 0 ? partitionNameOf(it) : [])),
   )
   const { brokers: unfenced } = await admin.describeCluster()
-  const next = nextMoves({ assignments, moving, leaderless, unfenced, staying, leaving })
+  const next = nextReassignments({ assignments, moving, leaderless, unfenced, staying, leaving })
   if (next.kind !== 'move') {
     findings.warnings.push({
       reason: next.kind === 'wait' ? MOVING : REFUSED,
@@ -52,8 +52,8 @@ export async function emptyBrokers(
  * Cancels the reassignments off brokers that are no longer being removed. One that cannot be cancelled runs to
  * completion.
  */
-export async function cancelMoves(
-  { admin, record }: Draining,
+export async function cancelReassignments(
+  { admin, record }: DrainContext,
   returned: readonly number[],
 ): Promise<void> {
   const cancels = (await admin.listPartitionReassignments())

@@ -3,11 +3,11 @@ import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesIn, logDirectoriesOf } from '../../model/volumes.ts'
 import type { ClusterPass } from '../cluster-pass.ts'
 import { setCordons } from './cordons.ts'
-import { type Draining, REFUSED, reportProgress } from './draining.ts'
+import { type DrainContext, REFUSED, reportProgress } from './draining.ts'
 import { nextCopies } from './next-copies.ts'
 
 /** A broker whose pod has volumes that were removed from its pool's spec. */
-export interface Shedding {
+export interface VolumeDrain {
   readonly id: number
   readonly podName: string
   /** The log directories on the removed volumes. */
@@ -20,7 +20,7 @@ export interface Shedding {
  * Finds brokers with volumes to drain. Checks pods, not pod sets: a volume can receive partitions until its node
  * restarts without it.
  */
-export function sheddingsOf({ inventory }: ClusterPass, wanted: ClusterPlan): Shedding[] {
+export function findVolumeDrains({ inventory }: ClusterPass, wanted: ClusterPlan): VolumeDrain[] {
   const pods = new Map(inventory.observed(podKind).map((pod) => [pod.metadata.name, pod]))
   return wanted.nodes.flatMap(({ id, isBroker, podName, pool }) => {
     const pod = pods.get(podName)
@@ -37,25 +37,25 @@ export function sheddingsOf({ inventory }: ClusterPass, wanted: ClusterPlan): Sh
  * Starts the next moves between log directories. Returns the brokers that still have replicas to move or did not
  * respond.
  */
-export async function emptyVolumes(
-  { admin, record, findings, running }: Draining,
-  all: readonly Shedding[],
-): Promise<Shedding[]> {
+export async function drainVolumes(
+  { admin, record, findings, running }: DrainContext,
+  all: readonly VolumeDrain[],
+): Promise<VolumeDrain[]> {
   const able = all.filter(({ id, hasTargets }) => running.has(id) && hasTargets)
   if (able.length === 0) return []
   await setCordons(admin, record, new Map(able.map(({ id, paths }) => [id, paths.join(',')])))
-  const told = await admin.describeLogDirs({ brokerIds: able.map(({ id }) => id) })
-  const silent = able.filter(({ id }) => told.get(id)?.ok !== true)
+  const logDirs = await admin.describeLogDirs({ brokerIds: able.map(({ id }) => id) })
+  const unresponsive = able.filter(({ id }) => logDirs.get(id)?.ok !== true)
   const busy = able
     .flatMap((broker) => {
-      const directories = told.get(broker.id)
+      const directories = logDirs.get(broker.id)
       return directories?.ok ? { ...broker, ...nextCopies(directories.value, broker.paths) } : []
     })
     .filter(({ left }) => left > 0)
-  if (busy.length === 0) return silent
-  const full = busy.find(({ homeless }) => homeless !== undefined)
+  if (busy.length === 0) return unresponsive
+  const full = busy.find(({ unplaceable }) => unplaceable !== undefined)
   if (full !== undefined) {
-    const message = `No remaining volume on broker ${full.id} has enough space for partition ${full.homeless}. Add a volume, or enlarge one.`
+    const message = `No remaining volume on broker ${full.id} has enough space for partition ${full.unplaceable}. Add a volume, or enlarge one.`
     findings.warnings.push({ reason: REFUSED, message })
   }
   const moves = busy.flatMap(({ id, copies }) => copies.map((copy) => ({ ...copy, brokerId: id })))
@@ -66,5 +66,5 @@ export async function emptyVolumes(
     `Replicas still to be moved off the removed volumes: ${count}.`,
     outcomes,
   )
-  return [...busy, ...silent]
+  return [...busy, ...unresponsive]
 }

@@ -10,7 +10,7 @@ export interface NextCopies {
   /** The number of replicas still in the removed directories, including those being copied. */
   readonly left: number
   /** The name of a partition that does not fit in any remaining directory. */
-  readonly homeless: string | undefined
+  readonly unplaceable: string | undefined
 }
 
 /** Assigns each replica to the directory with the most free space; ties go to the one with the fewest replicas. */
@@ -31,21 +31,21 @@ export function nextCopies(
     const roomBytes = usableBytes < 0 ? Number.MAX_SAFE_INTEGER : usableBytes
     return { path, coming, count: replicas.length, roomBytes: roomBytes - dueBytes }
   })
-  const underWay = new Set(targets.flatMap(({ coming }) => coming.map(partitionNameOf)))
+  const inProgress = new Set(targets.flatMap(({ coming }) => coming.map(partitionNameOf)))
   const copies: NextCopies['copies'][number][] = []
-  let homeless: string | undefined
-  for (const replica of held.filter((one) => !underWay.has(partitionNameOf(one)))) {
-    if (underWay.size + copies.length >= COPIES_MAX) break
+  let unplaceable: string | undefined
+  for (const replica of held.filter((one) => !inProgress.has(partitionNameOf(one)))) {
+    if (inProgress.size + copies.length >= COPIES_MAX) break
     const [target] = targets.toSorted(
       (one, other) => other.roomBytes - one.roomBytes || one.count - other.count,
     )
     if (target === undefined || target.roomBytes <= replica.sizeBytes) {
-      homeless ??= partitionNameOf(replica)
+      unplaceable ??= partitionNameOf(replica)
       continue
     }
     target.roomBytes -= replica.sizeBytes
     target.count++
     copies.push({ topic: replica.topic, partition: replica.partition, path: target.path })
   }
-  return { copies, left: held.length, homeless }
+  return { copies, left: held.length, unplaceable }
 }

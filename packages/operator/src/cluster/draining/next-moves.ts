@@ -14,9 +14,9 @@ import {
  * Maximum concurrent reassignments in the cluster, including those that others started. Kept low so that partitions
  * finish early and cancelling wastes little.
  */
-export const MOVES_MAX = 20
+export const REASSIGNMENTS_MAX = 20
 
-export interface MovesView {
+export interface ReassignmentView {
   readonly assignments: readonly PartitionAssignment[]
   readonly moving: readonly Reassignment[]
   /** Names of the partitions that have no leader. */
@@ -27,7 +27,7 @@ export interface MovesView {
   readonly leaving: readonly number[]
 }
 
-export type NextMoves =
+export type NextReassignments =
   | {
       readonly kind: 'move'
       readonly moves: readonly PartitionAssignment[]
@@ -38,7 +38,7 @@ export type NextMoves =
     }
   | { readonly kind: 'refuse' | 'wait'; readonly message: string }
 
-export function nextMoves(view: MovesView): NextMoves {
+export function nextReassignments(view: ReassignmentView): NextReassignments {
   const { moving, leaderless, unfenced, staying, leaving } = view
   const targets = new Map(
     moving.map((move) => [
@@ -62,11 +62,11 @@ export function nextMoves(view: MovesView): NextMoves {
     return { kind: 'refuse', message }
   }
   // Wait for fenced target brokers: the others would get their share of the replicas, and their racks are unknown.
-  const away = staying.filter((id) => unfenced.every(({ nodeId }) => nodeId !== id))
-  if (away.length > 0) {
+  const fenced = staying.filter((id) => unfenced.every(({ nodeId }) => nodeId !== id))
+  if (fenced.length > 0) {
     return {
       kind: 'wait',
-      message: `Partition reassignment is waiting for these brokers to come online: ${away.join(', ')}.`,
+      message: `Partition reassignment is waiting for these brokers to come online: ${fenced.join(', ')}.`,
     }
   }
   const redirected = moves.filter((move) => targets.has(partitionNameOf(move)))
@@ -74,7 +74,7 @@ export function nextMoves(view: MovesView): NextMoves {
   // empty new replica.
   const hasLeader = (one: PartitionAssignment): boolean => !leaderless.has(partitionNameOf(one))
   const fresh = moves.filter((move) => !targets.has(partitionNameOf(move)) && hasLeader(move))
-  const room = Math.max(MOVES_MAX - moving.filter(hasLeader).length, 0)
+  const room = Math.max(REASSIGNMENTS_MAX - moving.filter(hasLeader).length, 0)
   const held = view.assignments.filter(({ replicas }) =>
     replicas.some((id) => leaving.includes(id)),
   )

@@ -1,13 +1,13 @@
 import { CONTROL_PLANE } from '../../model/listener-config.ts'
 import { podHost, ports } from '../../model/names.ts'
-import { type Ask, readyNodesOf } from '../ask-cluster.ts'
-import type { ClusterAdmin, ClusterPass, Plans, Wait } from '../cluster-pass.ts'
-import { reasonOf } from '../live-configs.ts'
+import { type QueryCluster, readyNodesOf } from '../ask-cluster.ts'
+import type { ClusterAdmin, ClusterPass, Plans, PassWait } from '../cluster-pass.ts'
+import { rejectionReasonOf } from '../live-configs.ts'
 import { voterLagMsMaxOf } from './caught-up.ts'
 import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
 import { nextVoterChange, type VoterStep } from './next-voter-change.ts'
 
-export interface VotersWait extends Wait {
+export interface VotersWait extends PassWait {
   /** True if a voter was added or removed, which is the pass's one disruptive action. */
   readonly hasActed?: boolean
 }
@@ -19,7 +19,7 @@ export interface VotersWait extends Wait {
 export async function changeVoters(
   pass: ClusterPass,
   { wanted, occupiedBrokers }: Plans,
-  ask: Ask,
+  queryCluster: QueryCluster,
 ): Promise<VotersWait | undefined> {
   const controllers = controllersOf(wanted)
   const carryOut = (admin: ClusterAdmin, change: VoterStep) => {
@@ -29,7 +29,7 @@ export async function changeVoters(
     const listeners = [{ name: CONTROL_PLANE, host, port: ports.controlPlane }]
     return admin.addRaftVoter({ ...change.replica, listeners })
   }
-  const answer = await ask(readyNodesOf(pass, 'brokerRole'), async (admin) => {
+  const response = await queryCluster(readyNodesOf(pass, 'brokerRole'), async (admin) => {
     if (!(await isQuorumDynamic(admin))) return undefined
     const change = nextVoterChange({
       quorum: await admin.describeQuorum(),
@@ -42,12 +42,13 @@ export async function changeVoters(
     if (change.kind === 'wait') return { message: change.message }
     const nodeId = change.replica.replicaId
     const done = change.kind === 'add' ? 'added' : 'removed'
-    const refusal = await carryOut(admin, change).then(() => undefined, reasonOf)
-    if (refusal !== undefined) return { message: `Voter ${nodeId} cannot be ${done}: ${refusal}.` }
+    const rejection = await carryOut(admin, change).then(() => undefined, rejectionReasonOf)
+    if (rejection !== undefined)
+      return { message: `Voter ${nodeId} cannot be ${done}: ${rejection}.` }
     const resource = `${wanted.namespace}/${wanted.name}`
     pass.context.logger.log('info', `${done} a voter`, { resource, nodeId })
     return { message: `Changing the quorum: voter ${nodeId} was ${done}.`, hasActed: true }
   })
-  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
-  return answer.value && { ...answer.value, isPolled: true }
+  if (!response.ok) return { message: response.failure.message, isPolled: true }
+  return response.value && { ...response.value, isPolled: true }
 }

@@ -1,9 +1,9 @@
 /** Every cluster starts with a static quorum and is upgraded to `kraft.version` 1 once it is running (ADR 0022). */
 import type { ClusterPlan, NodePlan } from '../../model/plan.ts'
 import { keepsMetadata } from '../../model/volumes.ts'
-import { type Ask, brokersOf } from '../ask-cluster.ts'
-import type { ClusterAdmin, ClusterPass, Plans, Wait } from '../cluster-pass.ts'
-import { reasonOf } from '../live-configs.ts'
+import { type QueryCluster, brokersOf } from '../ask-cluster.ts'
+import type { ClusterAdmin, ClusterPass, Plans, PassWait } from '../cluster-pass.ts'
+import { rejectionReasonOf } from '../live-configs.ts'
 
 const FEATURE = 'kraft.version'
 
@@ -23,28 +23,28 @@ export function controllersOf({ nodes }: ClusterPlan): NodePlan[] {
 export async function makeQuorumDynamic(
   { context, findings }: ClusterPass,
   { plan, wanted }: Plans,
-  ask: Ask,
-): Promise<Wait | undefined> {
+  queryCluster: QueryCluster,
+): Promise<PassWait | undefined> {
   const controllers = controllersOf(plan)
   const idsOf = (nodes: readonly NodePlan[]): string => nodes.map(({ id }) => id).join()
   const isNeeded = idsOf(controllers) !== idsOf(controllersOf(wanted))
   if (controllers.some(({ pool }) => !keepsMetadata(pool.spec.storage))) return undefined
   if (controllers.length === 2 && !isNeeded) return undefined
-  const answer = await ask(brokersOf(plan), async (admin) => {
+  const response = await queryCluster(brokersOf(plan), async (admin) => {
     if (await isQuorumDynamic(admin)) return undefined
-    const refusal = await admin
+    const rejection = await admin
       .updateFeatures([{ name: FEATURE, level: 1 }])
-      .then(() => undefined, reasonOf)
-    if (refusal !== undefined) {
+      .then(() => undefined, rejectionReasonOf)
+    if (rejection !== undefined) {
       findings.isHeldBack = true
-      return `The controllers cannot change until ${FEATURE} is 1: ${refusal}.`
+      return `The controllers cannot change until ${FEATURE} is 1: ${rejection}.`
     }
     const resource = `${plan.namespace}/${plan.name}`
     context.logger.log('info', 'upgraded the quorum to dynamic', { resource })
     return 'The controllers are about to change.'
   })
-  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
-  return isNeeded && answer.value !== undefined
-    ? { message: answer.value, isPolled: true }
+  if (!response.ok) return { message: response.failure.message, isPolled: true }
+  return isNeeded && response.value !== undefined
+    ? { message: response.value, isPolled: true }
     : undefined
 }

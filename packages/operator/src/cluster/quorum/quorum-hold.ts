@@ -3,7 +3,7 @@ import type { QuorumDescription } from '@samsa/client'
 import type { ClusterInput, ClusterPlan } from '../../model/plan.ts'
 import { nodeIdIn, rememberedPools, rememberedVoters } from '../../model/remembered-pools.ts'
 import { metadataVolumeOf } from '../../model/volumes.ts'
-import { type Ask, readyNodesOf } from '../ask-cluster.ts'
+import { type QueryCluster, readyNodesOf } from '../ask-cluster.ts'
 import type { ClusterPass } from '../cluster-pass.ts'
 import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
 
@@ -15,20 +15,20 @@ export async function quorumHoldOf(
   pass: ClusterPass,
   { podSets, records }: ClusterInput,
   wanted: ClusterPlan,
-  ask: Ask,
+  queryCluster: QueryCluster,
 ): Promise<Partial<ClusterInput>> {
   const present = rememberedVoters(podSets, records)
   const future = new Set(controllersOf(wanted).map(({ podName }) => podName))
   if (present.size === 0 || present.symmetricDifference(future).size === 0) return {}
   const leaving = [...present.difference(future)].map(nodeIdIn)
-  const answer = await ask(readyNodesOf(pass, 'brokerRole'), async (admin) =>
+  const response = await queryCluster(readyNodesOf(pass, 'brokerRole'), async (admin) =>
     (await isQuorumDynamic(admin)) ? admin.describeQuorum() : undefined,
   )
-  const quorum = answer.ok ? answer.value : undefined
+  const quorum = response.ok ? response.value : undefined
   if (quorum === undefined) return { heldVoters: new Set(leaving), isQuorumFixed: true }
   const voting = leaving.filter((id) => quorum.voters.some(({ replicaId }) => replicaId === id))
   const held = isCommitted(quorum) ? voting : leaving
-  if (held.length > voting.length) pass.findings.isUnderWay = true
+  if (held.length > voting.length) pass.findings.isInProgress = true
   return held.length === 0 ? {} : { heldVoters: new Set(held) }
 }
 
@@ -49,7 +49,7 @@ export async function metadataObstaclesOf(
   pass: ClusterPass,
   { podSets, records }: ClusterInput,
   wanted: ClusterPlan,
-  ask: Ask,
+  queryCluster: QueryCluster,
 ): Promise<ReadonlyMap<string, string>> {
   const remembered = rememberedPools(wanted.name, podSets, records)
   const moved = wanted.pools.filter(({ name, spec }) => {
@@ -60,8 +60,8 @@ export async function metadataObstaclesOf(
   // Voters change one at a time, so the quorum passes through every size between these two.
   const sizes = [rememberedVoters(podSets, records).size, controllersOf(wanted).length]
   if (moved.length === 0 || Math.min(...sizes) > 2 || Math.max(...sizes) < 2) return new Map()
-  const answer = await ask(readyNodesOf(pass, 'brokerRole'), isQuorumDynamic)
-  if (answer.ok && !answer.value) return new Map()
+  const response = await queryCluster(readyNodesOf(pass, 'brokerRole'), isQuorumDynamic)
+  if (response.ok && !response.value) return new Map()
   const obstacle =
     'in a quorum of two, a controller may be unable to rejoin as a voter after its metadata log moves (the log moves once there is one controller, or at least three)'
   return new Map(moved.map(({ name }) => [name, obstacle]))

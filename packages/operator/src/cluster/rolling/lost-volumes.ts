@@ -15,7 +15,7 @@ import { isAnnotated, observedNodesOf } from './roll-nodes.ts'
  * sees the annotation until the new pod is ready, so a later loss is never discarded without consent. Ephemeral
  * storage is lost with every pod and needs no annotation.
  */
-export function brokersGivingUp(
+export function brokersDiscardingLostVolumes(
   { inventory, kafka }: ClusterPass,
   plan: ClusterPlan,
   sets: readonly StrimziPodSet[],

@@ -3,7 +3,7 @@ import type { ClusterPlan } from '../../model/plan.ts'
 import { podSetKind } from '../../resources/kinds.ts'
 import { annotation, label } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
-import type { ClusterPass, Wait } from '../cluster-pass.ts'
+import type { ClusterPass, PassWait } from '../cluster-pass.ts'
 import { isAnnotated } from './roll-nodes.ts'
 
 const MANUAL = annotation.manualRollingUpdate
@@ -12,11 +12,11 @@ const MANUAL = annotation.manualRollingUpdate
  * Moves the manual-rolling-update annotation from a pod set to its pods, where it disappears with each pod. No pod
  * restarts while the set still has it, so each restarts exactly once even if the operator crashes.
  */
-export async function handDownManualRoll(
+export async function propagateManualRoll(
   { context: { api }, inventory }: ClusterPass,
   plan: ClusterPlan,
   sets: readonly StrimziPodSet[],
-): Promise<Wait | undefined> {
+): Promise<PassWait | undefined> {
   // Ignore an annotation from a template, because the next pass would add it again.
   const isTemplated = ({ metadata }: StrimziPodSet): boolean => {
     const pool = plan.pools.find(({ name }) => name === metadata.labels?.[label.poolName])

@@ -23,8 +23,8 @@
  *    controller gets a minute to elect a leader. And a replica that may still be elected is never deleted.
  */
 import type { Result } from '@samsa/base'
-import type { Silence } from '../ask-cluster.ts'
-import type { Health } from '../health.ts'
+import type { QueryFailure } from '../ask-cluster.ts'
+import type { ClusterHealth } from '../health.ts'
 import {
   electionObstacle,
   partitionObstacle,
@@ -38,7 +38,7 @@ import type { RollNode } from './roll-nodes.ts'
 export interface RollView {
   readonly nodes: readonly RollNode[]
   /** The cluster's health; undefined until it has been queried. */
-  readonly health: Result<Health, Silence> | undefined
+  readonly health: Result<ClusterHealth, QueryFailure> | undefined
   /** `controller.quorum.fetch.timeout.ms`. */
   readonly voterLagMsMax: number
   /** A broker has become ready within the last minute. */
@@ -66,9 +66,9 @@ export function nextRestart(view: RollView): RollStep {
   const recovering = due.find(({ state }) => state === 'recovering')
   if (unready.length === 0 && recovering) return waitOf(recovering, 'it is recovering its logs')
   const isUrgent = unready.length > 0
-  if (!isUrgent && !mayNeedAnswer(nodes, due)) return { kind: 'none' }
+  if (!isUrgent && !mayNeedHealth(nodes, due)) return { kind: 'none' }
   if (health === undefined) return { kind: 'ask' }
-  if (!health.ok) return withoutAnswer(nodes, isUrgent ? unready : due, health.failure)
+  if (!health.ok) return decideWithoutHealth(nodes, isUrgent ? unready : due, health.failure)
   if (!isUrgent && !nodes.every(isReady)) return { kind: 'none' }
   const candidates = isUrgent ? unready : firstInOrder(due, health.value.quorum.leaderId)
   const obstacles = candidates.map((node) => obstacleOf(node, view, health.value))
@@ -77,7 +77,7 @@ export function nextRestart(view: RollView): RollStep {
 }
 
 /** Whether the decision needs the cluster's health. If rule 5 alone decides, the query is skipped. */
-function mayNeedAnswer(nodes: readonly RollNode[], due: readonly RollNode[]): boolean {
+function mayNeedHealth(nodes: readonly RollNode[], due: readonly RollNode[]): boolean {
   return nodes.every(isReady) || hasOnlyControllers(nodes) || due.some(hasOldCertificates)
 }
 
@@ -91,10 +91,10 @@ function hasOldCertificates({ reasons }: RollNode): boolean {
   return reasons.includes('KafkaCertificatesChanged')
 }
 
-function withoutAnswer(
+function decideWithoutHealth(
   nodes: readonly RollNode[],
   candidates: readonly RollNode[],
-  { message, isLockedOut = false }: Silence,
+  { message, isLockedOut = false }: QueryFailure,
 ): RollStep {
   const mayGo = (node: RollNode): boolean =>
     !isReady(node) ||
@@ -117,7 +117,7 @@ function firstInOrder(due: readonly RollNode[], leaderId: number): RollNode[] {
   return due.filter((node) => rankOf(node) === first)
 }
 
-function obstacleOf(node: RollNode, view: RollView, health: Health): string | undefined {
+function obstacleOf(node: RollNode, view: RollView, health: ClusterHealth): string | undefined {
   const { nodes, voterLagMsMax, hasRecentStart = false } = view
   const returning = isReady(node) ? youngestBrokers(nodes).filter((other) => other !== node) : []
   return (

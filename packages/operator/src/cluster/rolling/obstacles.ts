@@ -4,14 +4,14 @@
  */
 import { partitionNameOf, ZERO_UUID } from '@samsa/base'
 import { annotation } from '../../resources/labels.ts'
-import type { Health } from '../health.ts'
+import type { ClusterHealth } from '../health.ts'
 import { caughtUpOf } from '../quorum/caught-up.ts'
 import type { RollNode } from './roll-nodes.ts'
 
 /** Checks that the quorum keeps a majority. A voter that has not been caught up for `lagMsMax` is lagging. */
 export function quorumObstacle(
   node: RollNode,
-  { quorum }: Health,
+  { quorum }: ClusterHealth,
   lagMsMax: number,
 ): string | undefined {
   if (!node.isController) return undefined
@@ -30,7 +30,7 @@ export function quorumObstacle(
 export function smallQuorumObstacle(
   node: RollNode,
   nodes: readonly RollNode[],
-  { quorum: { voters } }: Health,
+  { quorum: { voters } }: ClusterHealth,
 ): string | undefined {
   const votes = ({ id }: RollNode): boolean => voters.some(({ replicaId }) => replicaId === id)
   if (voters.length > 2 || !votes(node)) return undefined
@@ -46,7 +46,7 @@ export function smallQuorumObstacle(
   return voteless && `the quorum needs it until controller ${voteless.id} becomes a voter`
 }
 
-export function partitionObstacle(node: RollNode, health: Health): string | undefined {
+export function partitionObstacle(node: RollNode, health: ClusterHealth): string | undefined {
   const { partitions } = health
   const held = partitions.filter(({ inSyncReplicas }) => inSyncReplicas.includes(node.id))
   const tight = held.find(
@@ -66,7 +66,10 @@ export function partitionObstacle(node: RollNode, health: Health): string | unde
 }
 
 /** The ISR of a partition without a leader may be empty, so any of its replicas may have the most complete log. */
-function candidateObstacle({ id }: RollNode, { partitions, unfenced }: Health): string | undefined {
+function candidateObstacle(
+  { id }: RollNode,
+  { partitions, unfenced }: ClusterHealth,
+): string | undefined {
   const offline = partitions.find(({ leaderId, replicas, offlineReplicas }) => {
     if (leaderId >= 0 || replicas.length === 1 || !replicas.includes(id)) return false
     const isLost = unfenced.has(id) && offlineReplicas.includes(id)
@@ -83,7 +86,7 @@ function candidateObstacle({ id }: RollNode, { partitions, unfenced }: Health): 
 /** The controller waits for all replicas, so a restart just before the election would keep the partition offline. */
 export function electionObstacle(
   { id }: RollNode,
-  { partitions, unfenced }: Health,
+  { partitions, unfenced }: ClusterHealth,
 ): string | undefined {
   const electing = partitions.find(
     ({ leaderId, replicas, offlineReplicas }) =>
@@ -110,7 +113,7 @@ export function youngestBrokers(nodes: readonly RollNode[]): RollNode[] {
  * Checks that a restarted broker is unfenced and back in its ISRs. Replicas without a leader or disk cannot catch
  * up and are ignored.
  */
-export function returnObstacle({ id }: RollNode, health: Health): string | undefined {
+export function returnObstacle({ id }: RollNode, health: ClusterHealth): string | undefined {
   if (!health.unfenced.has(id)) return `broker ${id} is still fenced`
   const behind = health.partitions.find(
     ({ leaderId, replicas, inSyncReplicas, offlineReplicas }) =>

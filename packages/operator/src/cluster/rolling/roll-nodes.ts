@@ -100,16 +100,16 @@ function reasonsOf(
   claims: readonly PersistentVolumeClaim[],
 ): RestartReason[] {
   // Ignore an annotation from a template: every new pod would have it and restart forever.
-  const asks = (name: string): boolean =>
+  const isRequested = (name: string): boolean =>
     isAnnotated(pod.metadata, name) && !isAnnotated(listed.metadata, name)
   const differs = (name: string): boolean =>
     pod.metadata.annotations?.[name] !== listed.metadata.annotations?.[name]
   const isOld = !isPodCurrent(pod, listed)
   const hasOldCertificates = [annotation.trustHash, annotation.serverCertHash].some(differs)
   const reasons: (RestartReason | false)[] = [
-    asks(annotation.deletePodAndClaims) && 'DeletePodAndPvc',
-    asks(annotation.giveUpLostVolumes) && 'GiveUpLostVolumes',
-    asks(annotation.manualRollingUpdate) && 'ManualRollingUpdate',
+    isRequested(annotation.deletePodAndClaims) && 'DeletePodAndPvc',
+    isRequested(annotation.giveUpLostVolumes) && 'GiveUpLostVolumes',
+    isRequested(annotation.manualRollingUpdate) && 'ManualRollingUpdate',
     isOld && hasOldCertificates && 'KafkaCertificatesChanged',
     isOld && differs(annotation.configurationHash) && 'ConfigChangeRequiresRestart',
     isOld && 'PodHasOldRevision',

@@ -7,15 +7,15 @@ import type { ClusterPlan } from '../../model/plan.ts'
 import { label } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
 import { digestOf } from '../../runtime/digest.ts'
-import type { Ask } from '../ask-cluster.ts'
-import type { ClusterPass, Wait } from '../cluster-pass.ts'
-import { askHealth } from '../health.ts'
+import type { QueryCluster } from '../ask-cluster.ts'
+import type { ClusterPass, PassWait } from '../cluster-pass.ts'
+import { fetchHealth } from '../health.ts'
 import { RECONCILING } from '../kafka-conditions.ts'
 import { ownLabels } from '../observe.ts'
 import { voterLagMsMaxOf } from '../quorum/caught-up.ts'
 import { claimLossOf } from './claim-loss.ts'
-import { handLeadershipBack } from './hand-back.ts'
-import { handDownManualRoll } from './manual-roll.ts'
+import { restorePreferredLeaders } from './hand-back.ts'
+import { propagateManualRoll } from './manual-roll.ts'
 import { nextRestart, type RollView } from './next-restart.ts'
 import { returnObstacle, youngestBrokers } from './obstacles.ts'
 import { restartPod } from './restart-pod.ts'
@@ -24,35 +24,35 @@ import { observedNodesOf, type RollNode } from './roll-nodes.ts'
 /** How long a restart waits for a pending leader election (rule 12 in `next-restart.ts`). */
 const RECOVERY_WAIT_MS = 60_000
 
-export interface RollWait extends Wait {
+export interface RollWait extends PassWait {
   /** True if the cluster responded and a safety check blocks the rolling restart. */
-  readonly isHeldUp?: boolean
+  readonly isBlocked?: boolean
 }
 
 /**
  * Restarts at most one pod. Returns undefined if no restart is needed, or if the pods' own status explains the
  * wait.
  */
-export async function rollOn(
+export async function advanceRoll(
   pass: ClusterPass,
   plan: ClusterPlan,
   sets: readonly StrimziPodSet[],
-  ask: Ask,
+  queryCluster: QueryCluster,
 ): Promise<RollWait | undefined> {
-  const handedDown = await handDownManualRoll(pass, plan, sets)
+  const handedDown = await propagateManualRoll(pass, plan, sets)
   if (handedDown !== undefined) return handedDown
   const nodes = await withRecovery(pass, plan, observedNodesOf(pass.inventory, sets))
-  const unasked: RollView = {
+  const initialView: RollView = {
     nodes,
     health: undefined,
     voterLagMsMax: voterLagMsMaxOf(plan),
     hasRecentStart: hasRecentStart(pass),
   }
-  const needsAnswer = nextRestart(unasked).kind === 'ask'
-  const health = needsAnswer ? await askHealth(ask, witnessesOf(nodes)) : undefined
-  const step = nextRestart({ ...unasked, health })
+  const needsHealth = nextRestart(initialView).kind === 'ask'
+  const health = needsHealth ? await fetchHealth(queryCluster, brokersToQuery(nodes)) : undefined
+  const step = nextRestart({ ...initialView, health })
   if (step.kind === 'wait') {
-    return { message: step.message, isPolled: true, isHeldUp: health?.ok === true }
+    return { message: step.message, isPolled: true, isBlocked: health?.ok === true }
   }
   if (step.kind !== 'restart') return undefined
   const { podName, reasons } = step.node
@@ -62,7 +62,7 @@ export async function rollOn(
   if (loss !== undefined) return { message: loss }
   if (health?.ok) {
     const returned = youngestBrokers(nodes).filter((broker) => broker !== step.node)
-    await handLeadershipBack(plan, ask, returned, health.value)
+    await restorePreferredLeaders(plan, queryCluster, returned, health.value)
   }
   if (await havePodsChanged(pass, plan, pods)) {
     return { message: `Pod ${podName} is about to be restarted.`, isPolled: true }
@@ -78,19 +78,19 @@ export async function finishRoll(
   pass: ClusterPass,
   plan: ClusterPlan,
   sets: readonly StrimziPodSet[],
-  ask: Ask,
+  queryCluster: QueryCluster,
 ): Promise<RollWait | undefined> {
   if (!pass.findings.status?.conditions?.some(({ reason }) => reason === RECONCILING))
     return undefined
   const nodes = observedNodesOf(pass.inventory, sets).filter(({ state }) => state === 'ready')
-  const health = await askHealth(ask, witnessesOf(nodes))
+  const health = await fetchHealth(queryCluster, brokersToQuery(nodes))
   if (!health.ok) return { message: health.failure.message, isPolled: true }
   const returned = youngestBrokers(nodes)
   const obstacle = returned.map((broker) => returnObstacle(broker, health.value)).find(Boolean)
   if (obstacle !== undefined) {
-    return { message: `All pods are ready, but ${obstacle}.`, isPolled: true, isHeldUp: true }
+    return { message: `All pods are ready, but ${obstacle}.`, isPolled: true, isBlocked: true }
   }
-  await handLeadershipBack(plan, ask, returned, health.value)
+  await restorePreferredLeaders(plan, queryCluster, returned, health.value)
   return undefined
 }
 
@@ -128,7 +128,7 @@ function withRecovery(
  * Orders the brokers to query: ready ones first, most recently restarted first, because its metadata must include
  * its own restart.
  */
-function witnessesOf(nodes: readonly RollNode[]): RollNode[] {
+function brokersToQuery(nodes: readonly RollNode[]): RollNode[] {
   const brokers = nodes.filter(({ isBroker }) => isBroker)
   const ready = brokers.filter(({ state }) => state === 'ready')
   return [
