@@ -6,7 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { errorCodes } from '@samsa/base/error-codes'
 import { brokerHandlers, controllerHandlers, describedKeys, describedMetrics } from '@samsa/broker'
-import { describedCommands } from '@samsa/cli/commands'
+import { describeCommands } from '@samsa/cli/commands'
 import { apisByKey } from '@samsa/protocol'
 import { commandLinePage, COMMAND_LINE_PAGE } from './docs/command-line-page.ts'
 import { configurationPage, CONFIGURATION_PAGE } from './docs/configuration-page.ts'
@@ -32,7 +32,7 @@ const results = JSON.parse(readText(PERFORMANCE_RESULTS)) as BenchmarkResults
 
 const pages: readonly { readonly path: string; readonly text: string }[] = [
   { path: ERRORS_PAGE, text: errorsPage(errorCodes) },
-  { path: COMMAND_LINE_PAGE, text: commandLinePage(await describedCommands()) },
+  { path: COMMAND_LINE_PAGE, text: commandLinePage(await describeCommands()) },
   { path: CONFIGURATION_PAGE, text: configurationPage(describedKeys()) },
   { path: METRICS_PAGE, text: metricsPage(describedMetrics()) },
   {

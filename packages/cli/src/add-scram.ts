@@ -14,34 +14,35 @@ const FIELDS: readonly string[] = ['name', 'password', 'iterations', 'salt', 'sa
  * Parses a value of `--add-scram`. Throws a `UsageError` that quotes none of the value, as any part may be the
  * password.
  */
-export function scramUserOf(text: string): ScramUser {
+export function parseScramUser(text: string): ScramUser {
   const [, mechanismName, list] = /^([^=]*)=\[(.*)\]$/s.exec(text.trim()) ?? []
-  if (list === undefined) refuse("expected 'SCRAM-SHA-512=[name=NAME,password=PASSWORD]'")
+  if (list === undefined) throwUsageError("expected 'SCRAM-SHA-512=[name=NAME,password=PASSWORD]'")
   const mechanism = scramMechanisms.find(({ name }) => name === mechanismName)
-  if (mechanism === undefined) refuse('the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512')
-  const fields = fieldsOf(list)
+  if (mechanism === undefined)
+    throwUsageError('the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512')
+  const fields = parseFields(list)
   const name = fields.get('name') ?? ''
-  if (name === '') refuse('name is missing')
-  const iterations = iterationsOf(fields.get('iterations'))
-  const salt = bytesOf(fields, 'salt')
+  if (name === '') throwUsageError('name is missing')
+  const iterations = parseIterations(fields.get('iterations'))
+  const salt = parseBase64Field(fields, 'salt')
   const password = fields.get('password') ?? ''
   if (password !== '') {
     return scramUser({ name, mechanism, password, iterations, salt }, { bytes: randomBytes })
   }
-  const saltedPassword = bytesOf(fields, 'saltedpassword')
+  const saltedPassword = parseBase64Field(fields, 'saltedpassword')
   if (salt === undefined || saltedPassword === undefined) {
-    refuse('specify password, or both saltedpassword and salt')
+    throwUsageError('specify password, or both saltedpassword and salt')
   }
   return { name, mechanism, salt, iterations, saltedPassword }
 }
 
-function fieldsOf(list: string): ReadonlyMap<string, string> {
+function parseFields(list: string): ReadonlyMap<string, string> {
   const field = /\s*(\w+)=(?:"(.*?)"|([^,]*))(?:,|$)/sy
   const fields = new Map<string, string>()
   while (field.lastIndex < list.length) {
     const [, key = '', quoted, bare = ''] = field.exec(list) ?? []
     if (!FIELDS.includes(key)) {
-      refuse(
+      throwUsageError(
         `the valid fields are ${FIELDS.join(', ')}; put a value that contains a comma in double quotes`,
       )
     }
@@ -50,22 +51,25 @@ function fieldsOf(list: string): ReadonlyMap<string, string> {
   return fields
 }
 
-function iterationsOf(text: string | undefined): number {
+function parseIterations(text: string | undefined): number {
   const count = Number(text ?? SCRAM_ITERATIONS_MIN)
   const isAllowed = count >= SCRAM_ITERATIONS_MIN && count <= SCRAM_ITERATIONS_MAX
   if (Number.isInteger(count) && isAllowed) return count
-  return refuse(
+  return throwUsageError(
     `iterations must be a number from ${SCRAM_ITERATIONS_MIN} to ${SCRAM_ITERATIONS_MAX}`,
   )
 }
 
-function bytesOf(fields: ReadonlyMap<string, string>, key: string): Uint8Array | undefined {
+function parseBase64Field(
+  fields: ReadonlyMap<string, string>,
+  key: string,
+): Uint8Array | undefined {
   const text = fields.get(key)
   if (text === undefined) return undefined
-  if (!/^[A-Za-z\d+/]{2,}={0,2}$/.test(text)) refuse(`${key} is not valid base64`)
+  if (!/^[A-Za-z\d+/]{2,}={0,2}$/.test(text)) throwUsageError(`${key} is not valid base64`)
   return Buffer.from(text, 'base64')
 }
 
-function refuse(complaint: string): never {
-  throw new UsageError(`--add-scram: ${complaint}.`)
+function throwUsageError(problem: string): never {
+  throw new UsageError(`--add-scram: ${problem}.`)
 }

@@ -3,22 +3,22 @@ import type { RunningNode, StaticConfig } from '@samsa/broker'
 import { ClientConnection } from '@samsa/client/connection'
 import { dialAddress } from './client-listener.ts'
 
-const ANSWER_MS_MAX = 10_000
-const ANSWER_BYTES_MAX = 1024 * 1024
+const RESPONSE_MS_MAX = 10_000
+const RESPONSE_BYTES_MAX = 1024 * 1024
 
 /**
  * Checks that a node is ready by sending it an ApiVersions request. Rejects with `ClientError`. Skips a TLS
  * listener, which may require a certificate that only its clients have.
  */
-export async function askApiVersions(node: RunningNode, config: StaticConfig): Promise<void> {
+export async function probeApiVersions(node: RunningNode, config: StaticConfig): Promise<void> {
   const address = dialAddress(node, config)
   if (address === undefined) return
   const connection = await ClientConnection.open(address, {
     net: new NodeNet(),
     clock: new NodeClock(),
     clientId: 'samsa',
-    requestMsMax: ANSWER_MS_MAX,
-    responseBytesMax: ANSWER_BYTES_MAX,
+    requestMsMax: RESPONSE_MS_MAX,
+    responseBytesMax: RESPONSE_BYTES_MAX,
   })
   connection.close()
 }

@@ -7,7 +7,7 @@ const PORT = 9092
 export const LOCAL_BROKER: Address = { host: 'localhost', port: PORT }
 
 /** Parses a comma-separated list of `host:port` or `host`. An IPv6 address goes in brackets. */
-export function addressesOf(list: string, label: string): readonly Address[] {
+export function parseAddresses(list: string, label: string): readonly Address[] {
   // The error does not quote the value, because a password may precede the @.
   if (list.includes('@')) {
     throw new UsageError(
@@ -41,7 +41,7 @@ export const brokerOptions: {
       section: 'Connection',
       elsewhere: ['brokers', 'broker-list', 'X'],
     },
-    addressesOf,
+    parseAddresses,
   ),
   'command-config': text({
     value: 'FILE',
@@ -67,7 +67,7 @@ export const topicWord: Word<string> = word('TOPIC', 'the topic name', {
 })
 
 /** The parsed values of `brokerOptions`. */
-export interface GivenBroker {
+export interface ConnectionArgs {
   readonly 'bootstrap-server': readonly Address[] | undefined
   readonly 'command-config': string | undefined
   readonly timeout: number

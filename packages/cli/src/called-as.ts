@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The package.json that `npx` and `pnpm dlx` write for a package that they install temporarily. */
-interface OnceManifest {
+interface TemporaryManifest {
   readonly _npx?: { readonly packages?: readonly string[] }
   readonly dependencies?: Readonly<Record<string, string>>
 }
@@ -12,7 +12,7 @@ interface OnceManifest {
  * Returns the command that the user types to run Samsa, such as `samsa` or `npx samsa`, depending on how it was
  * installed.
  */
-export function calledAs(
+export function detectInvocation(
   program: string = fileURLToPath(import.meta.url),
   environment: NodeJS.ProcessEnv = process.env,
 ): string {
@@ -21,16 +21,16 @@ export function calledAs(
     return environment['npm_lifecycle_event'] === undefined ? 'samsa' : 'npx -y pnpm@12 samsa'
   }
   const [npx] = /^.*[\\/]_npx[\\/][^\\/]+/.exec(program) ?? []
-  if (npx !== undefined) return `npx -y ${manifestIn(npx)._npx?.packages?.[0] ?? 'samsa'}`
+  if (npx !== undefined) return `npx -y ${readManifest(npx)._npx?.packages?.[0] ?? 'samsa'}`
   const [dlx] = /^.*[\\/]dlx[\\/][^\\/]+[\\/][^\\/]+(?=[\\/]node_modules[\\/])/.exec(program) ?? []
-  if (dlx !== undefined) return `pnpm dlx ${manifestIn(dlx).dependencies?.['samsa'] ?? 'samsa'}`
+  if (dlx !== undefined) return `pnpm dlx ${readManifest(dlx).dependencies?.['samsa'] ?? 'samsa'}`
   if (isOnPath(environment['PATH'] ?? '')) return 'samsa'
   return environment['npm_config_user_agent']?.startsWith('pnpm/') ? 'pnpm samsa' : 'npx samsa'
 }
 
-function manifestIn(folder: string): OnceManifest {
+function readManifest(folder: string): TemporaryManifest {
   try {
-    return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as OnceManifest
+    return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as TemporaryManifest
   } catch {
     return {}
   }

@@ -6,9 +6,9 @@ import {
   resolvePlaceholders,
   SecurityConfigError,
 } from '@samsa/security'
-import { addressesOf } from './broker-options.ts'
+import { parseAddresses } from './broker-options.ts'
 import { CommandError } from './command-error.ts'
-import { propertiesFileOf } from './properties-file.ts'
+import { readPropertiesFile } from './properties-file.ts'
 import { readSmallFile } from './read-small-file.ts'
 
 /** The settings that commands read from a Kafka client properties file. */
@@ -27,7 +27,7 @@ const USED_KEY = /^(ssl\.|sasl\.|security\.protocol$|bootstrap\.servers$|client\
 
 /** Reads the `--command-config` file. Rejects with `UsageError` or `CommandError`. */
 export async function readCommandConfig(path: string, doors: Doors): Promise<CommandConfig> {
-  const { text } = await propertiesFileOf(path)
+  const { text } = await readPropertiesFile(path)
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new CommandError(`${path}, ${parsed.failure}.`)
   if (text.includes('\0') || text.startsWith('-----BEGIN')) {
@@ -36,14 +36,14 @@ export async function readCommandConfig(path: string, doors: Doors): Promise<Com
     )
   }
   try {
-    return await commandConfigOf(resolved(parsed.value), path, doors)
+    return await parseCommandConfig(resolveUsedKeys(parsed.value), path, doors)
   } catch (error) {
     if (!(error instanceof SecurityConfigError)) throw error
     throw new CommandError(`${path}: ${error.message}`, { cause: error })
   }
 }
 
-function resolved(written: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+function resolveUsedKeys(written: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const secrets = { environment: process.env, readFile: readSmallFileSync }
   return new Map(
     [...written].map(([key, value]) => [
@@ -53,7 +53,7 @@ function resolved(written: ReadonlyMap<string, string>): ReadonlyMap<string, str
   )
 }
 
-async function commandConfigOf(
+async function parseCommandConfig(
   given: ReadonlyMap<string, string>,
   path: string,
   doors: Doors,
@@ -76,7 +76,7 @@ async function commandConfigOf(
       process.env,
     ),
     bootstrap:
-      servers === undefined ? undefined : addressesOf(servers, `${path}: bootstrap.servers`),
+      servers === undefined ? undefined : parseAddresses(servers, `${path}: bootstrap.servers`),
     clientId,
   }
 }

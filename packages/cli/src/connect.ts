@@ -1,7 +1,7 @@
 import { addressText, BrokerError } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import type { Admin, ClusterOptions, ProducerOptions } from '@samsa/client'
-import { type GivenBroker, LOCAL_BROKER } from './broker-options.ts'
+import { type ConnectionArgs, LOCAL_BROKER } from './broker-options.ts'
 import { readCommandConfig } from './command-config.ts'
 import { CommandError } from './command-error.ts'
 
@@ -11,7 +11,7 @@ const REQUEST_MS_MAX = 30_000
 const TLS_ALERT = 0x1503
 
 /** Builds the options for an admin client. */
-export async function clusterOptionsFor(given: GivenBroker): Promise<ClusterOptions> {
+export async function buildClusterOptions(given: ConnectionArgs): Promise<ClusterOptions> {
   const { 'command-config': path, timeout } = given
   const doors = createNodeDoors()
   const { net, clock, random } = doors
@@ -37,17 +37,17 @@ export async function clusterOptionsFor(given: GivenBroker): Promise<ClusterOpti
  * Builds the options for a producer or consumer. Rejects with `CommandError` if no broker responds, because those
  * clients would keep retrying.
  */
-export async function clientOptionsFor(given: GivenBroker): Promise<ProducerOptions> {
-  const options = await clusterOptionsFor(given)
+export async function buildClientOptions(given: ConnectionArgs): Promise<ProducerOptions> {
+  const options = await buildClusterOptions(given)
   const [{ createBatchTools, loadNodeAccelerators }] = await Promise.all([
     import('@samsa/broker/accelerators'),
-    ensureAnswer(given, options),
+    ensureReachable(given, options),
   ])
   return { ...options, tools: createBatchTools(loadNodeAccelerators()) }
 }
 
 /** Connects once up front, so that a wrong address is reported immediately instead of being retried. */
-async function ensureAnswer(given: GivenBroker, options: ClusterOptions): Promise<void> {
+async function ensureReachable(given: ConnectionArgs, options: ClusterOptions): Promise<void> {
   const client = await import('@samsa/client')
   const admin = new client.Admin(options)
   try {
@@ -60,7 +60,7 @@ async function ensureAnswer(given: GivenBroker, options: ClusterOptions): Promis
 /** Connects the admin client. Rejects with `CommandError` if no broker responds or authentication fails. */
 export async function connect(
   admin: Admin,
-  given: GivenBroker,
+  given: ConnectionArgs,
   options: ClusterOptions,
 ): Promise<void> {
   const { bootstrap, security } = options
@@ -76,7 +76,7 @@ export async function connect(
       const reason = isTls ? `${(cause.cause as Error).message}.` : cause.message
       throw new CommandError(`${reason} ${remedy(isTls ? 'ssl.*' : 'sasl.*')}`, { cause })
     }
-    if (!isHangUp(cause)) throw unanswered(given, where, cause)
+    if (!isHangUp(cause)) throw unreachableError(given, where, cause)
     const kind = security?.tls === undefined ? 'with' : 'without'
     throw new CommandError(
       `cannot connect to a broker at ${where}: it closed the connection, which suggests a listener ${kind} ` +
@@ -103,18 +103,18 @@ function isHangUp(error: unknown): boolean {
 }
 
 /** Builds the error for an unreachable broker, with advice. */
-function unanswered(given: GivenBroker, where: string, cause: unknown): CommandError {
+function unreachableError(given: ConnectionArgs, where: string, cause: unknown): CommandError {
   const remedy = 'Start one with samsa dev, or specify another with --bootstrap-server.'
-  const reason = silenceOf(cause, given.timeout)
+  const reason = describeConnectFailure(cause, given.timeout)
   const why = reason === undefined ? '' : `: ${reason}`
   return new CommandError(`cannot connect to a broker at ${where}${why}. ${remedy}`, { cause })
 }
 
 /** Describes why connecting failed. Returns undefined if the connection was simply refused. */
-function silenceOf(error: unknown, timeoutMs: number): string | undefined {
+function describeConnectFailure(error: unknown, timeoutMs: number): string | undefined {
   if (!(error instanceof BrokerError)) return undefined
   const { code, message, cause } = error
-  if (cause instanceof BrokerError) return silenceOf(cause, timeoutMs)
+  if (cause instanceof BrokerError) return describeConnectFailure(cause, timeoutMs)
   if (/ENOTFOUND|EAI_AGAIN/.test(message)) return 'unknown host name'
   switch (code) {
     case 'NET_REFUSED':

@@ -8,16 +8,16 @@ import {
   type FormatStorageOptions,
   type FormattedStorage,
 } from '@samsa/broker/server'
-import { startFailure } from './start-failure.ts'
+import { explainStartFailure } from './start-failure.ts'
 import { isNotFound, systemError } from './system-error.ts'
 
 /**
  * Creates a log directory and its parents, and checks that it is writable. `option` is the option or config key
  * that set the path. Rejects with `CommandError`.
  */
-export async function makeDataDirectory(path: string, option: string): Promise<void> {
+export async function createDataDirectory(path: string, option: string): Promise<void> {
   try {
-    await makeFolder(path)
+    await createDirectories(path)
     await access(path, constants.R_OK | constants.W_OK | constants.X_OK)
   } catch (error) {
     throw unusableDirectory(error, path, option)
@@ -48,12 +48,12 @@ function unusableDirectory(error: unknown, path: string, option: string): Error 
  * Creates a directory and its parents. Avoids `recursive`, with which Node loops forever on a file system that
  * allows no new directories (/proc).
  */
-async function makeFolder(path: string): Promise<void> {
+async function createDirectories(path: string): Promise<void> {
   try {
     await mkdir(path)
   } catch (error) {
     if (isNotFound(error)) {
-      await makeFolder(dirname(path))
+      await createDirectories(dirname(path))
       await mkdir(path)
     } else if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) throw error
   }
@@ -67,7 +67,7 @@ export function areFormatted({ logDirs, metadataLogDir }: StaticConfig): boolean
   return [...logDirs, metadataLogDir].every((path) => existsSync(join(path, 'meta.properties')))
 }
 
-export interface FormatNewOptions extends Pick<
+export interface FormatNewDirectoriesOptions extends Pick<
   FormatStorageOptions,
   'clusterId' | 'config' | 'features' | 'initialQuorum' | 'metadataVersion'
 > {
@@ -81,16 +81,18 @@ export interface FormatNewOptions extends Pick<
  * Formats new log directories, but only after checking that the node could start, so that a failed start leaves
  * nothing behind. Rejects with an error that refers to command-line options.
  */
-export async function formatNew(options: FormatNewOptions): Promise<FormattedStorage> {
+export async function formatNewDirectories(
+  options: FormatNewDirectoriesOptions,
+): Promise<FormattedStorage> {
   const { optionOf, portOption, ...formatting } = options
   const { config } = formatting
   const prepare = async (paths: readonly string[]): Promise<void> => {
     await ensurePortsFree(config)
-    for (const path of paths) await makeDataDirectory(path, optionOf(path))
+    for (const path of paths) await createDataDirectory(path, optionOf(path))
   }
   try {
     return await formatStorage({ ...formatting, ignoreFormatted: true, prepare })
   } catch (error) {
-    throw startFailure(error, config, portOption)
+    throw explainStartFailure(error, config, portOption)
   }
 }

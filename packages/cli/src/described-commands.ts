@@ -1,6 +1,6 @@
 import { commands } from './command-tree.ts'
 import type { Command } from './frame/command.ts'
-import { optionRows, sectionsOf, usageLine, wordRows } from './frame/help.ts'
+import { optionRows, groupBySection, usageLine, wordRows } from './frame/help.ts'
 
 export type { Command } from './frame/command.ts'
 export type { Shape } from './frame/shape.ts'
@@ -19,7 +19,7 @@ export interface DescribedCommand {
 
 type Rows = readonly (readonly [string, string])[]
 
-export function describedCommands(): Promise<readonly DescribedCommand[]> {
+export function describeCommands(): Promise<readonly DescribedCommand[]> {
   return Promise.all(
     commands.map(async (entry) => {
       const { words, summary } = entry
@@ -31,7 +31,7 @@ export function describedCommands(): Promise<readonly DescribedCommand[]> {
         usage: usageLine(name, command),
         command,
         words: wordRows(command.words),
-        options: [...sectionsOf(command.options)].map(([section, options]) => ({
+        options: [...groupBySection(command.options)].map(([section, options]) => ({
           section,
           rows: optionRows(options),
         })),

@@ -15,14 +15,14 @@ import {
   startNodeThread,
   countStoredVoters,
 } from '@samsa/broker/server'
-import { askApiVersions } from './ask-api-versions.ts'
+import { probeApiVersions } from './ask-api-versions.ts'
 import { bootstrapText } from './client-listener.ts'
 import { CommandError } from './command-error.ts'
-import { checkedConfig, configOf } from './config-of.ts'
-import { areFormatted, formatNew } from './data-directory.ts'
+import { loadConfigOrThrow, loadConfigAndWarn } from './config-of.ts'
+import { areFormatted, formatNewDirectories } from './data-directory.ts'
 import type { LocalSecurity } from './local/local-security.ts'
-import type { Running } from './run-until-stopped.ts'
-import { startFailure } from './start-failure.ts'
+import type { RunningService } from './run-until-stopped.ts'
+import { explainStartFailure } from './start-failure.ts'
 
 const HOST = 'localhost'
 /**
@@ -47,7 +47,7 @@ export interface DevClusterOptions {
  * Throws `CommandError` if the directory has data for a different number of nodes, rather than starting a new
  * cluster in it.
  */
-export function checkClusterFolder(folder: string, brokers: number): void {
+export function checkClusterDirectory(folder: string, brokers: number): void {
   const voters = countStoredVoters(folder)
   if (voters > 1) {
     throw new CommandError(
@@ -65,7 +65,7 @@ export function checkClusterFolder(folder: string, brokers: number): void {
 }
 
 /** A cluster of several nodes, each in its own worker thread. */
-export class DevCluster implements Running {
+export class DevCluster implements RunningService {
   readonly nodes: readonly RunningNode[]
   readonly configs: readonly StaticConfig[]
   readonly failed: Promise<Error>
@@ -78,7 +78,7 @@ export class DevCluster implements Running {
 
   /** Formats new directories and starts all nodes concurrently. */
   static async start(options: DevClusterOptions, signal: AbortSignal): Promise<DevCluster> {
-    const configs = await configsOf(options)
+    const configs = await buildNodeConfigs(options)
     await formatAll(configs, options)
     const { logger } = options
     // If one node cannot start, abort the others, which would otherwise wait for it.
@@ -87,7 +87,7 @@ export class DevCluster implements Running {
     const starting = configs.map((config, index) =>
       startNodeThread({ config, logger, mayLackHttp: true, signal: either }).catch(
         (error: unknown) => {
-          givingUp.abort(startFailure(error, config, options.port + index))
+          givingUp.abort(explainStartFailure(error, config, options.port + index))
         },
       ),
     )
@@ -96,7 +96,7 @@ export class DevCluster implements Running {
       await new DevCluster(nodes, configs).stop()
       throw givingUp.signal.reason
     }
-    await Promise.all(nodes.map((node, at) => askApiVersions(node, configs[at]!)))
+    await Promise.all(nodes.map((node, at) => probeApiVersions(node, configs[at]!)))
     return new DevCluster(nodes, configs)
   }
 
@@ -119,17 +119,17 @@ async function formatAll(
   for (const [index, config] of configs.entries()) {
     if (areFormatted(config)) continue
     await ensurePortsFree(config).catch((error: unknown) => {
-      throw startFailure(error, config, port + index)
+      throw explainStartFailure(error, config, port + index)
     })
   }
   let clusterId = await clusterIdAmong(configs.flatMap(({ logDirs }) => logDirs))
   for (const [index, config] of configs.entries()) {
     const formatting = { config, clusterId, portOption: port + index, optionOf: () => '--data' }
-    clusterId = (await formatNew(formatting)).clusterId
+    clusterId = (await formatNewDirectories(formatting)).clusterId
   }
 }
 
-async function configsOf(options: DevClusterOptions): Promise<readonly StaticConfig[]> {
+async function buildNodeConfigs(options: DevClusterOptions): Promise<readonly StaticConfig[]> {
   const { brokers, folder, httpPort, logger, overrides, port } = options
   // The voters' addresses must be known before any of them starts.
   const controllerPorts = await freePorts(HOST, brokers)
@@ -147,6 +147,8 @@ async function configsOf(options: DevClusterOptions): Promise<readonly StaticCon
     const propertiesText = `${properties}\n${secured}${BALANCE_SOON}\nsamsa.http.address=${HOST}:${http}`
     const sources = { propertiesText, overrides }
     // The warnings are the same for all nodes.
-    return index === 0 ? configOf(sources, undefined, logger) : checkedConfig(sources, undefined)
+    return index === 0
+      ? loadConfigAndWarn(sources, undefined, logger)
+      : loadConfigOrThrow(sources, undefined)
   })
 }

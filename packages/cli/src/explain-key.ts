@@ -10,7 +10,7 @@ export interface FoundKeys {
 }
 
 /** Searches config keys by name, with prefix matches first. Throws `CommandError` if nothing matches. */
-export function foundKeys(word: string): FoundKeys {
+export function findKeys(word: string): FoundKeys {
   const keys = describedKeys()
   // A listener-specific key has the same description as the general key.
   const name = word.replace(/^listener\.name\.[^.]+\./, '')
@@ -29,7 +29,7 @@ export function foundKeys(word: string): FoundKeys {
 }
 
 /** Formats the full description of an exact match, or one line per partial match. */
-export function explained({ keys, isExact }: FoundKeys): string {
+export function formatFoundKeys({ keys, isExact }: FoundKeys): string {
   return isExact ? keys.map(keyText).join('\n') : list(keys)
 }
 

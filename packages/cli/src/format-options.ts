@@ -1,8 +1,8 @@
 import { parseInitialControllers, type StaticConfig } from '@samsa/broker'
 import { type FormatStorageOptions, needsClusterId } from '@samsa/broker/server'
-import { scramUserOf } from './add-scram.ts'
+import { parseScramUser } from './add-scram.ts'
 import { CommandError } from './command-error.ts'
-import { levelsOf, METADATA_VERSION } from './feature-levels.ts'
+import { parseFeatureLevels, METADATA_VERSION } from './feature-levels.ts'
 import { flag, type Option, text, texts, type ValuesOf } from './frame/option.ts'
 import { UsageError } from './frame/usage-error.ts'
 
@@ -55,17 +55,17 @@ type Formatting = Pick<
 >
 
 /** Parses the values of `formatOptions`. Throws `UsageError`. */
-export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
-  const features = levelsOf(given['release-version'], given.feature)
+export function parseFormatOptions(given: ValuesOf<FormatOptions>): Formatting {
+  const features = parseFeatureLevels(given['release-version'], given.feature)
   const metadataVersion = features.get(METADATA_VERSION)
   features.delete(METADATA_VERSION)
   return {
     features,
-    initialQuorum: quorumOf(given),
+    initialQuorum: parseInitialQuorum(given),
     metadataVersion,
     scramUsers: given['add-scram']
       .flatMap((lines) => lines.split(/(?<=\])\s*\n(?=\s*SCRAM-)/))
-      .map(scramUserOf),
+      .map(parseScramUser),
   }
 }
 
@@ -73,7 +73,7 @@ export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
  * Called if `--cluster-id` is missing. Rejects with `CommandError` if a random ID would prevent the node from
  * joining the others.
  */
-export async function ensureClusterKnown(
+export async function ensureClusterIdOptional(
   config: StaticConfig,
   { initialQuorum }: Formatting,
 ): Promise<void> {
@@ -84,7 +84,7 @@ export async function ensureClusterKnown(
   )
 }
 
-function quorumOf(given: ValuesOf<FormatOptions>): Formatting['initialQuorum'] {
+function parseInitialQuorum(given: ValuesOf<FormatOptions>): Formatting['initialQuorum'] {
   const controllers = given['initial-controllers']
   const isFound = given['no-initial-controllers']
   if ([given.standalone, isFound, controllers !== undefined].filter(Boolean).length > 1) {

@@ -16,7 +16,7 @@ const unbounded: readonly string[] = ['9223372036854775807', '2147483647']
 const COLUMNS = 96
 
 /** A readable suffix such as ` (7 days)` for milliseconds or ` (1 GiB)` for bytes; empty if it would add nothing. */
-function readable(name: string, text: string): string {
+function readableSuffix(name: string, text: string): string {
   if (unbounded.includes(text)) return ' (unlimited)'
   const number = Number(text)
   if (!(number > 0)) return ''
@@ -33,7 +33,7 @@ function readable(name: string, text: string): string {
 function defaultText({ name, defaultText: text, isRequired }: KeyDescription): string {
   if (isRequired) return 'none (required)'
   if (text === null) return 'none'
-  return text === '' ? 'empty' : `${text}${readable(name, text)}`
+  return text === '' ? 'empty' : `${text}${readableSuffix(name, text)}`
 }
 
 const options = {
@@ -55,7 +55,7 @@ function changeText({ name, scope, update, isStatic, isUsed }: KeyDescription): 
 }
 
 /** Wraps `text` for a terminal and indents each line by two spaces. */
-function wrapped(text: string): string {
+function wrapIndented(text: string): string {
   const lines = ['']
   for (const word of text.split(' ')) {
     const line = lines.at(-1) ?? ''
@@ -77,5 +77,5 @@ export function keyText(key: KeyDescription): string {
   ]
   if (behind.length > 0) rows.splice(2, 0, ['fallback', `the broker's ${behind.join(', then ')}`])
   const lines = rows.map(([title, text]) => `  ${title.padEnd(8)} ${text}\n`)
-  return `${name} (${scope} config)\n${wrapped(meaning)}\n${lines.join('')}`
+  return `${name} (${scope} config)\n${wrapIndented(meaning)}\n${lines.join('')}`
 }

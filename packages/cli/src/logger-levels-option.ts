@@ -7,10 +7,10 @@ export const loggerLevelsOption: Option<ReadonlyMap<string, LogLevel>> = {
   kind: 'many',
   value: 'NAME=LEVEL',
   about: 'set the level of one logger and its children, such as kafka.controller=debug',
-  read: (texts, label) => new Map(texts.map((text) => loggerLevelOf(text, label))),
+  read: (texts, label) => new Map(texts.map((text) => parseLoggerLevel(text, label))),
 }
 
-function loggerLevelOf(text: string, label: string): [string, LogLevel] {
+function parseLoggerLevel(text: string, label: string): [string, LogLevel] {
   const name = loggerNames.find((one) => text.startsWith(`${one}=`))
   const level = logLevels.find((one) => text === `${name}=${one}`)
   if (name !== undefined && level !== undefined) return [name, level]

@@ -2,10 +2,10 @@ import { ExitCode } from './frame/command.ts'
 import { processTerminal } from './frame/terminal.ts'
 import { runCommand } from './run-command.ts'
 import { ignoreStraySignals } from './signals.ts'
-import { standWhereCalled } from './stand-where-called.ts'
+import { restoreWorkingDirectory } from './stand-where-called.ts'
 
 ignoreStraySignals()
-standWhereCalled()
+restoreWorkingDirectory()
 // The exit code if the process ends before the command has finished.
 process.exitCode = ExitCode.failed
 // The bundle is a CommonJS script, so top-level await is not available.

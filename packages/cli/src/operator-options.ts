@@ -16,7 +16,7 @@ export const imageOption: { readonly image: Option<string> } = {
   ),
 }
 
-export function namespaceOf(value: string, label: string): string {
+export function parseNamespace(value: string, label: string): string {
   if (/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(value)) return value
   throw new UsageError(
     `${label} expects a namespace of up to 63 lowercase letters, digits and hyphens, got "${value}".`,

@@ -1,6 +1,6 @@
 import { propertiesTextOf } from '@samsa/base'
 import { readSmallFile } from './read-small-file.ts'
-import { reasonOf } from './system-error.ts'
+import { describeSystemError } from './system-error.ts'
 import { UsageError } from './frame/usage-error.ts'
 
 /** The file given with `-c` or `--command-config`. */
@@ -10,10 +10,10 @@ export interface PropertiesFile {
 }
 
 /** Reads a properties file. Rejects with `UsageError` if it cannot be read. */
-export async function propertiesFileOf(path: string): Promise<PropertiesFile> {
+export async function readPropertiesFile(path: string): Promise<PropertiesFile> {
   try {
     return { path, text: propertiesTextOf(await readSmallFile(path)) }
   } catch (error) {
-    throw new UsageError(`cannot read ${path}: ${reasonOf(error, 'no such file')}.`)
+    throw new UsageError(`cannot read ${path}: ${describeSystemError(error, 'no such file')}.`)
   }
 }

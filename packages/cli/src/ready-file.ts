@@ -46,10 +46,10 @@ export class ReadyFile {
     startupMs: number,
     cluster?: ReadyCluster,
   ): Promise<void> {
-    const all = cluster && { bootstrap: cluster.bootstrap, nodes: cluster.nodes.map(described) }
+    const all = cluster && { bootstrap: cluster.bootstrap, nodes: cluster.nodes.map(describeNode) }
     const secured = tlsListeners(config)
     const tls = secured.length > 0 && { tlsListeners: secured }
-    const content = { pid: process.pid, ...described(node), ...tls, startupMs, ...all }
+    const content = { pid: process.pid, ...describeNode(node), ...tls, startupMs, ...all }
     const draft = `${this.#path}.${process.pid}.tmp`
     await this.#attempt(async () => {
       await writeFile(draft, `${JSON.stringify(content)}\n`)
@@ -75,7 +75,7 @@ export class ReadyFile {
   }
 }
 
-function described({ addresses, clusterId, httpAddress, logDirs, nodeId }: RunningNode): object {
+function describeNode({ addresses, clusterId, httpAddress, logDirs, nodeId }: RunningNode): object {
   const listeners = Object.fromEntries(
     [...addresses].map(([name, address]) => [name, addressText(address)]),
   )

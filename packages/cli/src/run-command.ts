@@ -28,17 +28,17 @@ export async function runCommand(argv: readonly string[], terminal: Terminal): P
     return runCommand([...topic, '--help'], terminal)
   }
   const found = findCommand(isVersion(first) ? ['version', ...others] : argv)
-  if (found === undefined) return withoutCommand(argv, terminal)
+  if (found === undefined) return reportUnknownCommand(argv, terminal)
   return runEntry(found.entry, found.rest, terminal)
 }
 
 /** Prints help. Succeeds if the user requested it; otherwise the command is missing, which is a usage error. */
-function showHelp(terminal: Terminal, text: string, askedWith: string | undefined): number {
+function showHelp(terminal: Terminal, text: string, helpArgument: string | undefined): number {
   void terminal.print(text)
-  return askedWith === undefined ? ExitCode.usage : ExitCode.done
+  return helpArgument === undefined ? ExitCode.usage : ExitCode.done
 }
 
-function withoutCommand(argv: readonly string[], terminal: Terminal): number {
+function reportUnknownCommand(argv: readonly string[], terminal: Terminal): number {
   const [first = '', second] = argv
   const group = commandGroup(first)
   const isGroup = group.length > 0
@@ -46,37 +46,39 @@ function withoutCommand(argv: readonly string[], terminal: Terminal): number {
     return showHelp(terminal, overview(group, terminal.columns, first), second)
   }
   if (first.startsWith('-')) {
-    terminal.tell('samsa: the command must come before its options. See samsa --help.')
+    terminal.printMessage('samsa: the command must come before its options. See samsa --help.')
     return ExitCode.usage
   }
   const shown = mayContainSecret(argv)
     ? argv.slice(0, 2).filter((word) => /^[a-z-]+$/.test(word))
     : argv
-  const asked = escapeUnprintable(shown.filter((word) => !isHelp(word)).join(' '))
+  const typed = escapeUnprintable(shown.filter((word) => !isHelp(word)).join(' '))
   const near = isGroup
-    ? (commandElsewhere(`${first} ${second}`) ?? nearestCommand(`${first} ${second}`, group))
+    ? (findByForeignName(`${first} ${second}`) ?? nearestCommand(`${first} ${second}`, group))
     : (nearestCommand(`${first} ${second}`, commands) ??
       nearestCommand(`${second} ${first}`, commands) ??
       nearestCommand(first, commands))
   const hint = near === undefined ? '' : ` Did you mean samsa ${near}?`
   const help = isGroup ? `samsa ${first} --help` : 'samsa --help'
-  terminal.tell(`samsa: unknown command "${asked}".${hint} See ${help}.`)
+  terminal.printMessage(`samsa: unknown command "${typed}".${hint} See ${help}.`)
   return ExitCode.usage
 }
 
 /** Finds the command that other tools call `name`, such as `consume` for `topic consume`. */
-function commandElsewhere(name: string): string | undefined {
+function findByForeignName(name: string): string | undefined {
   return commands.find(({ elsewhere }) => elsewhere?.includes(name))?.words.join(' ')
 }
 
 /** Finds the closest match among full commands, their first words, and the names that other tools use. */
 function nearestCommand(name: string, entries: readonly CommandEntry[]): string | undefined {
-  const meant = new Map<string, string>()
+  const commandsByName = new Map<string, string>()
   for (const { words, elsewhere = [] } of entries) {
     const command = words.join(' ')
-    for (const known of elsewhere) meant.set(known, command)
-    meant.set(command, command)
-    meant.set(words[0] ?? '', words[0] ?? '')
+    for (const known of elsewhere) commandsByName.set(known, command)
+    commandsByName.set(command, command)
+    commandsByName.set(words[0] ?? '', words[0] ?? '')
   }
-  return meant.get(name) ?? meant.get(nearestName(name, meant.keys()) ?? '')
+  return (
+    commandsByName.get(name) ?? commandsByName.get(nearestName(name, commandsByName.keys()) ?? '')
+  )
 }

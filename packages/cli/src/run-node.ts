@@ -1,10 +1,10 @@
 import type { Logger, LogLevel } from '@samsa/base'
 import type { RunningNode, StaticConfig } from '@samsa/broker'
 import { startRealNode } from '@samsa/broker/server'
-import { askApiVersions } from './ask-api-versions.ts'
+import { probeApiVersions } from './ask-api-versions.ts'
 import type { ReadyFile } from './ready-file.ts'
 import { runUntilStopped } from './run-until-stopped.ts'
-import { startFailure } from './start-failure.ts'
+import { explainStartFailure } from './start-failure.ts'
 
 export interface RunNodeOptions {
   readonly config: StaticConfig
@@ -41,11 +41,11 @@ export function runNode(options: RunNodeOptions): Promise<number> {
       try {
         return await startRealNode({ config, logger, loggerLevels, mayLackHttp, signal })
       } catch (error) {
-        throw startFailure(error, config, portOption)
+        throw explainStartFailure(error, config, portOption)
       }
     },
     async onReady(node) {
-      await askApiVersions(node, config)
+      await probeApiVersions(node, config)
       await options.prepare?.(node)
       const startupMs = Math.round(performance.now())
       await readyFile?.write(node, config, startupMs)

@@ -33,7 +33,7 @@ export function operatorProcessOptions(httpPort: number): ProcessOptionMap {
           'address that serves /healthy, /ready and /metrics; omit HOST to listen on all addresses',
         fallback: `:${httpPort}`,
       },
-      httpAddressOf,
+      parseHttpAddress,
     ),
     'log-level': valued(
       {
@@ -42,7 +42,7 @@ export function operatorProcessOptions(httpPort: number): ProcessOptionMap {
         fallback: 'info',
         environment: ['STRIMZI_LOG_LEVEL'],
       },
-      logLevelOf,
+      parseLogLevel,
       logLevels,
     ),
   }
@@ -64,14 +64,14 @@ export function runOperator(
   })
 }
 
-function httpAddressOf(value: string, label: string): Address {
+function parseHttpAddress(value: string, label: string): Address {
   const [, host, port] = /^\[?([^\s/[\]]*?)\]?:(\d{1,5})$/.exec(value) ?? []
   if (host !== undefined && Number(port) <= 65_535) return { host, port: Number(port) }
   throw new UsageError(`${label} expects HOST:PORT or :PORT, got "${value}".`)
 }
 
 /** Also accepts the log4j levels in Strimzi's manifests: upper case, plus OFF and ALL. */
-function logLevelOf(value: string, label: string): LogLevel {
+function parseLogLevel(value: string, label: string): LogLevel {
   const name = value.toLowerCase().replace(/^off$/, 'fatal').replace(/^all$/, 'trace')
   const level = logLevels.find((one) => one === name)
   if (level !== undefined) return level

@@ -6,16 +6,16 @@ import { stopSignals } from './signals.ts'
 /** A stop that takes longer than this logs a warning. */
 const STOP_MS_MAX = 10_000
 /** After the nodes have stopped, the process exits within this time even if other handles are still open. */
-const REST_MS_MAX = 2000
+const EXIT_MS_MAX = 2000
 
 /** A running node, cluster or operator. */
-export interface Running {
+export interface RunningService {
   /** Resolves with the error if the service fails and cannot continue. */
   readonly failed: Promise<Error>
   stop(): Promise<void>
 }
 
-export interface RunUntilStoppedOptions<Nodes extends Running> {
+export interface RunUntilStoppedOptions<Nodes extends RunningService> {
   readonly logger: Logger
   /** What log messages call the service. Defaults to `node`. */
   readonly subject?: string
@@ -32,14 +32,14 @@ export interface RunUntilStoppedOptions<Nodes extends Running> {
  * Runs a service until it fails or one of `stopSignals` arrives, and resolves with the exit code. The first signal
  * stops it cleanly; a second one exits immediately.
  */
-export async function runUntilStopped<Nodes extends Running>(
+export async function runUntilStopped<Nodes extends RunningService>(
   options: RunUntilStoppedOptions<Nodes>,
 ): Promise<number> {
   const { logger, subject = 'node' } = options
   // Keep serving if the reader of stdout closes the pipe (`| head`).
   process.stdout.on('error', () => {})
   const signal = nextSignal()
-  const nodes = await startedUnless(signal, options)
+  const nodes = await startUnlessSignalled(signal, options)
   if (nodes === undefined) {
     logger.log('info', 'stopped before becoming ready')
     return ExitCode.done
@@ -56,7 +56,7 @@ export async function runUntilStopped<Nodes extends Running>(
   } else {
     logger.log('info', 'stopping', { signal: ended })
   }
-  await stopAloud(nodes, logger)
+  await stopWithWarning(nodes, logger)
   logger.log('info', 'stopped')
   await options.onEnded?.()
   if (ended instanceof Error) return ExitCode.failed
@@ -65,7 +65,7 @@ export async function runUntilStopped<Nodes extends Running>(
 }
 
 /** Starts the service. Returns undefined if the signal arrives first. */
-async function startedUnless<Nodes extends Running>(
+async function startUnlessSignalled<Nodes extends RunningService>(
   signal: Promise<NodeJS.Signals>,
   { start }: RunUntilStoppedOptions<Nodes>,
 ): Promise<Nodes | undefined> {
@@ -83,15 +83,15 @@ async function startedUnless<Nodes extends Running>(
  * Stops the service and warns if that is slow. Then forces an exit, in case a tool loaded through `NODE_OPTIONS`
  * keeps the process alive.
  */
-async function stopAloud(nodes: Running, logger: Logger): Promise<void> {
-  const tell = (): void => {
+async function stopWithWarning(nodes: RunningService, logger: Logger): Promise<void> {
+  const warn = (): void => {
     const open = process.getActiveResourcesInfo().join(', ')
     logger.log('warn', 'still stopping; send another signal to exit immediately', { open })
   }
-  const timer = setTimeout(tell, STOP_MS_MAX)
+  const timer = setTimeout(warn, STOP_MS_MAX)
   await nodes.stop()
   clearTimeout(timer)
-  setTimeout(() => process.exit(), REST_MS_MAX).unref()
+  setTimeout(() => process.exit(), EXIT_MS_MAX).unref()
 }
 
 /** Resolves with the first stop signal. A second signal exits the process immediately, like a crash. */

@@ -7,7 +7,7 @@ const scripts: readonly string[] = ['start', 'samsa']
  * Changes to the directory where the user ran pnpm. pnpm runs `pnpm start --data ./mydata` at the workspace root,
  * but the user means a path relative to their own directory. Scripts of other packages are not affected.
  */
-export function standWhereCalled(): void {
+export function restoreWorkingDirectory(): void {
   const { INIT_CWD: folder, npm_lifecycle_event: script = '' } = process.env
   const entries = join(process.cwd(), 'packages/cli/bin/')
   if (folder === undefined || !scripts.includes(script)) return

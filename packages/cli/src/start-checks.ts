@@ -2,7 +2,7 @@ import { BrokerError, NetError } from '@samsa/base'
 import type { StaticConfig } from '@samsa/broker'
 import { formatStorage, freePorts } from '@samsa/broker/server'
 import { checkDataDirectory } from './data-directory.ts'
-import { foreignHost, startFailure } from './start-failure.ts'
+import { explainForeignHost, explainStartFailure } from './start-failure.ts'
 
 export interface StartProblem {
   readonly key: string
@@ -34,7 +34,7 @@ async function findDirectoryProblems(config: StaticConfig): Promise<StartProblem
     return []
   } catch (error) {
     if (error === dryRunEnd) return []
-    const failure = startFailure(error, config, undefined)
+    const failure = explainStartFailure(error, config, undefined)
     if (!(failure instanceof BrokerError)) throw error
     return [{ key: 'log.dirs', message: failure.message, isLocal: lacksPermission(failure) }]
   }
@@ -53,7 +53,7 @@ async function findListenerProblems({ listeners }: StaticConfig): Promise<StartP
       await freePorts(listener.host, 1)
     } catch (error) {
       if (!(error instanceof NetError)) throw error
-      const { message } = foreignHost(error, listener)
+      const { message } = explainForeignHost(error, listener)
       problems.push({ key: 'listeners', message, isLocal: true })
     }
   }

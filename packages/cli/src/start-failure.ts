@@ -6,7 +6,7 @@ import { CommandError } from './command-error.ts'
  * Rewrites a start error to name the command-line option that caused it and how to change it. Other errors are
  * returned unchanged.
  */
-export function startFailure(
+export function explainStartFailure(
   error: unknown,
   config: StaticConfig,
   portOption: number | undefined,
@@ -23,7 +23,7 @@ export function startFailure(
       const message = `${where} is a privileged port: choose ${other}.`
       return new CommandError(message, { cause: error })
     }
-    if (error.code !== 'NET_ADDRESS_IN_USE') return foreignHost(error, endpoint)
+    if (error.code !== 'NET_ADDRESS_IN_USE') return explainForeignHost(error, endpoint)
     const message = `${where} is already in use: stop the other program, or choose ${other}.`
     return new CommandError(message, { cause: error })
   }
@@ -42,9 +42,9 @@ export function startFailure(
   }
   if (error instanceof BrokerError && error.code === 'LOG_DIRECTORY_IDENTITY') {
     const isNode = error.message.includes(' was formatted for node ')
-    const isAskedFor = error.message.startsWith(`${config.metadataLogDir} was`)
-    const asker = portOption === undefined ? '--cluster-id' : 'the other nodes'
-    const ofCluster = isAskedFor ? asker : `${config.metadataLogDir}/meta.properties`
+    const isRequestedId = error.message.startsWith(`${config.metadataLogDir} was`)
+    const requester = portOption === undefined ? '--cluster-id' : 'the other nodes'
+    const ofCluster = isRequestedId ? requester : `${config.metadataLogDir}/meta.properties`
     const from = isNode ? 'node.id' : ofCluster
     return new CommandError(`${error.message} The expected ID comes from ${from}.`, {
       cause: error,
@@ -57,7 +57,7 @@ export function startFailure(
  * Explains a listener host that is not local. Usually it is the address that clients use, which belongs to a router
  * or proxy.
  */
-export function foreignHost(
+export function explainForeignHost(
   error: NetError,
   { host, name, port }: StaticConfig['listeners'][number],
 ): Error {

@@ -12,7 +12,7 @@ export interface StoppedDirectory {
  * Finds the partitions in `path`, a log directory or one partition's directory, and locks the log directory. A
  * read-only caller does not create a missing lock file: without one, no node has run there.
  */
-export async function lockStopped(
+export async function lockStoppedDirectory(
   disk: Disk,
   path: string,
   isToBeWritten: boolean,
@@ -22,11 +22,11 @@ export async function lockStopped(
     const remedy = 'Specify a log directory from log.dirs, or the directory of one partition'
     throw new CommandError(`no partitions found in ${path}. ${remedy}.`)
   }
-  const lock = await lockOf(disk, partitions.directory, isToBeWritten)
+  const lock = await acquireLock(disk, partitions.directory, isToBeWritten)
   return { partitions, release: async () => lock?.release() }
 }
 
-async function lockOf(
+async function acquireLock(
   disk: Disk,
   directory: string,
   isToBeWritten: boolean,
@@ -46,7 +46,7 @@ async function lockOf(
 }
 
 /** Narrows the partitions to those of `--partition`, if given. Throws `CommandError` for one that does not exist. */
-export function chosenPartitions(
+export function selectPartitions(
   { directory, names, isAll }: FoundPartitions,
   chosen: readonly string[],
 ): FoundPartitions {

@@ -16,12 +16,12 @@ const reasons: ReadonlyMap<string, string> = new Map([
 
 /** Wraps a file system error. `what` is the failed action with its path, and `remedy` is advice for the user. */
 export function systemError(error: unknown, what: string, remedy: string): CommandError {
-  const reason = reasonOf(error, 'its directory does not exist')
+  const reason = describeSystemError(error, 'its directory does not exist')
   return new CommandError(`${what}: ${reason}. ${remedy}`, { cause: error })
 }
 
 /** A readable reason for a file system error. `missing` is the text to use for ENOENT. */
-export function reasonOf(error: unknown, missing: string): string {
+export function describeSystemError(error: unknown, missing: string): string {
   const { code = '', message } = error as NodeJS.ErrnoException
   return code === 'ENOENT' ? missing : (reasons.get(code) ?? message)
 }

@@ -10,12 +10,12 @@ import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerato
 import { formatStorage, startRealNode } from '@samsa/broker/server'
 import { Consumer, Producer, type ProducerOptions } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { principalOf } from '../src/admin/acl-options.ts'
+import { normalizePrincipal } from '../src/admin/acl-options.ts'
 import { findCommand } from '../src/command-tree.ts'
-import { candidatesFor } from '../src/completion/candidates.ts'
+import { findCandidates } from '../src/completion/candidates.ts'
 import { splitLine } from '../src/completion/split-line.ts'
-import { describedCommands } from '../src/described-commands.ts'
-import { type Ended, run } from './support/run.ts'
+import { describeCommands } from '../src/described-commands.ts'
+import { type CommandResult, run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
 const home = process.cwd()
@@ -49,8 +49,8 @@ afterAll(async () => {
   await rm(folder, { recursive: true })
 })
 
-function samsa(line: string, answers?: readonly string[]): Promise<Ended> {
-  return run(line.split(' '), environment, answers)
+function samsa(line: string, replies?: readonly string[]): Promise<CommandResult> {
+  return run(line.split(' '), environment, replies)
 }
 
 /** Runs a command with `-o json`, and checks the output against its documented shape. */
@@ -94,7 +94,7 @@ test('topics are created, listed, described, altered and deleted', async () => {
       partitions: [{ leader: 1, startOffset: 0, endOffset: 3 }, { endOffset: 0 }],
     },
   ])
-  const candidates = await candidatesFor(['topic', 'describe', 'ord'], environment)
+  const candidates = await findCandidates(['topic', 'describe', 'ord'], environment)
   expect(candidates).toEqual([{ value: 'orders', about: '' }])
   expect((await samsa('topic describe --under-replicated-partitions')).stdout).toBe('')
 
@@ -313,13 +313,13 @@ test.each([
 })
 
 /** The help examples that need no shell. Those of produce and consume are run as part of a documentation page. */
-const examples = (await describedCommands())
+const examples = (await describeCommands())
   .filter(({ name }) => /^(topic|group|config|acl|cluster|status)\b/.test(name))
   .flatMap(({ command }) => command.examples ?? [])
 
 test('every help example succeeds', async () => {
   writeFileSync('server.properties', loneNodeProperties({ logDir: 'data', host: '', port: 0 }))
-  const failed: Ended[] = []
+  const failed: CommandResult[] = []
   for (const { line } of examples) {
     await samsa('topic delete -r (?!__).* --if-exists')
     if (!line.startsWith('samsa topic create')) {
@@ -350,5 +350,5 @@ test.each([
   ['Group:ops', 'Group:ops'],
   ['CN=a:b', 'User:CN=a:b'],
 ])('the ACL principal %s is normalised to %s', (given, principal) => {
-  expect(principalOf(given)).toBe(principal)
+  expect(normalizePrincipal(given)).toBe(principal)
 })

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { calledAs } from '../src/called-as.ts'
+import { detectInvocation } from '../src/called-as.ts'
 
 let folder: string
 
@@ -19,7 +19,7 @@ function put(path: string, text: string): string {
 }
 
 function called(program: string, environment: NodeJS.ProcessEnv): string {
-  return calledAs(join(folder, program), environment)
+  return detectInvocation(join(folder, program), environment)
 }
 
 test('in a checkout the invocation goes through pnpm only if pnpm started the command', () => {

@@ -7,12 +7,12 @@ import { createNodeDoors } from '@samsa/base/node'
 import { Admin, valueOf } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Failures } from '../src/admin/failures.ts'
-import { addressesOf } from '../src/broker-options.ts'
+import { parseAddresses } from '../src/broker-options.ts'
 import { findCommand } from '../src/command-tree.ts'
 import { DevCluster } from '../src/dev-cluster.ts'
-import { awaitArrival } from '../src/moves/await-arrival.ts'
+import { waitForNewReplicas } from '../src/moves/await-arrival.ts'
 import { planRound } from '../src/moves/plan-round.ts'
-import { type Ended, run } from './support/run.ts'
+import { type CommandResult, run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
 let folder: string
@@ -22,18 +22,22 @@ let environment: Readonly<Record<string, string>>
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'samsa-cluster-commands-'))
-  const places = {
+  const clusterOptions = {
     folder,
     port: 0,
     httpPort: 0,
     overrides: ['samsa.http.address=', 'auto.leader.rebalance.enable=false'],
   }
-  const options = { brokers: 3, ...places, logger: silentLogger, security: undefined }
+  const options = { brokers: 3, ...clusterOptions, logger: silentLogger, security: undefined }
   cluster = await DevCluster.start(options, new AbortController().signal)
 
   const { bootstrap } = cluster
   environment = { SAMSA_BOOTSTRAP_SERVERS: bootstrap }
-  admin = new Admin({ ...createNodeDoors(), bootstrap: addressesOf(bootstrap, ''), clientId: 't' })
+  admin = new Admin({
+    ...createNodeDoors(),
+    bootstrap: parseAddresses(bootstrap, ''),
+    clientId: 't',
+  })
 })
 
 afterAll(async () => {
@@ -49,14 +53,14 @@ async function settled(): Promise<void> {
   const [key, value] = ['log.flush.interval.ms', `${1_000_000 + marks++}`]
   await admin.alterConfigs([{ type: 'broker', name: '', set: { [key]: value } }])
   const brokers = ['1', '2', '3'].map((name) => ({ type: 'broker', name, keys: [key] }) as const)
-  const told = async (): Promise<unknown> =>
+  const readValues = async (): Promise<unknown> =>
     (await admin.describeConfigs(brokers)).map((outcome) => valueOf(outcome)[0]?.value)
-  await expect.poll(told).toEqual([value, value, value])
+  await expect.poll(readValues).toEqual([value, value, value])
 }
 
-async function samsa(line: string, answers?: readonly string[]): Promise<Ended> {
+async function samsa(line: string, replies?: readonly string[]): Promise<CommandResult> {
   await settled()
-  return run(line.split(' '), environment, answers)
+  return run(line.split(' '), environment, replies)
 }
 
 async function json(line: string): Promise<unknown> {
@@ -143,8 +147,10 @@ test('a reassignment that another client cancelled is a failure, unless its topi
   await admin.createTopic({ name: 'stays', assignment: [[1]] })
   await settled()
   const move = { topic: 'stays', partition: 0, from: [1], replicas: [2] }
-  await expect(awaitArrival(admin, [move], 0)).rejects.toThrow('such as stays-0, was cancelled')
-  await awaitArrival(admin, [{ ...move, topic: 'deleted' }], 0)
+  await expect(waitForNewReplicas(admin, [move], 0)).rejects.toThrow(
+    'such as stays-0, was cancelled',
+  )
+  await waitForNewReplicas(admin, [{ ...move, topic: 'deleted' }], 0)
 })
 
 test('an unregistered broker counts as empty, not unknown, once its replicas are reassigned', async () => {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { candidatesFor } from '../src/completion/candidates.ts'
+import { findCandidates } from '../src/completion/candidates.ts'
 import { completionScripts } from '../src/completion/scripts.ts'
 import { splitLine } from '../src/completion/split-line.ts'
 
@@ -36,7 +36,7 @@ function shell(name: string, ...args: readonly string[]): string {
 }
 
 async function offered(...words: readonly string[]): Promise<readonly string[] | string> {
-  const found = await candidatesFor(words, {})
+  const found = await findCandidates(words, {})
   return typeof found === 'string' ? found : found.map(({ value }) => value)
 }
 

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ClientError } from '@samsa/client'
-import { troubleTeller } from '../src/tell-trouble.ts'
+import { createStallReporter } from '../src/tell-trouble.ts'
 import { brokerOptions } from '../src/broker-options.ts'
 import { run } from './support/run.ts'
 
@@ -32,11 +32,11 @@ test('connecting to an unresponsive broker fails after --timeout', async () => {
 
 test('an unreachable advertised address is reported once, with a hint about advertised.listeners', () => {
   const lines: string[] = []
-  const teller = troubleTeller((line) => void lines.push(line))
+  const report = createStallReporter((line) => void lines.push(line))
   const error = new ClientError('CLIENT_DISCONNECTED', 'kafka:9092: getaddrinfo ENOTFOUND kafka.')
-  const trouble = { operation: 'ListGroups', error, brokers: ['localhost:9092'], forMs: 1000 }
-  teller(trouble)
-  teller({ ...trouble, forMs: 2000 })
+  const stall = { operation: 'ListGroups', error, brokers: ['localhost:9092'], forMs: 1000 }
+  report(stall)
+  report({ ...stall, forMs: 2000 })
   expect(lines).toEqual([
     'ListGroups: kafka:9092: getaddrinfo ENOTFOUND kafka. The cluster advertises this address ' +
       '(advertised.listeners), but it is unreachable from this machine. Still retrying after 1 s.',

@@ -1,9 +1,9 @@
 import { describedKeys } from '@samsa/broker'
 import { expect, test } from 'vitest'
-import { toldKeys } from '../src/config-of.ts'
-import { explained as textOf, foundKeys } from '../src/explain-key.ts'
+import { formatKeyList } from '../src/config-of.ts'
+import { formatFoundKeys as textOf, findKeys } from '../src/explain-key.ts'
 
-const explained = (word: string): string => textOf(foundKeys(word))
+const explained = (word: string): string => textOf(findKeys(word))
 
 test('a topic config is explained with its broker fallbacks', () => {
   expect(explained('retention.ms')).toBe(`retention.ms (topic config)
@@ -53,8 +53,8 @@ test('a partial name lists the matching keys, prefix matches first', () => {
 
 test('a long list of unused keys is grouped by prefix', () => {
   const ssl = Array.from({ length: 12 }, (_, index) => `ssl.k${index}`)
-  expect(toldKeys(['num.io.threads', 'ssl.protocol'])).toBe('num.io.threads, ssl.protocol')
-  expect(toldKeys(['background.threads', ...ssl])).toBe('background.threads, ssl.* (12 keys)')
+  expect(formatKeyList(['num.io.threads', 'ssl.protocol'])).toBe('num.io.threads, ssl.protocol')
+  expect(formatKeyList(['background.threads', ...ssl])).toBe('background.threads, ssl.* (12 keys)')
 })
 
 test('the alter command for a keystore key has a listener prefix', () => {

@@ -1,7 +1,7 @@
 import type { Uuid } from '@samsa/base'
 import type { QuorumDescription } from '@samsa/client'
 import { expect, test } from 'vitest'
-import { fetchedSince } from '../src/admin/fetched-since.ts'
+import { findReplicaFetchedSince } from '../src/admin/fetched-since.ts'
 
 const replica = (replicaId: number, directory: string, lastFetchTimestamp: number) => ({
   replicaId,
@@ -28,11 +28,11 @@ function quorumAt(nowMs: number, newMs?: number): QuorumDescription {
 
 test('a controller with a new disk is not confused with its previous directory, however recently that fetched', () => {
   const before = quorumAt(9000)
-  expect(fetchedSince(before, quorumAt(9100), 2)).toBeUndefined()
-  expect(fetchedSince(before, quorumAt(9200, 9150), 2)?.directoryId).toBe('new')
+  expect(findReplicaFetchedSince(before, quorumAt(9100), 2)).toBeUndefined()
+  expect(findReplicaFetchedSince(before, quorumAt(9200, 9150), 2)?.directoryId).toBe('new')
 })
 
 test('fetches reported by a new leader count regardless of its clock', () => {
   const elected = { ...quorumAt(500), leaderEpoch: 2, observers: [replica(2, 'new', 400)] }
-  expect(fetchedSince(quorumAt(9000), elected, 2)?.directoryId).toBe('new')
+  expect(findReplicaFetchedSince(quorumAt(9000), elected, 2)?.directoryId).toBe('new')
 })

@@ -1,6 +1,6 @@
 import { ZERO_UUID } from '@samsa/base'
 import { expect, test } from 'vitest'
-import { offlineCause, votersOf } from '../src/admin/health.ts'
+import { offlineCause, describeVoters } from '../src/admin/health.ts'
 
 test('a voter is offline if it has not fetched for seconds, or never from this leader', () => {
   const voters = [100_000, 99_500, 90_000, -1].map((lastFetchTimestamp, replicaId) => ({
@@ -11,7 +11,7 @@ test('a voter is offline if it has not fetched for seconds, or never from this l
     logEndOffset: 1,
   }))
   const quorum = { leaderId: 0, leaderEpoch: 1, highWatermark: 1, voters, observers: [] }
-  expect(votersOf(quorum).map(({ isAway }) => isAway)).toEqual([false, false, true, true])
+  expect(describeVoters(quorum).map(({ isAway }) => isAway)).toEqual([false, false, true, true])
 })
 
 test.for([

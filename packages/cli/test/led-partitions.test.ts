@@ -1,6 +1,6 @@
 import type { Admin, TopicDescription } from '@samsa/client'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { ensureAllRead, ledPartitions } from '../src/records/led-partitions.ts'
+import { ensureAllRead, findLedPartitions } from '../src/records/led-partitions.ts'
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['performance', 'setTimeout'] })
@@ -19,7 +19,7 @@ async function readOf(now: readonly number[], later: readonly number[]) {
   const admin = {
     describeTopics: () => Promise.resolve(new Map([['t', { ok: true, value: described(later) }]])),
   }
-  const found = ledPartitions(admin as unknown as Admin, [described(now)], partitions)
+  const found = findLedPartitions(admin as unknown as Admin, [described(now)], partitions)
   await vi.advanceTimersByTimeAsync(10_000)
   const { led, leaderless } = await found
   return [led.map(({ partition }) => partition), leaderless]

@@ -15,7 +15,7 @@ import { defaultLogConfig, openPartitionLog } from '@samsa/log'
 import { buildBatch } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findCommand } from '../src/command-tree.ts'
-import { type Ended, run } from './support/run.ts'
+import { type CommandResult, run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'samsa-log-commands-'))
@@ -23,7 +23,7 @@ const segment = join(directory, 'orders-0/00000000000000000000.log')
 const doors = createNodeDoors()
 const tools = createBatchTools(loadNodeAccelerators())
 
-function samsa(...words: readonly string[]): Promise<Ended> {
+function samsa(...words: readonly string[]): Promise<CommandResult> {
   return run(words)
 }
 

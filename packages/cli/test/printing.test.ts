@@ -1,8 +1,8 @@
 import { ClientError, type ConsumedRecord, type Consumer, type OffsetToCommit } from '@samsa/client'
 import { afterEach, expect, test, vi } from 'vitest'
-import { Printing } from '../src/records/printing.ts'
-import { Ends } from '../src/records/reading.ts'
-import type { Stop } from '../src/records/stop.ts'
+import { RecordPrinter } from '../src/records/printing.ts'
+import { EndOffsets } from '../src/records/reading.ts'
+import type { StopSignal } from '../src/records/stop.ts'
 
 const UNKNOWN_MEMBER_ID = 25
 /** The time between two polls, long enough that a commit is due after each. */
@@ -14,7 +14,7 @@ afterEach(() => {
 
 test('a member that was removed from the group keeps reading, and commits after it has rejoined', async () => {
   vi.useFakeTimers({ toFake: ['performance'] })
-  const asked: number[] = []
+  const committed: number[] = []
   let offset = 0
   const consumer = {
     assignment: [{ topic: 't', partition: 0 }],
@@ -24,34 +24,34 @@ test('a member that was removed from the group keeps reading, and commits after 
       return Promise.resolve([{ topic: 't', partition: 0, offset: offset++ } as ConsumedRecord])
     },
     commit: ([first]: readonly OffsetToCommit[]) => {
-      asked.push(first!.offset)
-      if (asked.length > 1) return Promise.resolve()
+      committed.push(first!.offset)
+      if (committed.length > 1) return Promise.resolve()
       return Promise.reject(new ClientError('CLIENT_REFUSED', 'is out', UNKNOWN_MEMBER_ID))
     },
   }
   const printed: number[] = []
-  const printing = new Printing({
+  const printing = new RecordPrinter({
     consumer: consumer as unknown as Consumer,
     ends: {
       areReached: () => false,
-      isBehind: () => false,
+      isPastEnd: () => false,
       find: async () => {},
-    } as unknown as Ends,
+    } as unknown as EndOffsets,
     write: (record) => void printed.push(record.offset),
     countMax: 3,
     terminal: {} as never,
-    stop: { reason: undefined, before: (promise: unknown) => promise } as unknown as Stop,
+    stop: { reason: undefined, race: (promise: unknown) => promise } as unknown as StopSignal,
     isGroup: true,
     isUnread: () => false,
   })
   await printing.run(() => true)
   expect(printed).toEqual([0, 1, 2])
-  expect(asked).toEqual([1, 2, 3])
+  expect(committed).toEqual([1, 2, 3])
 })
 
 test('a member without partitions keeps waiting, unless it should exit at the end', () => {
-  const ends = (endsAtEnd: boolean): Ends =>
-    new Ends({} as Consumer, { from: { kind: 'beginning' }, until: undefined, endsAtEnd })
+  const ends = (endsAtEnd: boolean): EndOffsets =>
+    new EndOffsets({} as Consumer, { from: { kind: 'beginning' }, until: undefined, endsAtEnd })
   expect(ends(false).areReached([])).toBe(false)
   expect(ends(true).areReached([])).toBe(true)
 })

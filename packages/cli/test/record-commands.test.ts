@@ -7,7 +7,7 @@ import { loneNodeConfig, type RunningNode } from '@samsa/broker'
 import { formatStorage, startRealNode } from '@samsa/broker/server'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findCommand } from '../src/command-tree.ts'
-import { type Ended, run } from './support/run.ts'
+import { type CommandResult, run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
 let folder: string
@@ -32,7 +32,7 @@ afterAll(async () => {
 })
 
 /** Runs a command line that is split at spaces. `␣` is a space within an argument. */
-function samsa(line: string, input: string | Uint8Array = ''): Promise<Ended> {
+function samsa(line: string, input: string | Uint8Array = ''): Promise<CommandResult> {
   const argv = line.split(' ').map((word) => word.replaceAll('␣', ' '))
   const bytes = typeof input === 'string' ? Buffer.from(input, 'latin1') : input
   return run(argv, environment, undefined, bytes.length === 0 ? [] : [bytes])
@@ -42,8 +42,8 @@ function samsa(line: string, input: string | Uint8Array = ''): Promise<Ended> {
 async function printed(line: string, input?: string | Uint8Array): Promise<string> {
   const { code, stdout, stderr } = await samsa(line, input)
   // On a busy machine the node may be slow enough to trigger a stall report.
-  const troubles = stderr.replaceAll(/^.* Still retrying after \d+ s\.\n/gm, '')
-  expect([code, troubles], line).toEqual([0, ''])
+  const messages = stderr.replaceAll(/^.* Still retrying after \d+ s\.\n/gm, '')
+  expect([code, messages], line).toEqual([0, ''])
   return stdout
 }
 

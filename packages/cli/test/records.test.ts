@@ -2,18 +2,18 @@
 import type { ConsumedRecord, ProducerRecord } from '@samsa/client'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { unescaped } from '../src/records/escapes.ts'
+import { parseEscapes } from '../src/records/escapes.ts'
 import { FormatReader } from '../src/records/format-reader.ts'
 import { parseFormat } from '../src/records/format.ts'
 import { writeJson } from '../src/records/json-record.ts'
 import { OutputBuffer } from '../src/records/output-buffer.ts'
-import { placeOf } from '../src/records/place.ts'
+import { parsePosition } from '../src/records/place.ts'
 import {
   type CommonFields,
   jsonParser,
   lineParser,
   nullReader,
-  PieceReader,
+  DelimitedReader,
   type RecordReader,
 } from '../src/records/readers.ts'
 import { formatWriter, type RecordWriter } from '../src/records/writers.ts'
@@ -33,7 +33,7 @@ function read(reader: RecordReader, chunks: readonly Uint8Array[]): readonly Pro
 }
 
 /** Splits the input into chunks at the given positions. */
-function cut(input: Uint8Array, places: readonly number[]): readonly Uint8Array[] {
+function splitAt(input: Uint8Array, places: readonly number[]): readonly Uint8Array[] {
   const sorted = places.map((place) => place % (input.length + 1)).sort((one, other) => one - other)
   return [0, ...sorted].map((from, index) => input.subarray(from, sorted[index] ?? input.length))
 }
@@ -44,7 +44,7 @@ const lines = (delimiter: string, keyDelimiter?: string): RecordReader => {
     keyDelimiter === undefined ? undefined : bytes(keyDelimiter),
     asIs,
   )
-  return new PieceReader(bytes(delimiter), parse)
+  return new DelimitedReader(bytes(delimiter), parse)
 }
 
 describe('lines', () => {
@@ -71,7 +71,9 @@ describe('lines', () => {
         cuts,
         (pieces, end, at) => {
           const input = pieces.join(end)
-          const values = read(lines(end), cut(bytes(input), at)).map(({ value }) => textOf(value))
+          const values = read(lines(end), splitAt(bytes(input), at)).map(({ value }) =>
+            textOf(value),
+          )
           const expected = input.split(end)
           if (expected.at(-1) === '') expected.pop()
           expect(values).toEqual(expected)
@@ -82,7 +84,7 @@ describe('lines', () => {
 
   test('the key ends at the first delimiter, and null markers are read as null', () => {
     const parse = lineParser(common, bytes(': '), nullReader(true, bytes('NULL')))
-    const reader = new PieceReader(bytes('\n'), parse)
+    const reader = new DelimitedReader(bytes('\n'), parse)
     const records = read(reader, [bytes('k: v: w\nalone\nk: \n: v\nNULL: x\nk: NULL\n')])
     expect(records.map(({ key, value }) => [textOf(key), textOf(value)])).toEqual([
       ['k', 'v: w'],
@@ -130,8 +132,8 @@ describe('JSON', () => {
       fc.property(fc.array(anyRecord), fc.array(fc.nat(), { maxLength: 3 }), (records, at) => {
         const printed = written(records, writeJson)
         expect(printed.filter((byte) => byte === 10)).toHaveLength(records.length)
-        const reader = new PieceReader(bytes('\n'), jsonParser({ topic: '' }, false))
-        const again = read(reader, cut(printed, at))
+        const reader = new DelimitedReader(bytes('\n'), jsonParser({ topic: '' }, false))
+        const again = read(reader, splitAt(printed, at))
         expect(again.map(comparable)).toEqual(records.map(comparable))
       }),
     )
@@ -170,7 +172,7 @@ describe('JSON', () => {
       'a header must be an object with "key" and "value"',
     ],
   ])('%s is rejected with the reason', (line, reason) => {
-    const reader = new PieceReader(bytes('\n'), jsonParser(common, false))
+    const reader = new DelimitedReader(bytes('\n'), jsonParser(common, false))
     expect(() => read(reader, [bytes(line)])).toThrow(reason)
   })
 })
@@ -219,7 +221,7 @@ describe('formats', () => {
     fc.assert(
       fc.property(fc.array(anyRecord), fc.array(fc.nat(), { maxLength: 3 }), (records, at) => {
         const printed = written(records, formatWriter(parts, Buffer.alloc(0)))
-        const again = read(new FormatReader(parts, common, asIs, '-f'), cut(printed, at))
+        const again = read(new FormatReader(parts, common, asIs, '-f'), splitAt(printed, at))
         const fields = records.map(({ partition, exactTimestamp, key, value }) => [
           partition,
           exactTimestamp,
@@ -240,7 +242,7 @@ describe('formats', () => {
 
   test('a field ends at the text after its token, and the last one at the end of the input', () => {
     const reader = new FormatReader(format('%k -> %v;\\n'), common, asIs, '-f')
-    const records = read(reader, cut(bytes('a -> b -> c;\n -> ;\nx -> y'), [3, 5, 9, 12]))
+    const records = read(reader, splitAt(bytes('a -> b -> c;\n -> ;\nx -> y'), [3, 5, 9, 12]))
     expect(records.map(({ key, value }) => [textOf(key), textOf(value)])).toEqual([
       ['a', 'b -> c'],
       ['', ''],
@@ -288,9 +290,9 @@ test.each([
   ['tomorrow', undefined],
   ['1.5', undefined],
 ])('parses the position "%s"', (text, expected) => {
-  expect(placeOf(text, 10_000_000)).toEqual(expected)
+  expect(parsePosition(text, 10_000_000)).toEqual(expected)
 })
 
 test('escapes become bytes, and other text is unchanged', () => {
-  expect([...unescaped('ä\\n\\x00\\xFF\\\\n', '-D')]).toEqual([195, 164, 10, 0, 255, 92, 110])
+  expect([...parseEscapes('ä\\n\\x00\\xFF\\\\n', '-D')]).toEqual([195, 164, 10, 0, 255, 92, 110])
 })

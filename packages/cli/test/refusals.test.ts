@@ -9,8 +9,8 @@ import { loneNodeConfig, loneNodeProperties } from '@samsa/broker'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findCommand } from '../src/command-tree.ts'
 import { commandHelp } from '../src/frame/help.ts'
-import { startFailure } from '../src/start-failure.ts'
-import { type Ended, run } from './support/run.ts'
+import { explainStartFailure } from '../src/start-failure.ts'
+import { type CommandResult, run } from './support/run.ts'
 
 const program = fileURLToPath(new URL('../bin/samsa.mjs', import.meta.url))
 const home = process.cwd()
@@ -20,11 +20,11 @@ let takenPort = ''
 
 /** Splits a command line. `TAKEN` is replaced with a port that is in use, and `HERE` with the test directory. */
 function wordsOf(line: string): readonly string[] {
-  return line.split(' ').map(told)
+  return line.split(' ').map(fillPlaceholders)
 }
 
 /** Runs the command in a child process. */
-function started(line: string): Promise<Ended> {
+function started(line: string): Promise<CommandResult> {
   return new Promise((resolve) => {
     const child = execFile(process.execPath, [program, ...wordsOf(line)], (_, stdout, stderr) =>
       resolve({ code: child.exitCode ?? -1, stdout, stderr }),
@@ -32,7 +32,7 @@ function started(line: string): Promise<Ended> {
   })
 }
 
-function told(text: string): string {
+function fillPlaceholders(text: string): string {
   return text.replaceAll('TAKEN', takenPort).replaceAll('HERE', folder)
 }
 
@@ -260,7 +260,7 @@ samsa broker start: a node cannot start with two.properties; samsa broker start 
   ],
 ])('samsa %s exits with %i and a one-line error', async (words, code, sentence) => {
   const ended = await run(wordsOf(words))
-  expect(ended).toEqual({ code, stdout: '', stderr: `${told(sentence)}\n` })
+  expect(ended).toEqual({ code, stdout: '', stderr: `${fillPlaceholders(sentence)}\n` })
 })
 
 test.each<[string, number, string]>([
@@ -278,7 +278,11 @@ test.each<[string, number, string]>([
 ])(
   'samsa %s in a child process exits with %i and a one-line error',
   async (words, code, sentence) => {
-    expect(await started(words)).toEqual({ code, stdout: '', stderr: `${told(sentence)}\n` })
+    expect(await started(words)).toEqual({
+      code,
+      stdout: '',
+      stderr: `${fillPlaceholders(sentence)}\n`,
+    })
   },
 )
 
@@ -349,7 +353,7 @@ test('a data directory under /proc fails instead of looping forever', async ({ s
 test('a privileged port is reported with advice', () => {
   const config = loneNodeConfig({ logDir: folder, host: 'localhost', port: 80 })
   const message = 'listen on localhost:80: listen EACCES: permission denied 127.0.0.1:80'
-  expect(startFailure(new NetError('NET_PERMISSION', message), config, 80)).toMatchObject({
+  expect(explainStartFailure(new NetError('NET_PERMISSION', message), config, 80)).toMatchObject({
     message: 'port 80 on localhost is a privileged port: choose another one with --port.',
   })
 })

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { loneNodeProperties } from '@samsa/broker'
 import { afterAll, expect, test } from 'vitest'
-import { scramUserOf } from '../src/add-scram.ts'
+import { parseScramUser } from '../src/add-scram.ts'
 import { findCommand } from '../src/command-tree.ts'
 import { run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
@@ -99,7 +99,7 @@ test('a new cluster has the users of --add-scram, and a dump hides their keys', 
 test('a quoted password may contain commas, and equals its salted form', () => {
   const salted = pbkdf2Sync('a,b=c', 'salt', 8192, 64, 'sha512').toString('base64')
   const userWith = (field: string) =>
-    scramUserOf(`SCRAM-SHA-512=[${field},name=alice,iterations=8192,salt="c2FsdA=="]`)
+    parseScramUser(`SCRAM-SHA-512=[${field},name=alice,iterations=8192,salt="c2FsdA=="]`)
   expect(userWith('password="a,b=c"')).toEqual(userWith(`saltedpassword=${salted}`))
 })
 

@@ -66,18 +66,22 @@ type ResourceType = keyof typeof operationsOn
  * Normalises `alice` and `user:alice` to `User:alice`. A certificate subject such as `CN=a:b` also gets the `User:`
  * prefix.
  */
-export function principalOf(given: string): string {
+export function normalizePrincipal(given: string): string {
   return /^[A-Z][A-Za-z]*:/.test(given) ? given : `User:${given.replace(/^user:/, '')}`
 }
 
 /** Builds one ACL for each operation on each resource. Throws `UsageError`. */
-export function aclsOf(principal: string, operations: string, given: ValuesOf<AclOptions>): Acl[] {
+export function buildAcls(
+  principal: string,
+  operations: string,
+  given: ValuesOf<AclOptions>,
+): Acl[] {
   const on = (resourceType: ResourceType, names: readonly string[]): Acl[] =>
     names.flatMap((resourceName) =>
       operations.split(',').map((operation): Acl => ({
-        principal: principalOf(principal),
+        principal: normalizePrincipal(principal),
         permission: given.deny ? 'deny' : 'allow',
-        operation: operationOf(operation, resourceType),
+        operation: parseOperation(operation, resourceType),
         resourceType,
         resourceName,
         patternType: given.prefixed && resourceType !== 'cluster' ? 'prefixed' : 'literal',
@@ -111,7 +115,7 @@ export function ensureMatchable({ host, patternType, resourceName }: Acl): void 
   }
 }
 
-function operationOf(given: string, type: ResourceType): Operation {
+function parseOperation(given: string, type: ResourceType): Operation {
   const known: readonly Operation[] = operationsOn[type]
   const wanted = given.replaceAll(/[-_ ]/g, '').toLowerCase()
   const operation = known.find((it) => it.toLowerCase() === wanted)

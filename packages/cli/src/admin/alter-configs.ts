@@ -12,22 +12,22 @@ export async function alterConfigs(
   changes: readonly ConfigChange[],
   validateOnly: boolean,
 ): Promise<readonly Outcome<void>[]> {
-  const refusals = await refusalsOf(admin, changes)
-  const taken = changes.filter((change) => !refusals.has(change))
-  const altered = taken.length === 0 ? [] : await admin.alterConfigs(taken, { validateOnly })
+  const errors = await findUnknownKeyErrors(admin, changes)
+  const accepted = changes.filter((change) => !errors.has(change))
+  const altered = accepted.length === 0 ? [] : await admin.alterConfigs(accepted, { validateOnly })
   return changes.map((change) => {
-    const refusal = refusals.get(change)
-    return refusal === undefined ? altered[taken.indexOf(change)]! : failure(refusal)
+    const error = errors.get(change)
+    return error === undefined ? altered[accepted.indexOf(change)]! : failure(error)
   })
 }
 
-async function refusalsOf(
+async function findUnknownKeyErrors(
   admin: Admin,
   changes: readonly ConfigChange[],
 ): Promise<ReadonlyMap<ConfigChange, ClientError>> {
   const removing = changes.filter(({ remove = [] }) => remove.length > 0)
-  const refusals = new Map<ConfigChange, ClientError>()
-  if (removing.length === 0) return refusals
+  const errors = new Map<ConfigChange, ClientError>()
+  if (removing.length === 0) return errors
   const { ClientError: NewError } = await import('@samsa/client')
   const described = await admin.describeConfigs(removing.map(({ type, name }) => ({ type, name })))
   for (const [index, change] of removing.entries()) {
@@ -39,10 +39,10 @@ async function refusalsOf(
     if (key === undefined) continue
     const near = nearestName(key, known)
     const hint = near === undefined ? `See samsa config explain ${key}.` : `Did you mean ${near}?`
-    refusals.set(
+    errors.set(
       change,
       new NewError('CLIENT_REFUSED', `unknown config key ${key}. ${hint}`, INVALID_CONFIG),
     )
   }
-  return refusals
+  return errors
 }

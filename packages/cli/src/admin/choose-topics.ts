@@ -2,7 +2,7 @@ import { nearestName } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 import { flag, type Option, type Word, words } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { type Failures, failureText } from './failures.ts'
+import { type Failures, formatFailure } from './failures.ts'
 
 export const topicWords: Word<readonly string[]> = words('TOPIC', 'topic names', {
   option: { name: 'topic', short: 't' },
@@ -17,14 +17,14 @@ export const regexOption: Option<boolean> = flag({
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 
 /** Resolves topic names or patterns to topics. A topic that does not exist is added to `failures`. */
-export async function chosenTopics(
+export async function resolveTopics(
   admin: Admin,
   names: readonly string[],
   isRegex: boolean,
   failures: Failures,
 ): Promise<readonly TopicDescription[]> {
   if (isRegex) {
-    const patterns = names.map(patternOf)
+    const patterns = names.map(parseTopicPattern)
     const topics = (await admin.listTopics()).filter(({ name }) =>
       patterns.some((pattern) => pattern.test(name)),
     )
@@ -39,7 +39,7 @@ export async function chosenTopics(
       continue
     }
     if (outcome.failure.errorCode !== UNKNOWN_TOPIC_OR_PARTITION) {
-      failures.add(failureText(`cannot describe topic ${name}`, outcome.failure))
+      failures.add(formatFailure(`cannot describe topic ${name}`, outcome.failure))
       continue
     }
     known ??= (await admin.listTopics()).map((topic) => topic.name)
@@ -50,7 +50,7 @@ export async function chosenTopics(
   return topics
 }
 
-export function patternOf(text: string): RegExp {
+export function parseTopicPattern(text: string): RegExp {
   try {
     return new RegExp(`^(?:${text})$`, 'u')
   } catch {

@@ -33,7 +33,7 @@ export const resourceOptions: {
   }),
 }
 
-interface GivenResources {
+interface ResourceArgs {
   readonly topic: readonly string[]
   readonly broker: readonly string[]
   readonly 'broker-defaults': boolean
@@ -43,7 +43,7 @@ interface GivenResources {
 }
 
 /** Returns the config resources that the options select. Throws `UsageError` if they select none. */
-export function resourcesOf(given: GivenResources): readonly ConfigResource[] {
+export function parseResources(given: ResourceArgs): readonly ConfigResource[] {
   const types = ['topic', 'broker', 'broker-logger', 'group', 'client-metrics'] as const
   const resources: ConfigResource[] = types.flatMap((type) =>
     given[type].map((name) => ({ type, name })),

@@ -5,7 +5,7 @@ import { UsageError } from '../frame/usage-error.ts'
  * Parses `key=value` arguments. As in Kafka's tools, one argument may set several keys (`a=1,b=2`) and a value may
  * be in brackets. A comma that is not followed by a key is part of the value: `cleanup.policy=compact,delete`.
  */
-export function configsOf(
+export function parseConfigs(
   texts: readonly string[],
   label: string,
 ): Readonly<Record<string, string>> {
@@ -37,7 +37,10 @@ function splitSettings(text: string): string[] {
  * Parses a replica assignment as Kafka's tools do: `1:2,2:3` lists the brokers of the first and the second
  * partition.
  */
-export function assignmentOf(text: string, label: string): readonly (readonly number[])[] {
+export function parseReplicaAssignment(
+  text: string,
+  label: string,
+): readonly (readonly number[])[] {
   if (!/^\d+(:\d+)*(,\d+(:\d+)*)*$/.test(text)) {
     const wanted = 'the brokers of each partition, such as 1:2,2:3'
     throw new UsageError(`${label} expects ${wanted}, got "${text}".`)
@@ -46,7 +49,7 @@ export function assignmentOf(text: string, label: string): readonly (readonly nu
 }
 
 /** Formats config changes as `retention.ms=1, cleanup.policy unset`. Returns an empty string if there are none. */
-export function changesText(
+export function formatConfigChanges(
   set: Readonly<Record<string, string>>,
   removed: readonly string[],
 ): string {

@@ -3,7 +3,10 @@ import { flag, type Option } from '../frame/option.ts'
 import type { Terminal } from '../frame/terminal.ts'
 
 /** Options of commands whose effect cannot be undone. */
-export const careOptions: { readonly 'dry-run': Option<boolean>; readonly yes: Option<boolean> } = {
+export const confirmationOptions: {
+  readonly 'dry-run': Option<boolean>
+  readonly yes: Option<boolean>
+} = {
   'dry-run': flag({ about: 'show what would happen without changing anything' }),
   yes: flag({ short: 'y', about: 'do not ask for confirmation' }),
 }
@@ -12,13 +15,13 @@ export const careOptions: { readonly 'dry-run': Option<boolean>; readonly yes: O
  * Asks for confirmation on a terminal, and throws `CommandError` unless the user replies yes. Without a terminal
  * there is no prompt and the command proceeds.
  */
-export async function ensureMeant(
+export async function confirmOrThrow(
   terminal: Terminal,
   question: string,
-  isMeant: boolean,
+  isConfirmed: boolean,
 ): Promise<void> {
-  if (isMeant) return
-  const answer = await terminal.ask(`${question} [y/N] `)
-  if (answer === undefined || /^y(es)?$/i.test(answer.trim())) return
+  if (isConfirmed) return
+  const reply = await terminal.prompt(`${question} [y/N] `)
+  if (reply === undefined || /^y(es)?$/i.test(reply.trim())) return
   throw new CommandError('cancelled; nothing was changed.')
 }

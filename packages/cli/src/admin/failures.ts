@@ -2,14 +2,15 @@ import { escapeUnprintable } from '@samsa/base'
 import type { ClientError, Outcome, RejectedError } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 
-const NO_RIGHT = 'This user needs an ACL for the operation; --command-config selects the user.'
+const MISSING_ACL_ADVICE =
+  'This user needs an ACL for the operation; --command-config selects the user.'
 
 /** Advice for broker errors whose name and message do not say what to do. */
 const remedies: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'samsa topic list shows all topics.',
-  TOPIC_AUTHORIZATION_FAILED: NO_RIGHT,
-  GROUP_AUTHORIZATION_FAILED: NO_RIGHT,
-  CLUSTER_AUTHORIZATION_FAILED: NO_RIGHT,
+  TOPIC_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
+  GROUP_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
+  CLUSTER_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
   TOPIC_ALREADY_EXISTS: 'Use --if-not-exists to skip existing topics.',
   INVALID_CONFIG: 'samsa config explain KEY shows the valid values.',
   INVALID_REPLICATION_FACTOR: 'samsa cluster info shows the available brokers.',
@@ -30,8 +31,8 @@ const reasons: Readonly<Record<string, string>> = {
 }
 
 /** Formats a failure: `what` failed, the reason, Kafka's error name, and advice. */
-export function failureText(what: string, error: ClientError): string {
-  if (!isRefused(error)) return `${what}: ${error.message}`
+export function formatFailure(what: string, error: ClientError): string {
+  if (!isErrorResponse(error)) return `${what}: ${error.message}`
   const { errorName } = error
   const reason = reasons[errorName] ?? error.reason
   const remedy = remedies[errorName]
@@ -40,7 +41,8 @@ export function failureText(what: string, error: ClientError): string {
 
 /** Adds advice to a broker error that ends the whole command. Other errors are returned unchanged. */
 export function withRemedy(error: unknown): unknown {
-  const remedy = isClientError(error) && isRefused(error) ? remedies[error.errorName] : undefined
+  const remedy =
+    isClientError(error) && isErrorResponse(error) ? remedies[error.errorName] : undefined
   if (remedy === undefined) return error
   return new CommandError(`${(error as Error).message} ${remedy}`, { cause: error })
 }
@@ -50,12 +52,12 @@ function isClientError(error: unknown): error is ClientError {
 }
 
 /** Checks a field instead of using `instanceof`, because the client package is loaded lazily. */
-function isRefused(error: ClientError): error is RejectedError {
+function isErrorResponse(error: ClientError): error is RejectedError {
   return 'reason' in error
 }
 
-export function isRefusedWith(errorName: string, outcome: Outcome<unknown>): boolean {
-  return !outcome.ok && isRefused(outcome.failure) && outcome.failure.errorName === errorName
+export function failedWith(errorName: string, outcome: Outcome<unknown>): boolean {
+  return !outcome.ok && isErrorResponse(outcome.failure) && outcome.failure.errorName === errorName
 }
 
 /** Collects the failures of individual items, to report them together after the other items are done. */
@@ -77,7 +79,7 @@ export class Failures {
   /** Unwraps a successful outcome. For a failed one, records the failure and returns undefined. */
   take<Value>(what: string, outcome: Outcome<Value>): { readonly value: Value } | undefined {
     if (outcome.ok) return outcome
-    this.add(failureText(what, outcome.failure))
+    this.add(formatFailure(what, outcome.failure))
     return undefined
   }
 

@@ -6,7 +6,7 @@ import { leaderTimeMs } from './leader-time.ts'
  * listing a node's previous directory for minutes, and right after a disk replacement that entry has the latest
  * fetch.
  */
-export function fetchedSince(
+export function findReplicaFetchedSince(
   before: QuorumDescription,
   now: QuorumDescription,
   replicaId: number,

@@ -6,7 +6,7 @@ import type {
   QuorumDescription,
   TopicDescription,
 } from '@samsa/client'
-import { counted, sizeText } from '../frame/text.ts'
+import { formatCount, formatSize } from '../frame/text.ts'
 import { leaderTimeMs } from './leader-time.ts'
 
 /** A file system with a smaller share of free space is reported as nearly full: one segment can take 1 GiB. */
@@ -75,42 +75,45 @@ export interface Health {
 
 const CLUSTER_AUTHORIZATION_FAILED = 31
 const SEE_BROKER_LOG = "The broker's log names the affected directory and the fix"
-const OVERRIDE =
+const UNCLEAN_ELECTION_ADVICE =
   '"samsa partition elect --all --unclean" elects leaders now and can lose records; try it with --dry-run first'
 
 /** Collects the cluster's health with concurrent requests. A request that fails is reported as a problem. */
-export async function healthOf(admin: Admin): Promise<Health> {
-  const untold: string[] = []
-  const orTold = async <Value>(what: string, asked: Promise<Value>): Promise<Value | undefined> => {
+export async function checkHealth(admin: Admin): Promise<Health> {
+  const requestFailures: string[] = []
+  const orReport = async <Value>(
+    what: string,
+    request: Promise<Value>,
+  ): Promise<Value | undefined> => {
     try {
-      return await asked
+      return await request
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error
       // An authorization failure says nothing about the cluster's health.
       if ('errorCode' in error && error.errorCode === CLUSTER_AUTHORIZATION_FAILED) throw error
-      untold.push(`${what}: ${reasonOf(error)}`)
+      requestFailures.push(`${what}: ${shortReason(error)}`)
       return undefined
     }
   }
   const [cluster, topics, groups, directories] = await Promise.all([
     admin.describeCluster(),
     admin.listTopics(),
-    orTold('cannot list consumer groups', lagsOf(admin)),
-    directoriesOf(admin),
+    orReport('cannot list consumer groups', fetchGroupLags(admin)),
+    fetchDirectories(admin),
   ])
   // Sent last because a broker responds in order: without a controller, later requests would wait for this one.
-  const quorum = await orTold(
+  const quorum = await orReport(
     'no controller responds; the KRaft quorum needs a majority of its voters',
     admin.describeQuorum(),
   )
-  const voters = quorum === undefined ? [] : votersOf(quorum)
+  const voters = quorum === undefined ? [] : describeVoters(quorum)
   const alive = new Set(cluster.brokers.map(({ nodeId }) => nodeId))
   const partitions = topics.flatMap(({ name, partitions: of }) =>
     of.map((partition) => ({ ...partition, name: partitionName(name, partition.partition) })),
   )
   const withoutLeader = partitions.filter(({ leaderId }) => leaderId < 0)
   const underReplicated = partitions.filter((it) => missingReplicas(it).length > 0)
-  const own = topics.filter(({ isInternal }) => !isInternal)
+  const userTopics = topics.filter(({ isInternal }) => !isInternal)
   return {
     clusterId: cluster.clusterId,
     controller: quorum?.leaderId ?? null,
@@ -120,8 +123,8 @@ export async function healthOf(admin: Admin): Promise<Health> {
       nodeId,
       address: addressText(address),
     })),
-    topics: own.length,
-    partitions: own.reduce((sum, { partitions: of }) => sum + of.length, 0),
+    topics: userTopics.length,
+    partitions: userTopics.reduce((sum, { partitions: of }) => sum + of.length, 0),
     withoutLeader: withoutLeader.map(({ name }) => name),
     underReplicated: underReplicated.map(({ name }) => name),
     directories: directories.found,
@@ -129,7 +132,7 @@ export async function healthOf(admin: Admin): Promise<Health> {
     groups: groups ?? [],
     problems: [
       ...truncationProblems(directories.truncations),
-      ...awayFrom(topics, alive),
+      ...offlineBrokerProblems(topics, alive),
       ...voters
         .filter(({ isAway }) => isAway)
         .map(({ nodeId }) => `voter ${nodeId} of the KRaft quorum is offline`),
@@ -137,12 +140,12 @@ export async function healthOf(admin: Admin): Promise<Health> {
       ...underReplicatedProblems(underReplicated),
       ...directories.problems,
       ...directories.found.flatMap(directoryProblems),
-      ...untold,
+      ...requestFailures,
     ],
   }
 }
 
-export function votersOf(quorum: QuorumDescription): readonly VoterHealth[] {
+export function describeVoters(quorum: QuorumDescription): readonly VoterHealth[] {
   const nowMs = leaderTimeMs(quorum)
   return quorum.voters
     .map(({ replicaId, lastFetchTimestamp }) => ({
@@ -153,9 +156,9 @@ export function votersOf(quorum: QuorumDescription): readonly VoterHealth[] {
 }
 
 /** Shortens an error for the status screen, which already lists offline nodes: omits addresses and retry details. */
-function reasonOf({ code, message }: BrokerError): string {
-  const isUnanswered = code === 'CLIENT_TIMED_OUT' || code === 'CLIENT_DISCONNECTED'
-  return isUnanswered ? 'request timed out' : message.replace(/\.$/, '')
+function shortReason({ code, message }: BrokerError): string {
+  const isNoResponse = code === 'CLIENT_TIMED_OUT' || code === 'CLIENT_DISCONNECTED'
+  return isNoResponse ? 'request timed out' : message.replace(/\.$/, '')
 }
 
 interface NamedPartition extends PartitionDescription {
@@ -171,10 +174,10 @@ function missingReplicas({ replicas, inSyncReplicas }: PartitionDescription): re
 /** Groups partitions by their missing replicas, so that one offline broker is reported as one problem. */
 function underReplicatedProblems(underReplicated: readonly NamedPartition[]): readonly string[] {
   const led = underReplicated.filter(({ leaderId }) => leaderId >= 0)
-  const behind = Map.groupBy(led, (partition) => missingReplicas(partition).join(', '))
-  return [...behind].map(
+  const byMissingReplicas = Map.groupBy(led, (partition) => missingReplicas(partition).join(', '))
+  return [...byMissingReplicas].map(
     ([nodeIds, partitions]) =>
-      `${named(partitions, 'under-replicated partition')}: the ISR is missing broker ${nodeIds}`,
+      `${formatPartitions(partitions, 'under-replicated partition')}: the ISR is missing broker ${nodeIds}`,
   )
 }
 
@@ -185,7 +188,7 @@ function offlineProblems(
 ): readonly string[] {
   return [...Map.groupBy(withoutLeader, (partition) => offlineCause(partition, alive))].map(
     ([cause, partitions]) =>
-      `${named(partitions, 'offline partition')} cannot be read or written: ${cause}`,
+      `${formatPartitions(partitions, 'offline partition')} cannot be read or written: ${cause}`,
   )
 }
 
@@ -204,7 +207,7 @@ export function offlineCause(
       : []),
   ]
   const cause = causes.join('; ') || "the controller is comparing the replicas' logs"
-  if (offlineReplicas.length < replicas.length) return `${cause}. ${OVERRIDE}`
+  if (offlineReplicas.length < replicas.length) return `${cause}. ${UNCLEAN_ELECTION_ADVICE}`
   return down.length > 0 ? cause : `${cause}. ${SEE_BROKER_LOG}`
 }
 
@@ -215,7 +218,7 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
     const { partition, firstOffset, endOffset, timeMs, path } = latest
     const others =
       ofBroker.length > 1
-        ? ` (and ${counted(ofBroker.length - 1, 'earlier truncation')}: --output json lists all)`
+        ? ` (and ${formatCount(ofBroker.length - 1, 'earlier truncation')}: --output json lists all)`
         : ''
     const advice =
       path === ''
@@ -229,14 +232,17 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
 }
 
 /** Formats a count with the first few names, such as `2 offline partitions (orders-0, orders-1)`. */
-function named(partitions: readonly NamedPartition[], noun: string): string {
+function formatPartitions(partitions: readonly NamedPartition[], noun: string): string {
   const names = partitions.slice(0, NAMES_MAX).map(({ name }) => name)
   const others = partitions.length > NAMES_MAX ? ', …' : ''
-  return `${counted(partitions.length, noun)} (${names.join(', ')}${others})`
+  return `${formatCount(partitions.length, noun)} (${names.join(', ')}${others})`
 }
 
 /** Reports brokers that have replicas but are offline. */
-function awayFrom(topics: readonly TopicDescription[], alive: ReadonlySet<number>): string[] {
+function offlineBrokerProblems(
+  topics: readonly TopicDescription[],
+  alive: ReadonlySet<number>,
+): string[] {
   const replicas = topics.flatMap(({ partitions }) => partitions.flatMap((it) => it.replicas))
   return [...new Set(replicas)]
     .filter((nodeId) => !alive.has(nodeId))
@@ -245,7 +251,7 @@ function awayFrom(topics: readonly TopicDescription[], alive: ReadonlySet<number
 }
 
 /** Returns each group's total lag, highest first. */
-async function lagsOf(admin: Admin): Promise<readonly GroupLagSum[]> {
+async function fetchGroupLags(admin: Admin): Promise<readonly GroupLagSum[]> {
   const listed = await admin.listGroups()
   const lags = await admin.groupLag(listed.map(({ groupId }) => groupId))
   return listed
@@ -257,7 +263,7 @@ async function lagsOf(admin: Admin): Promise<readonly GroupLagSum[]> {
     .sort((one, other) => other.lag - one.lag)
 }
 
-async function directoriesOf(admin: Admin): Promise<{
+async function fetchDirectories(admin: Admin): Promise<{
   readonly found: readonly DirectoryUse[]
   readonly truncations: readonly Truncation[]
   readonly problems: readonly string[]
@@ -268,13 +274,14 @@ async function directoriesOf(admin: Admin): Promise<{
   for (const [nodeId, outcome] of await admin.describeLogDirs({ includesTruncations: true })) {
     const kept = outcome.ok ? outcome.value.flatMap((directory) => directory.truncations ?? []) : []
     truncations.push(...kept.map((truncation) => ({ nodeId, ...truncation })))
-    if (outcome.ok) found.push(...outcome.value.map((directory) => useOf(nodeId, directory)))
-    else problems.push(`broker ${nodeId}: DescribeLogDirs failed: ${reasonOf(outcome.failure)}`)
+    if (outcome.ok)
+      found.push(...outcome.value.map((directory) => toDirectoryUse(nodeId, directory)))
+    else problems.push(`broker ${nodeId}: DescribeLogDirs failed: ${shortReason(outcome.failure)}`)
   }
   return { found, truncations, problems }
 }
 
-function useOf(
+function toDirectoryUse(
   nodeId: number,
   { path, errorCode, totalBytes, usableBytes, replicas }: LogDirectory,
 ): DirectoryUse {
@@ -295,6 +302,6 @@ function directoryProblems(directory: DirectoryUse): string[] {
   if (freeBytes === null || totalBytes === null) return []
   if (freeBytes >= totalBytes * FREE_SHARE_MIN) return []
   return [
-    `broker ${nodeId} is low on disk space: ${sizeText(freeBytes)} of ${sizeText(totalBytes)} free for ${path}`,
+    `broker ${nodeId} is low on disk space: ${formatSize(freeBytes)} of ${formatSize(totalBytes)} free for ${path}`,
   ]
 }

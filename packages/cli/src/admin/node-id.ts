@@ -1,7 +1,7 @@
 import { UsageError } from '../frame/usage-error.ts'
 
 /** Parses a node ID. Throws `UsageError`. */
-export function nodeIdOf(text: string): number {
+export function parseNodeId(text: string): number {
   if (/^\d{1,10}$/.test(text) && Number(text) < 2 ** 31) return Number(text)
   throw new UsageError(`"${text}" is not a valid node ID; samsa cluster info lists the nodes.`)
 }

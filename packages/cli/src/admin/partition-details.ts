@@ -10,7 +10,7 @@ export interface PartitionDetails {
 }
 
 /** Fetches the offsets and sizes of all partitions concurrently, and returns a look-up function. */
-export async function partitionDetails(
+export async function fetchPartitionDetails(
   admin: Admin,
   topics: readonly TopicDescription[],
 ): Promise<(topic: string, partition: number) => PartitionDetails> {

@@ -2,16 +2,16 @@ import { readFile } from 'node:fs/promises'
 import { partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, PartitionReset, ResetTarget } from '@samsa/client'
 import { UsageError } from '../frame/usage-error.ts'
-import { reasonOf } from '../system-error.ts'
+import { describeSystemError } from '../system-error.ts'
 import type { Failures } from './failures.ts'
 
 /** A `--topic` value, as in Kafka's tools: `orders` selects all partitions, `orders:0,2` selects two. */
-interface ChosenTopic {
+interface TopicSelection {
   readonly name: string
   readonly partitions: readonly number[] | undefined
 }
 
-function chosenTopicOf(text: string): ChosenTopic {
+function parseTopicSelection(text: string): TopicSelection {
   const [, name = text, partitions] = /^(.+):(\d+(?:,\d+)*)$/.exec(text) ?? []
   if (name.includes(':')) {
     throw new UsageError(
@@ -22,7 +22,7 @@ function chosenTopicOf(text: string): ChosenTopic {
 }
 
 /** Plans resets to `to` for the partitions of `topics` or, without topics, for all that have a committed offset. */
-export async function resetsTo(
+export async function planResets(
   admin: Admin,
   groupId: string,
   topics: readonly string[],
@@ -35,7 +35,7 @@ export async function resetsTo(
       failures.take(`cannot fetch the offsets of group ${groupId}`, listed)?.value ?? []
     return committed.map(({ topic, partition }) => ({ topic, partition, to }))
   }
-  const chosen = topics.map(chosenTopicOf)
+  const chosen = topics.map(parseTopicSelection)
   const described = await admin.describeTopics(chosen.map(({ name }) => name))
   return chosen.flatMap(({ name, partitions }) => {
     const topic = failures.take(
@@ -60,23 +60,23 @@ interface PlannedOffset extends TopicPartition {
  * `topic,partition,offset` lines as Kafka's tool exports them (a line that starts with a group applies only to that
  * group), or the JSON that `samsa group reset -o json` prints. Rejects with `UsageError`, also if no offsets match.
  */
-export async function resetsFrom(
+export async function readResets(
   path: string,
   groupId: string,
   topics: readonly string[],
 ): Promise<readonly PartitionReset[]> {
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
-    throw new UsageError(`cannot read ${path}: ${reasonOf(error, 'no such file')}.`)
+    throw new UsageError(`cannot read ${path}: ${describeSystemError(error, 'no such file')}.`)
   })
   const isJson = /^\s*\[/.test(text)
-  const chosen = topics.map(chosenTopicOf)
+  const chosen = topics.map(parseTopicSelection)
   const isChosen = ({ topic, partition }: TopicPartition): boolean =>
     chosen.length === 0 ||
     chosen.some(
       ({ name, partitions }) => name === topic && (partitions?.includes(partition) ?? true),
     )
-  const said = isJson ? fromJson(text, path) : fromLines(text, path, groupId)
-  const planned = said.filter(isChosen)
+  const listed = isJson ? fromJson(text, path) : fromLines(text, path, groupId)
+  const planned = listed.filter(isChosen)
   if (planned.length === 0) {
     const where = topics.length === 0 ? groupId : `${groupId} in ${topics.join(', ')}`
     throw new UsageError(`${path} has no offsets for ${where}.`)

@@ -1,7 +1,7 @@
 import type { Admin } from '@samsa/client'
-import type { GivenBroker } from '../broker-options.ts'
+import type { ConnectionArgs } from '../broker-options.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { troubleTeller } from '../tell-trouble.ts'
+import { createStallReporter } from '../tell-trouble.ts'
 import { withRemedy } from './failures.ts'
 
 /** A request for hundreds of topics can be slow. A broker that has not responded is reported only after this long. */
@@ -10,20 +10,20 @@ const SLOW_MS = 10_000
 /** Runs `task` with an admin client for the cluster that the options specify. */
 export async function withAdmin<Value>(
   terminal: Terminal,
-  options: GivenBroker,
+  options: ConnectionArgs,
   task: (admin: Admin) => Promise<Value>,
 ): Promise<Value> {
   // Loaded lazily, so that `--help` and usage errors stay fast.
-  const [client, { clusterOptionsFor, connect }] = await Promise.all([
+  const [client, { buildClusterOptions, connect }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
   ])
-  const tellTrouble = troubleTeller((line) => terminal.tell(line))
-  const clusterOptions = await clusterOptionsFor(options)
+  const reportStall = createStallReporter((line) => terminal.printMessage(line))
+  const clusterOptions = await buildClusterOptions(options)
   const admin = new client.Admin({
     ...clusterOptions,
-    onStall: (trouble) => {
-      if (trouble.error !== undefined || trouble.forMs >= SLOW_MS) tellTrouble(trouble)
+    onStall: (stall) => {
+      if (stall.error !== undefined || stall.forMs >= SLOW_MS) reportStall(stall)
     },
   })
   try {

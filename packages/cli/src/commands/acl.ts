@@ -1,6 +1,6 @@
 import { escapeUnprintable } from '@samsa/base'
 import type { Acl } from '@samsa/client'
-import { aclOptions, aclsOf, ensureMatchable, principalOf } from '../admin/acl-options.ts'
+import { aclOptions, buildAcls, ensureMatchable, normalizePrincipal } from '../admin/acl-options.ts'
 import { Failures } from '../admin/failures.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
@@ -39,10 +39,10 @@ export const aclListCommand: Command = command({
   json,
 
   async run({ words: { principal }, options: given, terminal }) {
-    const filter = principal === undefined ? {} : { principal: principalOf(principal) }
+    const filter = principal === undefined ? {} : { principal: normalizePrincipal(principal) }
     const found = await withAdmin(terminal, given, (admin) => admin.describeAcls(filter))
     if (found.length === 0)
-      terminal.tell(`No ${principal === undefined ? '' : 'matching '}ACLs found.`)
+      terminal.printMessage(`No ${principal === undefined ? '' : 'matching '}ACLs found.`)
     const acls = found.toSorted((one, other) => aclText(one).localeCompare(aclText(other)))
     const header = ['PRINCIPAL', 'PERMISSION', 'OPERATION', 'RESOURCE', 'NAME', 'PATTERN', 'HOST']
     await show(terminal, given.output, json, acls, () =>
@@ -62,7 +62,7 @@ export const aclCreateCommand: Command = command({
   json,
 
   async run({ words: { principal, operations }, options: given, terminal }) {
-    const acls = aclsOf(principal, operations, given)
+    const acls = buildAcls(principal, operations, given)
     for (const acl of acls) ensureMatchable(acl)
     const outcomes = await withAdmin(terminal, given, (admin) => admin.createAcls(acls))
     const failures = new Failures()
@@ -83,7 +83,7 @@ export const aclDeleteCommand: Command = command({
   json,
 
   async run({ words: { principal, operations }, options: given, terminal }) {
-    const acls = aclsOf(principal, operations, given)
+    const acls = buildAcls(principal, operations, given)
     const outcomes = await withAdmin(terminal, given, (admin) => admin.deleteAcls(acls))
     const failures = new Failures()
     const deleted = acls.flatMap((acl, at) => {

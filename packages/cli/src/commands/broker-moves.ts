@@ -1,20 +1,20 @@
 import { partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
-import { careOptions } from '../admin/confirm.ts'
+import { confirmationOptions } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
-import { nodeIdOf } from '../admin/node-id.ts'
+import { parseNodeId } from '../admin/node-id.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
-import { command, ExitCode, type Command, type Given } from '../frame/command.ts'
+import { command, ExitCode, type Command, type CommandInput } from '../frame/command.ts'
 import { integer, type ValuesOf, words } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { counted, sizeText } from '../frame/text.ts'
-import { awaitArrival } from '../moves/await-arrival.ts'
-import { bytesToCopy, Mover, type SizedMove } from '../moves/mover.ts'
+import { formatCount, formatSize } from '../frame/text.ts'
+import { waitForNewReplicas } from '../moves/await-arrival.ts'
+import { bytesToCopy, Reassigner, type SizedReassignment } from '../moves/mover.ts'
 import { type BrokerChange, planRound } from '../moves/plan-round.ts'
 
 const json = list(
@@ -28,7 +28,7 @@ const json = list(
   }),
 )
 
-const moveOptions = {
+const reassignmentOptions = {
   throttle: integer(
     {
       value: 'BYTES',
@@ -38,7 +38,7 @@ const moveOptions = {
     },
     1,
   ),
-  'dry-run': careOptions['dry-run'],
+  'dry-run': confirmationOptions['dry-run'],
   ...outputOption,
   ...brokerOptions,
 }
@@ -51,35 +51,36 @@ end. If the command is killed or its terminal is closed, the throttles stay unti
 
 export const brokerFillCommand: Command = command({
   words: { ids: words('ID', 'IDs of the brokers that receive partitions') },
-  options: moveOptions,
+  options: reassignmentOptions,
   notes: NOTES,
   examples: [{ line: 'samsa broker fill 4 5 --throttle 50000000' }],
   json,
-  run: (given) => run(given, { leaving: [], joining: given.words.ids.map(nodeIdOf) }),
+  run: (given) => run(given, { leaving: [], joining: given.words.ids.map(parseNodeId) }),
 })
 
 export const brokerEmptyCommand: Command = command({
   words: { ids: words('ID', 'IDs of the brokers to empty; they may be offline') },
-  options: moveOptions,
+  options: reassignmentOptions,
   notes: `${NOTES}
 
 Only topics that this user may describe are reassigned. New topics may be placed on the broker until it is stopped.`,
   examples: [{ line: 'samsa broker empty 3 --dry-run' }, { line: 'samsa broker empty 3' }],
   json,
-  run: (given) => run(given, { leaving: given.words.ids.map(nodeIdOf), joining: [] }),
+  run: (given) => run(given, { leaving: given.words.ids.map(parseNodeId), joining: [] }),
 })
 
 async function run(
-  { options, terminal }: Given<unknown, ValuesOf<typeof moveOptions>>,
+  { options, terminal }: CommandInput<unknown, ValuesOf<typeof reassignmentOptions>>,
   change: BrokerChange,
 ): Promise<number> {
   const failures = new Failures()
   const isDryRun = options['dry-run']
   const moves = await withAdmin(terminal, options, async (admin) => {
     if (isDryRun) return (await planRound(admin, change, new Set(), failures)).moves
-    const means = { terminal, failures, bytesPerSecond: options.throttle }
-    const ended = await move(admin, change, means)
-    if (ended.length > 0 && failures.count === 0) await awaitArrival(admin, ended, options.timeout)
+    const context = { terminal, failures, bytesPerSecond: options.throttle }
+    const ended = await reassign(admin, change, context)
+    if (ended.length > 0 && failures.count === 0)
+      await waitForNewReplicas(admin, ended, options.timeout)
     return ended
   })
   await show(terminal, options.output, json, moves, () => {
@@ -92,41 +93,45 @@ async function run(
   return ExitCode.done
 }
 
-interface Means {
+interface ReassignmentContext {
   readonly terminal: Terminal
   readonly failures: Failures
   readonly bytesPerSecond: number | undefined
 }
 
 /** Plans again after each round if brokers are being emptied, because topics may have been created in the meantime. */
-async function move(admin: Admin, change: BrokerChange, means: Means): Promise<SizedMove[]> {
-  const { terminal, failures } = means
-  const moved: SizedMove[] = []
+async function reassign(
+  admin: Admin,
+  change: BrokerChange,
+  context: ReassignmentContext,
+): Promise<SizedReassignment[]> {
+  const { terminal, failures } = context
+  const moved: SizedReassignment[] = []
   const tried = new Set<string>()
   do {
     const { moves, brokerIds } = await planRound(admin, change, tried, failures)
     if (moves.length === 0) break
-    terminal.tell(`Moving ${amountText(moves)}.`)
+    terminal.printMessage(`Moving ${amountText(moves)}.`)
     for (const planned of moves) tried.add(partitionNameOf(planned))
-    for (const ended of await new Mover({ admin, brokerIds, ...means }, moves).run()) {
+    for (const ended of await new Reassigner({ admin, brokerIds, ...context }, moves).run()) {
       moved.push(ended)
     }
   } while (change.leaving.length > 0 && failures.count === 0)
   return moved
 }
 
-function amountText(moves: readonly SizedMove[]): string {
-  return `${counted(moves.length, 'partition')}, ${sizeText(bytesToCopy(moves))}`
+function amountText(moves: readonly SizedReassignment[]): string {
+  return `${formatCount(moves.length, 'partition')}, ${formatSize(bytesToCopy(moves))}`
 }
 
-function planText(moves: readonly SizedMove[]): string {
+function planText(moves: readonly SizedReassignment[]): string {
   return table(
     ['PARTITION', 'FROM', 'TO', 'SIZE'],
     moves.map((it) => [
       partitionNameOf(it),
       it.from.join(),
       it.replicas.join(),
-      sizeText(it.sizeBytes),
+      formatSize(it.sizeBytes),
     ]),
   )
 }

@@ -1,13 +1,13 @@
 import { addressText } from '@samsa/base'
 import { standaloneNotice } from '@samsa/broker/server'
-import { configOf } from '../config-of.ts'
+import { loadConfigAndWarn } from '../config-of.ts'
 import { createLogger } from '../create-logger.ts'
-import { formatNew } from '../data-directory.ts'
-import { ensureClusterKnown, formatOptions, formattingOf } from '../format-options.ts'
+import { formatNewDirectories } from '../data-directory.ts'
+import { ensureClusterIdOptional, formatOptions, parseFormatOptions } from '../format-options.ts'
 import { command, type Command } from '../frame/command.ts'
 import { flag, text, word } from '../frame/option.ts'
 import { logLevelOption, nodeOptions } from '../node-options.ts'
-import { propertiesFileOf } from '../properties-file.ts'
+import { readPropertiesFile } from '../properties-file.ts'
 import { ReadyFile } from '../ready-file.ts'
 import { runNode } from '../run-node.ts'
 
@@ -47,9 +47,9 @@ A minimal file for a single node, to be started with --format:
   offsets.topic.replication.factor=1`,
 
   async run({ words, options }) {
-    const file = await propertiesFileOf(words.file)
+    const file = await readPropertiesFile(words.file)
     const logger = createLogger(options['log-level'])
-    const config = configOf(
+    const config = loadConfigAndWarn(
       {
         propertiesText: file.text,
         overrides: options.override,
@@ -62,9 +62,9 @@ A minimal file for a single node, to be started with --format:
     const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
     if (options.format) {
       const clusterId = options['cluster-id']
-      const formatting = formattingOf(options)
-      if (clusterId === undefined) await ensureClusterKnown(config, formatting)
-      const { formatted } = await formatNew({
+      const formatting = parseFormatOptions(options)
+      if (clusterId === undefined) await ensureClusterIdOptional(config, formatting)
+      const { formatted } = await formatNewDirectories({
         config,
         clusterId,
         optionOf: () => 'log.dirs',

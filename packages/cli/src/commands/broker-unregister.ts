@@ -1,12 +1,12 @@
 import { partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
-import { lookUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
-import { nodeIdOf } from '../admin/node-id.ts'
+import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
+import { parseNodeId } from '../admin/node-id.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, word } from '../frame/option.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 import { readPlacement } from '../moves/read-placement.ts'
 
 export const brokerUnregisterCommand: Command = command({
@@ -20,11 +20,11 @@ blocks upgrades to feature levels that it did not support. An unregistered broke
   examples: [{ line: 'samsa broker unregister 3' }],
 
   async run({ words, options, terminal }) {
-    const brokerId = nodeIdOf(words.id)
+    const brokerId = parseNodeId(words.id)
     const wasRegistered = await withAdmin(terminal, options, async (admin) => {
       const { brokers } = await admin.describeCluster({ includesFenced: true })
       if (!options.force)
-        await lookUntil(METADATA_LAG_MS_MAX, () => complaintAbout(admin, brokerId))
+        await pollUntil(METADATA_LAG_MS_MAX, () => checkUnregister(admin, brokerId))
       await admin.unregisterBroker(brokerId)
       return brokers.some(({ nodeId }) => nodeId === brokerId)
     })
@@ -37,14 +37,14 @@ blocks upgrades to feature levels that it did not support. An unregistered broke
   },
 })
 
-async function complaintAbout(admin: Admin, brokerId: number): Promise<string | undefined> {
-  const { brokers, assignments, underWay } = await readPlacement(admin)
+async function checkUnregister(admin: Admin, brokerId: number): Promise<string | undefined> {
+  const { brokers, assignments, inProgress } = await readPlacement(admin)
   const held = new Set([
     ...assignments.filter(({ replicas }) => replicas.includes(brokerId)).map(partitionNameOf),
-    ...underWay.filter(({ from }) => from.includes(brokerId)).map(partitionNameOf),
+    ...inProgress.filter(({ from }) => from.includes(brokerId)).map(partitionNameOf),
   ])
   if (held.size > 0) {
-    return `broker ${brokerId} still has ${counted(held.size, 'replica')}: run samsa broker empty ${brokerId} first.`
+    return `broker ${brokerId} still has ${formatCount(held.size, 'replica')}: run samsa broker empty ${brokerId} first.`
   }
   const isRunning = brokers.some(({ nodeId, isFenced }) => nodeId === brokerId && !isFenced)
   return isRunning ? `broker ${brokerId} is still running: stop it first.` : undefined

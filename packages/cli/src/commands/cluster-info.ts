@@ -4,7 +4,7 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption } from '../frame/output.ts'
 import { list, nullable, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { facts, table } from '../frame/table.ts'
+import { formatPairs, table } from '../frame/table.ts'
 
 const brokerShape = object('', {
   nodeId: number('', 1),
@@ -76,7 +76,7 @@ export const clusterInfoCommand: Command = command({
 })
 
 function infoText({ clusterId, brokers, quorum, features }: Info): string {
-  const head = facts([
+  const head = formatPairs([
     ['cluster', clusterId],
     ['controller', `node ${quorum.leader}, epoch ${quorum.leaderEpoch}`],
   ])

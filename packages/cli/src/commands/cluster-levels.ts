@@ -1,9 +1,9 @@
 import type { FeatureDescription } from '@samsa/client'
-import { careOptions, ensureMeant } from '../admin/confirm.ts'
+import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
-import { levelsOf, METADATA_VERSION } from '../feature-levels.ts'
-import { command, ExitCode, type Command, type Given } from '../frame/command.ts'
+import { parseFeatureLevels, METADATA_VERSION } from '../feature-levels.ts'
+import { command, ExitCode, type Command, type CommandInput } from '../frame/command.ts'
 import { text, texts, type ValuesOf } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
@@ -28,7 +28,7 @@ const levelOptions = {
     about: 'set metadata.version to the level of this Kafka release',
   }),
   feature: texts({ short: 'f', value: 'NAME=LEVEL', about: 'set the level of another feature' }),
-  ...careOptions,
+  ...confirmationOptions,
   ...outputOption,
   ...brokerOptions,
 }
@@ -56,21 +56,21 @@ export const clusterDowngradeCommand: Command = command({
 })
 
 async function run(
-  { options, terminal }: Given<unknown, ValuesOf<typeof levelOptions>>,
+  { options, terminal }: CommandInput<unknown, ValuesOf<typeof levelOptions>>,
   isDowngrade: boolean,
 ): Promise<number> {
-  const wanted = levelsOf(options['release-version'], options.feature)
+  const wanted = parseFeatureLevels(options['release-version'], options.feature)
   if (isDowngrade && wanted.size === 0) {
     throw new UsageError('specify what to downgrade: --release-version or --feature.')
   }
   const validateOnly = options['dry-run']
   const changed = await withAdmin(terminal, options, async (admin) => {
-    const changes = changesOf(wanted, await admin.describeFeatures())
+    const changes = planChanges(wanted, await admin.describeFeatures())
     if (changes.length === 0) return changes
     const updates = changes.map(({ name, level }) => ({ name, level, isDowngrade }))
     await admin.updateFeatures(updates, { validateOnly: true })
     if (validateOnly) return changes
-    await ensureMeant(terminal, `Change ${changes.map(changeText).join(', ')}?`, options.yes)
+    await confirmOrThrow(terminal, `Change ${changes.map(changeText).join(', ')}?`, options.yes)
     await admin.updateFeatures(updates)
     return changes
   })
@@ -83,7 +83,7 @@ async function run(
   return ExitCode.done
 }
 
-function changesOf(
+function planChanges(
   wanted: ReadonlyMap<string, number>,
   features: readonly FeatureDescription[],
 ): readonly Changed[] {

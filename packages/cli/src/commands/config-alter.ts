@@ -1,6 +1,6 @@
 import { alterConfigs } from '../admin/alter-configs.ts'
-import { resourceName, resourceOptions, resourcesOf } from '../admin/config-resources.ts'
-import { changesText, configsOf } from '../admin/config-texts.ts'
+import { resourceName, resourceOptions, parseResources } from '../admin/config-resources.ts'
+import { formatConfigChanges, parseConfigs } from '../admin/config-texts.ts'
 import { Failures } from '../admin/failures.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
@@ -45,10 +45,10 @@ export const configAlterCommand: Command = command({
   json,
 
   async run({ words, options, terminal }) {
-    const resources = resourcesOf(options)
-    const set = configsOf(words.changes, 'a config change')
+    const resources = parseResources(options)
+    const set = parseConfigs(words.changes, 'a config change')
     const remove = options['delete-config'].flatMap((keys) => keys.split(','))
-    if (changesText(set, remove) === '') {
+    if (formatConfigChanges(set, remove) === '') {
       throw new UsageError('specify what to change: KEY=VALUE or --delete-config.')
     }
     const validateOnly = options['dry-run']
@@ -65,9 +65,9 @@ export const configAlterCommand: Command = command({
       })
       .map(({ type, name }) => ({ type, name, set: shown, deleted: remove }))
     await show(terminal, options.output, json, altered, (all) =>
-      all.map((one) => `${resourceName(one)}: ${changesText(shown, remove)}.\n`).join(''),
+      all.map((one) => `${resourceName(one)}: ${formatConfigChanges(shown, remove)}.\n`).join(''),
     )
-    if (validateOnly) terminal.tell('Nothing was changed.')
+    if (validateOnly) terminal.printMessage('Nothing was changed.')
     failures.throwAny()
     return ExitCode.done
   },

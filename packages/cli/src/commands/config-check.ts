@@ -7,8 +7,8 @@ import { outputOption } from '../frame/output.ts'
 import { boolean, list, nullable, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
-import { counted } from '../frame/text.ts'
-import { propertiesFileOf } from '../properties-file.ts'
+import { formatCount } from '../frame/text.ts'
+import { readPropertiesFile } from '../properties-file.ts'
 
 const json = object('', {
   isValid: boolean('whether a node can start with this configuration', true),
@@ -44,7 +44,7 @@ const json = object('', {
   ),
 })
 
-type Checked = (typeof json)['example']
+type CheckResult = (typeof json)['example']
 
 export const configCheckCommand: Command = command({
   words: {
@@ -75,14 +75,14 @@ directory that this user cannot write to are only warnings, unless --this-machin
     // Loaded lazily, because the config key definitions are part of the broker package.
     const [
       { checkSecurityFiles, loadStaticConfig, reportConfig },
-      { noStartText, toldKeys },
+      { formatCannotStart, formatKeyList },
       { findStartProblems },
     ] = await Promise.all([
       import('@samsa/broker'),
       import('../config-of.ts'),
       import('../start-checks.ts'),
     ])
-    const { path, text: propertiesText } = await propertiesFileOf(words.file)
+    const { path, text: propertiesText } = await readPropertiesFile(words.file)
     const { environment } = terminal
     const secrets = { environment, readFile: readSmallFileSync }
     const sources = { secrets, propertiesText, environment, overrides: options.override }
@@ -96,19 +96,19 @@ directory that this user cannot write to are only warnings, unless --this-machin
       ...problems.filter(({ isLocal }) => !isLocal || options['this-machine']),
     ]
     const localProblems = problems.flatMap(({ isLocal, ...problem }) => (isLocal ? [problem] : []))
-    const checked = { ...checkedOf(report, errors, path), localProblems }
+    const checked = { ...buildCheckResult(report, errors, path), localProblems }
     await show(terminal, options.output, json, checked, (all) => valuesText(all, options.all))
     for (const { message } of [...report.warnings, ...report.valueWarnings])
-      terminal.tell(message.replace('server.properties', path))
+      terminal.printMessage(message.replace('server.properties', path))
     if (checked.unusedKeys.length > 0) {
-      terminal.tell(`No effect in Samsa: ${toldKeys(checked.unusedKeys)}.`)
+      terminal.printMessage(`No effect in Samsa: ${formatKeyList(checked.unusedKeys)}.`)
     }
     if (!checked.isValid) {
       const lines = checked.errors.map(({ message }) => message)
-      throw new CommandError([...lines, noStartText(path)].join('\n'))
+      throw new CommandError([...lines, formatCannotStart(path)].join('\n'))
     }
-    for (const { message } of localProblems) terminal.tell(`Warning: ${message}`)
-    terminal.tell(
+    for (const { message } of localProblems) terminal.printMessage(`Warning: ${message}`)
+    terminal.printMessage(
       localProblems.length === 0
         ? `${path} is valid.`
         : `${path} is valid, but a node cannot start with it on this machine as this user.`,
@@ -117,11 +117,11 @@ directory that this user cannot write to are only warnings, unless --this-machin
   },
 })
 
-function checkedOf(
+function buildCheckResult(
   { values, warnings, unusedKeys }: ConfigReport,
-  errors: Checked['errors'],
+  errors: CheckResult['errors'],
   path: string,
-): Omit<Checked, 'localProblems'> {
+): Omit<CheckResult, 'localProblems'> {
   const named = (source: string): string =>
     source.replace(/^server\.properties$/, path).replace(/^-o$/, '--override')
   return {
@@ -143,13 +143,13 @@ function checkedOf(
   }
 }
 
-function valuesText({ values }: Checked, isAll: boolean): string {
+function valuesText({ values }: CheckResult, isAll: boolean): string {
   const shown = values.filter(({ source }) => isAll || source !== 'default')
   const left = values.length - shown.length
   const rows = shown.map(({ key, value, source }) => [key, value ?? '(secret)', source])
   const others =
     left === 0
       ? ''
-      : `${counted(left, 'other key')} at the default value: use --all to show them.\n`
+      : `${formatCount(left, 'other key')} at the default value: use --all to show them.\n`
   return `${table(['KEY', 'VALUE', 'SOURCE'], rows)}${others}`
 }

@@ -1,5 +1,5 @@
 import type { ConfigSource } from '@samsa/client'
-import { resourceName, resourceOptions, resourcesOf } from '../admin/config-resources.ts'
+import { resourceName, resourceOptions, parseResources } from '../admin/config-resources.ts'
 import { Failures } from '../admin/failures.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
@@ -9,7 +9,7 @@ import { outputOption } from '../frame/output.ts'
 import { boolean, list, nullable, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 
 /** Readable labels for Kafka's config sources. */
 const sources: Readonly<Record<ConfigSource, string>> = {
@@ -58,7 +58,7 @@ export const configDescribeCommand: Command = command({
   json,
 
   async run({ words, options, terminal }) {
-    const resources = resourcesOf(options)
+    const resources = parseResources(options)
     const failures = new Failures()
     const keys = words.keys.length === 0 ? {} : { keys: words.keys }
     const outcomes = await withAdmin(terminal, options, (admin) =>
@@ -102,6 +102,6 @@ function describedText({ type, name, configs }: Described, isAll: boolean): stri
   const others =
     left === 0
       ? ''
-      : `${counted(left, 'other key')} at the default value: use --all to show them.\n`
+      : `${formatCount(left, 'other key')} at the default value: use --all to show them.\n`
   return `${head}${rows.length === 0 ? '' : table(['KEY', 'VALUE', 'SOURCE'], rows)}${others}`
 }

@@ -39,8 +39,8 @@ export const configExplainCommand: Command = command({
 
   async run({ words: { key = '' }, options, terminal }) {
     // Loaded lazily, because the config key definitions are part of the broker package.
-    const { explained, foundKeys } = await import('../explain-key.ts')
-    const found = foundKeys(key)
+    const { formatFoundKeys, findKeys } = await import('../explain-key.ts')
+    const found = findKeys(key)
     const described = found.keys.map((it) => ({
       name: it.name,
       scope: it.scope,
@@ -52,7 +52,7 @@ export const configExplainCommand: Command = command({
       fallbacks: it.behind,
       isUsed: it.isUsed,
     }))
-    await show(terminal, options.output, json, described, () => explained(found))
+    await show(terminal, options.output, json, described, () => formatFoundKeys(found))
     return ExitCode.done
   },
 })

@@ -1,25 +1,25 @@
 import { missingPartitionText, type TopicPartition } from '@samsa/base'
 import type { Consumer, ConsumerOptions, TopicDescription, Stall } from '@samsa/client'
 import { topicWords } from '../admin/choose-topics.ts'
-import { brokerOptions, type GivenBroker } from '../broker-options.ts'
+import { brokerOptions, type ConnectionArgs } from '../broker-options.ts'
 import { CommandError } from '../command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { wrapped } from '../frame/help.ts'
+import { wrapText } from '../frame/help.ts'
 import { flag, integer, oneOf, text } from '../frame/option.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { unescaped } from '../records/escapes.ts'
+import { parseEscapes } from '../records/escapes.ts'
 import { findTopics } from '../records/find-topics.ts'
 import { parseFormat, TOKENS } from '../records/format.ts'
 import { recordShape, writeJson, writeJsonEscaped } from '../records/json-record.ts'
-import { ensureAllRead, type LedPartitions, ledPartitions } from '../records/led-partitions.ts'
+import { ensureAllRead, type LedPartitions, findLedPartitions } from '../records/led-partitions.ts'
 import { outputChoice } from '../records/output-choice.ts'
 import { partitionList } from '../records/partition-list.ts'
-import { place, PLACES } from '../records/place.ts'
-import { Printing } from '../records/printing.ts'
-import { type Bounds, Ends, seekTo } from '../records/reading.ts'
-import { Stop } from '../records/stop.ts'
-import { reasonOf, troubleTeller } from '../tell-trouble.ts'
+import { positionOption, POSITIONS_HELP } from '../records/place.ts'
+import { RecordPrinter } from '../records/printing.ts'
+import { type ReadBounds, EndOffsets, seekTo } from '../records/reading.ts'
+import { StopSignal } from '../records/stop.ts'
+import { describeStall, createStallReporter } from '../tell-trouble.ts'
 import { formatWriter, lineWriter, type RecordWriter } from '../records/writers.ts'
 
 const POLL_RECORDS_MAX = 5000
@@ -27,34 +27,34 @@ const STDOUT = 1
 /** A short metadata refresh interval, so that a user who follows a topic soon sees records from added partitions. */
 const METADATA_MS_MAX = 10_000
 
-const where = 'Records to read'
-const how = 'Output format'
+const readingSection = 'Records to read'
+const printingSection = 'Output format'
 
 const readingOptions = {
-  from: place({
+  from: positionOption({
     value: 'POSITION',
-    about: `where to start: ${PLACES}`,
+    about: `where to start: ${POSITIONS_HELP}`,
     without: 'beginning',
-    section: where,
+    section: readingSection,
     elsewhere: ['offset'],
   }),
-  'from-beginning': flag({ about: 'same as --from beginning', section: where }),
-  until: place({
+  'from-beginning': flag({ about: 'same as --from beginning', section: readingSection }),
+  until: positionOption({
     value: 'POSITION',
     about: 'where to stop (exclusive), in the same form as --from',
-    section: where,
+    section: readingSection,
   }),
   exit: flag({
     short: 'e',
     about: 'exit after the last record instead of waiting for more',
-    section: where,
+    section: readingSection,
   }),
   count: integer(
     {
       short: 'c',
       value: 'N',
       about: 'exit after this many records',
-      section: where,
+      section: readingSection,
       elsewhere: ['max-messages', 'num', 'n'],
     },
     1,
@@ -63,7 +63,7 @@ const readingOptions = {
     short: 'p',
     value: 'N',
     about: 'read only these partitions, such as 0 or 0,2',
-    section: where,
+    section: readingSection,
   }),
   group: text({
     short: 'g',
@@ -72,29 +72,29 @@ const readingOptions = {
       'join this consumer group: share partitions with its members, resume from its committed offsets, and ' +
       'commit what is printed',
     completes: 'group',
-    section: where,
+    section: readingSection,
   }),
   'isolation-level': oneOf(['read_uncommitted', 'read_committed'], {
     value: 'LEVEL',
     about: 'read_committed skips records of open and aborted transactions',
     fallback: 'read_uncommitted',
-    section: where,
+    section: readingSection,
   }),
 }
 
 const printingOptions = {
-  output: { ...outputChoice, section: how },
+  output: { ...outputChoice, section: printingSection },
   format: text({
     short: 'f',
     value: 'TEXT',
     about: 'format string for each record (see the tokens below); json is the same as -o json',
-    section: how,
+    section: printingSection,
   }),
   'key-delimiter': text({
     short: 'K',
     value: 'TEXT',
     about: 'also print keys, with this delimiter between key and value, such as "\\t"',
-    section: how,
+    section: printingSection,
     elsewhere: ['property', 'formatter-property'],
   }),
   delimiter: text({
@@ -102,15 +102,15 @@ const printingOptions = {
     value: 'TEXT',
     about: 'delimiter printed after each record',
     fallback: '\\n',
-    section: how,
+    section: printingSection,
   }),
   'null-marker': text({
     value: 'TEXT',
     about: 'text printed for a null key or value',
     without: '"null" for a value; empty for a key and with -f',
-    section: how,
+    section: printingSection,
   }),
-  'print-null': flag({ short: 'Z', about: 'same as --null-marker NULL', section: how }),
+  'print-null': flag({ short: 'Z', about: 'same as --null-marker NULL', section: printingSection }),
 }
 
 type Values<Options> = {
@@ -118,12 +118,12 @@ type Values<Options> = {
     ? Value
     : never
 }
-type Given = Values<typeof readingOptions> & Values<typeof printingOptions> & GivenBroker
+type ConsumeArgs = Values<typeof readingOptions> & Values<typeof printingOptions> & ConnectionArgs
 
 export const consumeCommand: Command = command({
   words: { topics: topicWords },
   options: { ...readingOptions, ...printingOptions, ...brokerOptions },
-  notes: wrapped(`Tokens for -f, as in kcat and rpk: ${TOKENS}`, 100).join('\n'),
+  notes: wrapText(`Tokens for -f, as in kcat and rpk: ${TOKENS}`, 100).join('\n'),
   examples: [
     { line: 'samsa consume orders -e', about: 'print all existing records and exit' },
     {
@@ -136,9 +136,9 @@ export const consumeCommand: Command = command({
   json: recordShape,
 
   async run({ words: { topics }, options, terminal }) {
-    const write = writerOf(options, terminal.columns !== undefined)
-    const bounds = boundsOf(options)
-    const stop = new Stop(terminal)
+    const write = createWriter(options, terminal.columns !== undefined)
+    const bounds = parseBounds(options)
+    const stop = new StopSignal(terminal)
     try {
       await consume([...new Set(topics)], options, bounds, write, terminal, stop)
     } finally {
@@ -148,7 +148,7 @@ export const consumeCommand: Command = command({
   },
 })
 
-function writerOf(given: Given, isTerminal: boolean): RecordWriter {
+function createWriter(given: ConsumeArgs, isTerminal: boolean): RecordWriter {
   const { output, format } = given
   const marker = given['print-null'] ? 'NULL' : given['null-marker']
   if (output.format === 'json' || format === 'json')
@@ -160,16 +160,16 @@ function writerOf(given: Given, isTerminal: boolean): RecordWriter {
   }
   const keyDelimiter = given['key-delimiter']
   return lineWriter({
-    delimiter: unescaped(given.delimiter, '--delimiter'),
+    delimiter: parseEscapes(given.delimiter, '--delimiter'),
     keyDelimiter:
-      keyDelimiter === undefined ? undefined : unescaped(keyDelimiter, '--key-delimiter'),
+      keyDelimiter === undefined ? undefined : parseEscapes(keyDelimiter, '--key-delimiter'),
     nullValue: nullBytes ?? Buffer.from('null'),
     nullKey: nullBytes ?? nothing,
     isTerminal,
   })
 }
 
-function boundsOf(given: Given): Bounds {
+function parseBounds(given: ConsumeArgs): ReadBounds {
   const { from, until, output, exit, group, partition } = given
   const begin = from ?? output.from ?? { kind: 'beginning' }
   if (given['from-beginning'] && begin.kind !== 'beginning') {
@@ -191,32 +191,32 @@ function boundsOf(given: Given): Bounds {
 
 async function consume(
   topics: readonly string[],
-  given: Given,
-  bounds: Bounds,
+  given: ConsumeArgs,
+  bounds: ReadBounds,
   write: RecordWriter,
   terminal: Terminal,
-  stop: Stop,
+  stop: StopSignal,
 ): Promise<void> {
   // Loaded lazily, so that `--help` and usage errors stay fast.
-  const [{ Admin, Consumer }, { clientOptionsFor }, { loadReaderCheck }] = await Promise.all([
+  const [{ Admin, Consumer }, { buildClientOptions }, { loadReaderCheck }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
     import('@samsa/broker/accelerators'),
   ])
-  const tellTrouble = troubleTeller((line) => terminal.tell(`samsa consume: ${line}`))
+  const reportStall = createStallReporter((line) => terminal.printMessage(`samsa consume: ${line}`))
   const isEndless = !given.exit && bounds.until === undefined
-  let givenUp: Stall | undefined
+  let timedOutOn: Stall | undefined
   const client: ConsumerOptions = {
-    ...(await clientOptionsFor(given)),
+    ...(await buildClientOptions(given)),
     allowsTopicCreation: false,
     offsetReset: bounds.from.kind === 'end' ? 'latest' : 'earliest',
     isolationLevel: given['isolation-level'],
     pollRecordsMax: POLL_RECORDS_MAX,
     metadataMsMax: METADATA_MS_MAX,
-    onStall: (trouble) => {
-      tellTrouble(trouble)
-      if (isEndless || trouble.forMs < given.timeout) return
-      givenUp = trouble
+    onStall: (stall) => {
+      reportStall(stall)
+      if (isEndless || stall.forMs < given.timeout) return
+      timedOutOn = stall
       stop.endWait()
     },
     ...(given.group === undefined ? {} : { groupId: given.group }),
@@ -226,11 +226,11 @@ async function consume(
   try {
     const found = await findTopics(admin, topics, !given.exit, terminal, stop)
     if (found === undefined) return
-    const ends = new Ends(consumer, bounds)
+    const ends = new EndOffsets(consumer, bounds)
     const isGroup = given.group !== undefined
     const countMax = given.count ?? Number.POSITIVE_INFINITY
     let readerCheck: ReturnType<typeof loadReaderCheck>
-    const printing = new Printing({
+    const printing = new RecordPrinter({
       consumer,
       ends,
       write,
@@ -240,15 +240,15 @@ async function consume(
       isGroup,
       isUnread: () => (readerCheck ??= loadReaderCheck())?.(STDOUT) ?? false,
     })
-    const chosen = found.flatMap((topic) => chosenPartitions(topic, given.partition))
+    const chosen = found.flatMap((topic) => selectPartitions(topic, given.partition))
     const { led, leaderless } =
-      isGroup || isEndless ? everything(chosen) : await ledPartitions(admin, found, chosen)
+      isGroup || isEndless ? assumeAllLed(chosen) : await findLedPartitions(admin, found, chosen)
     const isWhole = given.partition.length === 0 && leaderless.length === 0
     const isSettled = isGroup
       ? joinGroup(consumer, topics, ends, printing)
       : await assignAll(consumer, isWhole ? topics : [], led, bounds, ends)
     await printing.run(isSettled)
-    if (givenUp !== undefined) throw new CommandError(`timed out: ${reasonOf(givenUp)}`)
+    if (timedOutOn !== undefined) throw new CommandError(`timed out: ${describeStall(timedOutOn)}`)
     await printing.commit()
     if (stop.reason === undefined) ensureAllRead(leaderless)
   } finally {
@@ -261,13 +261,13 @@ async function consume(
 function joinGroup(
   consumer: Consumer,
   topics: readonly string[],
-  ends: Ends,
-  printing: Printing,
+  ends: EndOffsets,
+  printing: RecordPrinter,
 ): () => boolean {
   let isSettled = false
   consumer.subscribe(topics, {
-    onRevoked: () => printing.commitOnTheWay(),
-    onLost: () => printing.forget(),
+    onRevoked: () => printing.commitIfMember(),
+    onLost: () => printing.discardOffsets(),
     onAssigned: async (partitions) => {
       await ends.find(partitions)
       isSettled = true
@@ -277,7 +277,7 @@ function joinGroup(
 }
 
 /** Treats all partitions as having a leader. A consumer that waits for new records also waits for leaders. */
-function everything(partitions: readonly TopicPartition[]): LedPartitions {
+function assumeAllLed(partitions: readonly TopicPartition[]): LedPartitions {
   return { led: partitions, leaderless: [] }
 }
 
@@ -286,8 +286,8 @@ async function assignAll(
   consumer: Consumer,
   topics: readonly string[],
   partitions: readonly TopicPartition[],
-  bounds: Bounds,
-  ends: Ends,
+  bounds: ReadBounds,
+  ends: EndOffsets,
 ): Promise<() => boolean> {
   if (topics.length === 0) await consumer.assign(partitions)
   else await consumer.assignTopics(topics)
@@ -296,7 +296,7 @@ async function assignAll(
   return () => true
 }
 
-function chosenPartitions(
+function selectPartitions(
   { name, partitions }: TopicDescription,
   wanted: readonly number[],
 ): readonly TopicPartition[] {

@@ -6,16 +6,16 @@ import {
   type StaticConfig,
   WAIT_FOR_AUTO_CREATED_TOPICS,
 } from '@samsa/broker'
-import { calledAs } from '../called-as.ts'
+import { detectInvocation } from '../called-as.ts'
 import { bootstrapText } from '../client-listener.ts'
-import { configOf } from '../config-of.ts'
-import { checkClusterFolder, DevCluster } from '../dev-cluster.ts'
+import { loadConfigAndWarn } from '../config-of.ts'
+import { checkClusterDirectory, DevCluster } from '../dev-cluster.ts'
 import { createLogger } from '../create-logger.ts'
-import { areFormatted, formatNew, makeDataDirectory } from '../data-directory.ts'
+import { areFormatted, formatNewDirectories, createDataDirectory } from '../data-directory.ts'
 import { command, type Command } from '../frame/command.ts'
 import { flag, integer, port, text, texts } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import type { DevSecurity, GivenSecurity } from '../local/dev-security.ts'
+import type { DevSecurity, SecurityArgs } from '../local/dev-security.ts'
 import { logLevelOption, nodeOptions } from '../node-options.ts'
 import { ReadyFile } from '../ready-file.ts'
 import { runNode } from '../run-node.ts'
@@ -87,14 +87,14 @@ without TLS or authentication.`,
     const logger = createLogger(options['log-level'])
     const logDir = resolve(options.data)
     const { brokers, port: clientPort } = options
-    checkClusterFolder(logDir, brokers)
+    checkClusterDirectory(logDir, brokers)
     // With `--port 0` many nodes may run side by side, so the HTTP port must be a free one too.
     const httpPort = clientPort === 0 ? 0 : HTTP_PORT
-    const security = await securityOf(options, logDir)
+    const security = await prepareSecurity(options, logDir)
     if (brokers > 1) return runCluster({ ...options, folder: logDir, httpPort, logger }, security)
     const place = { logDir, host: 'localhost', port: clientPort }
     const secured = security?.local.nodeProperties({ ...place, plainPort: 0, controllerPort: 0 })
-    const config = configOf(
+    const config = loadConfigAndWarn(
       {
         propertiesText: `${loneNodeProperties(place)}\n${WAIT_FOR_AUTO_CREATED_TOPICS}\n${secured ?? ''}${HTTP}=localhost:${httpPort}`,
         overrides: options.override,
@@ -106,8 +106,8 @@ without TLS or authentication.`,
     const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
     const optionOf = (path: string): string => (path === logDir ? '--data' : 'log.dirs')
     if (areFormatted(config)) {
-      await makeDataDirectory(config.metadataLogDir, optionOf(config.metadataLogDir))
-    } else await formatNew({ config, portOption: options.port, optionOf })
+      await createDataDirectory(config.metadataLogDir, optionOf(config.metadataLogDir))
+    } else await formatNewDirectories({ config, portOption: options.port, optionOf })
     return runNode({
       config,
       logger,
@@ -118,13 +118,16 @@ without TLS or authentication.`,
       onReady: (node, startupMs) =>
         process.stdout.write(greeting(node, config, startupMs, security)),
       onStopped: () =>
-        process.stdout.write(`Samsa has stopped; the data is kept in ${foldersOf(config)}\n`),
+        process.stdout.write(`Samsa has stopped; the data is kept in ${formatLogDirs(config)}\n`),
     })
   },
 })
 
 /** Loads the security code only if a security option is given. */
-async function securityOf(given: GivenSecurity, folder: string): Promise<DevSecurity | undefined> {
+async function prepareSecurity(
+  given: SecurityArgs,
+  folder: string,
+): Promise<DevSecurity | undefined> {
   if (!(given.tls || given.mtls || given.sasl || given.acls || given.user.length > 0))
     return undefined
   return (await import('../local/dev-security.ts')).DevSecurity.prepare(given, folder)
@@ -169,7 +172,7 @@ function clusterGreeting(
   security?: DevSecurity,
 ): string {
   const { bootstrap, nodes } = cluster
-  const samsa = calledAs()
+  const samsa = detectInvocation()
   const lines = nodes.map(({ addresses, httpAddress, nodeId }) => {
     const clients = `localhost:${addresses.get(security?.local.protocol ?? 'PLAINTEXT')?.port}`
     const metrics = httpAddress && `, metrics http://localhost:${httpAddress.port}/metrics`
@@ -181,8 +184,8 @@ function clusterGreeting(
     ...(security?.describe() ?? []),
     '',
     tryHeading(samsa),
-    `  echo hello | ${samsa} produce greetings ${connection(bootstrap, security)}`,
-    `  ${samsa} status ${connection(bootstrap, security)}`,
+    `  echo hello | ${samsa} produce greetings ${connectionOption(bootstrap, security)}`,
+    `  ${samsa} status ${connectionOption(bootstrap, security)}`,
     'or connect any Kafka client to the same addresses.',
     '',
     'Press Ctrl-C to stop all nodes. The data is kept.',
@@ -191,7 +194,10 @@ function clusterGreeting(
 }
 
 /** The connection option for the suggested commands, quoted for the shell. */
-function connection(bootstrap: string | undefined, security: DevSecurity | undefined): string {
+function connectionOption(
+  bootstrap: string | undefined,
+  security: DevSecurity | undefined,
+): string {
   if (security === undefined) return `-b ${bootstrap}`
   const path = security.commandConfig
   // cmd.exe supports only double quotes, and a Windows path cannot contain one.
@@ -207,7 +213,7 @@ function tryHeading(samsa: string): string {
   return `Try this in another terminal${samsa === 'samsa' ? '' : ', in this directory'}:`
 }
 
-function foldersOf({ logDirs }: StaticConfig): string {
+function formatLogDirs({ logDirs }: StaticConfig): string {
   return logDirs.map((directory) => join(resolve(directory), '/')).join(', ')
 }
 
@@ -219,24 +225,24 @@ function greeting(
 ): string {
   const address = bootstrapText(node, config)
   const where = address === undefined ? 'ready, without a client listener' : `ready on ${address}`
-  const samsa = calledAs()
-  const attempts = [
+  const samsa = detectInvocation()
+  const suggestions = [
     '',
     tryHeading(samsa),
-    `  echo hello | ${samsa} produce greetings ${connection(address, security)}`,
-    `  ${samsa} consume greetings ${connection(address, security)}`,
+    `  echo hello | ${samsa} produce greetings ${connectionOption(address, security)}`,
+    `  ${samsa} consume greetings ${connectionOption(address, security)}`,
     'or connect kcat or any other Kafka client to the same address.',
   ]
   const { httpAddress } = node
-  const watched =
+  const metricsLines =
     httpAddress === undefined
       ? []
       : ['', `Prometheus metrics: http://localhost:${httpAddress.port}/metrics`]
   return [
-    `Samsa is ${where} (${startupMs} ms), data in ${foldersOf(config)}`,
+    `Samsa is ${where} (${startupMs} ms), data in ${formatLogDirs(config)}`,
     ...(security?.describe() ?? []),
-    ...(address === undefined ? [] : attempts),
-    ...watched,
+    ...(address === undefined ? [] : suggestions),
+    ...metricsLines,
     '',
     'Press Ctrl-C to stop. The data is kept.',
     '',

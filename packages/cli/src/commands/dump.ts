@@ -57,7 +57,7 @@ then be incomplete. If a file is corrupt, the command prints what it can read an
         : factText
       const fault = await dumpOne(path, kind, options.records, (fact) => print(show(fact)))
       if (fault === '') continue
-      terminal.tell(`samsa dump: ${fault}`)
+      terminal.printMessage(`samsa dump: ${fault}`)
       exitCode = ExitCode.failed
     }
     return exitCode

@@ -1,8 +1,8 @@
 import { escapeUnprintable } from '@samsa/base'
 import type { Admin } from '@samsa/client'
-import { careOptions, ensureMeant } from '../admin/confirm.ts'
-import { Failures, failureText } from '../admin/failures.ts'
-import { groupWords, missingGroup } from '../admin/group-words.ts'
+import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
+import { Failures, formatFailure } from '../admin/failures.ts'
+import { groupWords, formatMissingGroup } from '../admin/group-words.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -10,7 +10,7 @@ import { texts } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { boolean, list, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 
 const json = list(
   'groups that were changed, or would be with --dry-run',
@@ -27,7 +27,7 @@ const withoutMembers: readonly string[] = ['Empty', 'Dead', '']
 type Deleted = (typeof json)['example'][number]
 
 /** Asks for confirmation and rejects if the user declines. Undefined for a dry run. */
-type Ask = ((question: string) => Promise<void>) | undefined
+type Confirm = ((question: string) => Promise<void>) | undefined
 
 export const groupDeleteCommand: Command = command({
   words: { groups: groupWords },
@@ -38,7 +38,7 @@ export const groupDeleteCommand: Command = command({
       about: "delete only the group's offsets for this topic",
       completes: 'topic',
     }),
-    ...careOptions,
+    ...confirmationOptions,
     ...outputOption,
     ...brokerOptions,
   },
@@ -56,13 +56,13 @@ auto.offset.reset. On a terminal the command asks for confirmation.`,
   async run({ words, options, terminal }) {
     const failures = new Failures()
     const isDryRun = options['dry-run']
-    const ask: Ask = isDryRun
+    const confirm: Confirm = isDryRun
       ? undefined
-      : (question) => ensureMeant(terminal, question, options.yes)
+      : (question) => confirmOrThrow(terminal, question, options.yes)
     const deleted = await withAdmin(terminal, options, (admin) =>
       options.topic.length === 0
-        ? deleteGroups(admin, words.groups, ask, failures)
-        : deleteOffsets(admin, words.groups, options.topic, ask, failures),
+        ? deleteGroups(admin, words.groups, confirm, failures)
+        : deleteOffsets(admin, words.groups, options.topic, confirm, failures),
     )
     const done = isDryRun ? 'Would delete' : 'Deleted'
     await show(terminal, options.output, json, deleted, (all) =>
@@ -74,7 +74,7 @@ auto.offset.reset. On a terminal the command asks for confirmation.`,
 })
 
 function deletedText({ groupId, isDeleted, offsets }: Deleted): string {
-  const what = counted(offsets, 'offset')
+  const what = formatCount(offsets, 'offset')
   const name = escapeUnprintable(groupId)
   return isDeleted ? `group ${name} with ${what}` : `${what} of ${name}`
 }
@@ -82,13 +82,13 @@ function deletedText({ groupId, isDeleted, offsets }: Deleted): string {
 async function deleteGroups(
   admin: Admin,
   groupIds: readonly string[],
-  ask: Ask,
+  confirm: Confirm,
   failures: Failures,
 ): Promise<readonly Deleted[]> {
   const listed = new Map((await admin.listGroups()).map((group) => [group.groupId, group]))
-  const there = groupIds.filter((groupId) => {
+  const deletable = groupIds.filter((groupId) => {
     const state = listed.get(groupId)?.state
-    if (state === undefined) failures.add(missingGroup(groupId, listed.keys()))
+    if (state === undefined) failures.add(formatMissingGroup(groupId, listed.keys()))
     else if (!withoutMembers.includes(state)) {
       failures.add(
         `cannot delete group ${groupId}: it has active members (NON_EMPTY_GROUP). Stop them first; samsa ` +
@@ -97,15 +97,15 @@ async function deleteGroups(
     } else return true
     return false
   })
-  const committed = await admin.listGroupOffsets(there)
-  const doomed = there.map((groupId) => {
+  const committed = await admin.listGroupOffsets(deletable)
+  const toDelete = deletable.map((groupId) => {
     const outcome = committed.get(groupId)!
     return { groupId, isDeleted: true, offsets: outcome.ok ? outcome.value.length : 0 }
   })
-  if (ask === undefined || doomed.length === 0) return doomed
-  await ask(`Delete ${doomed.map(deletedText).join(', ')}?`)
-  const outcomes = await admin.deleteGroups(there)
-  return doomed.filter(
+  if (confirm === undefined || toDelete.length === 0) return toDelete
+  await confirm(`Delete ${toDelete.map(deletedText).join(', ')}?`)
+  const outcomes = await admin.deleteGroups(deletable)
+  return toDelete.filter(
     ({ groupId }) =>
       failures.take(`cannot delete group ${groupId}`, outcomes.get(groupId)!) !== undefined,
   )
@@ -115,7 +115,7 @@ async function deleteOffsets(
   admin: Admin,
   groupIds: readonly string[],
   topics: readonly string[],
-  ask: Ask,
+  confirm: Confirm,
   failures: Failures,
 ): Promise<readonly Deleted[]> {
   const deleted: Deleted[] = []
@@ -123,17 +123,18 @@ async function deleteOffsets(
     const committed =
       failures.take(`cannot fetch the offsets of group ${groupId}`, outcome)?.value ?? []
     const partitions = committed.filter(({ topic }) => topics.includes(topic))
-    const doomed = { groupId, isDeleted: false, offsets: partitions.length }
+    const toDelete = { groupId, isDeleted: false, offsets: partitions.length }
     if (partitions.length === 0) {
       if (outcome.ok) failures.add(`group ${groupId} has no offsets for ${topics.join(', ')}`)
       continue
     }
-    await ask?.(`Delete ${deletedText(doomed)}?`)
-    const outcomes = ask === undefined ? [] : await admin.deleteGroupOffsets(groupId, partitions)
-    const refused = outcomes.find((it) => !it.ok)
-    if (refused?.ok === false) {
-      failures.add(failureText(`cannot delete ${deletedText(doomed)}`, refused.failure))
-    } else deleted.push(doomed)
+    await confirm?.(`Delete ${deletedText(toDelete)}?`)
+    const outcomes =
+      confirm === undefined ? [] : await admin.deleteGroupOffsets(groupId, partitions)
+    const rejected = outcomes.find((it) => !it.ok)
+    if (rejected?.ok === false) {
+      failures.add(formatFailure(`cannot delete ${deletedText(toDelete)}`, rejected.failure))
+    } else deleted.push(toDelete)
   }
   return deleted
 }

@@ -1,14 +1,14 @@
 import { partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, GroupDescription, PartitionLag } from '@samsa/client'
 import { Failures } from '../admin/failures.ts'
-import { groupWords, missingGroup } from '../admin/group-words.ts'
+import { groupWords, formatMissingGroup } from '../admin/group-words.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption } from '../frame/output.ts'
 import { list, nullable, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { facts, table } from '../frame/table.ts'
+import { formatPairs, table } from '../frame/table.ts'
 
 const partitionShape = object('', {
   topic: string('', 'orders'),
@@ -75,11 +75,11 @@ async function describe(
     if (outcome.ok) groups.push(outcome.value)
     else if (outcome.failure.errorCode === GROUP_ID_NOT_FOUND) {
       const known = (await admin.listGroups()).map((group) => group.groupId)
-      const isThere = known.includes(groupId)
+      const exists = known.includes(groupId)
       failures.add(
-        isThere
+        exists
           ? `cannot describe group ${groupId}: ${notDescribed}`
-          : missingGroup(groupId, known),
+          : formatMissingGroup(groupId, known),
       )
     } else failures.take(`cannot describe group ${groupId}`, outcome)
   }
@@ -88,7 +88,7 @@ async function describe(
     groups.map(async (group) => {
       const { groupId } = group
       const lag = failures.take(`cannot fetch the offsets of group ${groupId}`, lags.get(groupId)!)
-      return descriptionOf(group, await withUnread(admin, group, lag?.value ?? []))
+      return buildDescription(group, await addUncommittedPartitions(admin, group, lag?.value ?? []))
     }),
   )
 }
@@ -96,7 +96,7 @@ async function describe(
 type Partition = Described['partitions'][number]
 
 /** Adds the partitions that are assigned to a member but have no committed offset yet. */
-async function withUnread(
+async function addUncommittedPartitions(
   admin: Admin,
   { members }: GroupDescription,
   committed: readonly PartitionLag[],
@@ -110,10 +110,10 @@ async function withUnread(
   const readerOf = ({ topic, partition }: TopicPartition): string | null =>
     readers.get(partitionName(topic, partition)) ?? null
   const known = new Set(committed.map(({ topic, partition }) => partitionName(topic, partition)))
-  const unread = members
+  const uncommitted = members
     .flatMap(({ assignment }) => assignment)
     .filter(({ topic, partition }) => !known.has(partitionName(topic, partition)))
-  const ends = await admin.listOffsets(unread.map((it) => ({ ...it, at: 'latest' as const })))
+  const ends = await admin.listOffsets(uncommitted.map((it) => ({ ...it, at: 'latest' as const })))
   const partitions: Partition[] = committed.map((lag) => ({
     topic: lag.topic,
     partition: lag.partition,
@@ -123,7 +123,7 @@ async function withUnread(
     metadata: lag.metadata,
     memberId: readerOf(lag),
   }))
-  unread.forEach(({ topic, partition }, index) => {
+  uncommitted.forEach(({ topic, partition }, index) => {
     const end = ends[index]
     partitions.push({
       topic,
@@ -143,7 +143,7 @@ function byPartition(one: TopicPartition, other: TopicPartition): number {
   return one.partition - other.partition
 }
 
-function descriptionOf(group: GroupDescription, partitions: readonly Partition[]): Described {
+function buildDescription(group: GroupDescription, partitions: readonly Partition[]): Described {
   return {
     groupId: group.groupId,
     type: group.type,
@@ -163,7 +163,7 @@ function descriptionOf(group: GroupDescription, partitions: readonly Partition[]
 }
 
 function groupText({ groupId, state, assignor, lag, members, partitions }: Described): string {
-  const head = facts([
+  const head = formatPairs([
     ['group', groupId],
     ['state', assignor === '' ? state : `${state}, assignor ${assignor}`],
     ['lag', partitions.some((partition) => partition.lag !== null) ? String(lag) : '-'],

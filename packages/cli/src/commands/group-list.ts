@@ -57,10 +57,10 @@ export const groupListCommand: Command = command({
   json,
 
   async run({ options, terminal }) {
-    const groups = await withAdmin(terminal, options, (admin) => listed(admin, options.state))
+    const groups = await withAdmin(terminal, options, (admin) => listGroups(admin, options.state))
     if (groups.length === 0) {
       const states = options.state.length === 0 ? '' : ` in state ${options.state.join(' or ')}`
-      terminal.tell(`No groups found${states}.`)
+      terminal.printMessage(`No groups found${states}.`)
     }
     await show(terminal, options.output, json, groups, (all) =>
       all.length === 0
@@ -80,7 +80,7 @@ export const groupListCommand: Command = command({
   },
 })
 
-async function listed(admin: Admin, states: readonly string[]): Promise<readonly Listed[]> {
+async function listGroups(admin: Admin, states: readonly string[]): Promise<readonly Listed[]> {
   const groups = await admin.listGroups({ states })
   const ids = groups.map(({ groupId }) => groupId)
   const [described, lags] = await Promise.all([admin.describeGroups(ids), admin.groupLag(ids)])

@@ -2,7 +2,7 @@ import { escapeUnprintable } from '@samsa/base'
 import type { Admin, PartitionReset, ResetTarget } from '@samsa/client'
 import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
-import { resetsFrom, resetsTo } from '../admin/reset-plan.ts'
+import { readResets, planResets } from '../admin/reset-plan.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { CommandError } from '../command-error.ts'
@@ -14,7 +14,7 @@ import { list, nullable, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
@@ -28,7 +28,7 @@ const json = list(
   }),
 )
 
-type Move = (typeof json)['example'][number]
+type PlannedReset = (typeof json)['example'][number]
 
 const section = 'Reset target (choose one)'
 const targets = {
@@ -88,24 +88,24 @@ Without a terminal it changes nothing unless --execute is given. Offsets are cla
   json,
 
   async run({ words: { group }, options, terminal }) {
-    const to = targetOf(options)
+    const to = parseTarget(options)
     const failures = new Failures()
     await withAdmin(terminal, options, async (admin) => {
       const resets =
         typeof to === 'object' && 'file' in to
-          ? await resetsFrom(to.file, group, options.topic)
-          : await resetsTo(admin, group, options.topic, to, failures)
+          ? await readResets(to.file, group, options.topic)
+          : await planResets(admin, group, options.topic, to, failures)
       const moves = await plan(admin, group, resets, failures)
-      await show(terminal, options.output, json, moves, movesText)
+      await show(terminal, options.output, json, moves, formatResets)
       // Reset nothing if planning failed for any partition.
       failures.throwAny()
-      const isMeant = options.execute || options.yes
+      const isConfirmed = options.execute || options.yes
       if (moves.length === 0) {
-        terminal.tell(
+        terminal.printMessage(
           `Group ${escapeUnprintable(group)} has no offsets to reset; use --topic to select partitions.`,
         )
-      } else if (await isWanted(terminal, moves, isMeant, options['dry-run'])) {
-        await move(admin, group, moves, failures)
+      } else if (await shouldApply(terminal, moves, isConfirmed, options['dry-run'])) {
+        await applyResets(admin, group, moves, failures)
       }
     })
     failures.throwAny()
@@ -115,7 +115,7 @@ Without a terminal it changes nothing unless --execute is given. Offsets are cla
 
 type Target = ResetTarget | { readonly file: string }
 
-interface GivenTargets {
+interface TargetArgs {
   readonly 'to-earliest': boolean
   readonly 'to-latest': boolean
   readonly 'to-current': boolean
@@ -126,7 +126,7 @@ interface GivenTargets {
   readonly 'from-file': string | undefined
 }
 
-function targetOf(given: GivenTargets): Target {
+function parseTarget(given: TargetArgs): Target {
   const { 'to-offset': offset, 'to-datetime': at, 'by-duration': ago } = given
   const { 'shift-by': shiftBy, 'from-file': file } = given
   const chosen: Target[] = [
@@ -150,7 +150,7 @@ async function plan(
   groupId: string,
   resets: readonly PartitionReset[],
   failures: Failures,
-): Promise<readonly Move[]> {
+): Promise<readonly PlannedReset[]> {
   const planned = await admin.resetGroupOffsets(groupId, resets, { validateOnly: true })
   return resets.flatMap(({ topic, partition }, index) => {
     const what = `cannot reset the offset of group ${groupId} for ${topic}-${partition}`
@@ -162,7 +162,7 @@ async function plan(
   })
 }
 
-function movesText(moves: readonly Move[]): string {
+function formatResets(moves: readonly PlannedReset[]): string {
   if (moves.length === 0) return ''
   const rows = moves.map(({ topic, partition, before, offset }) => [
     topic,
@@ -174,26 +174,27 @@ function movesText(moves: readonly Move[]): string {
 }
 
 /** Whether to apply the reset. Kafka's tool changes nothing without `--execute`, and scripts rely on that. */
-async function isWanted(
+async function shouldApply(
   terminal: Terminal,
-  moves: readonly Move[],
-  isMeant: boolean,
+  moves: readonly PlannedReset[],
+  isConfirmed: boolean,
   isDryRun: boolean,
 ): Promise<boolean> {
   if (isDryRun) return false
-  if (isMeant) return true
-  const answer = await terminal.ask(`Reset ${counted(moves.length, 'offset')}? [y/N] `)
-  if (answer === undefined) terminal.tell('Nothing was changed: use --execute to apply the reset.')
-  else if (!/^y(es)?$/i.test(answer.trim()))
+  if (isConfirmed) return true
+  const reply = await terminal.prompt(`Reset ${formatCount(moves.length, 'offset')}? [y/N] `)
+  if (reply === undefined)
+    terminal.printMessage('Nothing was changed: use --execute to apply the reset.')
+  else if (!/^y(es)?$/i.test(reply.trim()))
     throw new CommandError('cancelled; nothing was changed.')
-  return answer !== undefined
+  return reply !== undefined
 }
 
 /** Commits exactly the offsets that were shown to the user. */
-async function move(
+async function applyResets(
   admin: Admin,
   groupId: string,
-  moves: readonly Move[],
+  moves: readonly PlannedReset[],
   failures: Failures,
 ): Promise<void> {
   const resets = moves.map(({ topic, partition, offset }) => ({ topic, partition, to: { offset } }))

@@ -16,7 +16,7 @@ import { outputOption } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
 import { directoryWord, partitionOption } from '../partition-options.ts'
-import { chosenPartitions, lockStopped } from '../stopped-directory.ts'
+import { selectPartitions, lockStoppedDirectory } from '../stopped-directory.ts'
 
 const json = object('', {
   findings: list('problems that startup recovery does not fix', findingShape),
@@ -53,21 +53,21 @@ start the node, which then replicates the partition from the leader.`,
 
   async run({ words, options, terminal }) {
     const doors = createNodeDoors()
-    const isMeant = options.yes
-    const stopped = await lockStopped(doors.disk, words.directory, isMeant)
+    const isConfirmed = options.yes
+    const stopped = await lockStoppedDirectory(doors.disk, words.directory, isConfirmed)
     try {
-      const partitions = chosenPartitions(stopped.partitions, options.partition)
+      const partitions = selectPartitions(stopped.partitions, options.partition)
       const isJson = options.output === 'json'
       const print = (text: string): void => {
         if (!isJson) void terminal.print(text)
       }
-      const { findings, repaired, damaged } = await repair(doors, partitions, isMeant, print)
+      const { findings, repaired, damaged } = await repair(doors, partitions, isConfirmed, print)
       if (isJson) await show(terminal, 'json', json, { findings, repaired }, () => '')
-      if (damaged.length === 0) terminal.tell('Nothing to repair.')
-      else if (!isMeant)
-        terminal.tell(`Nothing was written. Use --yes to repair: ${damaged.join(', ')}`)
-      const isLeft = findings.some(({ remedy }) => remedy !== 'repair')
-      return isLeft || repaired.length < damaged.length ? ExitCode.failed : ExitCode.done
+      if (damaged.length === 0) terminal.printMessage('Nothing to repair.')
+      else if (!isConfirmed)
+        terminal.printMessage(`Nothing was written. Use --yes to repair: ${damaged.join(', ')}`)
+      const hasUnrepairable = findings.some(({ remedy }) => remedy !== 'repair')
+      return hasUnrepairable || repaired.length < damaged.length ? ExitCode.failed : ExitCode.done
     } finally {
       await stopped.release()
       await doors.compute.close()
@@ -79,7 +79,7 @@ start the node, which then replicates the partition from the leader.`,
 async function repair(
   doors: NodeDoors,
   partitions: FoundPartitions,
-  isMeant: boolean,
+  isConfirmed: boolean,
   print: (text: string) => void,
 ): Promise<Repair & { readonly damaged: readonly string[] }> {
   const { directory, names } = partitions
@@ -103,7 +103,7 @@ async function repair(
     metrics: createMetrics(),
   }
   const repaired: Repair['repaired'][number][] = []
-  for (const name of isMeant ? damaged : []) {
+  for (const name of isConfirmed ? damaged : []) {
     const { lostBytes, endOffset } = await repairPartition(dependencies, directory, name)
     const loss = lostBytes === 0 ? 'no data lost' : `${lostBytes} bytes removed`
     print(`${name}: repaired, ${loss}; log end offset ${endOffset}.\n`)

@@ -5,9 +5,9 @@ import { jsonLine } from '../fact-text.ts'
 import { findingShape, findingText } from '../finding-text.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption } from '../frame/output.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 import { directoryWord, partitionOption } from '../partition-options.ts'
-import { chosenPartitions, lockStopped } from '../stopped-directory.ts'
+import { selectPartitions, lockStoppedDirectory } from '../stopped-directory.ts'
 
 export const logVerifyCommand: Command = command({
   words: { directory: directoryWord },
@@ -19,20 +19,20 @@ the log. Writes nothing. Exits with 1 if it finds corruption that startup recove
   async run({ words, options, terminal }) {
     const isJson = options.output === 'json'
     const { disk } = createNodeDoors()
-    const stopped = await lockStopped(disk, words.directory, false)
+    const stopped = await lockStoppedDirectory(disk, words.directory, false)
     try {
-      const partitions = chosenPartitions(stopped.partitions, options.partition)
+      const partitions = selectPartitions(stopped.partitions, options.partition)
       const { directory } = partitions
       let damaged = 0
-      const tell = (finding: Finding): void => {
+      const report = (finding: Finding): void => {
         if (finding.remedy !== 'start') damaged += 1
         void terminal.print(isJson ? jsonLine({ ...finding }) : findingText(finding, directory))
       }
       const tools = createBatchTools(loadNodeAccelerators())
-      const found = await verifyDirectory(disk, tools, partitions, tell)
-      const read = `${counted(found.partitions, 'partition')}, ${counted(found.batches, 'batch')}`
-      const verdict = damaged === 0 ? 'OK' : counted(damaged, 'problem')
-      terminal.tell(`${read}: ${verdict}`)
+      const found = await verifyDirectory(disk, tools, partitions, report)
+      const read = `${formatCount(found.partitions, 'partition')}, ${formatCount(found.batches, 'batch')}`
+      const result = damaged === 0 ? 'OK' : formatCount(damaged, 'problem')
+      terminal.printMessage(`${read}: ${result}`)
       return damaged === 0 ? ExitCode.done : ExitCode.failed
     } finally {
       await stopped.release()

@@ -1,7 +1,7 @@
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, text, valued } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { imageOption, namespaceOf } from '../operator-options.ts'
+import { imageOption, parseNamespace } from '../operator-options.ts'
 
 export const operatorInstallCommand: Command = command({
   options: {
@@ -12,7 +12,7 @@ export const operatorInstallCommand: Command = command({
         about: 'namespace in which the operator runs',
         without: 'the context\'s namespace with --apply, otherwise "default"',
       },
-      namespaceOf,
+      parseNamespace,
     ),
     watch: valued(
       {
@@ -20,7 +20,7 @@ export const operatorInstallCommand: Command = command({
         about: "namespaces to watch, or '*' for all",
         without: "the operator's namespace",
       },
-      watchedOf,
+      parseWatchedNamespaces,
     ),
     ...imageOption,
     apply: flag({ about: 'apply the objects instead of printing them' }),
@@ -66,20 +66,20 @@ that kind, and with them their clusters.`,
     const kube = await openKubeApi({ kubeconfig, context })
     const namespace = options.namespace ?? kube.namespace
     try {
-      const tell = (line: string): void => terminal.tell(line)
+      const tell = (line: string): void => terminal.printMessage(line)
       const doors = { api: kube.api, clock: new NodeClock(), report: tell }
       await install.applyInstallation(doors, { namespace, watch, image })
     } finally {
       kube.close()
     }
-    terminal.tell(
+    terminal.printMessage(
       `Installed. To watch it start: kubectl -n ${namespace} rollout status deployment/${install.OPERATOR_NAME}`,
     )
     return ExitCode.done
   },
 })
 
-function watchedOf(value: string, label: string): readonly string[] | '*' {
+function parseWatchedNamespaces(value: string, label: string): readonly string[] | '*' {
   if (value === '*') return value
-  return [...new Set(value.split(',').map((name) => namespaceOf(name.trim(), label)))]
+  return [...new Set(value.split(',').map((name) => parseNamespace(name.trim(), label)))]
 }

@@ -5,8 +5,8 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { valued, words } from '../frame/option.ts'
 import type { Input, Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { imageOption, namespaceOf } from '../operator-options.ts'
-import { reasonOf } from '../system-error.ts'
+import { imageOption, parseNamespace } from '../operator-options.ts'
+import { describeSystemError } from '../system-error.ts'
 
 const FILE_BYTES_MAX = 16 * 1024 * 1024
 
@@ -22,7 +22,7 @@ export const operatorRenderCommand: Command = command({
         about: 'namespace for resources that specify none',
         fallback: 'default',
       },
-      namespaceOf,
+      parseNamespace,
     ),
     ...imageOption,
   },
@@ -39,30 +39,33 @@ resource is rejected.`,
     const install = await import('@samsa/operator/install')
     const sources = []
     for (const file of new Set(files)) {
-      sources.push({ name: file === '-' ? 'stdin' : file, text: await textOf(file, terminal) })
+      sources.push({
+        name: file === '-' ? 'stdin' : file,
+        text: await readManifestText(file, terminal),
+      })
     }
     const { objects, remarks, errors } = install.render(sources, options)
     const manifests = install.manifestsText(objects)
     // Piped output is printed as bytes, unescaped: escaping would change plain YAML values for kubectl.
     await terminal.print(terminal.columns === undefined ? Buffer.from(manifests) : manifests)
-    for (const remark of remarks) terminal.tell(escapeUnprintable(remark))
+    for (const remark of remarks) terminal.printMessage(escapeUnprintable(remark))
     if (errors.length > 0) throw new CommandError(errors.map(escapeUnprintable).join('\n'))
     return ExitCode.done
   },
 })
 
-async function textOf(file: string, terminal: Terminal): Promise<string> {
+async function readManifestText(file: string, terminal: Terminal): Promise<string> {
   try {
-    const bytes = await bytesOf(file === '-' ? terminal.input() : createReadStream(file))
+    const bytes = await readAllBytes(file === '-' ? terminal.input() : createReadStream(file))
     // PowerShell's `>` writes UTF-16 with a byte order mark.
     const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe
     return bytes.toString(isUtf16 ? 'utf16le' : 'utf8')
   } catch (error) {
-    throw new UsageError(`cannot read ${file}: ${reasonOf(error, 'no such file')}.`)
+    throw new UsageError(`cannot read ${file}: ${describeSystemError(error, 'no such file')}.`)
   }
 }
 
-async function bytesOf(input: Input): Promise<Buffer> {
+async function readAllBytes(input: Input): Promise<Buffer> {
   const chunks: Uint8Array[] = []
   let bytes = 0
   for await (const chunk of input) {

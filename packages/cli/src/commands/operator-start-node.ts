@@ -4,14 +4,14 @@ import type { StaticConfig } from '@samsa/broker'
 import { releaseLevel } from '@samsa/broker/server'
 import { configFiles, mountPaths, prepareVolumes } from '@samsa/operator/start-node'
 import { CommandError } from '../command-error.ts'
-import { configOf } from '../config-of.ts'
+import { loadConfigAndWarn } from '../config-of.ts'
 import { createLogger } from '../create-logger.ts'
-import { formatNew } from '../data-directory.ts'
+import { formatNewDirectories } from '../data-directory.ts'
 import { command, type Command } from '../frame/command.ts'
 import { text } from '../frame/option.ts'
 import { loggerLevelsOption } from '../logger-levels-option.ts'
 import { logLevelOption } from '../node-options.ts'
-import { propertiesFileOf } from '../properties-file.ts'
+import { readPropertiesFile } from '../properties-file.ts'
 import { runNode } from '../run-node.ts'
 import { systemError } from '../system-error.ts'
 
@@ -30,10 +30,10 @@ ignored, because Kubernetes sets such variables for Services.`,
 
   async run({ options }) {
     const read = (name: string) =>
-      propertiesFileOf(join(options['config-dir'] ?? mountPaths.config, name))
+      readPropertiesFile(join(options['config-dir'] ?? mountPaths.config, name))
     const logger = createLogger(options['log-level'])
     const file = await read(configFiles.server)
-    const config = configOf({ propertiesText: file.text }, file.path, logger)
+    const config = loadConfigAndWarn({ propertiesText: file.text }, file.path, logger)
     const clusterId = (await read(configFiles.clusterId)).text.trim()
     const level = releaseLevel((await read(configFiles.metadataVersion)).text.trim())
     if (!level.ok) throw new CommandError(`${level.failure}.`)
@@ -57,7 +57,7 @@ async function formatVolumes(
   const { logDirs, metadataLogDir } = config
   const format = async (path: string): Promise<void> => {
     const alone = { ...config, logDirs: [path], metadataLogDir: path }
-    await formatNew({ ...cluster, config: alone, optionOf: () => 'log.dirs' })
+    await formatNewDirectories({ ...cluster, config: alone, optionOf: () => 'log.dirs' })
     logger.log('info', 'formatted', { path })
   }
   try {

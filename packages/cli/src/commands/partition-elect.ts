@@ -6,10 +6,10 @@ import {
   type ReplicaLogEnd,
   type TopicDescription,
 } from '@samsa/client'
-import { chosenTopics, regexOption } from '../admin/choose-topics.ts'
-import { careOptions, ensureMeant } from '../admin/confirm.ts'
+import { resolveTopics, regexOption } from '../admin/choose-topics.ts'
+import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
-import { lookUntil } from '../admin/look-until.ts'
+import { pollUntil } from '../admin/look-until.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -18,7 +18,7 @@ import { outputOption } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { partitionList } from '../records/partition-list.ts'
 
@@ -72,7 +72,7 @@ export const partitionElectCommand: Command = command({
     unclean: flag({
       about: 'elect leaders for offline partitions without waiting; can lose records',
     }),
-    ...careOptions,
+    ...confirmationOptions,
     ...outputOption,
     ...brokerOptions,
   },
@@ -97,14 +97,14 @@ online replica is picked.`,
     const elections = await withAdmin(terminal, options, async (admin) => {
       const topics = all
         ? await admin.listTopics()
-        : await chosenTopics(admin, words.topics, options.regex, failures)
+        : await resolveTopics(admin, words.topics, options.regex, failures)
       const chosen = choosePartitions(topics, options.partition, all ? new Failures() : failures)
       const shown = chosen.filter((partition) => !all || needsElection(partition, isUnclean))
       const planned = await planElections(admin, shown, isUnclean)
       const needed = planned.filter((election) => election.needsElection)
       if (isDryRun || needed.length === 0) return planned
-      const question = `Elect unclean leaders for ${counted(needed.length, 'partition')}? Records that exist only on offline replicas will be lost.`
-      await ensureMeant(terminal, question, options.yes || !isUnclean)
+      const question = `Elect unclean leaders for ${formatCount(needed.length, 'partition')}? Records that exist only on offline replicas will be lost.`
+      await confirmOrThrow(terminal, question, options.yes || !isUnclean)
       const leaders = await elect(admin, needed, isUnclean, failures)
       return planned.map((election) => ({
         ...election,
@@ -206,7 +206,7 @@ async function elect(
     }
   }
   let leaders = new Map<string, number>()
-  await lookUntil(VISIBLE_MS_MAX, async () => {
+  await pollUntil(VISIBLE_MS_MAX, async () => {
     const partitions = choosePartitions(await admin.listTopics(), [], failures)
     const led = partitions.filter((partition) => !needsElection(partition, isUnclean))
     leaders = new Map(led.map((partition) => [partitionNameOf(partition), partition.leaderId]))
@@ -234,7 +234,7 @@ function planText(elections: readonly Election[]): string {
   )
   const changes = elections.filter(({ leader, previousLeader }) => leader !== previousLeader)
   const summary = elections.some((election) => election.needsElection)
-    ? `Would elect a leader for ${counted(changes.length, 'partition')}.\n`
+    ? `Would elect a leader for ${formatCount(changes.length, 'partition')}.\n`
     : NOTHING_TO_DO
   return `${table(['PARTITION', 'BROKER', '>LAST EPOCH', '>LOG END', 'STATE'], rows)}${summary}`
 }

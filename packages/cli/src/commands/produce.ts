@@ -1,7 +1,7 @@
 import type { Acks, ProducerOptions } from '@samsa/client'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { wrapped } from '../frame/help.ts'
+import { wrapText } from '../frame/help.ts'
 import {
   flag,
   integer,
@@ -18,12 +18,12 @@ import { number, object, string } from '../frame/shape.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import type { RecordBatch } from '../records/inputs.ts'
-import { batchesOf } from '../records/produce-input.ts'
-import { Stop } from '../records/stop.ts'
-import { troubleTeller } from '../tell-trouble.ts'
+import type { InputBatch } from '../records/inputs.ts'
+import { openInput } from '../records/produce-input.ts'
+import { StopSignal } from '../records/stop.ts'
+import { createStallReporter } from '../tell-trouble.ts'
 import { throwUnwritten } from '../records/unwritten.ts'
-import { Writing } from '../records/writing.ts'
+import { RecordSender } from '../records/writing.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 /** How long to wait for a broker to auto-create a missing topic. */
@@ -95,7 +95,7 @@ const recordOptions = {
       without: "any, or the record's partition with -f json",
       section: records,
     },
-    partitionOf,
+    parsePartition,
   ),
   timestamp: time({ value: 'TIME', about: 'record timestamp', without: 'now', section: records }),
 }
@@ -118,7 +118,7 @@ const sendingOptions = {
 }
 
 const options = { ...sendingOptions, ...inputOptions, ...recordOptions, ...brokerOptions }
-type Given = ValuesOf<typeof options>
+type ProduceArgs = ValuesOf<typeof options>
 
 export const produceCommand: Command = command({
   words: {
@@ -139,7 +139,7 @@ export const produceCommand: Command = command({
     ),
   },
   options,
-  notes: wrapped(
+  notes: wrapText(
     'Tokens for -f: %k key, %v or %s value, %h headers as n=v,n=v, %p partition, %T timestamp, %t topic. A ' +
       'field ends at the literal text that follows its token, or after the length given by a preceding %K ' +
       '(key), %S or %R (value). Output of samsa consume -f can be read with the same format.',
@@ -158,8 +158,8 @@ export const produceCommand: Command = command({
   }),
 
   async run({ words: { topic, files }, options: given, terminal }) {
-    const batches = batchesOf(topic, files, given, terminal)
-    const stop = new Stop(terminal)
+    const batches = openInput(topic, files, given, terminal)
+    const stop = new StopSignal(terminal)
     try {
       return await produce(batches, given, terminal, stop)
     } finally {
@@ -169,38 +169,38 @@ export const produceCommand: Command = command({
   },
 })
 
-function partitionOf(value: string, label: string): number | 'any' {
+function parsePartition(value: string, label: string): number | 'any' {
   if (value === 'any' || value === '-1') return 'any'
   if (/^\d{1,9}$/.test(value)) return Number(value)
   throw new UsageError(`${label} expects a partition number or "any", got "${value}".`)
 }
 
 async function produce(
-  batches: AsyncGenerator<RecordBatch, void>,
-  given: Given,
+  batches: AsyncGenerator<InputBatch, void>,
+  given: ProduceArgs,
   terminal: Terminal,
-  stop: Stop,
+  stop: StopSignal,
 ): Promise<number> {
   // Loaded lazily, so that `--help` and usage errors stay fast.
-  const [{ Admin, Producer }, { clientOptionsFor }] = await Promise.all([
+  const [{ Admin, Producer }, { buildClientOptions }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
   ])
-  const client = await clientOptionsFor(given)
-  const tellTrouble = troubleTeller((line) => terminal.tell(`samsa produce: ${line}`))
-  let isWithoutTopic = false
+  const client = await buildClientOptions(given)
+  const reportStall = createStallReporter((line) => terminal.printMessage(`samsa produce: ${line}`))
+  let isTopicMissing = false
   const producer = new Producer({
     ...client,
     ...sendingSettings(given),
-    onStall: (trouble) => {
-      const isMissing = trouble.error?.errorCode === UNKNOWN_TOPIC_OR_PARTITION
-      isWithoutTopic ||= isMissing && trouble.forMs > TOPIC_MS_MAX
+    onStall: (stall) => {
+      const isMissing = stall.error?.errorCode === UNKNOWN_TOPIC_OR_PARTITION
+      isTopicMissing ||= isMissing && stall.forMs > TOPIC_MS_MAX
       // The broker is not going to create the topic, so retrying is pointless.
-      if (isWithoutTopic) producer.abort()
-      else if (!isMissing) tellTrouble(trouble)
+      if (isTopicMissing) producer.abort()
+      else if (!isMissing) reportStall(stall)
     },
   })
-  const writing = new Writing({
+  const writing = new RecordSender({
     producer,
     countMax: given.count ?? Number.POSITIVE_INFINITY,
     stop,
@@ -213,7 +213,7 @@ async function produce(
   try {
     await writing.run(batches)
     await producer.close()
-    await throwUnwritten(writing, isWithoutTopic, admin)
+    await throwUnwritten(writing, isTopicMissing, admin)
   } finally {
     producer.abort()
     admin.close()
@@ -221,7 +221,7 @@ async function produce(
   return stop.reason === 'interrupted' ? INTERRUPTED : ExitCode.done
 }
 
-function sendingSettings(given: Given): Partial<ProducerOptions> {
+function sendingSettings(given: ProduceArgs): Partial<ProducerOptions> {
   const acks: Acks = given.acks === 'all' ? -1 : given.acks === '1' ? 1 : 0
   return {
     acks,

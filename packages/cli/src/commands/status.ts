@@ -1,15 +1,15 @@
-import { type Health, healthOf } from '../admin/health.ts'
+import { type Health, checkHealth } from '../admin/health.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { outputOption } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { facts, table } from '../frame/table.ts'
-import { counted, sizeText } from '../frame/text.ts'
+import { formatPairs, table } from '../frame/table.ts'
+import { formatCount, formatSize } from '../frame/text.ts'
 
 /** A short timeout: an unhealthy node may never respond, and that is itself the status to report. */
-const PATIENCE_MS = 5000
+const STATUS_MS_MAX = 5000
 /** Limits that keep the output to one screen. */
 const PROBLEMS_SHOWN_MAX = 12
 const GROUPS_SHOWN_MAX = 5
@@ -79,8 +79,8 @@ export const statusCommand: Command = command({
   async run({ options, terminal }) {
     const { clusterId, ...health } = await withAdmin(
       terminal,
-      { ...options, timeout: Math.min(options.timeout, PATIENCE_MS) },
-      healthOf,
+      { ...options, timeout: Math.min(options.timeout, STATUS_MS_MAX) },
+      checkHealth,
     )
     const isWell = health.problems.length === 0
     const status = { clusterId, isWell, ...health }
@@ -96,26 +96,26 @@ function statusText(health: Health): string {
     health.controller === null
       ? 'not responding'
       : `node ${health.controller}, epoch ${health.controllerEpoch}`
-  const told = problems.slice(0, PROBLEMS_SHOWN_MAX).map((problem) => `  ${problem}\n`)
-  const left = problems.length - told.length
+  const problemLines = problems.slice(0, PROBLEMS_SHOWN_MAX).map((problem) => `  ${problem}\n`)
+  const left = problems.length - problemLines.length
   const voters = health.voters.map(({ nodeId, isAway }) => `${nodeId}${isAway ? ' (offline)' : ''}`)
   const isCluster = voters.length > 1 || brokers.length > 1
-  const head = facts([
-    ['status', isWell ? 'healthy' : counted(problems.length, 'problem')],
+  const head = formatPairs([
+    ['status', isWell ? 'healthy' : formatCount(problems.length, 'problem')],
     ['cluster', health.clusterId],
     ['controller', controller],
     ...(isCluster && voters.length > 0 ? [['voters', voters.join(', ')] as const] : []),
     ['brokers', brokers.map(({ nodeId, address }) => `${nodeId} at ${address}`).join(', ')],
-    ['topics', `${topics} with ${counted(partitions, 'partition')}`],
+    ['topics', `${topics} with ${formatCount(partitions, 'partition')}`],
   ])
   const ofDirectories = table(
     ['BROKER', 'DIRECTORY', '>USED', '>FREE', '>TOTAL'],
     directories.map(({ nodeId, path, usedBytes, freeBytes, totalBytes, isFailed }) => [
       nodeId,
       path,
-      isFailed ? 'failed' : sizeText(usedBytes),
-      freeBytes === null ? null : sizeText(freeBytes),
-      totalBytes === null ? null : sizeText(totalBytes),
+      isFailed ? 'failed' : formatSize(usedBytes),
+      freeBytes === null ? null : formatSize(freeBytes),
+      totalBytes === null ? null : formatSize(totalBytes),
     ]),
   )
   const lagging = groups.filter(({ lag }) => lag > 0)
@@ -126,7 +126,7 @@ function statusText(health: Health): string {
   const others = lagging.length - GROUPS_SHOWN_MAX
   return [
     head,
-    ...(isWell ? [] : [`${told.join('')}${left > 0 ? `  and ${left} more\n` : ''}`]),
+    ...(isWell ? [] : [`${problemLines.join('')}${left > 0 ? `  and ${left} more\n` : ''}`]),
     ofDirectories,
     ...(lagging.length === 0
       ? []

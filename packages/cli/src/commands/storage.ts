@@ -1,13 +1,13 @@
 import type { StaticConfig } from '@samsa/broker'
 import { describeStorage, formatStorage, randomUuid, standaloneNotice } from '@samsa/broker/server'
-import { checkedConfig } from '../config-of.ts'
+import { loadConfigOrThrow } from '../config-of.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { ensureClusterKnown, formatOptions, formattingOf } from '../format-options.ts'
+import { ensureClusterIdOptional, formatOptions, parseFormatOptions } from '../format-options.ts'
 import { flag, text } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { propertiesFileOf } from '../properties-file.ts'
+import { readPropertiesFile } from '../properties-file.ts'
 
 const config = text({
   short: 'c',
@@ -46,9 +46,9 @@ export const storageFormatCommand: Command = command({
   json: formattedShape,
 
   async run({ options, terminal }) {
-    const node = await configFrom(options.config)
-    const formatting = formattingOf(options)
-    if (options['cluster-id'] === undefined) await ensureClusterKnown(node, formatting)
+    const node = await readNodeConfig(options.config)
+    const formatting = parseFormatOptions(options)
+    if (options['cluster-id'] === undefined) await ensureClusterIdOptional(node, formatting)
     const storage = await formatStorage({
       config: node,
       clusterId: options['cluster-id'],
@@ -56,9 +56,9 @@ export const storageFormatCommand: Command = command({
       ...formatting,
     })
     const { clusterId, formatted, alreadyFormatted, away = [] } = storage
-    const told = { clusterId, formatted, alreadyFormatted, away }
+    const result = { clusterId, formatted, alreadyFormatted, away }
     const why = 'it had data when the node last ran, but has no readable data now'
-    await show(terminal, options.output, formattedShape, told, () =>
+    await show(terminal, options.output, formattedShape, result, () =>
       [
         ...formatted.map((path) => `Formatted ${path} for cluster ${clusterId}.\n`),
         ...alreadyFormatted.map((path) => `Skipped ${path}: already formatted.\n`),
@@ -66,7 +66,8 @@ export const storageFormatCommand: Command = command({
       ].join(''),
     )
     const notice = standaloneNotice(node, formatting.initialQuorum)
-    if (notice !== undefined && formatted.includes(node.metadataLogDir)) terminal.tell(notice)
+    if (notice !== undefined && formatted.includes(node.metadataLogDir))
+      terminal.printMessage(notice)
     return ExitCode.done
   },
 })
@@ -105,7 +106,7 @@ export const storageInfoCommand: Command = command({
   json: storageShape,
 
   async run({ options, terminal }) {
-    const storage = await describeStorage(await configFrom(options.config))
+    const storage = await describeStorage(await readNodeConfig(options.config))
     await show(terminal, options.output, storageShape, storage, ({ directories, metadataLog }) =>
       [
         ...directories.map(({ path, clusterId, nodeId, directoryId, hasMetadataLog }) => {
@@ -117,7 +118,7 @@ export const storageInfoCommand: Command = command({
         metadataLog?.voters && `voters: ${metadataLog.voters}\n`,
       ].join(''),
     )
-    for (const line of storage.problems) terminal.tell(line)
+    for (const line of storage.problems) terminal.printMessage(line)
     return storage.problems.length === 0 ? ExitCode.done : ExitCode.failed
   },
 })
@@ -129,13 +130,13 @@ export const storageRandomUuidCommand: Command = command({
   json: uuidShape,
 
   async run({ options, terminal }) {
-    const made = { uuid: randomUuid() }
-    await show(terminal, options.output, uuidShape, made, ({ uuid }) => `${uuid}\n`)
+    const result = { uuid: randomUuid() }
+    await show(terminal, options.output, uuidShape, result, ({ uuid }) => `${uuid}\n`)
     return ExitCode.done
   },
 })
 
-async function configFrom(path: string): Promise<StaticConfig> {
-  const { text: propertiesText } = await propertiesFileOf(path)
-  return checkedConfig({ propertiesText, environment: process.env, isForStorage: true }, path)
+async function readNodeConfig(path: string): Promise<StaticConfig> {
+  const { text: propertiesText } = await readPropertiesFile(path)
+  return loadConfigOrThrow({ propertiesText, environment: process.env, isForStorage: true }, path)
 }

@@ -1,8 +1,8 @@
 import type { Admin, TopicDescription } from '@samsa/client'
-import { chosenTopics, regexOption, topicWords } from '../admin/choose-topics.ts'
+import { resolveTopics, regexOption, topicWords } from '../admin/choose-topics.ts'
 import { alterConfigs } from '../admin/alter-configs.ts'
 import { Failures } from '../admin/failures.ts'
-import { assignmentOf, changesText, configsOf } from '../admin/config-texts.ts'
+import { parseReplicaAssignment, formatConfigChanges, parseConfigs } from '../admin/config-texts.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -10,7 +10,7 @@ import { flag, integer, texts, valued } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { list, map, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
@@ -26,7 +26,7 @@ const json = list(
 
 type Altered = (typeof json)['example'][number]
 
-interface Wanted {
+interface TopicChanges {
   readonly partitions: number | undefined
   readonly assignment: readonly (readonly number[])[] | undefined
   readonly set: Readonly<Record<string, string>>
@@ -48,7 +48,7 @@ export const topicAlterCommand: Command = command({
         about:
           'brokers for the new partitions, such as 1:2,2:3 for two partitions with two replicas each',
       },
-      assignmentOf,
+      parseReplicaAssignment,
     ),
     config: texts({ short: 'c', value: 'KEY=VALUE', about: 'set a topic config' }),
     'delete-config': texts({
@@ -69,10 +69,10 @@ topic instead.`,
   json,
 
   async run({ words, options, terminal }) {
-    const wanted: Wanted = {
+    const wanted: TopicChanges = {
       partitions: options.partitions,
       assignment: options['replica-assignment'],
-      set: configsOf(options.config, '--config'),
+      set: parseConfigs(options.config, '--config'),
       remove: options['delete-config'].flatMap((keys) => keys.split(',')),
       validateOnly: options['dry-run'],
     }
@@ -81,16 +81,16 @@ topic instead.`,
         '--replica-assignment requires --partitions, the new total number of partitions.',
       )
     }
-    if (wanted.partitions === undefined && changesText(wanted.set, wanted.remove) === '') {
+    if (wanted.partitions === undefined && formatConfigChanges(wanted.set, wanted.remove) === '') {
       throw new UsageError('specify what to change: --partitions, --config or --delete-config.')
     }
     const failures = new Failures()
     const altered = await withAdmin(terminal, options, async (admin) => {
-      const topics = await chosenTopics(admin, words.topics, options.regex, failures)
+      const topics = await resolveTopics(admin, words.topics, options.regex, failures)
       return alter(admin, topics, wanted, failures)
     })
     await show(terminal, options.output, json, altered, (all) => all.map(alteredText).join(''))
-    if (wanted.validateOnly && altered.length > 0) terminal.tell('Nothing was changed.')
+    if (wanted.validateOnly && altered.length > 0) terminal.printMessage('Nothing was changed.')
     failures.throwAny()
     return ExitCode.done
   },
@@ -103,7 +103,7 @@ topic instead.`,
 async function alter(
   admin: Admin,
   topics: readonly TopicDescription[],
-  wanted: Wanted,
+  wanted: TopicChanges,
   failures: Failures,
 ): Promise<readonly Altered[]> {
   const { partitions, assignment, set, remove, validateOnly } = wanted
@@ -116,7 +116,7 @@ async function alter(
           { validateOnly },
         )
   const configured =
-    changesText(set, remove) === ''
+    formatConfigChanges(set, remove) === ''
       ? undefined
       : await alterConfigs(
           admin,
@@ -145,11 +145,11 @@ async function alter(
 }
 
 function alteredText({ name, partitionsBefore, partitions, set, deleted }: Altered): string {
-  const changes = changesText(set, deleted)
+  const changes = formatConfigChanges(set, deleted)
   return [
     partitions === partitionsBefore
       ? ''
-      : `${name}: ${counted(partitions, 'partition')}, previously ${partitionsBefore}.\n`,
+      : `${name}: ${formatCount(partitions, 'partition')}, previously ${partitionsBefore}.\n`,
     changes === '' ? '' : `${name}: ${changes}.\n`,
   ].join('')
 }

@@ -1,6 +1,6 @@
 import { topicWords } from '../admin/choose-topics.ts'
 import { Failures } from '../admin/failures.ts'
-import { assignmentOf, configsOf } from '../admin/config-texts.ts'
+import { parseReplicaAssignment, parseConfigs } from '../admin/config-texts.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -8,7 +8,7 @@ import { flag, integer, texts, valued } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
@@ -51,7 +51,7 @@ export const topicCreateCommand: Command = command({
         about:
           'brokers for each partition, instead of -p and -r, such as 1:2,2:3 for two partitions with two replicas each',
       },
-      assignmentOf,
+      parseReplicaAssignment,
     ),
     config: texts({
       short: 'c',
@@ -80,7 +80,7 @@ export const topicCreateCommand: Command = command({
     }
     const topics = [...new Set(words.topics)].map((name) => ({
       name,
-      configs: configsOf(options.config, '--config'),
+      configs: parseConfigs(options.config, '--config'),
       ...(partitions === undefined ? {} : { partitions }),
       ...(replicationFactor === undefined ? {} : { replicationFactor }),
       ...(assignment === undefined ? {} : { assignment }),
@@ -89,21 +89,21 @@ export const topicCreateCommand: Command = command({
       admin.createTopics(topics, { validateOnly }),
     )
     const failures = new Failures()
-    const made: (typeof json)['example'][number][] = []
+    const createdTopics: (typeof json)['example'][number][] = []
     for (const [name, outcome] of outcomes) {
-      if (options['if-not-exists'] && isThere(outcome)) {
-        terminal.tell(`Topic ${name} already exists.`)
+      if (options['if-not-exists'] && alreadyExists(outcome)) {
+        terminal.printMessage(`Topic ${name} already exists.`)
         continue
       }
       const created = failures.take(`cannot create topic ${name}`, outcome)
-      if (created !== undefined) made.push({ name, ...created.value })
+      if (created !== undefined) createdTopics.push({ name, ...created.value })
     }
     const [done, end] = validateOnly ? ['Would create', '; nothing was created'] : ['Created', '']
-    await show(terminal, options.output, json, made, (all) =>
+    await show(terminal, options.output, json, createdTopics, (all) =>
       all
         .map(
           (topic) =>
-            `${done} topic ${topic.name} with ${counted(topic.partitions, 'partition')} and replication ` +
+            `${done} topic ${topic.name} with ${formatCount(topic.partitions, 'partition')} and replication ` +
             `factor ${topic.replicationFactor}${end}.\n`,
         )
         .join(''),
@@ -113,7 +113,7 @@ export const topicCreateCommand: Command = command({
   },
 })
 
-function isThere(outcome: { readonly ok: boolean; readonly failure?: object }): boolean {
+function alreadyExists(outcome: { readonly ok: boolean; readonly failure?: object }): boolean {
   const { failure = {} } = outcome
   return 'errorName' in failure && failure.errorName === 'TOPIC_ALREADY_EXISTS'
 }

@@ -1,8 +1,8 @@
 import type { Admin, TopicDescription } from '@samsa/client'
-import { chosenTopics, regexOption, topicWords } from '../admin/choose-topics.ts'
-import { careOptions, ensureMeant } from '../admin/confirm.ts'
+import { resolveTopics, regexOption, topicWords } from '../admin/choose-topics.ts'
+import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
-import { partitionDetails } from '../admin/partition-details.ts'
+import { fetchPartitionDetails } from '../admin/partition-details.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -10,7 +10,7 @@ import { flag } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 
 const json = list(
   'topics that were deleted, or would be with --dry-run',
@@ -21,14 +21,14 @@ const json = list(
   }),
 )
 
-type Doomed = (typeof json)['example'][number]
+type TopicToDelete = (typeof json)['example'][number]
 
 export const topicDeleteCommand: Command = command({
   words: { topics: topicWords },
   options: {
     regex: regexOption,
     'if-exists': flag({ about: 'ignore topics that do not exist' }),
-    ...careOptions,
+    ...confirmationOptions,
     ...outputOption,
     ...brokerOptions,
   },
@@ -45,12 +45,12 @@ export const topicDeleteCommand: Command = command({
     const isDryRun = options['dry-run']
     const deleted = await withAdmin(terminal, options, async (admin) => {
       const missing = options['if-exists'] ? new Failures() : failures
-      const topics = await chosenTopics(admin, words.topics, options.regex, missing)
-      const doomed = await withRecords(admin, topics)
-      if (isDryRun || doomed.length === 0) return doomed
-      await ensureMeant(terminal, `Delete ${doomed.map(topicText).join(', ')}?`, options.yes)
-      const outcomes = await admin.deleteTopics(doomed.map(({ name }) => name))
-      return doomed.filter(
+      const topics = await resolveTopics(admin, words.topics, options.regex, missing)
+      const toDelete = await countRecords(admin, topics)
+      if (isDryRun || toDelete.length === 0) return toDelete
+      await confirmOrThrow(terminal, `Delete ${toDelete.map(topicText).join(', ')}?`, options.yes)
+      const outcomes = await admin.deleteTopics(toDelete.map(({ name }) => name))
+      return toDelete.filter(
         ({ name }) =>
           failures.take(`cannot delete topic ${name}`, outcomes.get(name)!) !== undefined,
       )
@@ -67,11 +67,11 @@ export const topicDeleteCommand: Command = command({
   },
 })
 
-async function withRecords(
+async function countRecords(
   admin: Admin,
   topics: readonly TopicDescription[],
-): Promise<readonly Doomed[]> {
-  const details = await partitionDetails(admin, topics)
+): Promise<readonly TopicToDelete[]> {
+  const details = await fetchPartitionDetails(admin, topics)
   return topics.map(({ name, partitions }) => {
     const records = partitions.map(({ partition }) => {
       const { startOffset, endOffset } = details(name, partition)
@@ -82,6 +82,6 @@ async function withRecords(
   })
 }
 
-function topicText({ name, partitions, records }: Doomed): string {
-  return `${name} (${counted(partitions, 'partition')}, ${counted(records, 'record')})`
+function topicText({ name, partitions, records }: TopicToDelete): string {
+  return `${name} (${formatCount(partitions, 'partition')}, ${formatCount(records, 'record')})`
 }

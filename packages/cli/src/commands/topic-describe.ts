@@ -1,7 +1,7 @@
 import type { Admin, TopicDescription } from '@samsa/client'
-import { chosenTopics, regexOption } from '../admin/choose-topics.ts'
+import { resolveTopics, regexOption } from '../admin/choose-topics.ts'
 import { Failures } from '../admin/failures.ts'
-import { partitionDetails } from '../admin/partition-details.ts'
+import { fetchPartitionDetails } from '../admin/partition-details.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -9,8 +9,8 @@ import { flag, optionalWords } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { boolean, list, map, nullable, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
-import { facts, table } from '../frame/table.ts'
-import { counted, sizeText } from '../frame/text.ts'
+import { formatPairs, table } from '../frame/table.ts'
+import { formatCount, formatSize } from '../frame/text.ts'
 
 const partitionShape = object('', {
   partition: number('', 0),
@@ -78,7 +78,7 @@ export const topicDescribeCommand: Command = command({
       const topics =
         words.topics.length === 0
           ? (await admin.listTopics()).filter(({ isInternal }) => !isInternal)
-          : await chosenTopics(admin, words.topics, options.regex, failures)
+          : await resolveTopics(admin, words.topics, options.regex, failures)
       for (const { name, partitions } of topics) partitionCounts.set(name, partitions.length)
       const shown = topics
         .map((topic) => ({ ...topic, partitions: topic.partitions.filter(isShown) }))
@@ -102,7 +102,7 @@ async function describe(
   const queries = topics.map(({ name }) => ({ type: 'topic', name }) as const)
   const [configs, details] = await Promise.all([
     admin.describeConfigs(queries),
-    partitionDetails(admin, topics),
+    fetchPartitionDetails(admin, topics),
   ])
   return topics.map(({ name, topicId, isInternal, partitions }, index) => {
     const entries =
@@ -135,14 +135,14 @@ function topicText(
   const replicas = partitions[0]?.replicas.length ?? 0
   const bytes = partitions.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0)
   const set = setConfigs.map((key) => `${key}=${configs[key]}`).join(', ')
-  const head = facts([
+  const head = formatPairs([
     ['topic', name],
     ['id', topicId],
     [
       'partitions',
-      `${partitions.length === count ? '' : `${partitions.length} of `}${count}, with ${counted(replicas, 'replica')} each`,
+      `${partitions.length === count ? '' : `${partitions.length} of `}${count}, with ${formatCount(replicas, 'replica')} each`,
     ],
-    ['size', sizeText(bytes)],
+    ['size', formatSize(bytes)],
     ['configs', set === '' ? 'none set' : set],
   ])
   const titles = ['PARTITION', 'LEADER', 'REPLICAS', 'ISR', 'START', 'END', '>SIZE']
@@ -153,7 +153,7 @@ function topicText(
     partition.inSyncReplicas.join(','),
     partition.startOffset,
     partition.endOffset,
-    partition.sizeBytes === null ? null : sizeText(partition.sizeBytes),
+    partition.sizeBytes === null ? null : formatSize(partition.sizeBytes),
   ])
   return `${head}\n${table(titles, rows)}`
 }

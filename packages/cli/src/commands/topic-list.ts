@@ -37,7 +37,7 @@ export const topicListCommand: Command = command({
         replicationFactor: partitions[0]?.replicas.length ?? 0,
         isInternal,
       }))
-    if (listed.length === 0) terminal.tell('No topics found.')
+    if (listed.length === 0) terminal.printMessage('No topics found.')
     await show(terminal, options.output, json, listed, (all) =>
       all.length === 0
         ? ''

@@ -1,6 +1,6 @@
 import { escapeUnprintable } from '@samsa/base'
 import type { Admin, ScramChange } from '@samsa/client'
-import { careOptions, ensureMeant } from '../admin/confirm.ts'
+import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
@@ -33,7 +33,7 @@ export const userListCommand: Command = command({
 
   async run({ options, terminal }) {
     const found = await withAdmin(terminal, options, (admin) => admin.describeScramCredentials())
-    if (found.length === 0) terminal.tell('No SCRAM users found.')
+    if (found.length === 0) terminal.printMessage('No SCRAM users found.')
     const sorted = found.toSorted((one, other) => one.user.localeCompare(other.user))
     const rows = sorted.map(({ user, mechanism, iterations }) => [user, mechanism, iterations])
     await show(terminal, options.output, json, sorted, () =>
@@ -64,7 +64,7 @@ export const userSetCommand: Command = command({
   json,
 
   async run({ words: { name: user }, options, terminal }) {
-    const password = await passwordFrom(terminal)
+    const password = await readPassword(terminal)
     const { iterations = 4096 } = options
     const chosen = options.mechanism === undefined ? mechanisms : [options.mechanism]
     const credentials = chosen.map((mechanism) => ({ user, mechanism, iterations }))
@@ -88,7 +88,7 @@ export const userSetCommand: Command = command({
 
 export const userDeleteCommand: Command = command({
   words: { name },
-  options: { ...careOptions, ...outputOption, ...brokerOptions },
+  options: { ...confirmationOptions, ...outputOption, ...brokerOptions },
   notes:
     "The user's ACLs, quotas and delegation tokens are kept, and existing connections stay open. On a terminal the command asks for confirmation.",
   json,
@@ -103,7 +103,7 @@ export const userDeleteCommand: Command = command({
         )
       }
       if (isDryRun) return credentials
-      await ensureMeant(terminal, `Delete user ${user}?`, options.yes)
+      await confirmOrThrow(terminal, `Delete user ${user}?`, options.yes)
       await alterEach(
         admin,
         `cannot delete user ${user}`,
@@ -136,16 +136,16 @@ async function alterEach(
   }
 }
 
-async function passwordFrom(terminal: Terminal): Promise<string> {
-  const wanted = 'Pipe the password to stdin as one line: samsa user set NAME < FILE.'
-  if (terminal.isTyped) throw new UsageError(wanted)
+async function readPassword(terminal: Terminal): Promise<string> {
+  const usage = 'Pipe the password to stdin as one line: samsa user set NAME < FILE.'
+  if (terminal.isInteractive) throw new UsageError(usage)
   let bytes = Buffer.alloc(0)
   for await (const chunk of terminal.input()) {
-    if (bytes.length + chunk.length > PASSWORD_BYTES_MAX) throw new UsageError(wanted)
+    if (bytes.length + chunk.length > PASSWORD_BYTES_MAX) throw new UsageError(usage)
     bytes = Buffer.concat([bytes, chunk])
   }
   // The decoder drops a byte order mark.
   const password = new TextDecoder().decode(bytes).replace(/\r?\n$/, '')
-  if (password === '' || /[\p{Cc}\ufffd]/u.test(password)) throw new UsageError(wanted)
+  if (password === '' || /[\p{Cc}\ufffd]/u.test(password)) throw new UsageError(usage)
   return password
 }

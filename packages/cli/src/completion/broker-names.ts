@@ -1,5 +1,5 @@
 import type { Admin } from '@samsa/client'
-import { type GivenBroker, brokerOptions } from '../broker-options.ts'
+import { type ConnectionArgs, brokerOptions } from '../broker-options.ts'
 import type { Command } from '../frame/command.ts'
 import type { OptionMap } from '../frame/option.ts'
 import { parseCommandLine } from '../frame/parse.ts'
@@ -7,45 +7,48 @@ import type { Terminal } from '../frame/terminal.ts'
 import type { Candidate } from './candidates.ts'
 
 /** The longest that a user should wait after pressing Tab. */
-const ANSWER_MS_MAX = 700
+const COMPLETION_MS_MAX = 700
 
 /** Fetches topic or group names from the broker on the command line. Returns none if the request fails or times out. */
-export async function brokerNames(
+export async function fetchNameCandidates(
   what: 'topic' | 'group',
   options: OptionMap,
   words: readonly string[],
   environment: Terminal['environment'],
 ): Promise<readonly Candidate[]> {
   if (!('bootstrap-server' in options)) return []
-  const [{ Admin: Client }, { clusterOptionsFor }] = await Promise.all([
+  const [{ Admin: Client }, { buildClusterOptions }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
   ])
-  const cluster = await clusterOptionsFor({
-    ...givenBroker(words, environment),
-    timeout: ANSWER_MS_MAX,
+  const cluster = await buildClusterOptions({
+    ...parseConnectionArgs(words, environment),
+    timeout: COMPLETION_MS_MAX,
   })
   const admin = new Client(cluster)
-  const late = cluster.clock.setTimer(ANSWER_MS_MAX, () => admin.close())
+  const timer = cluster.clock.setTimer(COMPLETION_MS_MAX, () => admin.close())
   try {
-    const names = await namesOf(admin, what)
+    const names = await listNames(admin, what)
     // Omit names with control characters, which would break the line-based output or control the terminal.
     return names.filter((value) => !/\p{Cc}/u.test(value)).map((value) => ({ value, about: '' }))
   } catch {
     return []
   } finally {
-    late.cancel()
+    timer.cancel()
     admin.close()
   }
 }
 
-async function namesOf(admin: Admin, what: 'topic' | 'group'): Promise<readonly string[]> {
+async function listNames(admin: Admin, what: 'topic' | 'group'): Promise<readonly string[]> {
   if (what === 'group') return (await admin.listGroups()).map(({ groupId }) => groupId)
   return (await admin.listTopics()).filter((it) => !it.isInternal).map(({ name }) => name)
 }
 
 /** Extracts the connection options from the partial command line and ignores everything else. */
-function givenBroker(words: readonly string[], environment: Terminal['environment']): GivenBroker {
+function parseConnectionArgs(
+  words: readonly string[],
+  environment: Terminal['environment'],
+): ConnectionArgs {
   const typed = [/^(-b|--bootstrap-server)(=|$)/, /^--command-config(=|$)/].flatMap((option) => {
     const at = words.findLastIndex((word) => option.test(word))
     return at < 0 ? [] : words.slice(at, words[at]?.includes('=') === true ? at + 1 : at + 2)
@@ -53,5 +56,5 @@ function givenBroker(words: readonly string[], environment: Terminal['environmen
   // The shell has not expanded the line yet.
   const given = typed.map((word) => word.replace(/^~(?=\/)/, () => environment['HOME'] ?? '~'))
   const command: Command = { words: {}, options: brokerOptions, run: () => Promise.resolve(0) }
-  return parseCommandLine(command, given, environment).options as unknown as GivenBroker
+  return parseCommandLine(command, given, environment).options as unknown as ConnectionArgs
 }

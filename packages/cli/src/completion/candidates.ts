@@ -13,7 +13,7 @@ export interface Candidate {
 export type Candidates = readonly Candidate[] | 'file' | 'folder'
 
 /** `words` are the arguments after `samsa`. The last one ends at the cursor and may be empty. */
-export async function candidatesFor(
+export async function findCandidates(
   words: readonly string[],
   environment: Terminal['environment'],
 ): Promise<Candidates> {
@@ -23,16 +23,16 @@ export async function candidatesFor(
   if (found === undefined) return matching(commandWords(before), current)
   const command = await found.entry.load()
   const options = { ...wordsAsOptions(command.words), ...command.options }
-  const asked = askedAt(options, found.rest, current)
+  const atCursor = findOptionAtCursor(options, found.rest, current)
   const names = async (completes: Completes | undefined): Promise<Candidates> => {
     if (completes === undefined) return []
     if (completes === 'file' || completes === 'folder') return completes
     if (typeof completes !== 'string') return completes.map((value) => ({ value, about: '' }))
-    const { brokerNames } = await import('./broker-names.ts')
-    return brokerNames(completes, options, found.rest, environment)
+    const { fetchNameCandidates } = await import('./broker-names.ts')
+    return fetchNameCandidates(completes, options, found.rest, environment)
   }
-  if (asked !== undefined) {
-    const { option, typed, prefix } = asked
+  if (atCursor !== undefined) {
+    const { option, typed, prefix } = atCursor
     const offered = await names(option.choices ?? option.completes)
     if (typeof offered === 'string') return offered
     return matching(offered, typed).map((it) => ({ ...it, value: `${prefix}${it.value}` }))
@@ -52,14 +52,14 @@ function commandWords(before: readonly string[]): readonly Candidate[] {
   const next = new Map<string, string[]>()
   for (const { words, summary } of commands) {
     const word = words[before.length]
-    const isBehind = before.every((it, index) => it === words[index])
-    if (word === undefined || !isBehind) continue
+    const hasPrefix = before.every((it, index) => it === words[index])
+    if (word === undefined || !hasPrefix) continue
     next.set(word, [...(next.get(word) ?? []), words[before.length + 1] ?? summary])
   }
   return [...next].map(([value, abouts]) => ({ value, about: abouts.join(', ') }))
 }
 
-interface Asked {
+interface OptionAtCursor {
   readonly option: Option<unknown>
   readonly typed: string
   /** Text before the value in the same argument, such as `--topic=`. */
@@ -67,11 +67,11 @@ interface Asked {
 }
 
 /** Finds the option whose value is at the cursor. */
-function askedAt(
+function findOptionAtCursor(
   options: OptionMap,
   before: readonly string[],
   current: string,
-): Asked | undefined {
+): OptionAtCursor | undefined {
   const [, inline] = /^--([\w-]+)=/.exec(current) ?? []
   if (inline !== undefined && Object.hasOwn(options, inline)) {
     const prefix = `--${inline}=`

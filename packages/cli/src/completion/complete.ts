@@ -1,6 +1,6 @@
 import { ExitCode } from '../frame/command.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { type Candidates, candidatesFor } from './candidates.ts'
+import { type Candidates, findCandidates } from './candidates.ts'
 import { splitLine } from './split-line.ts'
 
 /**
@@ -12,7 +12,7 @@ export async function complete(argv: readonly string[], terminal: Terminal): Pro
   const [shell = '', ...rest] = argv
   const [breaks = '', line = ''] = rest
   const words = shell === 'bash' ? splitLine(line).slice(1) : rest
-  const found = await candidatesFor(words, terminal.environment).catch((): Candidates => [])
+  const found = await findCandidates(words, terminal.environment).catch((): Candidates => [])
   if (typeof found === 'string') await terminal.print(`:${found}\n`)
   else if (shell === 'bash') {
     const kept = keptLength(words.at(-1) ?? '', breaks)

@@ -12,7 +12,7 @@ export interface Example {
 }
 
 /** A parsed command line. */
-export interface Given<Words, Options> {
+export interface CommandInput<Words, Options> {
   readonly words: Words
   readonly options: Options
   readonly terminal: Terminal
@@ -36,7 +36,7 @@ export interface Command {
   /** Replaces `json` for output that may not fit in memory: the shape of each line, one object per line. */
   readonly jsonLines?: Shape<unknown>
   /** Resolves with the exit code. Data goes to stdout, everything else to stderr. */
-  run(given: Given<Record<string, unknown>, Record<string, unknown>>): Promise<number>
+  run(given: CommandInput<Record<string, unknown>, Record<string, unknown>>): Promise<number>
 }
 
 interface Definition<Words extends WordMap, Options extends OptionMap> extends Omit<
@@ -45,7 +45,7 @@ interface Definition<Words extends WordMap, Options extends OptionMap> extends O
 > {
   readonly words?: Words
   readonly options?: Options
-  run(given: Given<ValuesOf<Words>, ValuesOf<Options>>): Promise<number>
+  run(given: CommandInput<ValuesOf<Words>, ValuesOf<Options>>): Promise<number>
 }
 
 /** Defines a command whose `run` receives values typed according to its declared arguments and options. */

@@ -1,4 +1,4 @@
-import { type Option, type OptionLook, type Read, valued } from './option.ts'
+import { type Option, type OptionSpec, type OptionValue, valued } from './option.ts'
 import { UsageError } from './usage-error.ts'
 
 const unitMs: Readonly<Record<string, number>> = {
@@ -14,7 +14,7 @@ const unitMs: Readonly<Record<string, number>> = {
  * Parses a duration to milliseconds: `1h30m`, `10s`, `500ms`, ISO 8601 `PT1H30M` or a bare number. Undefined if
  * invalid.
  */
-export function durationMs(text: string): number | undefined {
+export function parseDurationMs(text: string): number | undefined {
   if (/^\d+$/.test(text)) return Number(text)
   const plain = /^(?:\d+(?:\.\d+)?(?:ms|[wdhms]))+$/
   const iso = /^P(?=.)(?:\d+W)?(?:\d+D)?(?:T(?=.)(?:\d+H)?(?:\d+M)?(?:\d+(?:\.\d+)?S)?)?$/i
@@ -26,9 +26,11 @@ export function durationMs(text: string): number | undefined {
 }
 
 /** A duration option, whose value is in milliseconds. */
-export function duration<const Look extends OptionLook>(look: Look): Option<Read<number, Look>> {
-  return valued(look, (text, label) => {
-    const parsed = durationMs(text)
+export function duration<const Spec extends OptionSpec>(
+  spec: Spec,
+): Option<OptionValue<number, Spec>> {
+  return valued(spec, (text, label) => {
+    const parsed = parseDurationMs(text)
     if (parsed !== undefined) return parsed
     throw new UsageError(`${label} expects a duration such as 10s or 1h30m, got "${text}".`)
   })

@@ -22,7 +22,7 @@ function columns(rows: readonly (readonly [string, string])[], lineWidth: number
   const indent = ' '.repeat(width + 4)
   return rows
     .map(([name, about]) => {
-      const [first = '', ...others] = wrapped(about, lineWidth - indent.length)
+      const [first = '', ...others] = wrapText(about, lineWidth - indent.length)
       const head =
         name.length > width ? `  ${name}\n${indent}${first}` : `  ${name.padEnd(width)}  ${first}`
       return [head.trimEnd(), ...others.map((line) => indent + line)].join('\n')
@@ -32,7 +32,7 @@ function columns(rows: readonly (readonly [string, string])[], lineWidth: number
 }
 
 /** Wraps `text` into lines of at most `width` characters. A longer word is not split. */
-export function wrapped(text: string, width: number): readonly string[] {
+export function wrapText(text: string, width: number): readonly string[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {
     const line = lines.at(-1)
@@ -88,7 +88,7 @@ export function commandHelp(
   const parts = [`samsa ${name}: ${summary}\n`, `Usage: ${usageLine(name, command)}\n`]
   const rows = wordRows(words)
   if (rows.length > 0) parts.push(columns(rows, width))
-  for (const [section, ofSection] of sectionsOf(options)) {
+  for (const [section, ofSection] of groupBySection(options)) {
     parts.push(`${section}:\n${columns(optionRows(ofSection), width)}`)
   }
   if (notes !== undefined) parts.push(notesText(notes, width))
@@ -106,7 +106,7 @@ function notesText(notes: string, width: number): string {
     .split('\n\n')
     .map((paragraph) => {
       if (/^ {2}/m.test(paragraph)) return `${paragraph}\n`
-      return wrapped(paragraph.replaceAll('\n', ' '), width)
+      return wrapText(paragraph.replaceAll('\n', ' '), width)
         .map((line) => `${line}\n`)
         .join('')
     })
@@ -128,7 +128,7 @@ export function wordRows(words: WordMap): readonly (readonly [string, string])[]
 }
 
 /** Groups options by section, in order of first appearance. */
-export function sectionsOf(
+export function groupBySection(
   options: OptionMap,
 ): ReadonlyMap<string, readonly (readonly [string, Option<unknown>])[]> {
   return Map.groupBy(Object.entries(options), ([, { section = 'Options' }]) => section)
@@ -140,12 +140,12 @@ export function optionRows(
   return options.map(([name, option]) => {
     const letter = option.short === undefined ? '    ' : `-${option.short}, `
     const value = option.value === undefined ? '' : ` ${option.value}`
-    return [`${letter}--${name}${value}`, meaningOf(option)]
+    return [`${letter}--${name}${value}`, describeOption(option)]
   })
 }
 
 /** An option's help text, including its valid values and its default. */
-function meaningOf(option: Option<unknown>): string {
+function describeOption(option: Option<unknown>): string {
   const { about, kind, choices, fallback, environment, without = fallback } = option
   const taken = choices?.map((choice) => (choice === fallback ? `${choice} (default)` : choice))
   const parts = [about, ...(taken === undefined ? [] : [taken.join(', ')])].filter(Boolean)

@@ -4,7 +4,7 @@ import { UsageError } from './usage-error.ts'
 export type Completes = 'file' | 'folder' | 'topic' | 'group' | readonly string[]
 
 /** An option's declaration: its names, help text and default. */
-export interface OptionLook {
+export interface OptionSpec {
   /** The help text. Help appends the default and the valid values. */
   readonly about: string
   /** The one-letter alias. */
@@ -26,7 +26,7 @@ export interface OptionLook {
 }
 
 /** An option's declaration together with its parser. */
-export interface Option<Value> extends OptionLook {
+export interface Option<Value> extends OptionSpec {
   readonly kind: 'flag' | 'one' | 'many'
   /** The valid values, if they are a fixed list. */
   readonly choices?: readonly string[]
@@ -57,62 +57,62 @@ export type ValuesOf<Declared extends OptionMap | WordMap> = {
 }
 
 /** An option's value type: includes undefined unless the option has a default or is required. */
-export type Read<Value, Look> = Look extends { fallback: string } | { isRequired: true }
+export type OptionValue<Value, Spec> = Spec extends { fallback: string } | { isRequired: true }
   ? Value
   : Value | undefined
 
 /** An option with a single value. `parse` throws `UsageError` for an invalid one. */
-export function valued<Value, const Look extends OptionLook>(
-  look: Look,
+export function valued<Value, const Spec extends OptionSpec>(
+  spec: Spec,
   parse: (text: string, label: string) => Value,
   choices?: readonly string[],
-): Option<Read<Value, Look>> {
+): Option<OptionValue<Value, Spec>> {
   return {
-    ...look,
+    ...spec,
     kind: 'one',
     ...(choices === undefined ? {} : { choices }),
     read: (texts, label) => {
       const text = texts.at(-1)
-      return (text === undefined ? undefined : parse(text, label)) as Read<Value, Look>
+      return (text === undefined ? undefined : parse(text, label)) as OptionValue<Value, Spec>
     },
   }
 }
 
 /** A boolean option without a value. */
-export function flag(look: OptionLook): Option<boolean> {
-  return { ...look, kind: 'flag', read: (texts) => texts.length > 0 }
+export function flag(spec: OptionSpec): Option<boolean> {
+  return { ...spec, kind: 'flag', read: (texts) => texts.length > 0 }
 }
 
-export function text<const Look extends OptionLook>(look: Look): Option<Read<string, Look>> {
-  return valued(look, (value) => value)
+export function text<const Spec extends OptionSpec>(spec: Spec): Option<OptionValue<string, Spec>> {
+  return valued(spec, (value) => value)
 }
 
 /** A string option that may be repeated. */
-export function texts(look: OptionLook): Option<readonly string[]> {
-  return { ...look, kind: 'many', read: (values) => values }
+export function texts(spec: OptionSpec): Option<readonly string[]> {
+  return { ...spec, kind: 'many', read: (values) => values }
 }
 
-export function oneOf<Choice extends string, const Look extends OptionLook>(
+export function oneOf<Choice extends string, const Spec extends OptionSpec>(
   choices: readonly Choice[],
-  look: Look,
-): Option<Read<Choice, Look>> {
+  spec: Spec,
+): Option<OptionValue<Choice, Spec>> {
   const parse = (value: string, label: string): Choice => {
     const chosen = choices.find((choice) => choice === value)
     if (chosen !== undefined) return chosen
     const wanted = choices.length === 2 ? choices.join(' or ') : `one of ${choices.join(', ')}`
     throw new UsageError(`${label} expects ${wanted}, got "${value}".`)
   }
-  return valued(look, parse, choices)
+  return valued(spec, parse, choices)
 }
 
 /** An integer option from `min` to `max`. `what` describes the expected value in the error message. */
-export function integer<const Look extends OptionLook>(
-  look: Look,
+export function integer<const Spec extends OptionSpec>(
+  spec: Spec,
   min: number,
   max: number = Number.MAX_SAFE_INTEGER,
   what: string = 'an integer',
-): Option<Read<number, Look>> {
-  return valued(look, (value, label) => {
+): Option<OptionValue<number, Spec>> {
+  return valued(spec, (value, label) => {
     const number = Number(value)
     if (/^-?\d+$/.test(value) && number >= min && number <= max) return number
     const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`
@@ -121,36 +121,36 @@ export function integer<const Look extends OptionLook>(
 }
 
 /** A TCP port option; 0 means any free port. */
-export function port<const Look extends OptionLook>(look: Look): Option<Read<number, Look>> {
-  return integer(look, 0, 65_535, 'a port')
+export function port<const Spec extends OptionSpec>(spec: Spec): Option<OptionValue<number, Spec>> {
+  return integer(spec, 0, 65_535, 'a port')
 }
 
-type WordLook = Pick<Word<unknown>, 'completes' | 'option'>
+type WordSpec = Pick<Word<unknown>, 'completes' | 'option'>
 
 /** A required positional argument. */
-export function word(name: string, about: string, look: WordLook = {}): Word<string> {
+export function word(name: string, about: string, spec: WordSpec = {}): Word<string> {
   const read = ([value = '']: readonly string[]): string => value
-  return { name, about, ...look, isRequired: true, isList: false, read }
+  return { name, about, ...spec, isRequired: true, isList: false, read }
 }
 
 export function optionalWord(
   name: string,
   about: string,
-  look: WordLook = {},
+  spec: WordSpec = {},
 ): Word<string | undefined> {
-  return { name, about, ...look, isRequired: false, isList: false, read: ([value]) => value }
+  return { name, about, ...spec, isRequired: false, isList: false, read: ([value]) => value }
 }
 
 /** All remaining positional arguments; at least one is required. */
-export function words(name: string, about: string, look: WordLook = {}): Word<readonly string[]> {
-  return { name, about, ...look, isRequired: true, isList: true, read: (values) => values }
+export function words(name: string, about: string, spec: WordSpec = {}): Word<readonly string[]> {
+  return { name, about, ...spec, isRequired: true, isList: true, read: (values) => values }
 }
 
 /** All remaining positional arguments; there may be none. */
 export function optionalWords(
   name: string,
   about: string,
-  look: WordLook = {},
+  spec: WordSpec = {},
 ): Word<readonly string[]> {
-  return { name, about, ...look, isRequired: false, isList: true, read: (values) => values }
+  return { name, about, ...spec, isRequired: false, isList: true, read: (values) => values }
 }

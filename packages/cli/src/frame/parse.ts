@@ -1,6 +1,6 @@
 import { parseArgs, type ParseArgsOptionsConfig } from 'node:util'
 import { nearestName } from '@samsa/base'
-import type { Command, Given } from './command.ts'
+import type { Command, CommandInput } from './command.ts'
 import type { Option, OptionMap, WordMap } from './option.ts'
 import { mayContainSecret } from './secrets.ts'
 import type { Terminal } from './terminal.ts'
@@ -25,14 +25,14 @@ export function parseCommandLine(
   command: Command,
   argv: readonly string[],
   environment: Environment,
-): Omit<Given<Record<string, unknown>, Record<string, unknown>>, 'terminal'> {
+): Omit<CommandInput<Record<string, unknown>, Record<string, unknown>>, 'terminal'> {
   const known = { ...wordsAsOptions(command.words), ...command.options }
   const given = new Map<string, string[]>()
   const words: string[] = []
-  for (const token of tokensOf(known, argv)) {
+  for (const token of tokenize(known, argv)) {
     if (token.kind === 'option') {
       const texts = given.get(token.name) ?? []
-      given.set(token.name, [...texts, valueOf(known, token)])
+      given.set(token.name, [...texts, readOptionValue(known, token)])
     } else if (token.kind === 'positional') words.push(token.value)
   }
   return {
@@ -47,17 +47,17 @@ export function wordsAsOptions(words: WordMap): OptionMap {
   for (const word of Object.values(words)) {
     const { name, about, isList, option, completes } = word
     if (option === undefined) continue
-    const look = {
+    const spec = {
       ...(option.short === undefined ? {} : { short: option.short }),
       ...(completes === undefined ? {} : { completes }),
     }
     const kind = isList ? 'many' : 'one'
-    options[option.name] = { kind, about, value: name, ...look, read: (texts) => word.read(texts) }
+    options[option.name] = { kind, about, value: name, ...spec, read: (texts) => word.read(texts) }
   }
   return options
 }
 
-function tokensOf(known: OptionMap, argv: readonly string[]): readonly Token[] {
+function tokenize(known: OptionMap, argv: readonly string[]): readonly Token[] {
   const options: ParseArgsOptionsConfig = {}
   for (const [name, { kind, short }] of Object.entries(known)) {
     const type = kind === 'flag' ? 'boolean' : 'string'
@@ -73,17 +73,17 @@ function tokensOf(known: OptionMap, argv: readonly string[]): readonly Token[] {
 }
 
 /** Suggests an option for an unknown name: the one that other tools call so, or the closest spelling. */
-function optionMeantBy(name: string, known: OptionMap): string | undefined {
+function suggestOption(name: string, known: OptionMap): string | undefined {
   const [same] = Object.entries(known).find(([, it]) => it.elsewhere?.includes(name)) ?? []
   return same ?? (name.length > 1 ? nearestName(name, Object.keys(known)) : undefined)
 }
 
 /** Returns an option's value, or an empty string for a flag. */
-function valueOf(known: OptionMap, token: OptionToken): string {
+function readOptionValue(known: OptionMap, token: OptionToken): string {
   const { name, rawName, value, inlineValue } = token
   const option = Object.hasOwn(known, name) ? known[name] : undefined
   if (option === undefined) {
-    const near = optionMeantBy(name, known)
+    const near = suggestOption(name, known)
     const hint = near === undefined ? '' : ` Did you mean --${near}?`
     throw new UsageError(`Unknown option '${rawName}'.${hint}`)
   }
@@ -105,10 +105,10 @@ function readOptions(
 ): Record<string, unknown> {
   const values: Record<string, unknown> = {}
   for (const [name, option] of Object.entries(options)) {
-    const said = given.get(name)
+    const typed = given.get(name)
     const variable =
-      said === undefined ? option.environment?.find((it) => environment[it]) : undefined
-    const texts = said ?? textsWithout(option, variable && environment[variable])
+      typed === undefined ? option.environment?.find((it) => environment[it]) : undefined
+    const texts = typed ?? defaultTexts(option, variable && environment[variable])
     if (texts.length === 0 && option.isRequired === true) {
       throw new UsageError(`${optionText(name, option)} is missing.`)
     }
@@ -117,8 +117,11 @@ function readOptions(
   return values
 }
 
-function textsWithout({ fallback }: Option<unknown>, surrounding: string | undefined): string[] {
-  const text = surrounding ?? fallback
+function defaultTexts(
+  { fallback }: Option<unknown>,
+  environmentValue: string | undefined,
+): string[] {
+  const text = environmentValue ?? fallback
   return text === undefined ? [] : [text]
 }
 
@@ -131,9 +134,9 @@ function readWords(
   const values: Record<string, unknown> = {}
   let left = words
   for (const [key, word] of Object.entries(declared)) {
-    const said = word.option === undefined ? [] : (given.get(word.option.name) ?? [])
-    const count = word.isList ? left.length : said.length > 0 ? 0 : 1
-    const texts = [...left.slice(0, count), ...said]
+    const typed = word.option === undefined ? [] : (given.get(word.option.name) ?? [])
+    const count = word.isList ? left.length : typed.length > 0 ? 0 : 1
+    const texts = [...left.slice(0, count), ...typed]
     left = left.slice(count)
     if (texts.length === 0 && word.isRequired) throw new UsageError(`${word.name} is missing.`)
     values[key] = word.read(texts)

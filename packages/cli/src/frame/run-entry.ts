@@ -35,15 +35,15 @@ export async function runEntry(
 function escapingControls(terminal: Terminal): Terminal {
   return {
     environment: terminal.environment,
-    isTyped: terminal.isTyped,
+    isInteractive: terminal.isInteractive,
     get columns() {
       return terminal.columns
     },
     input: () => terminal.input(),
     onStop: (stop) => terminal.onStop(stop),
     print: (data) => terminal.print(typeof data === 'string' ? escapeControls(data) : data),
-    tell: (text) => terminal.tell(escapeControls(text)),
-    ask: (question) => terminal.ask(escapeUnprintable(question)),
+    printMessage: (text) => terminal.printMessage(escapeControls(text)),
+    prompt: (question) => terminal.prompt(escapeUnprintable(question)),
   }
 }
 
@@ -53,12 +53,14 @@ function escapingControls(terminal: Terminal): Terminal {
  */
 function report(error: unknown, name: string, terminal: Terminal): number {
   if (error instanceof UsageError) {
-    terminal.tell(`samsa ${name}: ${escapeUnprintable(error.message)} See samsa ${name} --help.`)
+    terminal.printMessage(
+      `samsa ${name}: ${escapeUnprintable(error.message)} See samsa ${name} --help.`,
+    )
     return ExitCode.usage
   }
   const text = error instanceof BrokerError ? error.message : (error as Error).stack
   const lines = (text ?? String(error)).split('\n')
-  terminal.tell(
+  terminal.printMessage(
     error instanceof BrokerError
       ? lines.map((line) => `samsa ${name}: ${escapeUnprintable(line)}`).join('\n')
       : `samsa ${name}: ${lines.join('\n')}`,

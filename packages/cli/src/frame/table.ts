@@ -4,10 +4,10 @@ import { escapeUnprintable } from '@samsa/base'
 export type Cell = string | number | null
 
 /** A column title. A leading `>`, as in `>SIZE`, right-aligns text cells too. */
-export type Title = string
+export type ColumnTitle = string
 
 /** Formats aligned columns, two spaces apart. Control characters in cells are escaped. */
-export function table(columns: readonly Title[], rows: readonly (readonly Cell[])[]): string {
+export function table(columns: readonly ColumnTitle[], rows: readonly (readonly Cell[])[]): string {
   const titles = columns.map((title) => title.replace(/^>/, ''))
   const texts = rows.map((row) => row.map(cellText))
   const widths = titles.map((title, column) =>
@@ -33,7 +33,7 @@ function cellText(cell: Cell): string {
 }
 
 /** Formats name-value pairs as aligned lines. */
-export function facts(pairs: readonly (readonly [string, string])[]): string {
+export function formatPairs(pairs: readonly (readonly [string, string])[]): string {
   const width = Math.max(...pairs.map(([name]) => name.length))
   return pairs.map(([name, fact]) => `${name.padEnd(width)}  ${cellText(fact)}\n`).join('')
 }

@@ -1,4 +1,4 @@
-import { reasonOf } from '../system-error.ts'
+import { describeSystemError } from '../system-error.ts'
 import { ExitCode } from './exit-code.ts'
 
 /** `unread` means that the reader of stdout has closed the pipe. */
@@ -16,20 +16,20 @@ export interface Terminal {
    */
   print(data: string | Uint8Array): Promise<void> | undefined
   /** Writes a message to stderr and appends a newline. */
-  tell(text: string): void
+  printMessage(text: string): void
   /** Returns stdin. Destroy it when no more input is needed, or it keeps the process alive. */
   input(): Input
   /** The terminal's width; undefined if stdout is not a terminal. */
   readonly columns?: number | undefined
   /** Whether stdin is a terminal. */
-  readonly isTyped: boolean
+  readonly isInteractive: boolean
   /**
    * Calls `stop` instead of exiting on Ctrl-C, SIGTERM or a closed stdout. A second Ctrl-C exits the process. The
    * returned function removes the handler.
    */
   onStop(stop: (reason: StopReason) => void): () => void
   /** Prompts the user for a line. Resolves with undefined if there is no terminal. */
-  ask(question: string): Promise<string | undefined>
+  prompt(question: string): Promise<string | undefined>
   readonly environment: Readonly<Record<string, string | undefined>>
 }
 
@@ -46,9 +46,9 @@ export function processTerminal(): Terminal {
     get columns() {
       return process.stdout.isTTY ? process.stdout.columns : undefined
     },
-    isTyped: stdin.isTTY,
+    isInteractive: stdin.isTTY,
     print: (data) => output.print(data),
-    tell: (line) => void stderr.write(`${line}\n`),
+    printMessage: (line) => void stderr.write(`${line}\n`),
     input: () => stdin,
     onStop(stop) {
       const onSignal = (): void => {
@@ -62,21 +62,21 @@ export function processTerminal(): Terminal {
         output.onUnread = endProcess
       }
     },
-    async ask(question) {
+    async prompt(question) {
       if (!stdin.isTTY || !stderr.isTTY) return undefined
       const { createInterface } = await import('node:readline/promises')
       const reader = createInterface({ input: stdin, output: stderr })
-      let answer: string | undefined
+      let reply: string | undefined
       const closed = new Promise<void>((resolve) => void reader.once('close', resolve))
-      const asked = reader.question(question).then(
-        (line) => void (answer = line),
+      const prompted = reader.question(question).then(
+        (line) => void (reply = line),
         () => {},
       )
-      await Promise.race([asked, closed])
+      await Promise.race([prompted, closed])
       reader.close()
       // Ctrl-C and Ctrl-D count as an empty reply. End the prompt's line for them.
-      if (answer === undefined) stderr.write('\n')
-      return answer ?? ''
+      if (reply === undefined) stderr.write('\n')
+      return reply ?? ''
     },
   }
 }
@@ -88,7 +88,9 @@ function isReaderGone({ code }: NodeJS.ErrnoException): boolean {
 
 /** Output was lost, for example on a full disk, so the process must fail whatever the command returns. */
 function failForOutput(error: NodeJS.ErrnoException): void {
-  process.stderr.write(`samsa: cannot write the output: ${reasonOf(error, error.message)}.\n`)
+  process.stderr.write(
+    `samsa: cannot write the output: ${describeSystemError(error, error.message)}.\n`,
+  )
   process.once('exit', () => void (process.exitCode = ExitCode.failed))
 }
 
@@ -119,17 +121,17 @@ class Output {
 
   #watch(): void {
     this.#isWatched = true
-    process.stdout.on('drain', () => this.#goOn())
+    process.stdout.on('drain', () => this.#resumeWriters())
     process.stdout.on('error', (error: NodeJS.ErrnoException) => {
       const isFirst = !this.#isUnread
       this.#isUnread = true
       if (isFirst && !isReaderGone(error)) failForOutput(error)
       if (isFirst) this.onUnread()
-      this.#goOn()
+      this.#resumeWriters()
     })
   }
 
-  #goOn(): void {
+  #resumeWriters(): void {
     for (const resolve of this.#waiting.splice(0)) resolve()
   }
 }

@@ -1,5 +1,5 @@
-import { durationMs } from './duration.ts'
-import { type Option, type OptionLook, type Read, valued } from './option.ts'
+import { parseDurationMs } from './duration.ts'
+import { type Option, type OptionSpec, type OptionValue, valued } from './option.ts'
 import { UsageError } from './usage-error.ts'
 
 /**
@@ -7,7 +7,7 @@ import { UsageError } from './usage-error.ts'
  * numeric timestamp, which stays exact even if it is in nanoseconds. A time without a zone is UTC, as in Kafka's
  * tools. Returns undefined for invalid input, such as 30 February.
  */
-export function timeMs(text: string): number | bigint | undefined {
+export function parseTimeMs(text: string): number | bigint | undefined {
   if (/^\d{10,15}$/.test(text)) return Number(text)
   if (/^\d{16,19}$/.test(text) && BigInt(text) < 2n ** 63n) return BigInt(text)
   const match =
@@ -23,21 +23,21 @@ export function timeMs(text: string): number | bigint | undefined {
 }
 
 /** Like `parseTimeMs`, but also accepts `@` followed by any number or by a relative time: `@-1h` is one hour ago. */
-export function momentMs(text: string, nowMs: number): number | bigint | undefined {
-  if (!text.startsWith('@')) return timeMs(text)
+export function parseTimeOrRelativeMs(text: string, nowMs: number): number | bigint | undefined {
+  if (!text.startsWith('@')) return parseTimeMs(text)
   const moment = text.slice(1)
   if (/^\d{1,15}$/.test(moment)) return Number(moment)
-  if (!moment.startsWith('-')) return timeMs(moment)
-  const agoMs = durationMs(moment.slice(1))
+  if (!moment.startsWith('-')) return parseTimeMs(moment)
+  const agoMs = parseDurationMs(moment.slice(1))
   return agoMs === undefined ? undefined : nowMs - agoMs
 }
 
 /** A time option, whose value is in milliseconds since 1970. */
-export function time<const Look extends OptionLook>(
-  look: Look,
-): Option<Read<number | bigint, Look>> {
-  return valued(look, (text, label) => {
-    const parsed = momentMs(text, Date.now())
+export function time<const Spec extends OptionSpec>(
+  spec: Spec,
+): Option<OptionValue<number | bigint, Spec>> {
+  return valued(spec, (text, label) => {
+    const parsed = parseTimeOrRelativeMs(text, Date.now())
     if (parsed !== undefined) return parsed
     throw new UsageError(
       `${label} expects a time such as 2026-05-01T09:30 (UTC), 2026-05-01T09:30+02:00 or @-1h, got "${text}".`,

@@ -5,7 +5,7 @@ import type { TlsIdentity } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import type { RunningNode } from '@samsa/broker'
 import { CommandError } from '../command-error.ts'
-import { makeDataDirectory } from '../data-directory.ts'
+import { createDataDirectory } from '../data-directory.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { isNotFound, systemError } from '../system-error.ts'
 import { addUsers } from './add-users.ts'
@@ -15,14 +15,14 @@ import {
   librdkafkaProperties,
   propertiesText,
 } from './credentials.ts'
-import { localAuthority, LocalSecurity, whyNoUser } from './local-security.ts'
+import { createLocalCa, LocalSecurity, validateUser } from './local-security.ts'
 
 /** The CA's certificate and key share one file, so that they always match. */
-const AUTHORITY_FILE = 'ca-private.pem'
-const AUTHORITY_DAYS = 3650
+const CA_PRIVATE_FILE = 'ca-private.pem'
+const CA_DAYS = 3650
 const CA_FILE = 'ca.pem'
 
-export interface GivenSecurity {
+export interface SecurityArgs {
   readonly tls: boolean
   readonly mtls: boolean
   readonly sasl: boolean
@@ -37,26 +37,25 @@ export interface GivenSecurity {
  */
 export class DevSecurity {
   readonly local: LocalSecurity
-  readonly #folder: string
-  readonly #authority: TlsIdentity
+  readonly #directory: string
+  readonly #caIdentity: TlsIdentity
 
-  private constructor(local: LocalSecurity, folder: string, authority: TlsIdentity) {
+  private constructor(local: LocalSecurity, directory: string, caIdentity: TlsIdentity) {
     this.local = local
-    this.#folder = folder
-    this.#authority = authority
+    this.#directory = directory
+    this.#caIdentity = caIdentity
   }
 
   /**
    * Validates the options and loads or creates the CA, without writing anything. Rejects with `UsageError` or
    * `CommandError`.
    */
-  static async prepare(given: GivenSecurity, folder: string): Promise<DevSecurity> {
-    const users = new Map(given.user.map(userOf))
+  static async prepare(given: SecurityArgs, directory: string): Promise<DevSecurity> {
+    const users = new Map(given.user.map(parseUser))
     if (users.size < given.user.length) throw new UsageError('--user lists the same user twice.')
     const nowMs = Date.now()
-    const authority =
-      (await keptAuthority(join(folder, AUTHORITY_FILE))) ??
-      localAuthority({ nowMs, days: AUTHORITY_DAYS })
+    const caIdentity =
+      (await loadCa(join(directory, CA_PRIVATE_FILE))) ?? createLocalCa({ nowMs, days: CA_DAYS })
     const sasl = given.sasl || users.values().some((password) => password !== undefined)
     const tls = given.mtls ? 'mutual' : given.tls
     const local = new LocalSecurity({
@@ -64,30 +63,30 @@ export class DevSecurity {
       sasl,
       users,
       acls: given.acls,
-      authority,
+      caIdentity,
       validity: { nowMs },
     })
     const conflict = local.conflictWith(given.override)
     if (conflict !== undefined) throw new UsageError(`${conflict}.`)
-    return new DevSecurity(local, folder, authority)
+    return new DevSecurity(local, directory, caIdentity)
   }
 
   /** Path of the first user's client properties file. */
   get commandConfig(): string {
-    return join(this.#folder, 'client.properties')
+    return join(this.#directory, 'client.properties')
   }
 
   /** Adds the users and writes the client files. Call it once the nodes are running. */
   async finish(nodes: readonly RunningNode[]): Promise<void> {
     const { clients, protocol } = this.local
-    const { chain, key } = this.#authority
+    const { chain, key } = this.#caIdentity
     await addUsers(
       this.local,
       nodes.map(({ addresses }) => addresses.get('PLAINTEXT')!),
       createNodeDoors(),
     )
-    await makeDataDirectory(this.#folder, '--data')
-    await this.#write(AUTHORITY_FILE, key + chain.join(''))
+    await createDataDirectory(this.#directory, '--data')
+    await this.#write(CA_PRIVATE_FILE, key + chain.join(''))
     const bootstrap = nodes
       .map(({ addresses }) => `localhost:${addresses.get(protocol)?.port}`)
       .join(',')
@@ -141,7 +140,7 @@ export class DevSecurity {
 
   /** Writes a file in the data directory atomically and resolves with its path. */
   async #write(name: string, text: string, mode: number = 0o600): Promise<string> {
-    const path = join(this.#folder, name)
+    const path = join(this.#directory, name)
     try {
       await writeFile(`${path}.tmp`, text, { mode })
       await rename(`${path}.tmp`, path)
@@ -152,16 +151,16 @@ export class DevSecurity {
   }
 }
 
-function userOf(text: string): [name: string, password: string | undefined] {
+function parseUser(text: string): [name: string, password: string | undefined] {
   const [, name = '', password] = /^([^:]*)(?::(.*))?$/s.exec(text) ?? []
-  const complaint = whyNoUser(name, password)
-  if (complaint !== undefined)
-    throw new UsageError(`--user expects NAME or NAME:PASSWORD; ${complaint}.`)
+  const problem = validateUser(name, password)
+  if (problem !== undefined)
+    throw new UsageError(`--user expects NAME or NAME:PASSWORD; ${problem}.`)
   return [name, password]
 }
 
 /** Loads the CA of an earlier run, so that clients still trust the nodes after a restart. */
-async function keptAuthority(path: string): Promise<TlsIdentity | undefined> {
+async function loadCa(path: string): Promise<TlsIdentity | undefined> {
   const remedy = 'Delete it to generate a new CA.'
   const pem = await readFile(path, 'utf8').catch((error: unknown) => {
     if (isNotFound(error)) return undefined

@@ -1,3 +1,3 @@
 export { addUsers } from './add-users.ts'
 export { javaProperties, librdkafkaProperties, propertiesText } from './credentials.ts'
-export { localAuthority, LocalSecurity, whyNoUser } from './local-security.ts'
+export { createLocalCa, LocalSecurity, validateUser } from './local-security.ts'

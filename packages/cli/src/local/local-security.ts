@@ -23,7 +23,7 @@ export interface LocalSecurityOptions {
   readonly users: ReadonlyMap<string, string | undefined>
   /** Turns the authorizer on, with the first user as super user. */
   readonly acls: boolean
-  readonly authority: TlsIdentity
+  readonly caIdentity: TlsIdentity
   readonly validity: Validity
 }
 
@@ -35,7 +35,7 @@ interface NodePorts {
   readonly controllerPort: number
 }
 
-export function localAuthority(validity: Validity): TlsIdentity {
+export function createLocalCa(validity: Validity): TlsIdentity {
   return createCa({ subject: { CN: 'Samsa local CA' }, ...validity })
 }
 
@@ -43,7 +43,7 @@ export function localAuthority(validity: Validity): TlsIdentity {
  * Returns why a user name or password is invalid, without quoting either. The name is restricted because it becomes
  * part of a file name, a certificate subject and a JAAS option.
  */
-export function whyNoUser(name: unknown, password: unknown): string | undefined {
+export function validateUser(name: unknown, password: unknown): string | undefined {
   if (typeof name !== 'string' || !/^[a-z][\w.-]{0,63}$/i.test(name) || name === 'ANONYMOUS') {
     return 'a user name must start with a letter, have at most 64 letters, digits, dots, dashes and underscores, and not be ANONYMOUS'
   }
@@ -63,21 +63,22 @@ export class LocalSecurity {
   readonly clients: ReadonlyMap<string, Credentials>
   readonly #properties: Readonly<Record<string, string>>
 
-  constructor({ acls, authority, sasl, tls, users, validity }: LocalSecurityOptions) {
+  constructor({ acls, caIdentity, sasl, tls, users, validity }: LocalSecurityOptions) {
     const hasSasl = sasl !== false || (tls !== 'mutual' && (users.size > 0 || acls))
     const mechanism = typeof sasl === 'string' ? sasl : 'SCRAM-SHA-512'
     const protocol = `${hasSasl ? 'SASL_' : ''}${tls ? 'SSL' : 'PLAINTEXT'}` as const
     const names = users.size > 0 ? [...users.keys()] : ['admin']
-    const ca = tls ? authority.chain[0] : undefined
+    const ca = tls ? caIdentity.chain[0] : undefined
     // Generated passwords derive from the CA's key, so they stay the same as long as the CA is kept.
     const passwordOf = (name: string): string =>
-      users.get(name) ?? createHmac('sha256', authority.key).update(name).digest('hex').slice(0, 24)
+      users.get(name) ??
+      createHmac('sha256', caIdentity.key).update(name).digest('hex').slice(0, 24)
     const credentialsOf = (name: string): Credentials => ({
       protocol,
       ca,
       identity:
         tls === 'mutual'
-          ? issueCertificate(authority, { subject: { CN: name }, usages: ['client'], ...validity })
+          ? issueCertificate(caIdentity, { subject: { CN: name }, usages: ['client'], ...validity })
           : undefined,
       isMechanismChosen: typeof sasl === 'string',
       login: hasSasl ? { mechanism, username: name, password: passwordOf(name) } : undefined,
@@ -97,7 +98,7 @@ export class LocalSecurity {
       ...(tls &&
         storeProperties(
           ca,
-          issueCertificate(authority, { subject: { CN: 'localhost' }, hosts: HOSTS, ...validity }),
+          issueCertificate(caIdentity, { subject: { CN: 'localhost' }, hosts: HOSTS, ...validity }),
         )),
       ...(tls === 'mutual' && {
         [`${prefix}ssl.client.auth`]: 'required',

@@ -1,23 +1,23 @@
 import { setTimeout } from 'node:timers/promises'
 import { partitionNameOf } from '@samsa/base'
 import type { Admin, ConfigChange, Outcome, PlannedReassignment } from '@samsa/client'
-import { type Failures, isRefusedWith } from '../admin/failures.ts'
+import { type Failures, failedWith } from '../admin/failures.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { counted, sizeText } from '../frame/text.ts'
-import { replicaSizes } from './read-placement.ts'
-import { newReplicas, takenBack, throttleChanges } from './throttle-changes.ts'
+import { formatCount, formatSize } from '../frame/text.ts'
+import { fetchReplicaSizes } from './read-placement.ts'
+import { newReplicas, toConfigDeletions, throttleChanges } from './throttle-changes.ts'
 
 /** Limits concurrent reassignments: each one adds temporary replicas, and Ctrl-C discards the data copied so far. */
-const MOVES_AT_ONCE_MAX = 100
-const LOOK_MS = 100
+const CONCURRENT_REASSIGNMENTS_MAX = 100
+const POLL_MS = 100
 const PROGRESS_MS = 5000
 
-export interface SizedMove extends PlannedReassignment {
+export interface SizedReassignment extends PlannedReassignment {
   /** Size of one replica at planning time. */
   readonly sizeBytes: number
 }
 
-export interface MoverOptions {
+export interface ReassignerOptions {
   readonly admin: Admin
   readonly terminal: Terminal
   readonly failures: Failures
@@ -26,32 +26,32 @@ export interface MoverOptions {
   readonly bytesPerSecond: number | undefined
 }
 
-export const bytesToCopy = (moves: readonly SizedMove[]): number =>
+export const bytesToCopy = (moves: readonly SizedReassignment[]): number =>
   moves.reduce((sum, move) => sum + move.sizeBytes * newReplicas(move).length, 0)
 
 /** Executes a reassignment plan in batches. Ctrl-C cancels the reassignments in progress. */
-export class Mover {
-  readonly #options: MoverOptions
-  readonly #planned: readonly SizedMove[]
-  readonly #ended: SizedMove[]
+export class Reassigner {
+  readonly #options: ReassignerOptions
+  readonly #planned: readonly SizedReassignment[]
+  readonly #ended: SizedReassignment[]
   #isInterrupted: boolean
-  #toldAtMs: number
+  #reportedAtMs: number
 
-  constructor(options: MoverOptions, planned: readonly SizedMove[]) {
+  constructor(options: ReassignerOptions, planned: readonly SizedReassignment[]) {
     this.#options = options
     this.#planned = planned
     this.#ended = []
     this.#isInterrupted = false
-    this.#toldAtMs = performance.now()
+    this.#reportedAtMs = performance.now()
   }
 
   /** Resolves with the reassignments that finished. Failures of the others are added to `failures`. */
-  async run(): Promise<readonly SizedMove[]> {
+  async run(): Promise<readonly SizedReassignment[]> {
     const { terminal, failures } = this.#options
     const unwatch = terminal.onStop(() => void (this.#isInterrupted = true))
     try {
-      for (let at = 0; at < this.#planned.length; at += MOVES_AT_ONCE_MAX) {
-        await this.#throttled(this.#planned.slice(at, at + MOVES_AT_ONCE_MAX))
+      for (let at = 0; at < this.#planned.length; at += CONCURRENT_REASSIGNMENTS_MAX) {
+        await this.#reassignThrottled(this.#planned.slice(at, at + CONCURRENT_REASSIGNMENTS_MAX))
         if (this.#isInterrupted) break
       }
     } finally {
@@ -61,15 +61,15 @@ export class Mover {
     return this.#ended
   }
 
-  async #throttled(moves: readonly SizedMove[]): Promise<void> {
+  async #reassignThrottled(moves: readonly SizedReassignment[]): Promise<void> {
     const { brokerIds, bytesPerSecond, failures } = this.#options
-    if (bytesPerSecond === undefined) return this.#move(moves)
+    if (bytesPerSecond === undefined) return this.#reassign(moves)
     const throttle = throttleChanges(moves, brokerIds, bytesPerSecond)
     try {
       if (!(await this.#configure('throttle', throttle))) failures.throwAny()
-      await this.#move(moves)
+      await this.#reassign(moves)
     } finally {
-      await this.#configure('remove the throttle of', takenBack(throttle))
+      await this.#configure('remove the throttle of', toConfigDeletions(throttle))
     }
   }
 
@@ -80,14 +80,14 @@ export class Mover {
   async #configure(what: string, changes: readonly ConfigChange[]): Promise<boolean> {
     const { admin, failures } = this.#options
     const outcomes = await admin.alterConfigs(changes)
-    const refused = changes.filter(({ type, name }, index) => {
+    const rejected = changes.filter(({ type, name }, index) => {
       const outcome = outcomes[index]!
       return !isOfUnknownTopic(outcome) && !failures.take(`cannot ${what} ${type} ${name}`, outcome)
     })
-    return refused.length === 0
+    return rejected.length === 0
   }
 
-  async #move(moves: readonly SizedMove[]): Promise<void> {
+  async #reassign(moves: readonly SizedReassignment[]): Promise<void> {
     const { admin, failures } = this.#options
     // Guards against stale metadata: a lagging broker may list the old and new replicas of a finished reassignment
     // together.
@@ -108,7 +108,7 @@ export class Mover {
   }
 
   /** Waits for the reassignments to finish. Resolves with those still in progress at Ctrl-C. */
-  async #waitFor(begun: readonly SizedMove[]): Promise<readonly SizedMove[]> {
+  async #waitFor(begun: readonly SizedReassignment[]): Promise<readonly SizedReassignment[]> {
     let moving = begun
     while (moving.length > 0) {
       const listed = await this.#options.admin.listPartitionReassignments(moving)
@@ -116,39 +116,39 @@ export class Mover {
       this.#ended.push(...moving.filter((move) => !names.has(partitionNameOf(move))))
       moving = moving.filter((move) => names.has(partitionNameOf(move)))
       if (this.#isInterrupted || moving.length === 0) break
-      if (performance.now() - this.#toldAtMs >= PROGRESS_MS) await this.#tellProgress(moving)
-      await setTimeout(LOOK_MS)
+      if (performance.now() - this.#reportedAtMs >= PROGRESS_MS) await this.#reportProgress(moving)
+      await setTimeout(POLL_MS)
     }
     return moving
   }
 
-  async #cancel(moves: readonly SizedMove[]): Promise<void> {
+  async #cancel(moves: readonly SizedReassignment[]): Promise<void> {
     const { admin, failures } = this.#options
     const cancels = moves.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
     for (const [index, outcome] of (await admin.alterPartitionReassignments(cancels)).entries()) {
-      if (isRefusedWith('NO_REASSIGNMENT_IN_PROGRESS', outcome)) continue
+      if (failedWith('NO_REASSIGNMENT_IN_PROGRESS', outcome)) continue
       failures.take(`cannot cancel the reassignment of ${partitionNameOf(moves[index]!)}`, outcome)
     }
   }
 
-  async #tellProgress(moving: readonly SizedMove[]): Promise<void> {
+  async #reportProgress(moving: readonly SizedReassignment[]): Promise<void> {
     const { admin, terminal } = this.#options
     const running = (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId)
     const targets = [...new Set(moving.flatMap(newReplicas))]
-    const asked = targets.filter((id) => running.includes(id))
-    const away = targets.filter((id) => !running.includes(id))
-    const sizeOf = await replicaSizes(admin, asked, moving)
+    const online = targets.filter((id) => running.includes(id))
+    const offline = targets.filter((id) => !running.includes(id))
+    const sizeOf = await fetchReplicaSizes(admin, online, moving)
     const copiedBytes = moving
       .flatMap((move) => newReplicas(move).map((id) => Math.min(sizeOf(move, id), move.sizeBytes)))
       .reduce((sum, bytes) => sum + bytes, bytesToCopy(this.#ended))
-    terminal.tell(
-      `${this.#ended.length} of ${counted(this.#planned.length, 'partition')} moved, ` +
-        `${sizeText(copiedBytes)} of ${sizeText(bytesToCopy(this.#planned))} copied` +
-        (away.length === 0 ? '' : `; waiting for broker ${away.join(', ')}`),
+    terminal.printMessage(
+      `${this.#ended.length} of ${formatCount(this.#planned.length, 'partition')} moved, ` +
+        `${formatSize(copiedBytes)} of ${formatSize(bytesToCopy(this.#planned))} copied` +
+        (offline.length === 0 ? '' : `; waiting for broker ${offline.join(', ')}`),
     )
-    this.#toldAtMs = performance.now()
+    this.#reportedAtMs = performance.now()
   }
 }
 
 const isOfUnknownTopic = (outcome: Outcome<void>): boolean =>
-  isRefusedWith('UNKNOWN_TOPIC_OR_PARTITION', outcome)
+  failedWith('UNKNOWN_TOPIC_OR_PARTITION', outcome)

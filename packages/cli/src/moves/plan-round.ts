@@ -1,11 +1,11 @@
 import { partitionNameOf } from '@samsa/base'
 import type { Admin, PlannedReassignment } from '@samsa/client'
 import type { Failures } from '../admin/failures.ts'
-import { lookUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
+import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
 import { CommandError } from '../command-error.ts'
-import { counted } from '../frame/text.ts'
-import type { SizedMove } from './mover.ts'
-import { type ReadPlacement, readPlacement, replicaSizes } from './read-placement.ts'
+import { formatCount } from '../frame/text.ts'
+import type { SizedReassignment } from './mover.ts'
+import { type ClusterPlacement, readPlacement, fetchReplicaSizes } from './read-placement.ts'
 import { newReplicas } from './throttle-changes.ts'
 
 /** Brokers to empty or to fill. One of the two lists is always empty. */
@@ -14,8 +14,8 @@ export interface BrokerChange {
   readonly joining: readonly number[]
 }
 
-export interface Round {
-  readonly moves: readonly SizedMove[]
+export interface ReassignmentRound {
+  readonly moves: readonly SizedReassignment[]
   /** IDs of the online brokers. */
   readonly brokerIds: readonly number[]
 }
@@ -29,31 +29,31 @@ export async function planRound(
   change: BrokerChange,
   moved: ReadonlySet<string>,
   failures: Failures,
-): Promise<Round> {
+): Promise<ReassignmentRound> {
   const { planReassignments } = await import('@samsa/client')
-  let placement!: ReadPlacement
-  await lookUntil(METADATA_LAG_MS_MAX, async () => {
+  let placement!: ClusterPlacement
+  await pollUntil(METADATA_LAG_MS_MAX, async () => {
     placement = await readPlacement(admin)
     // Validate only in the first round: an unregistered broker is known only by its replicas, which later rounds
     // have moved.
-    return moved.size === 0 ? complaintAbout(change, placement) : undefined
+    return moved.size === 0 ? checkBrokers(change, placement) : undefined
   })
   const { leaving, joining } = change
-  const brokerIds = runningOf(placement)
+  const brokerIds = onlineBrokerIds(placement)
   const brokers = placement.brokers.filter((it) => !it.isFenced || leaving.includes(it.nodeId))
   const plan = planReassignments({ assignments: placement.assignments, brokers, ...change })
   const [stranded, ...more] = plan.stranded.filter((it) => !moved.has(partitionNameOf(it)))
   if (stranded !== undefined) {
     throw new CommandError(
-      `too few brokers would be left for the ${counted(stranded.replicas.length, 'replica')} of ${partitionNameOf(stranded)}` +
-        (more.length === 0 ? '' : `, and for ${counted(more.length, 'other partition')}`) +
+      `too few brokers would be left for the ${formatCount(stranded.replicas.length, 'replica')} of ${partitionNameOf(stranded)}` +
+        (more.length === 0 ? '' : `, and for ${formatCount(more.length, 'other partition')}`) +
         '. Start another broker first.',
     )
   }
   const isPart = (move: PlannedReassignment): boolean =>
     move.from.some((id) => leaving.includes(id)) ||
     newReplicas(move).some((id) => joining.includes(id))
-  const all = [...placement.underWay.filter(isPart), ...plan.moves]
+  const all = [...placement.inProgress.filter(isPart), ...plan.moves]
   const moves = [...new Map(all.map((move) => [partitionNameOf(move), move]))].flatMap(
     ([name, move]) => {
       if (moved.has(name)) return []
@@ -63,30 +63,30 @@ export async function planRound(
     },
   )
   if (moves.length === 0) return { moves: [], brokerIds }
-  const sizeOf = await replicaSizes(admin, brokerIds, moves)
-  const sized = (move: PlannedReassignment): SizedMove => ({
+  const sizeOf = await fetchReplicaSizes(admin, brokerIds, moves)
+  const sized = (move: PlannedReassignment): SizedReassignment => ({
     ...move,
     sizeBytes: Math.max(...move.from.map((id) => sizeOf(move, id))),
   })
   return { moves: moves.map(sized), brokerIds }
 }
 
-function complaintAbout(
+function checkBrokers(
   { leaving, joining }: BrokerChange,
-  placement: ReadPlacement,
+  placement: ClusterPlacement,
 ): string | undefined {
-  const running = runningOf(placement)
+  const running = onlineBrokerIds(placement)
   const isKnown = (id: number): boolean =>
     placement.brokers.some(({ nodeId }) => nodeId === id) ||
     placement.assignments.some(({ replicas }) => replicas.includes(id))
   const unknown = leaving.find((id) => !isKnown(id))
-  const away = joining.find((id) => !running.includes(id))
-  if (unknown === undefined && away === undefined) return undefined
-  const complaint =
-    unknown === undefined ? `broker ${away} is offline` : `broker ${unknown} does not exist`
-  return `${complaint}. Online brokers: ${running.join(', ')}.`
+  const offline = joining.find((id) => !running.includes(id))
+  if (unknown === undefined && offline === undefined) return undefined
+  const problem =
+    unknown === undefined ? `broker ${offline} is offline` : `broker ${unknown} does not exist`
+  return `${problem}. Online brokers: ${running.join(', ')}.`
 }
 
-function runningOf({ brokers }: ReadPlacement): readonly number[] {
+function onlineBrokerIds({ brokers }: ClusterPlacement): readonly number[] {
   return brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
 }

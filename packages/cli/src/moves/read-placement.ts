@@ -7,24 +7,24 @@ import type {
 } from '@samsa/client'
 
 /** The cluster's replica assignments as they will be once the reassignments in progress have finished. */
-export interface ReadPlacement {
+export interface ClusterPlacement {
   /** All registered brokers, including fenced ones. */
   readonly brokers: readonly BrokerDescription[]
   readonly assignments: readonly PartitionAssignment[]
-  readonly underWay: readonly PlannedReassignment[]
+  readonly inProgress: readonly PlannedReassignment[]
   /** Names of the partitions that have no leader. */
   readonly leaderless: ReadonlySet<string>
 }
 
-export async function readPlacement(admin: Admin): Promise<ReadPlacement> {
+export async function readPlacement(admin: Admin): Promise<ClusterPlacement> {
   const { brokers } = await admin.describeCluster({ includesFenced: true })
-  const underWay = (await admin.listPartitionReassignments()).map((move) => ({
+  const inProgress = (await admin.listPartitionReassignments()).map((move) => ({
     topic: move.topic,
     partition: move.partition,
     from: move.replicas.filter((id) => !move.addingReplicas.includes(id)),
     replicas: move.replicas.filter((id) => !move.removingReplicas.includes(id)),
   }))
-  const moving = new Map(underWay.map((move) => [partitionNameOf(move), move]))
+  const moving = new Map(inProgress.map((move) => [partitionNameOf(move), move]))
   const partitions = (await admin.listTopics()).flatMap(({ name, partitions: ofTopic }) =>
     ofTopic.map((partition) => ({ topic: name, ...partition })),
   )
@@ -33,14 +33,14 @@ export async function readPlacement(admin: Admin): Promise<ReadPlacement> {
     return { topic, partition, replicas }
   })
   const leaderless = new Set(partitions.filter(({ leaderId }) => leaderId < 0).map(partitionNameOf))
-  return { brokers, assignments, underWay, leaderless }
+  return { brokers, assignments, inProgress, leaderless }
 }
 
 /**
  * Fetches replica sizes from the given brokers and returns a look-up function, which gives 0 if a broker did not
  * respond.
  */
-export async function replicaSizes(
+export async function fetchReplicaSizes(
   admin: Admin,
   brokerIds: readonly number[],
   partitions: readonly TopicPartition[],

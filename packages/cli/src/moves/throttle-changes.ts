@@ -27,6 +27,6 @@ export function throttleChanges(
   return [...ofBrokers, ...ofTopics]
 }
 
-export function takenBack(changes: readonly ConfigChange[]): readonly ConfigChange[] {
+export function toConfigDeletions(changes: readonly ConfigChange[]): readonly ConfigChange[] {
   return changes.map(({ type, name, set = {} }) => ({ type, name, remove: Object.keys(set) }))
 }

@@ -2,7 +2,7 @@ import { nearestName } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import type { Stop } from './stop.ts'
+import type { StopSignal } from './stop.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 const WAIT_MS = 500
@@ -23,22 +23,24 @@ export async function findTopics(
   names: readonly string[],
   isWaiting: boolean,
   terminal: Terminal,
-  stop: Stop,
+  stop: StopSignal,
 ): Promise<readonly TopicDescription[] | undefined> {
-  const told = new Set<string>()
+  const reported = new Set<string>()
   for (;;) {
     const topics: TopicDescription[] = []
     for (const [name, outcome] of await admin.describeTopics(names)) {
       if (outcome.ok) topics.push(outcome.value)
       else if (outcome.failure.errorCode !== UNKNOWN_TOPIC_OR_PARTITION) throw outcome.failure
       else if (!isWaiting) throw new CommandError(await missingTopicText(admin, name))
-      else if (!told.has(name)) {
-        told.add(name)
-        terminal.tell(`samsa consume: ${await missingTopicText(admin, name)} Waiting for it.`)
+      else if (!reported.has(name)) {
+        reported.add(name)
+        terminal.printMessage(
+          `samsa consume: ${await missingTopicText(admin, name)} Waiting for it.`,
+        )
       }
     }
     if (topics.length === names.length) return topics
-    await stop.before(new Promise((resolve) => setTimeout(resolve, WAIT_MS)))
+    await stop.race(new Promise((resolve) => setTimeout(resolve, WAIT_MS)))
     if (stop.reason !== undefined) return undefined
   }
 }

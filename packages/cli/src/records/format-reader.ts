@@ -1,13 +1,13 @@
 import type { ProducerHeader, ProducerRecord } from '@samsa/client'
-import { timeMs } from '../frame/time.ts'
+import { parseTimeMs } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import type { Encoding, Field, FormatPart } from './format.ts'
+import type { FieldEncoding, FormatField, FormatPart } from './format.ts'
 import { InputBuffer } from './input-buffer.ts'
 import type { CommonFields, ReadNull, RecordReader } from './readers.ts'
 import { RecordError } from './record-error.ts'
 
 /** Fields that give the length in bytes of the following key or value; -1 means null. */
-const lengthFields: Readonly<Partial<Record<Field, 'key' | 'value'>>> = {
+const lengthFields: Readonly<Partial<Record<FormatField, 'key' | 'value'>>> = {
   keyLength: 'key',
   valueLength: 'value',
   valueLengthBinary: 'value',
@@ -93,14 +93,14 @@ export class FormatReader implements RecordReader {
         lengths.value = Buffer.from(bytes).readInt32BE(0)
       } else if (length !== undefined) {
         const bytes = length < 0 ? null : yield* this.#take(length)
-        draft[field as 'key' | 'value'] = bytes && decoded(bytes, encoding)
+        draft[field as 'key' | 'value'] = bytes && decode(bytes, encoding)
       } else {
         const isLast = index === this.#lastField
         const next = this.#parts[++index]
         const text = next?.kind === 'literal' ? next.bytes : undefined
         const bytes = yield* this.#until(text, isLast)
         if (sized === undefined) this.#set(draft, field, encoding, bytes)
-        else lengths[sized] = wholeNumber(bytes)
+        else lengths[sized] = parseInteger(bytes)
       }
     }
     return draft
@@ -144,26 +144,26 @@ export class FormatReader implements RecordReader {
     }
   }
 
-  #set(draft: Draft, field: Field, encoding: Encoding, bytes: Uint8Array): void {
+  #set(draft: Draft, field: FormatField, encoding: FieldEncoding, bytes: Uint8Array): void {
     switch (field) {
       case 'topic':
         // The topic on the command line takes precedence.
         if (draft.topic === '') draft.topic = Buffer.from(bytes).toString()
         return
       case 'partition':
-        draft.partition ??= wholeNumber(bytes)
+        draft.partition ??= parseInteger(bytes)
         return
       case 'timestamp':
-        draft.timestamp ??= timestampOf(Buffer.from(bytes).toString())
+        draft.timestamp ??= parseTimestamp(Buffer.from(bytes).toString())
         return
       case 'key':
       case 'value': {
         const read = this.#readNull(bytes)
-        draft[field] = read && decoded(read, encoding)
+        draft[field] = read && decode(read, encoding)
         return
       }
       case 'headers':
-        draft.headers = [...(draft.headers ?? []), ...headersOf(Buffer.from(bytes))]
+        draft.headers = [...(draft.headers ?? []), ...parseHeaders(Buffer.from(bytes))]
         return
       case 'offset':
       case 'headersCount':
@@ -178,7 +178,7 @@ export class FormatReader implements RecordReader {
 
 /** Checks that every field has an end: literal text after it, a length before it, or the end of the input. */
 function ensureReadable(parts: readonly FormatPart[], label: string): void {
-  const sized = new Set<Field>()
+  const sized = new Set<FormatField>()
   for (const [index, part] of parts.entries()) {
     if (part.kind === 'eachHeader')
       throw new UsageError(`${label}: %h{…} is supported only for output.`)
@@ -195,29 +195,29 @@ function ensureReadable(parts: readonly FormatPart[], label: string): void {
   if (!hasValue) throw new UsageError(`${label} must contain %v, the value.`)
 }
 
-function decoded(bytes: Uint8Array, encoding: Encoding): Uint8Array {
+function decode(bytes: Uint8Array, encoding: FieldEncoding): Uint8Array {
   if (encoding !== 'hex' && encoding !== 'base64') return bytes
   return Buffer.from(Buffer.from(bytes).toString('latin1'), encoding)
 }
 
-function wholeNumber(bytes: Uint8Array): number {
+function parseInteger(bytes: Uint8Array): number {
   const text = Buffer.from(bytes).toString()
   if (/^-?\d{1,15}$/.test(text)) return Number(text)
   throw new RecordError(`expected a number, got ${quoted(bytes)}`)
 }
 
-function timestampOf(text: string): number | bigint {
+function parseTimestamp(text: string): number | bigint {
   if (/^-?\d{1,19}$/.test(text)) {
     const number = Number(text)
     return Number.isSafeInteger(number) ? number : BigInt(text)
   }
-  const parsed = timeMs(text)
+  const parsed = parseTimeMs(text)
   if (parsed !== undefined) return parsed
   throw new RecordError(`expected a timestamp, got "${text}"`)
 }
 
 /** Parses headers in the form `name=value,name=value`. */
-function headersOf(bytes: Buffer): readonly ProducerHeader[] {
+function parseHeaders(bytes: Buffer): readonly ProducerHeader[] {
   if (bytes.length === 0) return []
   return bytes
     .toString('latin1')

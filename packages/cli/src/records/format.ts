@@ -1,8 +1,8 @@
 import { UsageError } from '../frame/usage-error.ts'
-import { unescaped } from './escapes.ts'
+import { parseEscapes } from './escapes.ts'
 
 /** The record field that a format token refers to. */
-export type Field =
+export type FormatField =
   | 'topic'
   | 'partition'
   | 'offset'
@@ -16,16 +16,16 @@ export type Field =
   | 'headersCount'
 
 /** A field's encoding, selected by braces after its token: `%k{hex}`. */
-export type Encoding = 'plain' | 'hex' | 'base64' | 'iso'
+export type FieldEncoding = 'plain' | 'hex' | 'base64' | 'iso'
 
 export type FormatPart =
   | { readonly kind: 'literal'; readonly bytes: Uint8Array }
-  | { readonly kind: 'field'; readonly field: Field; readonly encoding: Encoding }
+  | { readonly kind: 'field'; readonly field: FormatField; readonly encoding: FieldEncoding }
   /** A format that is repeated for each header. Its `key` and `value` fields refer to the header. */
   | { readonly kind: 'eachHeader'; readonly parts: readonly FormatPart[] }
 
 /** Format tokens, as in kcat. `%v`, `%V`, `%H` and `%d` come from rpk. */
-const fields: Readonly<Record<string, Field>> = {
+const fields: Readonly<Record<string, FormatField>> = {
   t: 'topic',
   p: 'partition',
   o: 'offset',
@@ -42,7 +42,7 @@ const fields: Readonly<Record<string, Field>> = {
   H: 'headersCount',
 }
 
-const encodings: Readonly<Partial<Record<Field, readonly Encoding[]>>> = {
+const encodings: Readonly<Partial<Record<FormatField, readonly FieldEncoding[]>>> = {
   key: ['hex', 'base64'],
   value: ['hex', 'base64'],
   timestamp: ['iso'],
@@ -60,7 +60,7 @@ export function parseFormat(text: string, label: string): readonly FormatPart[] 
   const parts: FormatPart[] = []
   let plain = ''
   const endLiteral = (): void => {
-    if (plain !== '') parts.push({ kind: 'literal', bytes: unescaped(plain, label) })
+    if (plain !== '') parts.push({ kind: 'literal', bytes: parseEscapes(plain, label) })
     plain = ''
   }
   for (let at = 0; at < text.length; at++) {

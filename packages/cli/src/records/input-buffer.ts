@@ -4,7 +4,7 @@ const FIRST_BYTES = 131_072
 /** The default `socket.request.max.bytes` of a broker. No record can be larger. */
 export const RECORD_BYTES_MAX = 104_857_600
 
-export function tooLong(): RecordError {
+export function recordTooLargeError(): RecordError {
   return new RecordError(`larger than the brokers' request limit of ${RECORD_BYTES_MAX} bytes`)
 }
 
@@ -27,7 +27,7 @@ export class InputBuffer {
   /** Throws `RecordError` if the buffered bytes exceed the maximum record size. */
   append(chunk: Uint8Array): void {
     if (this.length + chunk.length > RECORD_BYTES_MAX + FIRST_BYTES) {
-      throw tooLong()
+      throw recordTooLargeError()
     }
     if (this.#end + chunk.length > this.#bytes.length) {
       // Allocate new memory instead of compacting, because earlier views still point into the old buffer.

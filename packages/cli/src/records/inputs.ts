@@ -2,13 +2,13 @@ import { createReadStream } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import type { ProducerRecord } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
-import { reasonOf } from '../system-error.ts'
-import { RECORD_BYTES_MAX, tooLong } from './input-buffer.ts'
+import { describeSystemError } from '../system-error.ts'
+import { RECORD_BYTES_MAX, recordTooLargeError } from './input-buffer.ts'
 import type { CommonFields, RecordReader } from './readers.ts'
 import { RecordError } from './record-error.ts'
 
 /** Records parsed from one chunk of input. */
-export interface RecordBatch {
+export interface InputBatch {
   readonly records: readonly ProducerRecord[]
   /** A label for the record at this index in error messages, such as `line 3`. */
   nameOf(index: number): string
@@ -17,13 +17,13 @@ export interface RecordBatch {
 }
 
 /** Parses an input stream with `reader`. `where` is a prefix for the record labels in error messages. */
-export async function* recordsOf(
+export async function* parseRecords(
   chunks: AsyncIterable<Uint8Array>,
   reader: RecordReader,
   where: string = '',
-): AsyncGenerator<RecordBatch, void> {
+): AsyncGenerator<InputBatch, void> {
   let count = 0
-  const batchOf = (read: (records: ProducerRecord[]) => void): RecordBatch => {
+  const batchOf = (read: (records: ProducerRecord[]) => void): InputBatch => {
     const records: ProducerRecord[] = []
     const before = count
     const nameOf = (index: number): string => where + reader.nameOf(before + index + 1)
@@ -32,7 +32,7 @@ export async function* recordsOf(
       return { records, nameOf }
     } catch (error) {
       if (!(error instanceof RecordError)) throw error
-      return { records, nameOf, error: noRecord(nameOf(records.length), error) }
+      return { records, nameOf, error: invalidRecordError(nameOf(records.length), error) }
     } finally {
       count += records.length
     }
@@ -45,7 +45,7 @@ export async function* recordsOf(
   yield batchOf((records) => reader.end(records))
 }
 
-function noRecord(name: string, error: RecordError): CommandError {
+function invalidRecordError(name: string, error: RecordError): CommandError {
   return new CommandError(`${name}: ${error.message}.`, { cause: error })
 }
 
@@ -53,12 +53,12 @@ function noRecord(name: string, error: RecordError): CommandError {
 export async function* filesAsValues(
   paths: readonly string[],
   common: CommonFields,
-): AsyncGenerator<RecordBatch, void> {
+): AsyncGenerator<InputBatch, void> {
   for (const path of paths) {
     const value = await readFile(path).catch(unreadable(path))
     const nameOf = (): string => path
     if (value.length > RECORD_BYTES_MAX) {
-      yield { records: [], nameOf, error: noRecord(path, tooLong()) }
+      yield { records: [], nameOf, error: invalidRecordError(path, recordTooLargeError()) }
       return
     }
     yield { records: [{ ...common, value }], nameOf }
@@ -69,10 +69,10 @@ export async function* filesAsValues(
 export async function* recordsInFiles(
   paths: readonly string[],
   newReader: () => RecordReader,
-): AsyncGenerator<RecordBatch, void> {
+): AsyncGenerator<InputBatch, void> {
   for (const path of paths) {
     try {
-      yield* recordsOf(createReadStream(path), newReader(), `${path}, `)
+      yield* parseRecords(createReadStream(path), newReader(), `${path}, `)
     } catch (error) {
       if (error instanceof CommandError) throw error
       unreadable(path)(error)
@@ -82,7 +82,7 @@ export async function* recordsInFiles(
 
 function unreadable(path: string): (error: unknown) => never {
   return (error) => {
-    const message = `cannot read ${path}: ${reasonOf(error, 'no such file')}.`
+    const message = `cannot read ${path}: ${describeSystemError(error, 'no such file')}.`
     throw new CommandError(message, { cause: error })
   }
 }

@@ -27,11 +27,11 @@ export const recordShape: Shape<unknown> = object('one line per record', {
 export function writeJson(record: ConsumedRecord, output: Pick<OutputBuffer, 'text'>): void {
   const { topic, partition, offset, exactTimestamp, key, value, headers } = record
   const place = `{"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${offset}`
-  const told = headers.map((header) => {
+  const headerTexts = headers.map((header) => {
     return `{"key":${bytesText(header.key)},"value":${bytesText(header.value)}}`
   })
   output.text(`${place},"timestamp":${exactTimestamp},"key":${bytesText(key)},"value":`)
-  output.text(`${bytesText(value)},"headers":[${told.join(',')}]}\n`)
+  output.text(`${bytesText(value)},"headers":[${headerTexts.join(',')}]}\n`)
 }
 
 /** `writeJson` for a terminal: also escapes DEL and the C1 control characters, which JSON leaves as they are. */
@@ -58,7 +58,7 @@ export function parseJsonRecord(line: Uint8Array): Partial<ProducerRecord> {
   if (!isUtf8(buffer)) throw new RecordError('invalid JSON: not UTF-8')
   // Windows editors may start a file with a byte order mark.
   const text = buffer.toString().replace(/^\uFEFF/, '')
-  const fields = objectOf(text)
+  const fields = parseObject(text)
   for (const name of Object.keys(fields)) {
     if (!knownFields.has(name)) throw new RecordError(`unknown field "${name}"`)
   }
@@ -72,12 +72,12 @@ export function parseJsonRecord(line: Uint8Array): Partial<ProducerRecord> {
   if (value === undefined)
     throw new RecordError('the field "value" is missing; use null for a tombstone')
   return {
-    ...(topic === undefined ? {} : { topic: textOf(topic, 'topic') }),
-    ...(partition === undefined ? {} : { partition: integerOf(partition, 'partition') }),
-    ...(timestamp === undefined ? {} : { timestamp: timestampOf(timestamp) }),
-    key: bytesOf(key ?? null, 'key'),
-    value: bytesOf(value, 'value'),
-    headers: headersOf(headers ?? []),
+    ...(topic === undefined ? {} : { topic: expectString(topic, 'topic') }),
+    ...(partition === undefined ? {} : { partition: expectInteger(partition, 'partition') }),
+    ...(timestamp === undefined ? {} : { timestamp: parseTimestamp(timestamp) }),
+    key: parseBytes(key ?? null, 'key'),
+    value: parseBytes(value, 'value'),
+    headers: parseHeaders(headers ?? []),
   }
 }
 
@@ -91,10 +91,10 @@ const knownFields: ReadonlySet<string> = new Set([
   'headers',
 ])
 
-function objectOf(text: string): Readonly<Record<string, unknown>> {
+function parseObject(text: string): Readonly<Record<string, unknown>> {
   let parsed: unknown
   try {
-    parsed = longTimestamp.test(text) ? JSON.parse(text, exactly) : JSON.parse(text)
+    parsed = longTimestamp.test(text) ? JSON.parse(text, reviveTimestamp) : JSON.parse(text)
   } catch (error) {
     if (/^\s*[[{]\s*$/.test(text)) {
       throw new RecordError('JSON spans several lines; use jq -c to print one object per line')
@@ -108,7 +108,11 @@ function objectOf(text: string): Readonly<Record<string, unknown>> {
 }
 
 /** A `JSON.parse` reviver that reads a large timestamp as a bigint from its source text. */
-function exactly(name: string, value: unknown, context?: { readonly source?: string }): unknown {
+function reviveTimestamp(
+  name: string,
+  value: unknown,
+  context?: { readonly source?: string },
+): unknown {
   const isInexact =
     name === 'timestamp' && typeof value === 'number' && !Number.isSafeInteger(value)
   return isInexact && /^-?\d+$/.test(context?.source ?? '') ? BigInt(context!.source!) : value
@@ -144,21 +148,21 @@ function keepDigits(
   return (JSON as JSON & { rawJSON(text?: string): unknown }).rawJSON(context?.source)
 }
 
-function textOf(value: unknown, name: string): string {
+function expectString(value: unknown, name: string): string {
   if (typeof value === 'string') return value
   throw new RecordError(`"${name}" must be a string`)
 }
 
-function integerOf(value: unknown, name: string): number {
+function expectInteger(value: unknown, name: string): number {
   if (Number.isSafeInteger(value)) return value as number
   throw new RecordError(`"${name}" must be an integer`)
 }
 
-function timestampOf(value: unknown): number | bigint {
-  return typeof value === 'bigint' ? value : integerOf(value, 'timestamp')
+function parseTimestamp(value: unknown): number | bigint {
+  return typeof value === 'bigint' ? value : expectInteger(value, 'timestamp')
 }
 
-function bytesOf(value: unknown, name: string): Uint8Array | null {
+function parseBytes(value: unknown, name: string): Uint8Array | null {
   if (value === null) return null
   if (typeof value === 'string') {
     if (value.isWellFormed()) return Buffer.from(value)
@@ -173,14 +177,14 @@ function bytesOf(value: unknown, name: string): Uint8Array | null {
   throw new RecordError(`"${name}" has invalid base64`)
 }
 
-function headersOf(value: unknown): readonly ProducerHeader[] {
+function parseHeaders(value: unknown): readonly ProducerHeader[] {
   if (!Array.isArray(value)) throw new RecordError('"headers" must be an array')
   return value.map((header: unknown) => {
     if (typeof header !== 'object' || header === null || !('key' in header)) {
       throw new RecordError('a header must be an object with "key" and "value"')
     }
-    const key = bytesOf(header.key, 'key')
+    const key = parseBytes(header.key, 'key')
     if (key === null) throw new RecordError('a header has no key')
-    return { key, value: bytesOf('value' in header ? header.value : null, 'value') }
+    return { key, value: parseBytes('value' in header ? header.value : null, 'value') }
   })
 }

@@ -4,7 +4,7 @@ import { CommandError } from '../command-error.ts'
 
 /** How long to wait for a leader. An election normally takes less. */
 const ELECTION_MS = 3000
-const LOOK_MS = 500
+const POLL_MS = 500
 
 /** The partitions that have a leader, and the names of those that do not. */
 export interface LedPartitions {
@@ -16,7 +16,7 @@ export interface LedPartitions {
  * Separates partitions with a leader from offline ones. If none has a leader, all are treated as readable, because
  * a node may be about to start.
  */
-export async function ledPartitions(
+export async function findLedPartitions(
   admin: Admin,
   topics: readonly TopicDescription[],
   partitions: readonly TopicPartition[],
@@ -33,7 +33,7 @@ export async function ledPartitions(
       const leaderless = partitions.filter((partition) => !hasLeader(partition))
       return { led, leaderless: leaderless.map((it) => partitionName(it.topic, it.partition)) }
     }
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     const found = await admin.describeTopics([...known.keys()])
     known = new Map([...found].flatMap(([name, it]) => (it.ok ? [[name, it.value] as const] : [])))
   }

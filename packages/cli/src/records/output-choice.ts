@@ -1,12 +1,12 @@
 import type { Option } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { type Place, placeOf, PLACES } from './place.ts'
+import { type ReadPosition, parsePosition, POSITIONS_HELP } from './place.ts'
 
 /** The parsed values of `-o`: the output format, and kcat-style start and end positions. */
 export interface OutputChoice {
   readonly format: 'text' | 'json'
-  readonly from: Place | undefined
-  readonly until: Place | undefined
+  readonly from: ReadPosition | undefined
+  readonly until: ReadPosition | undefined
 }
 
 /**
@@ -25,17 +25,19 @@ export const outputChoice: Option<OutputChoice> = {
     let choice: OutputChoice = { format: 'text', from: undefined, until: undefined }
     for (const text of texts) {
       if (text === 'text' || text === 'json') choice = { ...choice, format: text }
-      else choice = { ...choice, ...boundOf(text, label) }
+      else choice = { ...choice, ...parseBound(text, label) }
     }
     return choice
   },
 }
 
-function boundOf(text: string, label: string): Partial<OutputChoice> {
+function parseBound(text: string, label: string): Partial<OutputChoice> {
   const bound = /^([se])@/.exec(text)?.[1]
-  const place = placeOf(bound === undefined ? text : text.slice(1), Date.now())
+  const place = parsePosition(bound === undefined ? text : text.slice(1), Date.now())
   if (place === undefined) {
-    throw new UsageError(`${label} expects text, json or a position (${PLACES}), got "${text}".`)
+    throw new UsageError(
+      `${label} expects text, json or a position (${POSITIONS_HELP}), got "${text}".`,
+    )
   }
   return bound === 'e' ? { until: place } : { from: place }
 }

@@ -1,10 +1,10 @@
-import type { Option, OptionLook } from '../frame/option.ts'
+import type { Option, OptionSpec } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 /** A repeatable option for partition numbers, such as `0` or `0,2`. Its value is empty if it is not given. */
-export function partitionList(look: OptionLook): Option<readonly number[]> {
+export function partitionList(spec: OptionSpec): Option<readonly number[]> {
   return {
-    ...look,
+    ...spec,
     kind: 'many',
     read: (texts, label) => [
       ...new Set(

@@ -1,9 +1,9 @@
-import { type Option, type OptionLook, type Read, valued } from '../frame/option.ts'
-import { momentMs } from '../frame/time.ts'
+import { type Option, type OptionSpec, type OptionValue, valued } from '../frame/option.ts'
+import { parseTimeOrRelativeMs } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 /** A start or end position that applies to each partition being read. */
-export type Place =
+export type ReadPosition =
   | { readonly kind: 'beginning' | 'end' }
   | { readonly kind: 'offset'; readonly offset: number }
   /** `count` records before the end. */
@@ -11,7 +11,7 @@ export type Place =
   /** The first record at or after the timestamp. */
   | { readonly kind: 'time'; readonly timestampMs: number | bigint }
 
-const names: Readonly<Record<string, Place['kind'] & ('beginning' | 'end')>> = {
+const names: Readonly<Record<string, ReadPosition['kind'] & ('beginning' | 'end')>> = {
   beginning: 'beginning',
   earliest: 'beginning',
   start: 'beginning',
@@ -19,11 +19,11 @@ const names: Readonly<Record<string, Place['kind'] & ('beginning' | 'end')>> = {
   latest: 'end',
 }
 
-export const PLACES: string =
+export const POSITIONS_HELP: string =
   'beginning, end, an offset, -N for the last N records of each partition, or a time such as 2026-05-01T09:30 or @-1h'
 
 /** Parses `beginning`, `42`, `-10`, `2026-05-01T09:30`, `@1780000000000` or `@-1h`. Returns undefined if invalid. */
-export function placeOf(text: string, nowMs: number): Place | undefined {
+export function parsePosition(text: string, nowMs: number): ReadPosition | undefined {
   const named = Object.hasOwn(names, text) ? names[text] : undefined
   if (named !== undefined) return { kind: named }
   if (/^-?\d{1,15}$/.test(text)) {
@@ -31,14 +31,16 @@ export function placeOf(text: string, nowMs: number): Place | undefined {
     const isLast = text.startsWith('-')
     return isLast ? { kind: 'last', count: -number } : { kind: 'offset', offset: number }
   }
-  const timestampMs = momentMs(text, nowMs)
+  const timestampMs = parseTimeOrRelativeMs(text, nowMs)
   return timestampMs === undefined ? undefined : { kind: 'time', timestampMs }
 }
 
-export function place<const Look extends OptionLook>(look: Look): Option<Read<Place, Look>> {
-  return valued(look, (text, label) => {
-    const parsed = placeOf(text, Date.now())
+export function positionOption<const Spec extends OptionSpec>(
+  spec: Spec,
+): Option<OptionValue<ReadPosition, Spec>> {
+  return valued(spec, (text, label) => {
+    const parsed = parsePosition(text, Date.now())
     if (parsed !== undefined) return parsed
-    throw new UsageError(`${label} expects ${PLACES}; got "${text}".`)
+    throw new UsageError(`${label} expects ${POSITIONS_HELP}; got "${text}".`)
   })
 }

@@ -2,8 +2,8 @@ import { partitionName } from '@samsa/base'
 import type { ConsumedRecord, Consumer, OffsetToCommit } from '@samsa/client'
 import type { Terminal } from '../frame/terminal.ts'
 import { OutputBuffer } from './output-buffer.ts'
-import type { Ends } from './reading.ts'
-import type { Stop } from './stop.ts'
+import type { EndOffsets } from './reading.ts'
+import type { StopSignal } from './stop.ts'
 import type { RecordWriter } from './writers.ts'
 
 /** The timeout of one poll. */
@@ -18,13 +18,13 @@ const UNSETTLED_POLLS = 4
  */
 const OUT_OF_GROUP: readonly unknown[] = [22, 25, 27]
 
-export interface PrintingOptions {
+export interface RecordPrinterOptions {
   readonly consumer: Consumer
-  readonly ends: Ends
+  readonly ends: EndOffsets
   readonly write: RecordWriter
   readonly countMax: number
   readonly terminal: Terminal
-  readonly stop: Stop
+  readonly stop: StopSignal
   /** Whether the consumer is a group member, and so commits the records that it printed. */
   readonly isGroup: boolean
   /** Whether the reader of stdout has closed the pipe. */
@@ -32,21 +32,21 @@ export interface PrintingOptions {
 }
 
 /** Polls a consumer and prints its records. */
-export class Printing {
-  readonly #options: PrintingOptions
+export class RecordPrinter {
+  readonly #options: RecordPrinterOptions
   readonly #output: OutputBuffer
   /** By partition, the first offset that was polled but not printed. Commits never go past it. */
-  readonly #left: Map<string, number>
+  readonly #firstUnprinted: Map<string, number>
   /** Offsets to commit for the printed records; empty after a commit. */
-  #done: readonly OffsetToCommit[]
+  #uncommitted: readonly OffsetToCommit[]
   #printed: number
   #committedAtMs: number
 
-  constructor(options: PrintingOptions) {
+  constructor(options: RecordPrinterOptions) {
     this.#options = options
     this.#output = new OutputBuffer()
-    this.#left = new Map()
-    this.#done = []
+    this.#firstUnprinted = new Map()
+    this.#uncommitted = []
     this.#printed = 0
     this.#committedAtMs = performance.now()
   }
@@ -60,30 +60,30 @@ export class Printing {
     let unsettledPolls = 0
     const isAtEnd = (): boolean => isSettled() && ends.areReached(consumer.assignment)
     while (this.#printed < countMax && stop.reason === undefined && !isAtEnd()) {
-      const records = await stop.before(consumer.poll(POLL_MS, isAtEnd))
+      const records = await stop.race(consumer.poll(POLL_MS, isAtEnd))
       // Stopped during the poll. The abandoned poll may still advance the consumer's positions.
       if (records === undefined) break
-      if (records.length === 0 && this.#options.isUnread()) stop.ask('unread')
+      if (records.length === 0 && this.#options.isUnread()) stop.request('unread')
       if (!isSettled() && ++unsettledPolls === UNSETTLED_POLLS) {
-        terminal.tell(
+        terminal.printMessage(
           'samsa consume: no partitions assigned yet: the group is waiting for members to join or rejoin.',
         )
       }
       if (records.length > 0) {
         const positions = isGroup ? this.#positions() : []
         await this.#print(records)
-        this.#done = positions.map((position) => this.#printedOf(position))
+        this.#uncommitted = positions.map((position) => this.#printedOf(position))
       }
       await ends.find(consumer.assignment)
       if (isGroup && performance.now() - this.#committedAtMs > COMMIT_MS)
-        await this.commitOnTheWay()
+        await this.commitIfMember()
     }
   }
 
   /** Commits the printed records, unless stdout was closed and they may not have been read. */
   async commit(): Promise<void> {
-    const done = this.#done
-    this.#done = []
+    const done = this.#uncommitted
+    this.#uncommitted = []
     this.#committedAtMs = performance.now()
     if (done.length > 0 && this.#options.stop.reason !== 'unread') {
       await this.#options.consumer.commit(done)
@@ -94,27 +94,27 @@ export class Printing {
    * Like `commit`, but tolerates having been removed from the group, for example after the machine slept. The next
    * poll rejoins; the printed records are then committed, or another member reads them again.
    */
-  async commitOnTheWay(): Promise<void> {
-    const done = this.#done
+  async commitIfMember(): Promise<void> {
+    const done = this.#uncommitted
     try {
       await this.commit()
     } catch (error) {
       if (!OUT_OF_GROUP.includes((error as { errorCode?: unknown }).errorCode)) throw error
-      this.#done = done
+      this.#uncommitted = done
     }
   }
 
   /** Drops the uncommitted offsets, because the partitions may belong to another member by now. */
-  forget(): void {
-    this.#done = []
-    this.#left.clear()
+  discardOffsets(): void {
+    this.#uncommitted = []
+    this.#firstUnprinted.clear()
   }
 
   async #print(records: readonly ConsumedRecord[]): Promise<void> {
     const { ends, write, countMax, terminal } = this.#options
     const output = this.#output
     for (const record of records) {
-      if (this.#printed === countMax || ends.isBehind(record)) this.#leave(record)
+      if (this.#printed === countMax || ends.isPastEnd(record)) this.#markUnprinted(record)
       else {
         write(record, output)
         this.#printed++
@@ -124,9 +124,9 @@ export class Printing {
     if (output.sizeBytes > 0) await terminal.print(output.take())
   }
 
-  #leave({ topic, partition, offset }: ConsumedRecord): void {
+  #markUnprinted({ topic, partition, offset }: ConsumedRecord): void {
     const name = partitionName(topic, partition)
-    if (!this.#left.has(name)) this.#left.set(name, offset)
+    if (!this.#firstUnprinted.has(name)) this.#firstUnprinted.set(name, offset)
   }
 
   #positions(): readonly OffsetToCommit[] {
@@ -137,7 +137,7 @@ export class Printing {
   }
 
   #printedOf(position: OffsetToCommit): OffsetToCommit {
-    const left = this.#left.get(partitionName(position.topic, position.partition))
+    const left = this.#firstUnprinted.get(partitionName(position.topic, position.partition))
     return left === undefined ? position : { ...position, offset: left }
   }
 }

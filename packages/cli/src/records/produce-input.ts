@@ -3,23 +3,23 @@ import type { ProducerHeader } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { unescaped } from './escapes.ts'
+import { parseEscapes } from './escapes.ts'
 import { FormatReader } from './format-reader.ts'
 import { parseFormat } from './format.ts'
-import { filesAsValues, type RecordBatch, recordsInFiles, recordsOf } from './inputs.ts'
+import { filesAsValues, type InputBatch, recordsInFiles, parseRecords } from './inputs.ts'
 import {
   type CommonFields,
   jsonParser,
   lineParser,
   nullReader,
-  PieceReader,
+  DelimitedReader,
   type RecordReader,
 } from './readers.ts'
 
 const CARRIAGE_RETURN = 13
 
 /** The options of `samsa produce` that determine how input becomes records. */
-export interface GivenInput {
+export interface InputArgs {
   readonly partition: number | 'any' | undefined
   readonly timestamp: number | bigint | undefined
   readonly key: string | undefined
@@ -33,12 +33,12 @@ export interface GivenInput {
 }
 
 /** Returns a generator of the input's records, without reading anything yet. Throws `UsageError`. */
-export function batchesOf(
+export function openInput(
   topic: string | undefined,
   files: readonly string[],
-  given: GivenInput,
+  given: InputArgs,
   terminal: Terminal,
-): AsyncGenerator<RecordBatch, void> {
+): AsyncGenerator<InputBatch, void> {
   const { partition, timestamp, key } = given
   // Node decodes arguments as UTF-8, so invalid bytes have already been replaced with U+FFFD.
   if ([key, ...given.header].some((text) => text?.includes('\uFFFD') === true)) {
@@ -49,10 +49,10 @@ export function batchesOf(
     topic: topic ?? '',
     partition: partition === 'any' ? undefined : partition,
     key: key === undefined ? undefined : Buffer.from(key),
-    headers: given.header.map(headerOf),
+    headers: given.header.map(parseHeader),
     timestamp,
   }
-  const newReader = readerMaker(common, given, partition === 'any')
+  const newReader = createReaderFactory(common, given, partition === 'any')
   const missing = files.find((path) => !existsSync(path))
   if (missing !== undefined) {
     const remedy = `To send it as a value, use stdin: echo ${missing} | samsa produce ${topic ?? 'TOPIC'}`
@@ -60,20 +60,20 @@ export function batchesOf(
   }
   if (files.length > 0 && !given.lines) return filesAsValues(files, common)
   if (files.length === 0 && given.lines) throw new UsageError('--lines requires a FILE.')
-  if (files.length === 0 && terminal.isTyped) {
-    terminal.tell(
+  if (files.length === 0 && terminal.isInteractive) {
+    terminal.printMessage(
       `Type one record per line; press ${process.platform === 'win32' ? 'Ctrl-Z, Enter' : 'Ctrl-D'} to finish.`,
     )
   }
   const batches = given.lines
     ? recordsInFiles(files, newReader)
-    : recordsOf(terminal.input(), newReader())
+    : parseRecords(terminal.input(), newReader())
   const remedy = crlfRemedy(given)
   return remedy === undefined ? batches : warnOfCrlf(batches, remedy, terminal)
 }
 
 /** Advice for input with CRLF line endings. Undefined unless the record delimiter is a bare line feed. */
-function crlfRemedy({ delimiter, format }: GivenInput): string | undefined {
+function crlfRemedy({ delimiter, format }: InputArgs): string | undefined {
   if (format === undefined) return /^(\\n|\n)$/.test(delimiter) ? 'add -D "\\r\\n"' : undefined
   return /%[kvs](\\n|\n)$/.test(format) ? 'end --format with \\r\\n' : undefined
 }
@@ -83,10 +83,10 @@ function crlfRemedy({ delimiter, format }: GivenInput): string | undefined {
  * tombstone into a value.
  */
 async function* warnOfCrlf(
-  batches: AsyncGenerator<RecordBatch, void>,
+  batches: AsyncGenerator<InputBatch, void>,
   remedy: string,
   terminal: Terminal,
-): AsyncGenerator<RecordBatch, void> {
+): AsyncGenerator<InputBatch, void> {
   let hasWarned = false
   for await (const batch of batches) {
     const index: number = hasWarned
@@ -96,7 +96,7 @@ async function* warnOfCrlf(
         )
     if (index >= 0) {
       hasWarned = true
-      terminal.tell(
+      terminal.printMessage(
         `samsa produce: ${batch.nameOf(index)} ends with CRLF, and its \\r is written as part of the record. For Windows line endings ${remedy}.`,
       )
     }
@@ -104,10 +104,14 @@ async function* warnOfCrlf(
   }
 }
 
-function readerMaker(common: CommonFields, given: GivenInput, isAny: boolean): () => RecordReader {
+function createReaderFactory(
+  common: CommonFields,
+  given: InputArgs,
+  isAny: boolean,
+): () => RecordReader {
   const { format, delimiter, 'key-delimiter': keyText, 'null-marker': marker } = given
-  const end = unescaped(delimiter, '--delimiter')
-  const keyEnd = keyText === undefined ? undefined : unescaped(keyText, '--key-delimiter')
+  const end = parseEscapes(delimiter, '--delimiter')
+  const keyEnd = keyText === undefined ? undefined : parseEscapes(keyText, '--key-delimiter')
   if (end.length === 0 || keyEnd?.length === 0) {
     throw new UsageError('--delimiter and --key-delimiter cannot be empty.')
   }
@@ -117,20 +121,20 @@ function readerMaker(common: CommonFields, given: GivenInput, isAny: boolean): (
   )
   const isJson = format === 'json'
   const parts = format === undefined || isJson ? undefined : parseFormat(format, '--format')
-  const saysTopic =
+  const hasTopicField =
     isJson || parts?.some((part) => part.kind === 'field' && part.field === 'topic') === true
-  if (common.topic === '' && !saysTopic) throw new UsageError('TOPIC is missing.')
+  if (common.topic === '' && !hasTopicField) throw new UsageError('TOPIC is missing.')
   if (parts !== undefined) {
     const newReader = (): RecordReader => new FormatReader(parts, common, readNull, '--format')
     newReader()
     return newReader
   }
   const parse = isJson ? jsonParser(common, isAny) : lineParser(common, keyEnd, readNull)
-  return () => new PieceReader(end, parse)
+  return () => new DelimitedReader(end, parse)
 }
 
 /** Parses a header: `name=value` as in kcat, or `name:value` as in rpk. A bare name gets a null value. */
-function headerOf(header: string): ProducerHeader {
+function parseHeader(header: string): ProducerHeader {
   const at = header.includes('=') ? header.indexOf('=') : header.indexOf(':')
   if (at < 0 && header !== '') return { key: header, value: null }
   if (at > 0) return { key: header.slice(0, at), value: header.slice(at + 1) }

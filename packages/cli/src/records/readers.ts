@@ -25,7 +25,7 @@ export type ReadNull = (bytes: Uint8Array) => Uint8Array | null
 export type ParsePiece = (piece: Uint8Array) => ProducerRecord | undefined
 
 /** Reads one record per delimiter, plus one for any bytes after the last delimiter. */
-export class PieceReader implements RecordReader {
+export class DelimitedReader implements RecordReader {
   readonly #delimiter: Uint8Array
   readonly #parse: ParsePiece
   readonly #input: InputBuffer

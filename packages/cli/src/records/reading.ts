@@ -1,11 +1,11 @@
 import { partitionName, partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { ConsumedRecord, Consumer } from '@samsa/client'
-import type { Place } from './place.ts'
+import type { ReadPosition } from './place.ts'
 
-export interface Bounds {
-  readonly from: Place
+export interface ReadBounds {
+  readonly from: ReadPosition
   /** The end position, exclusive. */
-  readonly until: Place | undefined
+  readonly until: ReadPosition | undefined
   /** Whether to stop at the partitions' current end offsets. */
   readonly endsAtEnd: boolean
 }
@@ -14,7 +14,7 @@ export interface Bounds {
 export async function seekTo(
   consumer: Consumer,
   partitions: readonly TopicPartition[],
-  from: Place,
+  from: ReadPosition,
 ): Promise<void> {
   // The consumer's offset reset policy already handles these two.
   if (from.kind === 'beginning' || from.kind === 'end') return
@@ -30,14 +30,14 @@ export async function seekTo(
 }
 
 /** Tracks the offset at which reading stops in each partition. */
-export class Ends {
+export class EndOffsets {
   readonly #consumer: Consumer
-  readonly #bounds: Bounds
+  readonly #bounds: ReadBounds
   readonly #offsets: Map<string, number>
   /** If `until` is a time, the end offsets cannot be known before that time. */
   readonly #knownAtMs: number | bigint
 
-  constructor(consumer: Consumer, bounds: Bounds) {
+  constructor(consumer: Consumer, bounds: ReadBounds) {
     this.#consumer = consumer
     this.#bounds = bounds
     this.#offsets = new Map()
@@ -64,7 +64,7 @@ export class Ends {
     }
   }
 
-  isBehind({ topic, partition, offset }: ConsumedRecord): boolean {
+  isPastEnd({ topic, partition, offset }: ConsumedRecord): boolean {
     if (this.#offsets.size === 0) return false
     return offset >= (this.#offsets.get(partitionName(topic, partition)) ?? Infinity)
   }
@@ -86,22 +86,22 @@ export class Ends {
 async function offsetsAt(
   consumer: Consumer,
   partitions: readonly TopicPartition[],
-  place: Place,
+  position: ReadPosition,
 ): Promise<readonly number[]> {
-  switch (place.kind) {
+  switch (position.kind) {
     case 'beginning':
       return consumer.beginningOffsets(partitions)
     case 'end':
       return consumer.endOffsets(partitions)
     case 'offset':
-      return partitions.map(() => place.offset)
+      return partitions.map(() => position.offset)
     case 'last': {
       const ends = await consumer.endOffsets(partitions)
-      return ends.map((end) => Math.max(0, end - place.count))
+      return ends.map((end) => Math.max(0, end - position.count))
     }
     case 'time': {
       const [offsets, ends] = await Promise.all([
-        consumer.offsetsForTime(partitions, place.timestampMs),
+        consumer.offsetsForTime(partitions, position.timestampMs),
         consumer.endOffsets(partitions),
       ])
       return offsets.map((offset, index) => (offset < 0 ? ends[index]! : offset))

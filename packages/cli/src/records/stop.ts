@@ -1,7 +1,7 @@
 import type { StopReason, Terminal } from '../frame/terminal.ts'
 
 /** Tracks whether the command should stop, because of Ctrl-C or a closed stdout. */
-export class Stop {
+export class StopSignal {
   reason: StopReason | undefined
   /** Ends the current wait in `race`. */
   #endWait: (() => void) | undefined
@@ -10,10 +10,10 @@ export class Stop {
   constructor(terminal: Terminal) {
     this.reason = undefined
     this.#endWait = undefined
-    this.#undo = terminal.onStop((reason) => this.ask(reason))
+    this.#undo = terminal.onStop((reason) => this.request(reason))
   }
 
-  ask(reason: StopReason): void {
+  request(reason: StopReason): void {
     this.reason ??= reason
     this.endWait()
   }
@@ -22,7 +22,7 @@ export class Stop {
    * Resolves with the promise's value, or with undefined as soon as a stop is requested. Supports one wait at a
    * time.
    */
-  before<Value>(promise: Promise<Value>): Promise<Value | undefined> {
+  race<Value>(promise: Promise<Value>): Promise<Value | undefined> {
     // Avoids `Promise.race` with a long-lived promise, which would retain every wait.
     return new Promise((resolve, reject) => {
       this.#endWait = () => resolve(undefined)

@@ -1,8 +1,8 @@
 import type { Admin } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
-import { counted } from '../frame/text.ts'
+import { formatCount } from '../frame/text.ts'
 import { missingTopicText } from './find-topics.ts'
-import type { Unwritten, Writing } from './writing.ts'
+import type { UnwrittenRecord, RecordSender } from './writing.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 const MESSAGE_TOO_LARGE = 10
@@ -10,8 +10,8 @@ const INVALID_RECORD = 87
 
 /** Throws a `CommandError` if any record failed. It says which ones, why, and how many were written. */
 export async function throwUnwritten(
-  writing: Writing,
-  isWithoutTopic: boolean,
+  writing: RecordSender,
+  isTopicMissing: boolean,
   admin: Admin,
 ): Promise<void> {
   const { inputError, unconfirmed, unwritten, writtenCount } = writing
@@ -23,14 +23,14 @@ export async function throwUnwritten(
   ] as const
   for (const [{ count, first }, outcome] of outcomes) {
     if (first === undefined) continue
-    const reason = isWithoutTopic
+    const reason = isTopicMissing
       ? `${await missingTopicText(admin, first.topic)} Create it with samsa topic create.`
-      : await reasonOf(first, admin)
+      : await explainFailure(first, admin)
     lines.push(`${first.name}${count === 1 ? '' : ` and ${count - 1} more`} ${outcome}: ${reason}`)
   }
   if (inputError !== undefined) lines.push(inputError.message)
   if (lines.length === 0) return
-  const totals = [`${counted(writtenCount, 'record')} ${were(writtenCount)} written`]
+  const totals = [`${formatCount(writtenCount, 'record')} ${were(writtenCount)} written`]
   if (unconfirmed.count > 0) totals.push(`${unconfirmed.count} may have been`)
   if (unwritten.count > 0) totals.push(`${unwritten.count} ${were(unwritten.count)} not`)
   lines.push(`${totals.join(', ')}.`)
@@ -39,25 +39,29 @@ export async function throwUnwritten(
   throw new CommandError(lines.join('\n'))
 }
 
-async function reasonOf(unwritten: Unwritten, admin: Admin): Promise<string> {
+async function explainFailure(unwritten: UnwrittenRecord, admin: Admin): Promise<string> {
   const { topic, sizeBytes, hasKeys, error } = unwritten
   if (error.errorCode === UNKNOWN_TOPIC_OR_PARTITION && error.code === 'CLIENT_REFUSED') {
     return `${error.message} Use -p any to partition by key.`
   }
   if (error.errorCode === MESSAGE_TOO_LARGE) {
-    const limit = await configOf(admin, topic, 'max.message.bytes')
+    const limit = await fetchTopicConfig(admin, topic, 'max.message.bytes')
     if (limit === undefined) return error.message
     return `its size of ${sizeBytes} bytes exceeds the limit of ${limit} for topic ${topic} (max.message.bytes).`
   }
   if (error.errorCode === INVALID_RECORD && !hasKeys) {
-    const policy = await configOf(admin, topic, 'cleanup.policy')
+    const policy = await fetchTopicConfig(admin, topic, 'cleanup.policy')
     if (policy?.includes('compact') !== true) return error.message
     return `topic ${topic} is compacted and requires a key: set one with --key, or read keys with --key-delimiter.`
   }
   return error.message
 }
 
-async function configOf(admin: Admin, topic: string, key: string): Promise<string | undefined> {
+async function fetchTopicConfig(
+  admin: Admin,
+  topic: string,
+  key: string,
+): Promise<string | undefined> {
   const [configs] = await admin.describeConfigs([{ type: 'topic', name: topic, keys: [key] }])
   return configs?.ok === true ? (configs.value[0]?.value ?? undefined) : undefined
 }

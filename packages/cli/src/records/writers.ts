@@ -1,6 +1,6 @@
 import { escapeControls } from '@samsa/base'
 import type { ConsumedRecord } from '@samsa/client'
-import type { Encoding, Field, FormatPart } from './format.ts'
+import type { FieldEncoding, FormatField, FormatPart } from './format.ts'
 import type { OutputBuffer } from './output-buffer.ts'
 
 /** Appends one record to the output. */
@@ -76,7 +76,11 @@ function partWriter(part: FormatPart, nullBytes: Uint8Array, isTerminal: boolean
   }
 }
 
-function fieldWriter(field: Field, encoding: Encoding, nullBytes: Uint8Array): RecordWriter {
+function fieldWriter(
+  field: FormatField,
+  encoding: FieldEncoding,
+  nullBytes: Uint8Array,
+): RecordWriter {
   switch (field) {
     case 'topic':
       return ({ topic }, output) => output.text(topic)
@@ -121,7 +125,7 @@ function writeHeaders(
   }
 }
 
-function encoded(bytes: Uint8Array | null, encoding: Encoding): Uint8Array | null {
+function encoded(bytes: Uint8Array | null, encoding: FieldEncoding): Uint8Array | null {
   if (bytes === null || encoding === 'plain' || encoding === 'iso') return bytes
   const { buffer, byteOffset, byteLength } = bytes
   return Buffer.from(Buffer.from(buffer, byteOffset, byteLength).toString(encoding))

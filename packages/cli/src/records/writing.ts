@@ -1,13 +1,13 @@
 import type { ClientError, DeliveryError, Producer, RecordPosition } from '@samsa/client'
 import type { CommandError } from '../command-error.ts'
-import type { RecordBatch } from './inputs.ts'
-import type { Stop } from './stop.ts'
+import type { InputBatch } from './inputs.ts'
+import type { StopSignal } from './stop.ts'
 
 /** Reading pauses while this many input batches are in flight. */
-const UNDER_WAY_MAX = 8
+const IN_FLIGHT_MAX = 8
 
 /** A record that was read but not acknowledged. */
-export interface Unwritten {
+export interface UnwrittenRecord {
   /** The record's label in error messages, such as `line 3`. */
   readonly name: string
   readonly topic: string
@@ -19,20 +19,20 @@ export interface Unwritten {
 
 export interface FailedRecords {
   count: number
-  first: Unwritten | undefined
+  first: UnwrittenRecord | undefined
 }
 
-export interface WritingOptions {
+export interface RecordSenderOptions {
   readonly producer: Producer
   readonly countMax: number
-  readonly stop: Stop
+  readonly stop: StopSignal
   /** Called with the positions of the written records, in input order. */
   readonly onWritten: (positions: readonly RecordPosition[]) => Promise<void> | undefined
 }
 
 /** Sends an input's records to the cluster. Stops reading at the first failure. */
-export class Writing {
-  readonly #options: WritingOptions
+export class RecordSender {
+  readonly #options: RecordSenderOptions
   #readCount: number
   writtenCount: number
   readonly unwritten: FailedRecords
@@ -41,7 +41,7 @@ export class Writing {
   /** The parse error that ended the input, if any. */
   inputError: CommandError | undefined
 
-  constructor(options: WritingOptions) {
+  constructor(options: RecordSenderOptions) {
     this.#options = options
     this.#readCount = 0
     this.writtenCount = 0
@@ -51,33 +51,33 @@ export class Writing {
   }
 
   /** Resolves once every record that was read has been acknowledged or has failed. */
-  async run(batches: AsyncGenerator<RecordBatch, void>): Promise<void> {
+  async run(batches: AsyncGenerator<InputBatch, void>): Promise<void> {
     const { producer, countMax, stop } = this.#options
-    const underWay: Promise<void>[] = []
+    const inFlight: Promise<void>[] = []
     let last = Promise.resolve()
     while (stop.reason === undefined && this.unwritten.count + this.unconfirmed.count === 0) {
-      const next = await stop.before(batches.next())
+      const next = await stop.race(batches.next())
       if (next === undefined || next.done === true) break
-      const batch = this.#cut(next.value, countMax - this.#readCount)
+      const batch = this.#limit(next.value, countMax - this.#readCount)
       this.#readCount += batch.records.length
       const sending = producer.sendAll(batch.records)
       // `#onSent` handles the error later. This only prevents an unhandled rejection.
       sending.catch(() => {})
       last = last.then(() => this.#onSent(batch, sending))
-      underWay.push(last)
-      if (underWay.length >= UNDER_WAY_MAX) await underWay.shift()
+      inFlight.push(last)
+      if (inFlight.length >= IN_FLIGHT_MAX) await inFlight.shift()
       this.inputError = batch.error
       if (batch.error !== undefined || this.#readCount >= countMax) break
     }
     await last
   }
 
-  #cut(batch: RecordBatch, countMax: number): RecordBatch {
+  #limit(batch: InputBatch, countMax: number): InputBatch {
     if (batch.records.length <= countMax) return batch
     return { records: batch.records.slice(0, countMax), nameOf: (index) => batch.nameOf(index) }
   }
 
-  async #onSent(batch: RecordBatch, sending: Promise<readonly RecordPosition[]>): Promise<void> {
+  async #onSent(batch: InputBatch, sending: Promise<readonly RecordPosition[]>): Promise<void> {
     try {
       const positions = await sending
       this.writtenCount += positions.length
@@ -98,7 +98,7 @@ export class Writing {
   }
 }
 
-function unwrittenOf(batch: RecordBatch, failed: DeliveryError['failed'][number]): Unwritten {
+function unwrittenOf(batch: InputBatch, failed: DeliveryError['failed'][number]): UnwrittenRecord {
   const { index, error } = failed
   const { topic, key, value } = batch.records[index]!
   const sizeBytes = (key?.length ?? 0) + (value?.length ?? 0)

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream'
 import { runCommand } from '../../src/run-command.ts'
 
 /** A command's exit code and output. */
-export interface Ended {
+export interface CommandResult {
   readonly code: number
   readonly stdout: string
   readonly stderr: string
@@ -16,31 +16,31 @@ export interface Ended {
 export async function run(
   argv: readonly string[],
   environment: Readonly<Record<string, string>> = {},
-  answers?: readonly string[],
+  replies?: readonly string[],
   input: readonly Uint8Array[] = [],
   ctrlC?: Promise<unknown>,
-): Promise<Ended> {
-  const said = { stdout: '', stderr: '' }
-  const left = answers === undefined ? undefined : [...answers]
+): Promise<CommandResult> {
+  const output = { stdout: '', stderr: '' }
+  const left = replies === undefined ? undefined : [...replies]
   const code = await runCommand(argv, {
     environment,
     columns: environment['COLUMNS'] === undefined ? undefined : Number(environment['COLUMNS']),
-    isTyped: false,
+    isInteractive: false,
     input: () => Readable.from(input),
     onStop: (stop) => {
       void ctrlC?.then(() => stop('interrupted'))
       return () => {}
     },
     print: (data) => {
-      said.stdout += typeof data === 'string' ? data : Buffer.from(data).toString()
+      output.stdout += typeof data === 'string' ? data : Buffer.from(data).toString()
       return undefined
     },
-    tell: (text) => void (said.stderr += `${text}\n`),
-    ask: (question) => {
+    printMessage: (text) => void (output.stderr += `${text}\n`),
+    prompt: (question) => {
       if (left === undefined) return Promise.resolve(undefined)
-      said.stderr += question
+      output.stderr += question
       return Promise.resolve(left.shift() ?? '')
     },
   })
-  return { code, ...said }
+  return { code, ...output }
 }

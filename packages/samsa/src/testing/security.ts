@@ -1,10 +1,10 @@
 import {
   javaProperties,
   librdkafkaProperties,
-  localAuthority,
+  createLocalCa,
   LocalSecurity,
   propertiesText,
-  whyNoUser,
+  validateUser,
 } from '@samsa/cli/local'
 import type * as api from '../../types/testing.d.ts'
 import { overridesOf } from '../config.ts'
@@ -33,7 +33,7 @@ export function securityOf(options: api.KafkaOptions): LocalSecurity | undefined
     acls,
     users,
     validity,
-    authority: localAuthority(validity),
+    caIdentity: createLocalCa(validity),
   })
   const conflict =
     options.sasl === false && security.protocol.startsWith('SASL')
@@ -58,7 +58,7 @@ function usersOf(
     Array.isArray(given) ? given.map((name) => [name, undefined]) : Object.entries(given),
   )
   for (const [name, password] of users) {
-    const complaint = whyNoUser(name, password)
+    const complaint = validateUser(name, password)
     if (complaint !== undefined) throw new TypeError(`${refusal}; ${complaint}.`)
   }
   return users
