@@ -4,7 +4,7 @@ import { ConfigError, loadStaticConfig, type StaticConfig } from '@samsa/broker'
 import type { Configs } from '../types/index.d.ts'
 
 /** Converts configs to `key=value` overrides. */
-export function overridesOf(configs: Configs): readonly string[] {
+export function toOverrides(configs: Configs): readonly string[] {
   return Object.entries(configs).map(([key, value]) => `${key}=${value}`)
 }
 
@@ -12,13 +12,13 @@ export function overridesOf(configs: Configs): readonly string[] {
  * Loads and validates the configuration, and throws one error that lists all problems. An unknown key in `configs`
  * is an error too, because a programmer can fix it.
  */
-export function checkedConfig(propertiesText: string, configs: Configs): StaticConfig {
+export function loadEmbeddedConfig(propertiesText: string, configs: Configs): StaticConfig {
   const secrets = { environment: process.env, readFile: readSmallFileSync }
-  const loaded = loadStaticConfig({ propertiesText, overrides: overridesOf(configs), secrets })
-  if (!loaded.ok) throw oneOf(loaded.failure)
+  const loaded = loadStaticConfig({ propertiesText, overrides: toOverrides(configs), secrets })
+  if (!loaded.ok) throw combineErrors(loaded.failure)
   const unknown = loaded.value.warnings.filter(({ key }) => Object.hasOwn(configs, key))
   if (unknown.length > 0) {
-    throw oneOf(
+    throw combineErrors(
       unknown.map(({ key, message }) => {
         const [, hint = ''] = / is ignored\.( .*)?$/.exec(message) ?? []
         return new ConfigError('CONFIG_INVALID', key, `configs: unknown config key ${key}.${hint}`)
@@ -29,7 +29,7 @@ export function checkedConfig(propertiesText: string, configs: Configs): StaticC
 }
 
 /** Combines several errors into one, with a line for each. */
-function oneOf(errors: readonly BrokerError[]): BrokerError {
+function combineErrors(errors: readonly BrokerError[]): BrokerError {
   const text = errors.map(({ message }) => message.replaceAll(' (-o)', ' (configs)')).join('\n')
   const [first] = errors
   const key = first instanceof ConfigError ? first.key : ''

@@ -1,7 +1,7 @@
 import { nearestName } from '@samsa/base'
 
 /** Throws a `TypeError` that names an unknown option or field, for callers who do not use TypeScript. */
-export function refuseUnknownOptions(
+export function rejectUnknownOptions(
   called: string,
   options: object,
   known: readonly string[],
@@ -30,7 +30,9 @@ export function checkInteger(
 ): void {
   if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return
   const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`
-  throw new TypeError(`${called}: ${name} must be an integer ${range}, not ${told(value)}.`)
+  throw new TypeError(
+    `${called}: ${name} must be an integer ${range}, not ${describeValue(value)}.`,
+  )
 }
 
 /**
@@ -39,10 +41,10 @@ export function checkInteger(
  */
 export function checkText(called: string, name: string, value: unknown): void {
   if (typeof value === 'string' && value !== '') return
-  throw new TypeError(`${called}: ${name} must be a non-empty string, not ${told(value)}.`)
+  throw new TypeError(`${called}: ${name} must be a non-empty string, not ${describeValue(value)}.`)
 }
 
-function told(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value)
   return typeof value === 'object' && value !== null ? 'an object' : String(value)
 }

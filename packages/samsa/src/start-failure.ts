@@ -1,7 +1,7 @@
 import { NetError } from '@samsa/base'
 
 /** Waits for a start, and rewrites a port conflict into advice for the programmer. */
-export async function starting<Value>(start: Promise<Value>): Promise<Value> {
+export async function withStartAdvice<Value>(start: Promise<Value>): Promise<Value> {
   try {
     return await start
   } catch (error) {

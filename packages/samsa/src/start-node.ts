@@ -5,10 +5,10 @@ import { loneNodeProperties, type RunningNode, type StaticConfig } from '@samsa/
 import { ensurePortsFree, formatStorage, needsClusterId, startRealNode } from '@samsa/broker/server'
 import type * as api from '../types/index.d.ts'
 import { brokersOf } from './brokers.ts'
-import { checkedConfig } from './config.ts'
-import { loggerOf } from './logger.ts'
-import { checkText, refuseUnknownOptions } from './options.ts'
-import { starting } from './start-failure.ts'
+import { loadEmbeddedConfig } from './config.ts'
+import { createEmbeddedLogger } from './logger.ts'
+import { checkText, rejectUnknownOptions } from './options.ts'
+import { withStartAdvice } from './start-failure.ts'
 
 const PORT = 9092
 const DATA = '.samsa'
@@ -23,17 +23,17 @@ const optionNames = [
 ] as const
 
 export const startNode: typeof api.startNode = async (options = {}) => {
-  refuseUnknownOptions('startNode', options, optionNames)
+  rejectUnknownOptions('startNode', options, optionNames)
   if (options.dataDirectory !== undefined) {
     checkText('startNode', 'dataDirectory', options.dataDirectory)
   }
   if (options.clusterId !== undefined) checkText('startNode', 'clusterId', options.clusterId)
-  const logger = loggerOf(options.logger ?? 'warn')
-  const config = checkedConfig(await propertiesOf(options), options.configs ?? {})
+  const logger = createEmbeddedLogger(options.logger ?? 'warn')
+  const config = loadEmbeddedConfig(await propertiesOf(options), options.configs ?? {})
   for (const { key, source, message } of config.warnings) {
     logger.log('warn', message, { key, source })
   }
-  return new EmbeddedNode(await starting(start(config, options.clusterId, logger)), config)
+  return new EmbeddedNode(await withStartAdvice(start(config, options.clusterId, logger)), config)
 }
 
 /** Starts the node. New directories are created and formatted only after the other start checks have passed. */

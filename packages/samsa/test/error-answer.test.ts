@@ -10,7 +10,7 @@ import {
 } from '@samsa/protocol'
 import { goldenSamples } from '@samsa/protocol/vectors'
 import { expect, test } from 'vitest'
-import { errorAnswer } from '../src/testing/faults/error-answer.ts'
+import { buildErrorResponse } from '../src/testing/faults/error-answer.ts'
 
 const error = { name: 'REQUEST_TIMED_OUT', code: ErrorCode.REQUEST_TIMED_OUT }
 
@@ -24,9 +24,9 @@ test('every supported version of every API has an error response that clients ca
     const { api, versions } = handler
     if (version < versions[0] || version > versions[1]) continue
     const request = codec.decode(new Reader(bytes, { largeNumbers: 'nearest' }), version)
-    api.response.encode(writer, errorAnswer(api, version, request, error), version)
-    const answer = api.response.decode(new Reader(Buffer.concat(writer.finish())), version)
-    if (/rrorCode":7\b/.test(JSON.stringify(answer, withoutBigints))) failed.add(api.name)
+    api.response.encode(writer, buildErrorResponse(api, version, request, error), version)
+    const errorResponse = api.response.decode(new Reader(Buffer.concat(writer.finish())), version)
+    if (/rrorCode":7\b/.test(JSON.stringify(errorResponse, withoutBigints))) failed.add(api.name)
   }
   const names = brokerHandlers.map(({ api }) => api.name)
   expect(names.filter((name) => !failed.has(name))).toEqual([])
@@ -39,7 +39,7 @@ function withoutBigints(_name: string, value: unknown): unknown {
 test('a Fetch error is per partition, with the topics and partitions of the request', () => {
   const partitions = [0, 3].map((partition) => fetchRequestTopicPartition({ partition }))
   const request = fetchRequest({ topics: [fetchRequestTopic({ topic: 'orders', partitions })] })
-  expect(errorAnswer(fetchApi, 12, request, error)).toMatchObject({
+  expect(buildErrorResponse(fetchApi, 12, request, error)).toMatchObject({
     errorCode: 0,
     responses: [
       {

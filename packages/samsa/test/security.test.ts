@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { startKafka } from '../src/testing.ts'
 import type { ClientConfig, KafkaOptions } from '../types/testing.d.ts'
 
-const patient = { topics: { orders: 1 }, storage: 'memory', timeoutMs: 60_000 } as const
+const baseOptions = { topics: { orders: 1 }, storage: 'memory', timeoutMs: 60_000 } as const
 
 async function send(config: ClientConfig['kafkajs']): Promise<void> {
   const client = new Kafka({
@@ -28,7 +28,7 @@ test.for<KafkaOptions>([
 ])(
   'with %j a client needs its clientConfig, which stays valid after a restart',
   async (options) => {
-    await using kafka = await startKafka({ ...patient, ...options })
+    await using kafka = await startKafka({ ...baseOptions, ...options })
     const { kafkajs } = kafka.clientConfig()
     await kafka.stop()
     await kafka.start()
@@ -41,7 +41,7 @@ test.for<KafkaOptions>([
 
 test('with acls, only the first user and the internal client are authorized', async () => {
   await using kafka = await startKafka({
-    ...patient,
+    ...baseOptions,
     tls: 'mutual',
     users: ['alice', 'bob'],
     acls: true,
@@ -53,7 +53,7 @@ test('with acls, only the first user and the internal client are authorized', as
 })
 
 test('every node of a cluster has the users as soon as startKafka resolves', async () => {
-  await using kafka = await startKafka({ ...patient, brokers: 3, tls: true, sasl: true })
+  await using kafka = await startKafka({ ...baseOptions, brokers: 3, tls: true, sasl: true })
   await Promise.all(
     kafka.brokers.map((broker) => send({ ...kafka.clientConfig().kafkajs, brokers: [broker] })),
   )
@@ -67,7 +67,7 @@ test('every node of a cluster has the users as soon as startKafka resolves', asy
 test('certificates are valid even if the test fakes the date', async () => {
   vi.useFakeTimers({ toFake: ['Date'], now: Date.UTC(2001, 0) })
   onTestFinished(() => void vi.useRealTimers())
-  await using kafka = await startKafka({ ...patient, tls: 'mutual' })
+  await using kafka = await startKafka({ ...baseOptions, tls: 'mutual' })
   await expect(send(kafka.clientConfig().kafkajs)).resolves.toBeUndefined()
 })
 

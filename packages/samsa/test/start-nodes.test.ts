@@ -1,14 +1,14 @@
 import { createServer, type Server } from 'node:net'
 import { once } from 'node:events'
 import { expect, test } from 'vitest'
-import { NodeLives } from '../src/testing/node-lives.ts'
-import { Places } from '../src/testing/places.ts'
-import { settingsOf } from '../src/testing/settings.ts'
+import { RestartableNode } from '../src/testing/node-lives.ts'
+import { NodeAddresses } from '../src/testing/places.ts'
+import { resolveSettings } from '../src/testing/settings.ts'
 import { startNodes } from '../src/testing/start-nodes.ts'
 import { MemoryStorage } from '../src/testing/storage.ts'
 
 /** Simulates another process that takes one of the first chosen controller ports. */
-class ContestedPlaces extends Places {
+class ContestedAddresses extends NodeAddresses {
   times = 0
   readonly rival: Server = createServer()
 
@@ -21,14 +21,19 @@ class ContestedPlaces extends Places {
 }
 
 test('controller ports are chosen again if another process has taken one', async () => {
-  const settings = settingsOf({ brokers: 3 })
-  const places = new ContestedPlaces(settings.ids, 0)
+  const settings = resolveSettings({ brokers: 3 })
+  const nodeAddresses = new ContestedAddresses(settings.ids, 0)
   const nodes = settings.ids.map(
     (id) =>
-      new NodeLives({ id, settings, places, storage: new MemoryStorage(settings.clock, 1e8) }),
+      new RestartableNode({
+        id,
+        settings,
+        nodeAddresses,
+        storage: new MemoryStorage(settings.clock, 1e8),
+      }),
   )
-  await startNodes(nodes, places)
-  expect(places.times).toBe(2)
+  await startNodes(nodes, nodeAddresses)
+  expect(nodeAddresses.times).toBe(2)
   await Promise.all(nodes.map((node) => node.end((running) => running.abandon())))
-  places.rival.close()
+  nodeAddresses.rival.close()
 })

@@ -131,8 +131,8 @@ test('topics have three replicas by default, and tolerate one offline node', asy
   const admin = clientOf(kafka).admin()
   await admin.connect()
   const topics = ['copies', 'alone', '__consumer_offsets']
-  const { topics: told } = await admin.fetchTopicMetadata({ topics })
-  const copies = told.map(({ name, partitions }) => [name, partitions[0]!.replicas.length])
+  const { topics: described } = await admin.fetchTopicMetadata({ topics })
+  const copies = described.map(({ name, partitions }) => [name, partitions[0]!.replicas.length])
   expect(Object.fromEntries(copies)).toEqual({ copies: 3, alone: 1, __consumer_offsets: 3 })
   await admin.disconnect()
   const first = await kafka.leaderOf('copies')

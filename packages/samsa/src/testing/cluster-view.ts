@@ -1,39 +1,46 @@
 import { missingPartitionText, partitionName } from '@samsa/base'
 import { allOf, type NewTopic, type TopicDescription } from '@samsa/client'
-import type { Cluster } from './cluster.ts'
-import type { NodeLives } from './node-lives.ts'
-import type { OwnClient } from './own-client.ts'
-import { namesOf, noTopic } from './records.ts'
+import type { TestCluster } from './cluster.ts'
+import type { RestartableNode } from './node-lives.ts'
+import type { InternalClient } from './own-client.ts'
+import { namesOf, unknownTopicError } from './records.ts'
 import { TestingError } from './testing-error.ts'
-import { type Look, waitFor } from './wait.ts'
+import { type CheckResult, waitFor } from './wait.ts'
 
 /** Creates topics and waits until every running node knows their leaders. */
-export async function makeTopics(
-  { nodes, settings }: Cluster,
-  client: OwnClient,
+export async function createTopicsAndWait(
+  { nodes, settings }: TestCluster,
+  client: InternalClient,
   topics: readonly NewTopic[],
 ): Promise<void> {
   if (topics.length === 0) return
-  const made = allOf(await client.admin.createTopics(topics))
+  const created = allOf(await client.admin.createTopics(topics))
   // The controller responds only after its own node has the topics.
   if (nodes.length === 1) return
-  const ids = new Map([...made].map(([name, { topicId }]) => [name, topicId]))
+  const ids = new Map([...created].map(([name, { topicId }]) => [name, topicId]))
   const what = `all nodes to know ${[...ids.keys()].join(', ')}`
-  await waitFor(settings.clock, what, settings.timeoutMs, async (): Promise<Look<undefined>> => {
-    const running = nodes.filter((node) => node.running !== undefined)
-    const unknown = await Promise.all(running.map((node) => unknownTo(node, client, ids)))
-    const [seen] = unknown.flat()
-    return seen === undefined ? { found: undefined } : { seen }
-  })
+  await waitFor(
+    settings.clock,
+    what,
+    settings.timeoutMs,
+    async (): Promise<CheckResult<undefined>> => {
+      const running = nodes.filter((node) => node.running !== undefined)
+      const unknown = await Promise.all(running.map((node) => findUnknownTopic(node, client, ids)))
+      const [seen] = unknown.flat()
+      return seen === undefined ? { found: undefined } : { seen }
+    },
+  )
 }
 
 /** Describes the first topic for which the node cannot direct a client to a leader, if there is one. */
-async function unknownTo(
-  { address, id }: NodeLives,
-  client: OwnClient,
+async function findUnknownTopic(
+  { address, id }: RestartableNode,
+  client: InternalClient,
   ids: ReadonlyMap<string, string>,
 ): Promise<readonly string[]> {
-  const outcomes = await client.asking(address, (admin) => admin.describeTopics([...ids.keys()]))
+  const outcomes = await client.withAdminAt(address, (admin) =>
+    admin.describeTopics([...ids.keys()]),
+  )
   const unknown = [...ids].find(([name, topicId]) => {
     const outcome = outcomes.get(name)
     // Compare topic IDs, because a deleted topic may have had the same name.
@@ -47,14 +54,18 @@ function isLed({ partitions }: TopicDescription): boolean {
 }
 
 /** Finds the node that leads the partition. Rejects with TESTING_NO_TOPIC if the partition does not exist. */
-export function findLeader(cluster: Cluster, topic: string, partition: number): Promise<NodeLives> {
+export function findLeader(
+  cluster: TestCluster,
+  topic: string,
+  partition: number,
+): Promise<RestartableNode> {
   return findNode(
     cluster,
     `${partitionName(topic, partition)} to have a leader`,
     async ({ admin }) => {
       const topics = await admin.listTopics()
       const partitions = topics.find(({ name }) => name === topic)?.partitions
-      if (partitions === undefined) throw noTopic(topic, namesOf(topics))
+      if (partitions === undefined) throw unknownTopicError(topic, namesOf(topics))
       const found = partitions.find((it) => it.partition === partition)
       if (found !== undefined) return found.leaderId
       const missing = missingPartitionText(topic, partitions.length, partition)
@@ -63,7 +74,7 @@ export function findLeader(cluster: Cluster, topic: string, partition: number): 
   )
 }
 
-export function findController(cluster: Cluster): Promise<NodeLives> {
+export function findController(cluster: TestCluster): Promise<RestartableNode> {
   return findNode(cluster, 'the cluster to have a controller', async ({ admin }) => {
     const { leaderId } = await admin.describeQuorum()
     return leaderId
@@ -72,17 +83,22 @@ export function findController(cluster: Cluster): Promise<NodeLives> {
 
 /** Polls `idOf` until it returns a running node. The metadata may still name a node that has just stopped. */
 function findNode(
-  cluster: Cluster,
+  cluster: TestCluster,
   what: string,
-  idOf: (client: OwnClient) => Promise<number>,
-): Promise<NodeLives> {
+  idOf: (client: InternalClient) => Promise<number>,
+): Promise<RestartableNode> {
   const { nodes, settings } = cluster
-  return cluster.ask((client) =>
-    waitFor(settings.clock, what, settings.timeoutMs, async (): Promise<Look<NodeLives>> => {
-      const id = await idOf(client)
-      const node = nodes.find((it) => it.id === id)
-      if (node?.running !== undefined) return { found: node }
-      return { seen: node === undefined ? 'no leader' : `node ${id}, which is not running` }
-    }),
+  return cluster.withClient((client) =>
+    waitFor(
+      settings.clock,
+      what,
+      settings.timeoutMs,
+      async (): Promise<CheckResult<RestartableNode>> => {
+        const id = await idOf(client)
+        const node = nodes.find((it) => it.id === id)
+        if (node?.running !== undefined) return { found: node }
+        return { seen: node === undefined ? 'no leader' : `node ${id}, which is not running` }
+      },
+    ),
   )
 }

@@ -1,26 +1,26 @@
 import type { RunningNode } from '@samsa/broker'
-import { starting } from '../start-failure.ts'
-import type { NodeLives } from './node-lives.ts'
-import { OwnClient } from './own-client.ts'
+import { withStartAdvice } from '../start-failure.ts'
+import type { RestartableNode } from './node-lives.ts'
+import { InternalClient } from './own-client.ts'
 import { holdingProcess } from './process-hold.ts'
-import type { Settings } from './settings.ts'
+import type { TestSettings } from './settings.ts'
 import { TestingError } from './testing-error.ts'
-import { late } from './wait.ts'
+import { timeoutError } from './wait.ts'
 import { whenInSync } from './when-in-sync.ts'
 
 /** A test's nodes, plus the client that is connected to them while any of them runs. */
-export class Cluster {
-  readonly settings: Settings
-  readonly nodes: readonly NodeLives[]
-  #client: OwnClient | undefined
+export class TestCluster {
+  readonly settings: TestSettings
+  readonly nodes: readonly RestartableNode[]
+  #client: InternalClient | undefined
 
-  constructor(settings: Settings, nodes: readonly NodeLives[]) {
+  constructor(settings: TestSettings, nodes: readonly RestartableNode[]) {
     this.settings = settings
     this.nodes = nodes
     this.#client = undefined
   }
 
-  get running(): readonly NodeLives[] {
+  get running(): readonly RestartableNode[] {
     return this.nodes.filter(({ running }) => running !== undefined)
   }
 
@@ -28,9 +28,9 @@ export class Cluster {
    * Runs `work` with the internal client. Rejects with TESTING_STOPPED if no node is running, or the last one stops
    * meanwhile.
    */
-  async ask<Value>(work: (client: OwnClient) => Promise<Value>): Promise<Value> {
+  async withClient<Value>(work: (client: InternalClient) => Promise<Value>): Promise<Value> {
     if (this.running.length === 0) throw this.#stopped('is stopped')
-    this.#client ??= new OwnClient(
+    this.#client ??= new InternalClient(
       this.settings,
       this.nodes.map(({ address }) => address),
     )
@@ -47,7 +47,7 @@ export class Cluster {
    * Stops nodes cleanly. Controlled shutdown needs a controller, so all of them finish it before the first one
    * stops.
    */
-  stop(nodes: readonly NodeLives[]): Promise<void> {
+  stop(nodes: readonly RestartableNode[]): Promise<void> {
     // Without a quorum, controlled shutdown is impossible, and temporary files need no clean shutdown.
     if (!this.#hasMajority() && this.settings.options.directory === undefined)
       return this.kill(nodes)
@@ -65,7 +65,7 @@ export class Cluster {
     })
   }
 
-  kill(nodes: readonly NodeLives[]): Promise<void> {
+  kill(nodes: readonly RestartableNode[]): Promise<void> {
     return this.#each(nodes, (node) => this.#end(node, (running) => running.abandon()))
   }
 
@@ -73,20 +73,22 @@ export class Cluster {
    * Starts nodes and waits until they are in the ISR of their partitions, so that other nodes can safely be
    * stopped.
    */
-  async start(nodes: readonly NodeLives[]): Promise<void> {
-    await this.#each(nodes, (node) => starting(this.#begin(node)))
+  async start(nodes: readonly RestartableNode[]): Promise<void> {
+    await this.#each(nodes, (node) => withStartAdvice(this.#begin(node)))
     if (this.nodes.length === 1) return
-    await this.#each(nodes, (node) => this.ask((client) => whenInSync(this.settings, client, node)))
+    await this.#each(nodes, (node) =>
+      this.withClient((client) => whenInSync(this.settings, client, node)),
+    )
   }
 
   #each(
-    nodes: readonly NodeLives[],
-    change: (node: NodeLives, index: number) => Promise<void>,
+    nodes: readonly RestartableNode[],
+    change: (node: RestartableNode, index: number) => Promise<void>,
   ): Promise<void> {
     return holdingProcess(Promise.all(nodes.map(change)).then(() => {}))
   }
 
-  #end(node: NodeLives, end: (running: RunningNode) => Promise<void>): Promise<void> {
+  #end(node: RestartableNode, end: (running: RunningNode) => Promise<void>): Promise<void> {
     return node.end((running) => {
       if (this.running.length === 0) {
         this.#client?.close()
@@ -97,17 +99,17 @@ export class Cluster {
   }
 
   /** Starts a node, which waits for the quorum. Times out if too few nodes are running or starting to form one. */
-  async #begin(node: NodeLives): Promise<void> {
+  async #begin(node: RestartableNode): Promise<void> {
     const { clock, timeoutMs } = this.settings
     const givingUp = new AbortController()
-    const look = (): void => {
-      if (this.#hasMajority()) timer = clock.setTimer(timeoutMs, look)
+    const check = (): void => {
+      if (this.#hasMajority()) timer = clock.setTimer(timeoutMs, check)
       else {
         const seen = `${this.running.length} of ${this.nodes.length} nodes are running, too few to elect a controller`
-        givingUp.abort(late(`node ${node.id} to start`, timeoutMs, seen))
+        givingUp.abort(timeoutError(`node ${node.id} to start`, timeoutMs, seen))
       }
     }
-    let timer = clock.setTimer(timeoutMs, look)
+    let timer = clock.setTimer(timeoutMs, check)
     await node.begin(givingUp.signal).finally(() => timer.cancel())
   }
 

@@ -1,15 +1,15 @@
 import { partitionName, type Clock, type TopicPartition } from '@samsa/base'
 import { type GroupDescription, type PartitionLag, valueOf } from '@samsa/client'
 import type * as api from '../../types/testing.d.ts'
-import type { OwnClient } from './own-client.ts'
-import { type Look, waitFor } from './wait.ts'
+import type { InternalClient } from './own-client.ts'
+import { type CheckResult, waitFor } from './wait.ts'
 
 /** Waits for a consumer group to reach a state. */
-export class Groups {
-  readonly #client: OwnClient
+export class GroupWaiter {
+  readonly #client: InternalClient
   readonly #clock: Clock
 
-  constructor(client: OwnClient, clock: Clock) {
+  constructor(client: InternalClient, clock: Clock) {
     this.#client = client
     this.#clock = clock
   }
@@ -25,7 +25,7 @@ export class Groups {
       this.#clock,
       what,
       timeoutMs,
-      async (): Promise<Look<readonly api.GroupMember[]>> => {
+      async (): Promise<CheckResult<readonly api.GroupMember[]>> => {
         const group = await this.#describe(groupId)
         if (group === undefined) return { seen: 'no such group' }
         const count = group.members.length
@@ -44,7 +44,7 @@ export class Groups {
   committed(groupId: string, at: TopicPartition, offset: number, timeoutMs: number): Promise<void> {
     const where = partitionName(at.topic, at.partition)
     const what = `group ${groupId} to commit offset ${offset} in ${where}`
-    return waitFor(this.#clock, what, timeoutMs, async (): Promise<Look<undefined>> => {
+    return waitFor(this.#clock, what, timeoutMs, async (): Promise<CheckResult<undefined>> => {
       const outcomes = await this.#client.admin.listGroupOffsets([groupId])
       const offsets = valueOf(outcomes.get(groupId)!)
       const committed = offsets.find(
@@ -59,16 +59,16 @@ export class Groups {
 
   withoutLag(groupId: string, timeoutMs: number): Promise<void> {
     const what = `group ${groupId} to reach zero lag`
-    return waitFor(this.#clock, what, timeoutMs, async (): Promise<Look<undefined>> => {
+    return waitFor(this.#clock, what, timeoutMs, async (): Promise<CheckResult<undefined>> => {
       const lags = await this.#lags(groupId)
-      const behind = lags.filter(({ lag }) => lag !== 0)
-      if (lags.length > 0 && behind.length === 0) return { found: undefined }
+      const lagging = lags.filter(({ lag }) => lag !== 0)
+      if (lags.length > 0 && lagging.length === 0) return { found: undefined }
       if (lags.length === 0) {
         const isThere = (await this.#describe(groupId)) !== undefined
         return { seen: isThere ? 'the group has no partitions' : 'no such group' }
       }
-      const told = behind.map(({ name, lag }) => `${name}: ${lag ?? 'no leader'}`)
-      return { seen: `lag in ${told.join(', ')}` }
+      const lagTexts = lagging.map(({ name, lag }) => `${name}: ${lag ?? 'no leader'}`)
+      return { seen: `lag in ${lagTexts.join(', ')}` }
     })
   }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import { NodeDisk } from '@samsa/base/node'
 
-const ours = /^samsa-(\d+)-/
+const directoryPattern = /^samsa-(\d+)-/
 /** A newer directory may belong to a node that is still starting. */
 const AGE_MS_MIN = 60_000
 
@@ -17,35 +17,35 @@ const realProcess = runInThisContext('process') as NodeJS.Process
  * deleted on exit. If the process is killed, as vitest does with its workers, the next process that needs a
  * directory deletes them.
  */
-export class Leftovers {
-  readonly #folders: Set<string>
-  #hasLooked: boolean
+export class TemporaryDirectories {
+  readonly #directories: Set<string>
+  #hasSwept: boolean
 
   constructor() {
-    this.#folders = new Set()
-    this.#hasLooked = false
+    this.#directories = new Set()
+    this.#hasSwept = false
   }
 
-  makeFolder(): string {
-    if (!this.#hasLooked) void clearAway(tmpdir()).catch(() => {})
-    this.#hasLooked = true
+  create(): string {
+    if (!this.#hasSwept) void sweepOrphans(tmpdir()).catch(() => {})
+    this.#hasSwept = true
     return mkdtempSync(join(tmpdir(), `samsa-${process.pid}-`))
   }
 
   /** Registers a directory for deletion on exit. */
   add(folder: string): void {
-    if (this.#folders.size === 0) realProcess.once('exit', this.#removeAll)
-    this.#folders.add(folder)
+    if (this.#directories.size === 0) realProcess.once('exit', this.#removeAll)
+    this.#directories.add(folder)
   }
 
   /** Unregisters a directory that has been deleted. */
   delete(folder: string): void {
-    this.#folders.delete(folder)
-    if (this.#folders.size === 0) realProcess.off('exit', this.#removeAll)
+    this.#directories.delete(folder)
+    if (this.#directories.size === 0) realProcess.off('exit', this.#removeAll)
   }
 
   readonly #removeAll = (): void => {
-    for (const folder of this.#folders) {
+    for (const folder of this.#directories) {
       try {
         rmSync(folder, { recursive: true, force: true })
       } catch {
@@ -56,16 +56,16 @@ export class Leftovers {
 }
 
 /** Deletes the temporary directories of processes that no longer exist. */
-async function clearAway(below: string): Promise<void> {
+async function sweepOrphans(below: string): Promise<void> {
   for (const name of await readdir(below)) {
-    const [, owner] = ours.exec(name) ?? []
+    const [, owner] = directoryPattern.exec(name) ?? []
     if (owner === undefined || isAlive(Number(owner))) continue
     // Ignore a directory that another process is using or has just deleted.
-    await clearFolder(join(below, name)).catch(() => {})
+    await removeIfUnused(join(below, name)).catch(() => {})
   }
 }
 
-async function clearFolder(folder: string): Promise<void> {
+async function removeIfUnused(folder: string): Promise<void> {
   if (Date.now() - (await stat(folder)).mtimeMs < AGE_MS_MIN) return
   // The owner may be running in another container. If so, its node holds the lock and this throws.
   const lock = await new NodeDisk().lockDirectory(folder)

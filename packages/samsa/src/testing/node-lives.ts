@@ -2,26 +2,26 @@ import type { Address, Doors, Random, Uuid } from '@samsa/base'
 import { NodeCompute, NodeNet } from '@samsa/base/node'
 import { formatNode, type Interceptor, type RunningNode, startNode } from '@samsa/broker'
 import { fetchApi, type FetchRequest } from '@samsa/protocol'
-import { checkedConfig } from '../config.ts'
-import { isOfNode } from './faults/client-ids.ts'
-import type { Places } from './places.ts'
-import { randomOf, type Settings } from './settings.ts'
-import type { Storage } from './storage.ts'
+import { loadEmbeddedConfig } from '../config.ts'
+import { isNodeClientId } from './faults/client-ids.ts'
+import type { NodeAddresses } from './places.ts'
+import { createRandom, type TestSettings } from './settings.ts'
+import type { NodeStorage } from './storage.ts'
 
 /** Caps the fetch wait, because closing a consumer waits for its last fetch: 5 s with kafkajs's default. */
 const FETCH_WAIT_MS_MAX = 100
 
-export interface NodeLivesOptions {
+export interface RestartableNodeOptions {
   readonly id: number
-  readonly settings: Settings
-  readonly places: Places
-  readonly storage: Storage
+  readonly settings: TestSettings
+  readonly nodeAddresses: NodeAddresses
+  readonly storage: NodeStorage
 }
 
 /** A node that can be restarted any number of times with the same files and port. */
-export class NodeLives {
+export class RestartableNode {
   readonly id: number
-  readonly #options: NodeLivesOptions
+  readonly #options: RestartableNodeOptions
   readonly #random: Random
   #clusterId: string | undefined
   #isStarting: boolean
@@ -29,11 +29,11 @@ export class NodeLives {
   /** Serialises starts and stops. */
   #changing: Promise<unknown>
 
-  constructor(options: NodeLivesOptions) {
+  constructor(options: RestartableNodeOptions) {
     const { id, settings } = options
     this.id = id
     this.#options = options
-    this.#random = randomOf(settings.options.seed, id)
+    this.#random = createRandom(settings.options.seed, id)
     this.#clusterId = undefined
     this.#isStarting = false
     this.#running = undefined
@@ -42,12 +42,12 @@ export class NodeLives {
 
   /** The address for the internal client, which needs no authentication. */
   get address(): Address {
-    return this.#options.places.plainAddressOf(this.id)
+    return this.#options.nodeAddresses.plainAddressOf(this.id)
   }
 
   /** The address for the test's clients. */
   get clientAddress(): Address {
-    return this.#options.places.addressOf(this.id)
+    return this.#options.nodeAddresses.addressOf(this.id)
   }
 
   /** Undefined while the node is stopped. */
@@ -60,7 +60,7 @@ export class NodeLives {
   }
 
   /** The node's log directory, if the test set the `directory` option. */
-  get keptFolder(): string | undefined {
+  get persistentDirectory(): string | undefined {
     const { settings, storage } = this.#options
     return settings.options.directory === undefined ? undefined : storage.directory
   }
@@ -106,7 +106,7 @@ export class NodeLives {
   }
 
   async #start(signal: AbortSignal): Promise<RunningNode> {
-    const { places, settings, storage } = this.#options
+    const { nodeAddresses, settings, storage } = this.#options
     const { clock, logger, options, tools } = settings
     const doors: Doors = {
       clock,
@@ -117,14 +117,14 @@ export class NodeLives {
       compute: new NodeCompute(),
     }
     try {
-      const properties = places.propertiesOf(this.id, storage.directory)
-      const config = checkedConfig(properties, options.configs ?? {})
+      const properties = nodeAddresses.propertiesOf(this.id, storage.directory)
+      const config = loadEmbeddedConfig(properties, options.configs ?? {})
       const formatted = await doors.disk.status(`${storage.directory}/meta.properties`)
       if (formatted === undefined)
         await formatNode({ config, doors, tools, clusterId: this.#clusterId })
       const intercept = this.#interceptor()
       const node = await startNode({ config, doors, tools, logger, intercept, signal })
-      places.keep(this.id, node.addresses)
+      nodeAddresses.recordPorts(this.id, node.addresses)
       return node
     } catch (error) {
       storage.close()
@@ -133,11 +133,11 @@ export class NodeLives {
   }
 
   #interceptor(): Interceptor {
-    const strike = this.#options.settings.faults.interceptorOf(this.id)
+    const applyFaults = this.#options.settings.faults.interceptorOf(this.id)
     return (request, admit) => {
-      const isOfClient = !isOfNode(request.clientId)
+      const isOfClient = !isNodeClientId(request.clientId)
       if (request.api === fetchApi && isOfClient) shortenWait(request.body as FetchRequest)
-      return strike(request, admit)
+      return applyFaults(request, admit)
     }
   }
 }

@@ -3,7 +3,7 @@ import { NodeNet } from '@samsa/base/node'
 import { Admin, type ClusterOptions, Consumer, Producer } from '@samsa/client'
 import type { BatchTools } from '@samsa/protocol'
 import { OWN_CLIENT_ID } from './faults/client-ids.ts'
-import type { Settings } from './settings.ts'
+import type { TestSettings } from './settings.ts'
 
 /** The nodes are in this process, so anything that is not ready will be in a moment. */
 const BACKOFF_MS = 5
@@ -12,13 +12,13 @@ const BACKOFF_MS = 5
 const CLIENT_SHARE = 0.9
 
 /** The internal client of `samsa/testing`. Its admin, producer and consumers connect on first use. */
-export class OwnClient {
+export class InternalClient {
   readonly #options: ClusterOptions & { readonly tools: BatchTools }
   #admin: Admin | undefined
   #producer: Producer | undefined
   readonly #consumers: Set<Consumer>
 
-  constructor({ clock, random, timeoutMs, tools }: Settings, bootstrap: readonly Address[]) {
+  constructor({ clock, random, timeoutMs, tools }: TestSettings, bootstrap: readonly Address[]) {
     this.#options = {
       clock,
       random,
@@ -48,17 +48,20 @@ export class OwnClient {
   }
 
   /** Runs `work` with an admin client that is bootstrapped from this node only. */
-  async asking<Value>(address: Address, ask: (admin: Admin) => Promise<Value>): Promise<Value> {
+  async withAdminAt<Value>(
+    address: Address,
+    work: (admin: Admin) => Promise<Value>,
+  ): Promise<Value> {
     const admin = new Admin({ ...this.#options, bootstrap: [address] })
     try {
-      return await ask(admin)
+      return await work(admin)
     } finally {
       admin.close()
     }
   }
 
   /** Runs `read` with a temporary consumer that starts at the earliest offsets. */
-  async consuming<Value>(read: (consumer: Consumer) => Promise<Value>): Promise<Value> {
+  async withConsumer<Value>(read: (consumer: Consumer) => Promise<Value>): Promise<Value> {
     const options = { offsetReset: 'earliest', allowsTopicCreation: false } as const
     const consumer = new Consumer({ ...this.#options, ...options })
     this.#consumers.add(consumer)

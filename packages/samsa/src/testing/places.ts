@@ -14,7 +14,7 @@ const HOST = '127.0.0.1'
  * Short timeouts for a cluster in one thread. With no network or other process to wait for, longer ones only cost
  * time.
  */
-const sharingOneThread: readonly string[] = [
+const singleThreadProperties: readonly string[] = [
   // A stopping node waits until the others have acknowledged the new leaders in a heartbeat.
   'broker.heartbeat.interval.ms=200',
   // A restarted replica may rejoin the ISR only on its second fetch.
@@ -26,7 +26,7 @@ const sharingOneThread: readonly string[] = [
 ]
 
 /** The addresses and `server.properties` of a test's nodes. */
-export class Places {
+export class NodeAddresses {
   readonly #ids: readonly number[]
   /** Client ports by node ID; 0 until the OS has assigned one. */
   readonly #ports: Map<number, number>
@@ -67,7 +67,7 @@ export class Places {
   }
 
   /** Records the ports that a node has bound, so that it reuses them after a restart. */
-  keep(id: number, addresses: ReadonlyMap<string, Address>): void {
+  recordPorts(id: number, addresses: ReadonlyMap<string, Address>): void {
     this.#ports.set(id, addresses.get(this.#security?.protocol ?? 'PLAINTEXT')?.port ?? 0)
     this.#plainPorts.set(id, addresses.get('PLAINTEXT')?.port ?? 0)
   }
@@ -89,7 +89,7 @@ export class Places {
       WAIT_FOR_AUTO_CREATED_TOPICS,
       // One partition is enough for a test's groups, and is created faster.
       'offsets.topic.num.partitions=1',
-      ...(this.#ids.length === 1 ? [] : sharingOneThread),
+      ...(this.#ids.length === 1 ? [] : singleThreadProperties),
     ].join('\n')
   }
 

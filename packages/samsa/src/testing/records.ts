@@ -1,17 +1,17 @@
 import { type Clock, missingPartitionText, type TopicPartition } from '@samsa/base'
 import type { ConsumedRecord, ProducerRecord, TopicDescription } from '@samsa/client'
 import type * as api from '../../types/testing.d.ts'
-import { checkInteger, refuseUnknownOptions } from '../options.ts'
-import type { OwnClient } from './own-client.ts'
+import { checkInteger, rejectUnknownOptions } from '../options.ts'
+import type { InternalClient } from './own-client.ts'
 import { TestingError } from './testing-error.ts'
-import { type Look, waitFor } from './wait.ts'
+import { type CheckResult, waitFor } from './wait.ts'
 
 const messageFields = ['key', 'value', 'headers', 'partition', 'timestamp'] as const
 
 /** Converts a message to a producer record. Throws `TypeError` if it is invalid. */
-export function recordOf(topic: string, message: string | api.Message): ProducerRecord {
+export function toProducerRecord(topic: string, message: string | api.Message): ProducerRecord {
   if (typeof message === 'string') return { topic, value: message }
-  refuseUnknownOptions('produce', message, messageFields, 'field')
+  rejectUnknownOptions('produce', message, messageFields, 'field')
   const { key, value, headers = {}, partition, timestamp } = message
   if (typeof value !== 'string' && value !== null && !(value instanceof Uint8Array)) {
     const remedy = typeof value === 'object' ? ' Use JSON.stringify for an object.' : ''
@@ -27,7 +27,7 @@ export function recordOf(topic: string, message: string | api.Message): Producer
 
 /** Reads all records of a topic, waiting until there are at least `count` if that is given. */
 export async function readTopic(
-  client: OwnClient,
+  client: InternalClient,
   clock: Clock,
   topic: string,
   options: api.ReadOptions & { readonly timeoutMs: number },
@@ -35,10 +35,10 @@ export async function readTopic(
   const { count, timeoutMs } = options
   const wanted = await partitionsOf(client, clock, topic, options)
   const records: ConsumedRecord[] = []
-  return client.consuming(async (consumer) => {
-    const look = async (): Promise<Look<readonly api.KafkaRecord[]>> => {
+  return client.withConsumer(async (consumer) => {
+    const probe = async (): Promise<CheckResult<readonly api.KafkaRecord[]>> => {
       for await (const read of consumer.readToEnd()) records.push(...read)
-      if (count === undefined || records.length >= count) return { found: told(records) }
+      if (count === undefined || records.length >= count) return { found: toSortedRecords(records) }
       const last = records.at(-1)
       const [few, end] = [
         `${records.length} of ${count} records`,
@@ -48,26 +48,27 @@ export async function readTopic(
     }
     await consumer.assign(wanted)
     const what = count === undefined ? `the end of ${topic}` : `${count} records in ${topic}`
-    return waitFor(clock, what, timeoutMs, look)
+    return waitFor(clock, what, timeoutMs, probe)
   })
 }
 
 /** Lists the partitions to read. With `count`, first waits for the topic, which the test's client may still create. */
 async function partitionsOf(
-  { admin }: OwnClient,
+  { admin }: InternalClient,
   clock: Clock,
   topic: string,
   { count, partition, timeoutMs }: api.ReadOptions & { readonly timeoutMs: number },
 ): Promise<readonly TopicPartition[]> {
-  const find = async (): Promise<Look<readonly TopicPartition[]>> => {
+  const find = async (): Promise<CheckResult<readonly TopicPartition[]>> => {
     const topics = await admin.listTopics()
     const found = topics.find(({ name }) => name === topic)
     if (found === undefined) return { seen: namesOf(topics) }
     return { found: found.partitions.map((it) => ({ topic, partition: it.partition })) }
   }
-  const look = await find()
-  if ('seen' in look && count === undefined) throw noTopic(topic, look.seen)
-  const all = 'found' in look ? look.found : await waitFor(clock, `topic ${topic}`, timeoutMs, find)
+  const probe = await find()
+  if ('seen' in probe && count === undefined) throw unknownTopicError(topic, probe.seen)
+  const all =
+    'found' in probe ? probe.found : await waitFor(clock, `topic ${topic}`, timeoutMs, find)
   if (partition === undefined) return all
   if (partition in all) return [{ topic, partition }]
   throw new TestingError('TESTING_NO_TOPIC', missingPartitionText(topic, all.length, partition))
@@ -79,7 +80,7 @@ export function namesOf(topics: readonly TopicDescription[]): string {
   return names.length === 0 ? 'no topics' : names.join(', ')
 }
 
-export function noTopic(topic: string, seen: string): TestingError {
+export function unknownTopicError(topic: string, seen: string): TestingError {
   return new TestingError('TESTING_NO_TOPIC', `Topic ${topic} does not exist. Found: ${seen}.`)
 }
 
@@ -88,13 +89,13 @@ function textOf({ partition, offset, value }: ConsumedRecord): string {
   return `${text.length > 80 ? `${text.slice(0, 80)}…` : text} at ${partition}/${offset}`
 }
 
-function told(records: readonly ConsumedRecord[]): readonly api.KafkaRecord[] {
+function toSortedRecords(records: readonly ConsumedRecord[]): readonly api.KafkaRecord[] {
   return records
     .toSorted((one, other) => one.partition - other.partition || one.offset - other.offset)
-    .map(recordFor)
+    .map(toKafkaRecord)
 }
 
-function recordFor(record: ConsumedRecord): api.KafkaRecord {
+function toKafkaRecord(record: ConsumedRecord): api.KafkaRecord {
   const { partition, offset, timestamp, key, value, headers } = record
   return {
     partition,

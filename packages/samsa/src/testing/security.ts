@@ -7,7 +7,7 @@ import {
   validateUser,
 } from '@samsa/cli/local'
 import type * as api from '../../types/testing.d.ts'
-import { overridesOf } from '../config.ts'
+import { toOverrides } from '../config.ts'
 
 const kafkajsMechanisms = {
   PLAIN: 'plain',
@@ -19,12 +19,12 @@ const kafkajsMechanisms = {
 const validity = { nowMs: 0, days: 100_000 }
 
 /** Returns undefined if the options enable no security. Throws a `TypeError` for invalid options. */
-export function securityOf(options: api.KafkaOptions): LocalSecurity | undefined {
+export function createSecurity(options: api.KafkaOptions): LocalSecurity | undefined {
   const { acls = false, configs = {}, sasl = false, tls = false } = options
   checkChoice('tls', tls, ['mutual'])
   checkChoice('sasl', sasl, Object.keys(kafkajsMechanisms))
   checkChoice('acls', acls, [])
-  const users = usersOf(options.users ?? [])
+  const users = parseUsers(options.users ?? [])
   if (!tls && !sasl && !acls && users.size === 0) return undefined
   const hasPasswords = users.values().some((password) => password !== undefined)
   const security = new LocalSecurity({
@@ -38,7 +38,7 @@ export function securityOf(options: api.KafkaOptions): LocalSecurity | undefined
   const conflict =
     options.sasl === false && security.protocol.startsWith('SASL')
       ? "with sasl: false, users and acls require tls: 'mutual', and users cannot have passwords"
-      : security.conflictWith(overridesOf(configs))
+      : security.conflictWith(toOverrides(configs))
   if (conflict !== undefined) throw new TypeError(`startKafka: ${conflict}.`)
   return security
 }
@@ -49,23 +49,23 @@ function checkChoice(name: string, value: unknown, texts: readonly string[]): vo
   throw new TypeError(`startKafka: ${name} must be ${choices.join(', ')}.`)
 }
 
-function usersOf(
+function parseUsers(
   given: NonNullable<api.KafkaOptions['users']>,
 ): ReadonlyMap<string, string | undefined> {
-  const refusal = "startKafka: users must look like ['alice'] or { alice: 'password' }"
-  if (typeof given !== 'object') throw new TypeError(`${refusal}.`)
+  const usage = "startKafka: users must look like ['alice'] or { alice: 'password' }"
+  if (typeof given !== 'object') throw new TypeError(`${usage}.`)
   const users = new Map<string, string | undefined>(
     Array.isArray(given) ? given.map((name) => [name, undefined]) : Object.entries(given),
   )
   for (const [name, password] of users) {
-    const complaint = validateUser(name, password)
-    if (complaint !== undefined) throw new TypeError(`${refusal}; ${complaint}.`)
+    const problem = validateUser(name, password)
+    if (problem !== undefined) throw new TypeError(`${usage}; ${problem}.`)
   }
   return users
 }
 
 /** Builds the client settings for `user`, by default the first user. */
-export function clientConfigOf(
+export function buildClientConfig(
   security: LocalSecurity | undefined,
   brokers: readonly string[],
   user: string | undefined,

@@ -5,11 +5,11 @@ import type { LocalSecurity } from '@samsa/cli/local'
 import type { BatchTools } from '@samsa/protocol'
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 import type * as api from '../../types/testing.d.ts'
-import { loggerOf } from '../logger.ts'
-import { checkInteger, checkText, refuseUnknownOptions } from '../options.ts'
+import { createEmbeddedLogger } from '../logger.ts'
+import { checkInteger, checkText, rejectUnknownOptions } from '../options.ts'
 import { Faults } from './faults/faults.ts'
-import { securityOf } from './security.ts'
-import { timeoutOf } from './wait.ts'
+import { createSecurity } from './security.ts'
+import { validateTimeout } from './wait.ts'
 
 const TIMEOUT_MS = 4000
 /** The distance between the seeds of two components, so that adjacent test seeds share no random streams. */
@@ -35,7 +35,7 @@ const optionNames = [
 ] as const
 
 /** Settings that all nodes of a test share, across restarts. */
-export interface Settings {
+export interface TestSettings {
   readonly options: api.KafkaOptions
   /** The node IDs. */
   readonly ids: readonly number[]
@@ -50,7 +50,7 @@ export interface Settings {
 }
 
 /** Throws a `TypeError` for invalid options. */
-export function settingsOf(options: api.KafkaOptions): Settings {
+export function resolveSettings(options: api.KafkaOptions): TestSettings {
   checkOptions(options)
   const clock = new NodeClock({ holdsProcess: false })
   const ids = Array.from({ length: options.brokers ?? 1 }, (_, index) => index + 1)
@@ -58,17 +58,17 @@ export function settingsOf(options: api.KafkaOptions): Settings {
     options,
     ids,
     clock,
-    random: randomOf(options.seed, 0),
-    security: securityOf(options),
+    random: createRandom(options.seed, 0),
+    security: createSecurity(options),
     faults: new Faults(clock, ids),
-    logger: options.logger === undefined ? silentLogger : loggerOf(options.logger),
+    logger: options.logger === undefined ? silentLogger : createEmbeddedLogger(options.logger),
     tools: createBatchTools(loadNodeAccelerators()),
-    timeoutMs: timeoutOf('startKafka', options.timeoutMs ?? TIMEOUT_MS),
+    timeoutMs: validateTimeout('startKafka', options.timeoutMs ?? TIMEOUT_MS),
   }
 }
 
 function checkOptions(options: api.KafkaOptions): void {
-  refuseUnknownOptions('startKafka', options, optionNames)
+  rejectUnknownOptions('startKafka', options, optionNames)
   const { brokers, configs = {}, directory, seed, topics = {} } = options
   if (brokers !== undefined) checkInteger('startKafka', 'brokers', brokers, 1, BROKERS_MAX)
   if (seed !== undefined) checkInteger('startKafka', 'seed', seed)
@@ -84,6 +84,6 @@ function checkOptions(options: api.KafkaOptions): void {
 }
 
 /** Creates a separate random source per component, so that one component's draws do not affect the others. */
-export function randomOf(seed: number | undefined, part: number): Random {
+export function createRandom(seed: number | undefined, part: number): Random {
   return seed === undefined ? new NodeRandom() : new SeededRandom(seed + part * PART_OFFSET)
 }

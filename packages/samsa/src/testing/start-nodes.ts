@@ -1,26 +1,29 @@
 import { NetError } from '@samsa/base'
 import { clusterIdAmong } from '@samsa/broker/server'
-import type { NodeLives } from './node-lives.ts'
-import type { Places } from './places.ts'
+import type { RestartableNode } from './node-lives.ts'
+import type { NodeAddresses } from './places.ts'
 
 /** How often to pick new controller ports if another process takes one first. */
 const TRIES_MAX = 5
 
 /** Starts all nodes of a cluster, or none. */
-export async function startNodes(nodes: readonly NodeLives[], places: Places): Promise<void> {
+export async function startNodes(
+  nodes: readonly RestartableNode[],
+  nodeAddresses: NodeAddresses,
+): Promise<void> {
   for (let tries = 1; ; tries++) {
-    await places.chooseControllerPorts()
+    await nodeAddresses.chooseControllerPorts()
     try {
       return await startOnce(nodes)
     } catch (error) {
-      if (tries === TRIES_MAX || !isTaken(error, places)) throw error
+      if (tries === TRIES_MAX || !isTaken(error, nodeAddresses)) throw error
     }
   }
 }
 
-async function startOnce(nodes: readonly NodeLives[]): Promise<void> {
+async function startOnce(nodes: readonly RestartableNode[]): Promise<void> {
   // A node whose directory was deleted joins the cluster of the others.
-  const kept = nodes.flatMap(({ keptFolder }) => keptFolder ?? [])
+  const kept = nodes.flatMap(({ persistentDirectory }) => persistentDirectory ?? [])
   const clusterId = (await clusterIdAmong(kept)) ?? nodes[0]!.drawClusterId()
   // If one node cannot start, abort the others, which would otherwise wait for it.
   const givingUp = new AbortController()
@@ -35,8 +38,8 @@ async function startOnce(nodes: readonly NodeLives[]): Promise<void> {
   throw givingUp.signal.reason
 }
 
-function isTaken(error: unknown, places: Places): boolean {
+function isTaken(error: unknown, nodeAddresses: NodeAddresses): boolean {
   if (!(error instanceof NetError) || error.code !== 'NET_ADDRESS_IN_USE') return false
   const [, port] = /:(\d+): /.exec(error.message) ?? []
-  return places.isControllerPort(Number(port))
+  return nodeAddresses.isControllerPort(Number(port))
 }

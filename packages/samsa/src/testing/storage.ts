@@ -4,12 +4,12 @@ import type { Clock, Disk } from '@samsa/base'
 import { NodeDisk } from '@samsa/base/node'
 import { nodeDirectoryIn, countNodesIn } from '@samsa/broker/server'
 import { MemoryDisk, MemoryVolume } from '@samsa/testkit/memory-disk'
-import type { Leftovers } from './leftovers.ts'
-import type { Settings } from './settings.ts'
+import type { TemporaryDirectories } from './leftovers.ts'
+import type { TestSettings } from './settings.ts'
 import { UnsyncedDisk } from './unsynced-disk.ts'
 
 /** Holds a node's files across restarts. */
-export interface Storage {
+export interface NodeStorage {
   /** The log directory. It exists while the node runs. */
   readonly directory: string
   /** Prepares the storage for a start of the node. */
@@ -21,24 +21,24 @@ export interface Storage {
 const MEMORY_BYTES_MAX = 256 * 1024 * 1024
 
 /** Creates one storage per node. Throws a `TypeError` for conflicting options. */
-export function storagesFor(
-  { clock, ids, options }: Settings,
-  leftovers: Leftovers,
-): readonly Storage[] {
+export function createStorages(
+  { clock, ids, options }: TestSettings,
+  temporaryDirectories: TemporaryDirectories,
+): readonly NodeStorage[] {
   const { storage = 'disk', directory, memoryBytesMax = MEMORY_BYTES_MAX } = options
   if (storage !== 'disk' && storage !== 'memory') {
     throw new TypeError(`startKafka: storage must be 'disk' or 'memory', not ${String(storage)}.`)
   }
   if (storage === 'disk') {
-    if (directory === undefined) return ids.map(() => new TemporaryFolder(leftovers))
-    return foldersIn(directory, ids).map((folder) => new KeptFolder(folder))
+    if (directory === undefined) return ids.map(() => new TemporaryStorage(temporaryDirectories))
+    return nodeDirectories(directory, ids).map((folder) => new PersistentStorage(folder))
   }
   if (directory === undefined) return ids.map(() => new MemoryStorage(clock, memoryBytesMax))
   throw new TypeError("startKafka: directory cannot be used with storage 'memory'.")
 }
 
 /** The nodes' log directories. Throws if `directory` has data for a different number of nodes. */
-function foldersIn(directory: string, ids: readonly number[]): readonly string[] {
+function nodeDirectories(directory: string, ids: readonly number[]): readonly string[] {
   const count = countNodesIn(directory)
   if (count > 0 && count !== ids.length) {
     const nodes = count === 1 ? 'one node' : `${count} nodes`
@@ -50,7 +50,7 @@ function foldersIn(directory: string, ids: readonly number[]): readonly string[]
 }
 
 /** Storage in a directory that the test provides. */
-export class KeptFolder implements Storage {
+export class PersistentStorage implements NodeStorage {
   readonly directory: string
 
   constructor(directory: string) {
@@ -66,7 +66,7 @@ export class KeptFolder implements Storage {
 }
 
 /** Storage in memory, without any files. */
-export class MemoryStorage implements Storage {
+export class MemoryStorage implements NodeStorage {
   readonly directory = '/kafka'
   readonly #volume: MemoryVolume
 
@@ -89,13 +89,13 @@ const KEPT_BYTES_MAX = 64 * 1024 * 1024
  * A directory that exists only while the node runs, so that stopping the node leaves nothing behind. While it is
  * stopped, its files are kept in memory for a restart.
  */
-export class TemporaryFolder implements Storage {
-  readonly #leftovers: Leftovers
+export class TemporaryStorage implements NodeStorage {
+  readonly #temporaryDirectories: TemporaryDirectories
   #directory: string
   #files: readonly (readonly [path: string, bytes: Uint8Array])[] | undefined
 
-  constructor(leftovers: Leftovers) {
-    this.#leftovers = leftovers
+  constructor(temporaryDirectories: TemporaryDirectories) {
+    this.#temporaryDirectories = temporaryDirectories
     this.#directory = ''
     this.#files = []
   }
@@ -108,7 +108,7 @@ export class TemporaryFolder implements Storage {
     const files = this.#files
     if (files !== undefined) {
       // Reuse the path across restarts, because the directory was formatted under it.
-      if (this.#directory === '') this.#directory = this.#leftovers.makeFolder()
+      if (this.#directory === '') this.#directory = this.#temporaryDirectories.create()
       mkdirSync(this.#directory, { recursive: true })
       for (const [path, bytes] of files) {
         mkdirSync(dirname(join(this.#directory, path)), { recursive: true })
@@ -116,21 +116,21 @@ export class TemporaryFolder implements Storage {
       }
       this.#files = undefined
     }
-    this.#leftovers.add(this.#directory)
+    this.#temporaryDirectories.add(this.#directory)
     return new UnsyncedDisk()
   }
 
   close(): void {
-    this.#files = filesBelow(this.#directory)
+    this.#files = readAllFiles(this.#directory)
     if (this.#files === undefined) return
     // On Windows a virus scanner may still have a file open.
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 })
-    this.#leftovers.delete(this.#directory)
+    this.#temporaryDirectories.delete(this.#directory)
   }
 }
 
 /** Reads all files in a directory tree. Returns undefined if they exceed `KEPT_BYTES_MAX`. */
-function filesBelow(folder: string): readonly (readonly [string, Uint8Array])[] | undefined {
+function readAllFiles(folder: string): readonly (readonly [string, Uint8Array])[] | undefined {
   const files: (readonly [string, Uint8Array])[] = []
   let bytes = 0
   for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {

@@ -1,16 +1,16 @@
 import type { NewTopic } from '@samsa/client'
 import type * as api from '../../types/testing.d.ts'
-import { checkInteger, checkText, refuseUnknownOptions } from '../options.ts'
-import type { Cluster } from './cluster.ts'
-import { findController, findLeader, makeTopics } from './cluster-view.ts'
-import { Groups } from './groups.ts'
-import type { OwnClient } from './own-client.ts'
-import type { NodeLives } from './node-lives.ts'
-import { readTopic, recordOf } from './records.ts'
-import { clientConfigOf } from './security.ts'
+import { checkInteger, checkText, rejectUnknownOptions } from '../options.ts'
+import type { TestCluster } from './cluster.ts'
+import { findController, findLeader, createTopicsAndWait } from './cluster-view.ts'
+import { GroupWaiter } from './groups.ts'
+import type { InternalClient } from './own-client.ts'
+import type { RestartableNode } from './node-lives.ts'
+import { readTopic, toProducerRecord } from './records.ts'
+import { buildClientConfig } from './security.ts'
 import { TestNode } from './test-node.ts'
 import { newTopicOf } from './topic-options.ts'
-import { late, timeoutOf, within } from './wait.ts'
+import { timeoutError, validateTimeout, withTimeout } from './wait.ts'
 
 const readOptions = ['count', 'partition', 'timeoutMs'] as const
 
@@ -18,10 +18,10 @@ export class TestKafka implements api.TestKafka {
   readonly nodes: readonly TestNode[]
   readonly brokers: string[]
   readonly clusterId: string
-  readonly #cluster: Cluster
+  readonly #cluster: TestCluster
 
   /** All nodes of `cluster` must be running. */
-  constructor(cluster: Cluster) {
+  constructor(cluster: TestCluster) {
     this.nodes = cluster.nodes.map((node) => new TestNode(cluster, node))
     this.brokers = this.nodes.map(({ broker }) => broker)
     this.clusterId = cluster.running[0]!.running!.clusterId
@@ -29,7 +29,7 @@ export class TestKafka implements api.TestKafka {
   }
 
   clientConfig(user?: string): api.ClientConfig {
-    return clientConfigOf(this.#cluster.settings.security, this.brokers, user)
+    return buildClientConfig(this.#cluster.settings.security, this.brokers, user)
   }
 
   async leaderOf(topic: string, partition: number = 0): Promise<TestNode> {
@@ -44,11 +44,11 @@ export class TestKafka implements api.TestKafka {
 
   /** Creates the topics that must exist before the test starts. */
   async prepare(topics: readonly NewTopic[]): Promise<void> {
-    await this.#cluster.ask(async (client) => {
+    await this.#cluster.withClient(async (client) => {
       // The first coordinator lookup creates __consumer_offsets. Do it now, so that the test's groups need not
       // wait.
       await Promise.all([
-        makeTopics(this.#cluster, client, topics),
+        createTopicsAndWait(this.#cluster, client, topics),
         client.admin.listGroupOffsets(['']),
       ])
     })
@@ -56,9 +56,9 @@ export class TestKafka implements api.TestKafka {
 
   async createTopic(name: string, topic?: number | api.TopicOptions): Promise<void> {
     checkText('createTopic', 'the name', name)
-    const made = newTopicOf(name, topic)
+    const newTopic = newTopicOf(name, topic)
     await this.#do(`topic ${name} to be created`, (client) =>
-      makeTopics(this.#cluster, client, [made]),
+      createTopicsAndWait(this.#cluster, client, [newTopic]),
     )
   }
 
@@ -76,32 +76,34 @@ export class TestKafka implements api.TestKafka {
   ): Promise<readonly api.Position[]> {
     checkText('produce', 'the topic', topic)
     const list = Array.isArray(messages) ? (messages as readonly api.Message[]) : [messages]
-    const records = list.map((message) => recordOf(topic, message as string | api.Message))
+    const records = list.map((message) => toProducerRecord(topic, message as string | api.Message))
     const what = `${records.length} records to be written to ${topic}`
     const positions = await this.#do(what, ({ producer }) => producer.sendAll(records))
     return positions.map(({ partition, offset }) => ({ partition, offset }))
   }
 
   async read(topic: string, options: api.ReadOptions = {}): Promise<readonly api.KafkaRecord[]> {
-    refuseUnknownOptions('read', options, readOptions)
+    rejectUnknownOptions('read', options, readOptions)
     checkText('read', 'the topic', topic)
     for (const name of ['count', 'partition'] as const) {
       if (options[name] !== undefined) checkInteger('read', name, options[name])
     }
     const { clock } = this.#cluster.settings
     const limit = { timeoutMs: this.#timeoutOf('read', options) }
-    return this.#cluster.ask((client) => readTopic(client, clock, topic, { ...options, ...limit }))
+    return this.#cluster.withClient((client) =>
+      readTopic(client, clock, topic, { ...options, ...limit }),
+    )
   }
 
   async waitForGroup(
     groupId: string,
     options: api.WaitOptions & { readonly members?: number | undefined } = {},
   ): Promise<readonly api.GroupMember[]> {
-    refuseUnknownOptions('waitForGroup', options, ['members', 'timeoutMs'])
+    rejectUnknownOptions('waitForGroup', options, ['members', 'timeoutMs'])
     checkText('waitForGroup', 'the group', groupId)
     if (options.members !== undefined) checkInteger('waitForGroup', 'members', options.members)
     const timeoutMs = this.#timeoutOf('waitForGroup', options)
-    return this.#cluster.ask((client) =>
+    return this.#cluster.withClient((client) =>
       this.#groups(client).stable(groupId, options.members, timeoutMs),
     )
   }
@@ -112,23 +114,23 @@ export class TestKafka implements api.TestKafka {
     offset: number,
     options: api.WaitOptions & { readonly partition?: number | undefined } = {},
   ): Promise<void> {
-    refuseUnknownOptions('waitForOffset', options, ['partition', 'timeoutMs'])
+    rejectUnknownOptions('waitForOffset', options, ['partition', 'timeoutMs'])
     checkText('waitForOffset', 'the group', groupId)
     checkText('waitForOffset', 'the topic', topic)
     checkInteger('waitForOffset', 'the offset', offset)
     const at = { topic, partition: options.partition ?? 0 }
     checkInteger('waitForOffset', 'partition', at.partition)
     const timeoutMs = this.#timeoutOf('waitForOffset', options)
-    await this.#cluster.ask((client) =>
+    await this.#cluster.withClient((client) =>
       this.#groups(client).committed(groupId, at, offset, timeoutMs),
     )
   }
 
   async waitForNoLag(groupId: string, options: api.WaitOptions = {}): Promise<void> {
-    refuseUnknownOptions('waitForNoLag', options, ['timeoutMs'])
+    rejectUnknownOptions('waitForNoLag', options, ['timeoutMs'])
     checkText('waitForNoLag', 'the group', groupId)
     const timeoutMs = this.#timeoutOf('waitForNoLag', options)
-    await this.#cluster.ask((client) => this.#groups(client).withoutLag(groupId, timeoutMs))
+    await this.#cluster.withClient((client) => this.#groups(client).withoutLag(groupId, timeoutMs))
   }
 
   fail(apiName: string, error: string, options?: api.FaultOptions): api.Fault {
@@ -163,21 +165,21 @@ export class TestKafka implements api.TestKafka {
     return this.stop()
   }
 
-  #nodeOf({ id }: NodeLives): TestNode {
+  #nodeOf({ id }: RestartableNode): TestNode {
     return this.nodes.find((node) => node.id === id)!
   }
 
-  #do<Value>(what: string, work: (client: OwnClient) => Promise<Value>): Promise<Value> {
+  #do<Value>(what: string, work: (client: InternalClient) => Promise<Value>): Promise<Value> {
     const { clock, timeoutMs } = this.#cluster.settings
-    const error = (): Error => late(what, timeoutMs, 'no response from the node')
-    return this.#cluster.ask((client) => within(clock, timeoutMs, work(client), error))
+    const error = (): Error => timeoutError(what, timeoutMs, 'no response from the node')
+    return this.#cluster.withClient((client) => withTimeout(clock, timeoutMs, work(client), error))
   }
 
-  #groups(client: OwnClient): Groups {
-    return new Groups(client, this.#cluster.settings.clock)
+  #groups(client: InternalClient): GroupWaiter {
+    return new GroupWaiter(client, this.#cluster.settings.clock)
   }
 
   #timeoutOf(called: string, { timeoutMs }: api.WaitOptions): number {
-    return timeoutOf(called, timeoutMs ?? this.#cluster.settings.timeoutMs)
+    return validateTimeout(called, timeoutMs ?? this.#cluster.settings.timeoutMs)
   }
 }

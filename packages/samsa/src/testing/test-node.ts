@@ -1,31 +1,31 @@
 import { addressText } from '@samsa/base'
 import type * as api from '../../types/testing.d.ts'
-import type { Cluster } from './cluster.ts'
-import type { NodeLives } from './node-lives.ts'
+import type { TestCluster } from './cluster.ts'
+import type { RestartableNode } from './node-lives.ts'
 
 /** The public handle to one node of a test cluster. */
 export class TestNode implements api.TestNode {
   readonly id: number
   readonly broker: string
-  readonly #cluster: Cluster
-  readonly #lives: NodeLives
+  readonly #cluster: TestCluster
+  readonly #node: RestartableNode
 
-  constructor(cluster: Cluster, lives: NodeLives) {
-    this.id = lives.id
-    this.broker = addressText(lives.clientAddress)
+  constructor(cluster: TestCluster, node: RestartableNode) {
+    this.id = node.id
+    this.broker = addressText(node.clientAddress)
     this.#cluster = cluster
-    this.#lives = lives
+    this.#node = node
   }
 
   stop(): Promise<void> {
-    return this.#cluster.stop([this.#lives])
+    return this.#cluster.stop([this.#node])
   }
 
   kill(): Promise<void> {
-    return this.#cluster.kill([this.#lives])
+    return this.#cluster.kill([this.#node])
   }
 
   start(): Promise<void> {
-    return this.#cluster.start([this.#lives])
+    return this.#cluster.start([this.#node])
   }
 }

@@ -6,47 +6,47 @@ const PAUSE_MS = 10
 const TIMEOUT_MS_MAX = 2 ** 31 - 1
 
 /** Validates a timeout, which may be any positive number, including Infinity. Throws a `TypeError` otherwise. */
-export function timeoutOf(called: string, timeoutMs: number): number {
+export function validateTimeout(called: string, timeoutMs: number): number {
   if (typeof timeoutMs === 'number' && timeoutMs > 0) return Math.min(timeoutMs, TIMEOUT_MS_MAX)
-  const told = typeof timeoutMs === 'string' ? JSON.stringify(timeoutMs) : String(timeoutMs)
+  const text = typeof timeoutMs === 'string' ? JSON.stringify(timeoutMs) : String(timeoutMs)
   throw new TypeError(
-    `${called}: timeoutMs must be a positive number of milliseconds, not ${told}.`,
+    `${called}: timeoutMs must be a positive number of milliseconds, not ${text}.`,
   )
 }
 
 /** The result of one check: the awaited value, or a description of the current state for the timeout error. */
-export type Look<Value> = { readonly found: Value } | { readonly seen: string }
+export type CheckResult<Value> = { readonly found: Value } | { readonly seen: string }
 
 /** Repeats `check` until it finds the value. Rejects with TESTING_TIMED_OUT, which describes the last state seen. */
 export async function waitFor<Value>(
   clock: Clock,
   what: string,
   timeoutMs: number,
-  look: () => Promise<Look<Value>>,
+  check: () => Promise<CheckResult<Value>>,
 ): Promise<Value> {
   const deadlineMs = clock.monotonicMs() + timeoutMs
   let seen = 'no response from the node'
-  const looking = async (): Promise<Value> => {
+  const poll = async (): Promise<Value> => {
     for (;;) {
-      const outcome = await look()
+      const outcome = await check()
       if ('found' in outcome) return outcome.found
       seen = outcome.seen
-      if (clock.monotonicMs() >= deadlineMs) throw late(what, timeoutMs, seen)
+      if (clock.monotonicMs() >= deadlineMs) throw timeoutError(what, timeoutMs, seen)
       await new Promise<void>((resolve) => void clock.setTimer(PAUSE_MS, resolve))
     }
   }
-  return within(clock, timeoutMs, looking(), () => late(what, timeoutMs, seen))
+  return withTimeout(clock, timeoutMs, poll(), () => timeoutError(what, timeoutMs, seen))
 }
 
 /** Rejects with the error from `timeoutError` if `work` takes longer than `timeoutMs`. */
-export async function within<Value>(
+export async function withTimeout<Value>(
   clock: Clock,
   timeoutMs: number,
   work: Promise<Value>,
-  late: () => Error,
+  timeoutError: () => Error,
 ): Promise<Value> {
   const { promise, reject } = Promise.withResolvers<never>()
-  const timer = clock.setTimer(timeoutMs, () => reject(late()))
+  const timer = clock.setTimer(timeoutMs, () => reject(timeoutError()))
   try {
     return await Promise.race([work, promise])
   } finally {
@@ -54,7 +54,7 @@ export async function within<Value>(
   }
 }
 
-export function late(what: string, timeoutMs: number, seen: string): TestingError {
+export function timeoutError(what: string, timeoutMs: number, seen: string): TestingError {
   return new TestingError(
     'TESTING_TIMED_OUT',
     `timed out after ${timeoutMs} ms waiting for ${what}. Last seen: ${seen}.`,

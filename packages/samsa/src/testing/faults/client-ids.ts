@@ -2,12 +2,12 @@
 export const OWN_CLIENT_ID = 'samsa-testing'
 
 /** The client IDs that nodes use for requests to each other. */
-const ofNodes = /^(broker-\d+-(fetcher|to-controller)|raft-client-\d+)$/
+const nodeClientIds = /^(broker-\d+-(fetcher|to-controller)|raft-client-\d+)$/
 
 /**
  * Whether a request comes from another node. The cluster depends on these, so a fault applies only if it names that
  * client ID.
  */
-export function isOfNode(clientId: string | null): boolean {
-  return clientId !== null && ofNodes.test(clientId)
+export function isNodeClientId(clientId: string | null): boolean {
+  return clientId !== null && nodeClientIds.test(clientId)
 }

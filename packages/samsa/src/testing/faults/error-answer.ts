@@ -22,7 +22,7 @@ const names: readonly string[] = ['name', 'groupId', 'key', 'topic']
  * Builds a response in which everything requested fails with one error. Depending on the API, the error is
  * top-level or in each item, and the items then mirror those of the request.
  */
-export function errorAnswer(
+export function buildErrorResponse(
   api: Api<unknown, unknown>,
   version: number,
   request: unknown,
@@ -35,35 +35,38 @@ export function errorAnswer(
 }
 
 /** Repeats the template's single item once per request item, recursively. */
-function withItems(template: Struct, asked: unknown): Struct {
+function withItems(template: Struct, requested: unknown): Struct {
   const list = Object.entries(template).find(
     (entry): entry is [string, readonly Struct[]] => Array.isArray(entry[1]) && entry[1].length > 0,
   )
-  const items = itemsOf(asked)
+  const items = itemsOf(requested)
   if (list === undefined) return template
   const [field, [item]] = list
-  return { ...template, [field]: (items ?? []).map((one) => withItems(named(item!, one), one)) }
+  return {
+    ...template,
+    [field]: (items ?? []).map((one) => withItems(withIdentity(item!, one), one)),
+  }
 }
 
 /** A request's items: its first list of structs, otherwise its first list of plain values. */
-function itemsOf(asked: unknown): readonly unknown[] | undefined {
-  if (typeof asked !== 'object' || asked === null) return undefined
-  const lists = Object.values(asked).filter((value): value is unknown[] => Array.isArray(value))
+function itemsOf(requested: unknown): readonly unknown[] | undefined {
+  if (typeof requested !== 'object' || requested === null) return undefined
+  const lists = Object.values(requested).filter((value): value is unknown[] => Array.isArray(value))
   const filled = lists.filter(({ length }) => length > 0)
   return filled.find(([first]) => typeof first === 'object') ?? filled[0]
 }
 
 /** Copies the identifying fields of a request item to a response item. */
-function named(item: Struct, asked: unknown): Struct {
-  if (typeof asked !== 'object' || asked === null) {
+function withIdentity(item: Struct, requested: unknown): Struct {
+  if (typeof requested !== 'object' || requested === null) {
     const name = names.find((field) => field in item)
-    return name === undefined ? item : { ...item, [name]: asked }
+    return name === undefined ? item : { ...item, [name]: requested }
   }
   const fields = Object.keys(item).filter((field) => identities.test(field))
-  const told = fields.flatMap((field): [string, unknown][] => {
-    const source = [field, ...(synonyms[field] ?? [])].find((one) => one in asked)
-    const value = source && (asked as Struct)[source]
+  const copied = fields.flatMap((field): [string, unknown][] => {
+    const source = [field, ...(synonyms[field] ?? [])].find((one) => one in requested)
+    const value = source && (requested as Struct)[source]
     return value === undefined || typeof value === 'object' ? [] : [[field, value]]
   })
-  return { ...item, ...Object.fromEntries(told) }
+  return { ...item, ...Object.fromEntries(copied) }
 }

@@ -9,9 +9,9 @@ import {
 import { brokerHandlers, type InterceptedRequest, type Interceptor } from '@samsa/broker'
 import { ErrorCode, produceApi, type ProduceRequest } from '@samsa/protocol'
 import type * as api from '../../../types/testing.d.ts'
-import { checkInteger, refuseUnknownOptions } from '../../options.ts'
-import { isOfNode, OWN_CLIENT_ID } from './client-ids.ts'
-import { errorAnswer } from './error-answer.ts'
+import { checkInteger, rejectUnknownOptions } from '../../options.ts'
+import { isNodeClientId, OWN_CLIENT_ID } from './client-ids.ts'
+import { buildErrorResponse } from './error-answer.ts'
 import { TopicNames } from './topics.ts'
 
 /** What a fault does to a request. */
@@ -27,7 +27,7 @@ interface Rule extends api.Fault {
   hits: number
 }
 
-type Answer = Admission<unknown>['response']
+type AdmittedResponse = Admission<unknown>['response']
 
 const optionNames = ['times', 'topic', 'clientId', 'node'] as const
 
@@ -49,20 +49,23 @@ export class Faults {
   }
 
   fail(apiName: string, errorName: string, options: api.FaultOptions = {}): api.Fault {
-    refuseUnknownOptions('fail', options, optionNames)
+    rejectUnknownOptions('fail', options, optionNames)
     const codes: Readonly<Record<string, number>> = ErrorCode
-    const error = { name: known('error', errorName, Object.keys(codes)), code: codes[errorName]! }
+    const error = {
+      name: ensureKnown('error', errorName, Object.keys(codes)),
+      code: codes[errorName]!,
+    }
     return this.#add(apiName, { kind: 'fail', error }, options)
   }
 
   delay(apiName: string, delayMs: number, options: api.FaultOptions = {}): api.Fault {
-    refuseUnknownOptions('delay', options, optionNames)
+    rejectUnknownOptions('delay', options, optionNames)
     checkInteger('delay', 'delayMs', delayMs)
     return this.#add(apiName, { kind: 'delay', delayMs }, options)
   }
 
   disconnect(apiName: string, options: api.DisconnectOptions = {}): api.Fault {
-    refuseUnknownOptions('disconnect', options, [...optionNames, 'lost'])
+    rejectUnknownOptions('disconnect', options, [...optionNames, 'lost'])
     const { lost = 'request' } = options
     if (lost !== 'request' && lost !== 'answer') {
       throw new TypeError(`disconnect: lost must be 'request' or 'answer', not ${String(lost)}.`)
@@ -93,19 +96,21 @@ export class Faults {
     request: InterceptedRequest,
     admit: () => Admission<unknown>,
   ): Admission<unknown> {
-    const effect = this.#strike(nodeId, request)
+    const effect = this.#matchRule(nodeId, request)
     if (request.api.name === 'Metadata') return this.#metadata(nodeId, request, admit, effect)
     if (effect?.kind === 'fail') {
-      const { api: asked, version, body } = request
+      const { api: requestApi, version, body } = request
       // A produce with acks=0 has no response, so an error is signalled by closing the connection.
-      const isHeard = asked !== produceApi || (body as ProduceRequest).acks !== 0
-      const answer = isHeard ? errorAnswer(asked, version, body, effect.error) : CLOSE_CONNECTION
-      return { effect: undefined, response: answer }
+      const expectsResponse = requestApi !== produceApi || (body as ProduceRequest).acks !== 0
+      const result = expectsResponse
+        ? buildErrorResponse(requestApi, version, body, effect.error)
+        : CLOSE_CONNECTION
+      return { effect: undefined, response: result }
     }
-    return this.#hampered(nodeId, admit, effect)
+    return this.#admitWithEffect(nodeId, admit, effect)
   }
 
-  #hampered(
+  #admitWithEffect(
     nodeId: number,
     admit: () => Admission<unknown>,
     effect: Effect | undefined,
@@ -115,16 +120,16 @@ export class Faults {
     }
     const admission = admit()
     if (effect === undefined) return admission
-    const later = new Completion<Exclude<Answer, Completion<unknown>>>()
-    const give = (answer: unknown): void => {
+    const later = new Completion<Exclude<AdmittedResponse, Completion<unknown>>>()
+    const deliver = (result: unknown): void => {
       if (effect.kind !== 'delay') return later.resolve(CLOSE_CONNECTION)
       const timer = this.#clock.setTimer(effect.delayMs, () => {
         this.#timers.delete(timer)
-        later.resolve(answer)
+        later.resolve(result)
       })
       this.#timers.set(timer, nodeId)
     }
-    whenAnswered(admission.response, give, (error) => later.reject(error))
+    whenResponded(admission.response, deliver, (error) => later.reject(error))
     return { ...admission, response: later }
   }
 
@@ -137,22 +142,22 @@ export class Faults {
   ): Admission<unknown> {
     const isFailing = effect?.kind === 'fail'
     if (isFailing) Object.assign(request.body as object, { allowAutoTopicCreation: false })
-    const admission = this.#hampered(nodeId, admit, isFailing ? undefined : effect)
-    const told = new Completion<unknown>()
-    const tell = (answer: unknown): void => {
-      if (typeof answer !== 'object' || answer === null) return told.resolve(answer)
-      this.#topics.learn(answer)
-      if (!isFailing) return told.resolve(answer)
-      const { topics } = answer as { readonly topics: readonly object[] }
+    const admission = this.#admitWithEffect(nodeId, admit, isFailing ? undefined : effect)
+    const completion = new Completion<unknown>()
+    const complete = (result: unknown): void => {
+      if (typeof result !== 'object' || result === null) return completion.resolve(result)
+      this.#topics.learn(result)
+      if (!isFailing) return completion.resolve(result)
+      const { topics } = result as { readonly topics: readonly object[] }
       const failed = topics.map((topic) => ({
         ...topic,
         errorCode: effect.error.code,
         partitions: [],
       }))
-      told.resolve({ ...answer, topics: failed })
+      completion.resolve({ ...result, topics: failed })
     }
-    whenAnswered(admission.response, tell, (error) => told.reject(error))
-    return { ...admission, response: told }
+    whenResponded(admission.response, complete, (error) => completion.reject(error))
+    return { ...admission, response: completion }
   }
 
   #add(apiName: string, effect: Effect, options: api.FaultOptions): api.Fault {
@@ -164,7 +169,7 @@ export class Faults {
     }
     const names = brokerHandlers.map(({ api: served }) => served.name)
     const rule: Rule = {
-      api: known('API', apiName, names),
+      api: ensureKnown('API', apiName, names),
       effect,
       options,
       hits: 0,
@@ -176,12 +181,15 @@ export class Faults {
   }
 
   /** Returns the effect of the first rule that matches the request, and counts the hit. */
-  #strike(nodeId: number, { api: asked, clientId, body }: InterceptedRequest): Effect | undefined {
+  #matchRule(
+    nodeId: number,
+    { api: requestApi, clientId, body }: InterceptedRequest,
+  ): Effect | undefined {
     if (this.#rules.size === 0 || clientId === OWN_CLIENT_ID) return undefined
     for (const rule of this.#rules) {
       const { topic, clientId: wanted, node = nodeId, times = Infinity } = rule.options
-      if (rule.api !== asked.name || node !== nodeId) continue
-      if (wanted === undefined ? isOfNode(clientId) : wanted !== clientId) continue
+      if (rule.api !== requestApi.name || node !== nodeId) continue
+      if (wanted === undefined ? isNodeClientId(clientId) : wanted !== clientId) continue
       if (topic !== undefined && !this.#topics.in(body).includes(topic)) continue
       rule.hits++
       if (rule.hits >= times) rule.clear()
@@ -192,18 +200,18 @@ export class Faults {
 }
 
 /** Returns `name` if it is in `names`. Otherwise throws a `TypeError` that suggests the closest match. */
-function known(kind: string, name: string, names: readonly string[]): string {
+function ensureKnown(kind: string, name: string, names: readonly string[]): string {
   if (names.includes(name)) return name
   const near = nearestName(String(name), names)
   const hint = near === undefined ? '' : ` Did you mean ${near}?`
   throw new TypeError(`Unknown ${kind} "${name}".${hint}`)
 }
 
-function whenAnswered(
-  response: Answer,
-  onAnswer: (answer: unknown) => void,
+function whenResponded(
+  response: AdmittedResponse,
+  onResponse: (result: unknown) => void,
   onError: (error: Error) => void,
 ): void {
-  if (response instanceof Completion) response.whenSettled(onAnswer, onError)
-  else onAnswer(response)
+  if (response instanceof Completion) response.whenSettled(onResponse, onError)
+  else onResponse(response)
 }
