@@ -10,7 +10,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { eventually } from '../support/eventually.ts'
 import { JavaConsumer, JavaProducer } from './cluster/java-clients.ts'
-import { judge } from './cluster/judge.ts'
+import { checkHistories } from './cluster/judge.ts'
 import {
   readToEnd,
   recordOffsets,
@@ -25,7 +25,7 @@ const PARTITIONS = 6
 const TOPICS = ['kafkajs', 'java'] as const
 /** Time under load between a node's recovery and the next kill. */
 const QUIET_MS = 1500
-const AWAY_MS = 1000
+const DOWNTIME_MS = 1000
 
 const columns: Columns = [
   ['kill', 4],
@@ -36,7 +36,7 @@ const columns: Columns = [
   ['in sync ms', 10],
 ]
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -103,13 +103,13 @@ class Campaign {
           }
     const groups = java === undefined ? ['kafkajs'] : TOPICS
     const witness = this.#recorder('witness')
-    say(tableHead(columns))
+    print(tableHead(columns))
     for (let kill = 1; kill <= kills; kill++) {
       const id = ids[(kill - 1) % ids.length]!
       await wait(QUIET_MS)
       for (const producer of producers) producer.longestPauseMs = 0
       await this.#cluster.kill(id)
-      await wait(AWAY_MS)
+      await wait(DOWNTIME_MS)
       for (const group of groups) {
         await recordOffsets(this.#kafka, witness, group, group, PARTITIONS)
       }
@@ -123,7 +123,7 @@ class Campaign {
         (sum, producer) => sum + producer.acknowledged,
         0,
       )
-      say(tableRow(columns, [kill, id, acknowledged, pauseMs, restartMs, inSyncMs]))
+      print(tableRow(columns, [kill, id, acknowledged, pauseMs, restartMs, inSyncMs]))
     }
     await Promise.all([...producers.map((producer) => producer.stop()), java?.producer.stop()])
     await Promise.all([...consumers.map((consumer) => consumer.stop()), java?.consumer.stop()])
@@ -146,10 +146,10 @@ class Campaign {
       'all replicas are back in the ISR',
       async () => {
         const { topics } = await admin.fetchTopicMetadata({ topics: [...TOPICS] })
-        const isWhole = topics.every(({ partitions }) =>
+        const isInSync = topics.every(({ partitions }) =>
           partitions.every(({ isr, replicas }) => isr.length === replicas.length),
         )
-        return isWhole || undefined
+        return isInSync || undefined
       },
       60_000,
     )
@@ -163,15 +163,15 @@ async function main(kills: number): Promise<void> {
   let failure: string | undefined
   try {
     await campaign.run(kills)
-    const { counts } = await judge(campaign.histories, say)
+    const { counts } = await checkHistories(campaign.histories, print)
     if (counts.size > 0) failure = 'the client histories contain anomalies'
   } catch (error) {
     failure = String(error)
   }
   await cluster.stop()
   if (failure === undefined) await cluster.remove()
-  else say(`\n${failure}\nHistories, logs and data are kept in ${cluster.folder}`)
-  say(failure === undefined ? `\n${kills} passed, 0 failed` : '\n0 passed, 1 failed')
+  else print(`\n${failure}\nHistories, logs and data are kept in ${cluster.folder}`)
+  print(failure === undefined ? `\n${kills} passed, 0 failed` : '\n0 passed, 1 failed')
   process.exit(failure === undefined ? 0 : 1)
 }
 

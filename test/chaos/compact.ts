@@ -32,7 +32,7 @@ const columns: Columns = [
   ['outcome', 0],
 ]
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -54,12 +54,16 @@ class Occurrences {
 
   /** Prints the counts and returns the number of events that never occurred. */
   report(): number {
-    for (const [what, count] of this.#counts) say(`${String(count).padStart(10)}  ${what}`)
+    for (const [what, count] of this.#counts) print(`${String(count).padStart(10)}  ${what}`)
     return [...this.#counts.values()].filter((count) => count === 0).length
   }
 }
 
-function note(occurrences: Occurrences, campaign: KillCampaign, report: KillReport): void {
+function countOccurrences(
+  occurrences: Occurrences,
+  campaign: KillCampaign,
+  report: KillReport,
+): void {
   const { rolls, cleanedSegments, deletedSegments } = campaign.storageCounts
   const { cleanedPartitions, deletingPartitions, straddlingPartitions, compacted: left } = report
   occurrences.add('records acknowledged', report.acknowledgedRecords)
@@ -97,10 +101,10 @@ async function killUntil(
         deletedSegments - before.deletedSegments,
       ]
       const cells = [kills, name, acknowledgedRecords, unacknowledgedRecords, ...happened]
-      say(tableRow(columns, [...cells, Math.round(restartMs), 'ok']))
-      note(occurrences, campaign, report)
+      print(tableRow(columns, [...cells, Math.round(restartMs), 'ok']))
+      countOccurrences(occurrences, campaign, report)
     } catch (error) {
-      say(tableRow(columns, [kills, name, ...Array<string>(6).fill('-'), 'FAIL']))
+      print(tableRow(columns, [kills, name, ...Array<string>(6).fill('-'), 'FAIL']))
       throw error
     }
   }
@@ -108,8 +112,8 @@ async function killUntil(
 }
 
 async function main(minutes: number, seed: number): Promise<void> {
-  say(`CHAOS_SEED=${seed}`)
-  say(tableHead(columns))
+  print(`CHAOS_SEED=${seed}`)
+  print(tableHead(columns))
   const occurrences = new Occurrences()
   let [passed, failed] = [0, 0]
   const campaign = await KillCampaign.start(housekeepingPlan)
@@ -121,13 +125,13 @@ async function main(minutes: number, seed: number): Promise<void> {
     await campaign.dispose()
   } catch (error) {
     failed++
-    say(`\n${String(error)}\nThe broker's data is kept in ${await campaign.leave()}`)
+    print(`\n${String(error)}\nThe broker's data is kept in ${await campaign.keepData()}`)
   }
-  say('')
+  print('')
   const neverHappened = occurrences.report()
   // A run that failed early is not expected to have seen every event.
   if (failed === 0) failed += neverHappened
-  say(`\n${passed} passed, ${failed} failed`)
+  print(`\n${passed} passed, ${failed} failed`)
   process.exitCode = failed > 0 ? 1 : 0
 }
 

@@ -12,7 +12,7 @@ import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 const KILLS = 20
 const UNACKNOWLEDGED_RECORDS_MIN = 1_000
 /** At least one kill in four must straddle a segment roll. */
-const STRADDLING_PART = 1 / 4
+const STRADDLING_FRACTION = 1 / 4
 const AFTER_MS_MAX = 600
 
 const columns: Columns = [
@@ -33,11 +33,11 @@ interface Tally {
   straddling: number
 }
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-function told(report: KillReport): readonly (string | number)[] {
+function reportCells(report: KillReport): readonly (string | number)[] {
   const { acknowledgedRecords, unacknowledgedRecords, straddlingPartitions } = report
   const { generation, committed, restartMs } = report
   const restart = Math.round(restartMs)
@@ -61,10 +61,10 @@ async function killOnce(
     tally[isEnough ? 'passed' : 'failed']++
     if (report.straddlingPartitions > 0) tally.straddling++
     const outcome = isEnough ? 'ok' : 'FAIL: too few records in flight'
-    say(tableRow(columns, [kill, name, ...told(report), outcome]))
+    print(tableRow(columns, [kill, name, ...reportCells(report), outcome]))
   } catch (error) {
     tally.failed++
-    say(tableRow(columns, [kill, name, ...Array<string>(6).fill('-'), `FAIL: ${String(error)}`]))
+    print(tableRow(columns, [kill, name, ...Array<string>(6).fill('-'), `FAIL: ${String(error)}`]))
     throw error
   }
 }
@@ -72,24 +72,24 @@ async function killOnce(
 async function main(kills: number, seed: number): Promise<void> {
   const random = new Prng(seed)
   const tally: Tally = { passed: 0, failed: 0, straddling: 0 }
-  say(`CHAOS_SEED=${seed}`)
-  say(tableHead(columns))
+  print(`CHAOS_SEED=${seed}`)
+  print(tableHead(columns))
   const campaign = await KillCampaign.start(rollingPlan)
   try {
     for (let kill = 1; kill <= kills; kill++) await killOnce(campaign, kill, random, tally)
-    const straddlingMin = Math.ceil(kills * STRADDLING_PART)
+    const straddlingMin = Math.ceil(kills * STRADDLING_FRACTION)
     tally[tally.straddling >= straddlingMin ? 'passed' : 'failed']++
-    say(
+    print(
       `\n${tally.straddling} kills straddled a segment roll; at least ${straddlingMin} are required`,
     )
-    say(`${await campaign.sweep()} acknowledged records read again after the last kill`)
+    print(`${await campaign.sweep()} acknowledged records read again after the last kill`)
     tally.passed++
     await campaign.dispose()
   } catch (error) {
     if (tally.failed === 0) tally.failed++
-    say(`\n${String(error)}\nThe broker's data is kept in ${await campaign.leave()}`)
+    print(`\n${String(error)}\nThe broker's data is kept in ${await campaign.keepData()}`)
   }
-  say(`\n${tally.passed} passed, ${tally.failed} failed`)
+  print(`\n${tally.passed} passed, ${tally.failed} failed`)
   process.exitCode = tally.failed > 0 ? 1 : 0
 }
 

@@ -4,7 +4,7 @@
  * Prints a row as each case ends, then the whole table and `N passed, N failed`. Exits with 1 on a failure.
  */
 import { parseArgs } from 'node:util'
-import { judge, columns, type CaseReport } from './load/case-report.ts'
+import { evaluateCase, columns, type CaseReport } from './load/case-report.ts'
 import { cases, type LoadCase } from './load/cases.ts'
 import { LoadCampaign, type WindowFigures } from './load/load-campaign.ts'
 
@@ -17,7 +17,7 @@ interface Options {
   readonly windowMs: number
 }
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -46,18 +46,21 @@ async function main(wanted: readonly LoadCase[], options: Options): Promise<void
   try {
     // Warm up: the first requests of a process are slow regardless of load.
     await campaign.window(undefined, WARM_UP_MS)
-    say(row(columns))
+    print(row(columns))
     for (const one of wanted) {
-      const { cells, isPassed } = judge({ case: one, ...(await run(campaign, one, options)) })
+      const { cells, isPassed } = evaluateCase({
+        case: one,
+        ...(await run(campaign, one, options)),
+      })
       if (!isPassed) failed++
       rows.push(row(cells))
-      say(row(cells))
+      print(row(cells))
     }
   } finally {
     await campaign.dispose()
   }
-  say(`\n${[row(columns), row(columns.map(() => '---')), ...rows].join('\n')}`)
-  say(`\n${wanted.length - failed} passed, ${failed} failed`)
+  print(`\n${[row(columns), row(columns.map(() => '---')), ...rows].join('\n')}`)
+  print(`\n${wanted.length - failed} passed, ${failed} failed`)
   process.exitCode = failed > 0 ? 1 : 0
 }
 

@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import type { AnomalyName, HistoryReport } from '@samsa/testkit/history'
 import { canMount } from '../support/broker-process.ts'
-import { judge } from './cluster/judge.ts'
+import { checkHistories } from './cluster/judge.ts'
 import { Campaign } from './operations/campaign.ts'
 import { ProcessCluster } from './operations/process-cluster.ts'
 
@@ -23,19 +23,21 @@ const { values } = parseArgs({
   },
 })
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-function refuse(why: string): never {
-  process.stderr.write(`${why}\n`)
+function exitWithUsageError(message: string): never {
+  process.stderr.write(`${message}\n`)
   process.exit(2)
 }
 
 /** Re-executes this command with private mounts and a private loopback interface. */
 function enterNamespaces(): never {
   if (!canMount())
-    refuse('pnpm chaos requires Linux namespaces, but unshare cannot create them on this machine.')
+    exitWithUsageError(
+      'pnpm chaos requires Linux namespaces, but unshare cannot create them on this machine.',
+    )
   const unshare = ['unshare', '--user', '--map-root-user', '--mount', '--net']
   const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--in-namespaces']
   return process.execve!('/usr/bin/env', ['env', ...unshare, ...self], process.env)
@@ -50,7 +52,7 @@ function summarize(
   const count = (...names: readonly AnomalyName[]): number =>
     names.reduce((sum, name) => sum + (counts.get(name) ?? 0), 0)
   const rows: readonly (readonly [string, number | string])[] = [
-    ...campaign.struck,
+    ...campaign.faultCounts,
     ['total faults', campaign.faults],
     ...[...seen].sort(([one], [other]) => one.localeCompare(other)),
     ['records acknowledged', acknowledged],
@@ -59,8 +61,8 @@ function summarize(
     ['total anomalies', count(...counts.keys())],
     ['replicas equal', areReplicasEqual ? 'yes' : 'unknown'],
   ]
-  say('')
-  for (const [what, value] of rows) say(`${String(value).padStart(9)}  ${what}`)
+  print('')
+  for (const [what, value] of rows) print(`${String(value).padStart(9)}  ${what}`)
 }
 
 async function main(minutes: number, seed: number): Promise<never> {
@@ -72,30 +74,30 @@ async function main(minutes: number, seed: number): Promise<never> {
   })
   const cluster = new ProcessCluster(seed)
   process.on('uncaughtException', cluster.fail)
-  const campaign = new Campaign(cluster, seed, say)
+  const campaign = new Campaign(cluster, seed, print)
   const ended = Promise.race([campaign.run(minutes), cluster.failed])
   const outcome = await Promise.race([ended.then(() => undefined, String), interrupt])
   if (outcome === 'interrupted') {
     await cluster.dispose(false)
-    say(`\nInterrupted after ${campaign.faults} faults; the history was not checked.`)
+    print(`\nInterrupted after ${campaign.faults} faults; the history was not checked.`)
     process.exit(INTERRUPTED)
   }
   // Stop the nodes, so that operations still running after a failure cannot change the data.
   await cluster.halt()
-  const report = await judge([cluster.history.path], say)
+  const report = await checkHistories([cluster.history.path], print)
   const failure =
     outcome ?? (report.counts.size > 0 ? 'The client history contains anomalies' : undefined)
   summarize(cluster, campaign, report, outcome === undefined)
   await cluster.dispose(failure !== undefined)
   if (failure !== undefined)
-    say(`\n${failure}\nHistory, logs and data are kept in ${cluster.folder}`)
-  say(failure === undefined ? `\n${campaign.faults} passed, 0 failed` : '\n0 passed, 1 failed')
+    print(`\n${failure}\nHistory, logs and data are kept in ${cluster.directory}`)
+  print(failure === undefined ? `\n${campaign.faults} passed, 0 failed` : '\n0 passed, 1 failed')
   process.exit(failure === undefined ? 0 : 1)
 }
 
 const [minutes, seed] = [Number(values.minutes), Number(values.seed)]
 if (!(minutes > 0) || !Number.isSafeInteger(seed)) {
-  refuse(
+  exitWithUsageError(
     '--minutes must be positive and --seed an integer. Usage: pnpm chaos [--minutes M] [--seed S]',
   )
 }

@@ -35,7 +35,7 @@ const columns: Columns = [
   ['in sync ms', 10],
 ]
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -60,25 +60,25 @@ class Campaign {
     await this.#createTopics(partitions)
     const { bootstrap, folder } = this.#cluster
     const load = await RecordedLoad.start({
-      folder,
+      directory: folder,
       bootstrap,
       topic: TOPIC,
       partitions: LOADED_PARTITIONS,
     })
     const consumer = new RecordedConsumer(load.kafka, load.recorder('consumer'), TOPIC, TOPIC)
     await consumer.start()
-    say(tableHead(columns))
+    print(tableHead(columns))
     for (let round = 1; round <= rounds; round++) {
       await load.progress()
       await Promise.all(this.#cluster.ids.map((id) => this.#cluster.kill(id)))
       const { acknowledged } = load
       const damage = await this.#damageDisk()
       const [order, ...timesMs] = await this.#restart()
-      say(tableRow(columns, [round, order, damage, acknowledged, ...timesMs]))
+      print(tableRow(columns, [round, order, damage, acknowledged, ...timesMs]))
     }
     await load.progress()
     await Promise.all([load.stop(), consumer.stop()])
-    return load.judge()
+    return load.verify()
   }
 
   async #createTopics(partitions: number): Promise<void> {
@@ -86,8 +86,8 @@ class Campaign {
       await this.#admin.createTopic({ name, partitions: count, replicationFactor: 3 })
     }
     await create(TOPIC, LOADED_PARTITIONS)
-    for (let made = LOADED_PARTITIONS; made < partitions; made += TOPIC_PARTITIONS) {
-      await create(`idle-${made}`, Math.min(TOPIC_PARTITIONS, partitions - made))
+    for (let created = LOADED_PARTITIONS; created < partitions; created += TOPIC_PARTITIONS) {
+      await create(`idle-${created}`, Math.min(TOPIC_PARTITIONS, partitions - created))
     }
     await this.#whenAll('are in sync', isInSync)
   }
@@ -153,17 +153,17 @@ async function main(rounds: number, partitions: number, seed: number): Promise<v
   const campaign = new Campaign(cluster, seed)
   let failure: string | undefined
   try {
-    say(`\n${await campaign.run(rounds, partitions)}`)
+    print(`\n${await campaign.run(rounds, partitions)}`)
     const times = campaign.leaderTimesMs.toSorted((one, other) => one - other)
     const median = times[Math.floor(times.length / 2)]
-    say(`all leaders after the last launch: median ${median} ms, longest ${times.at(-1)} ms`)
+    print(`all leaders after the last launch: median ${median} ms, longest ${times.at(-1)} ms`)
   } catch (error) {
     failure = String(error)
   }
   await cluster.stop()
   if (failure === undefined) await cluster.remove()
-  else say(`\n${failure}\nHistories, logs and data are kept in ${cluster.folder}`)
-  say(failure === undefined ? `\n${rounds} passed, 0 failed` : '\n0 passed, 1 failed')
+  else print(`\n${failure}\nHistories, logs and data are kept in ${cluster.folder}`)
+  print(failure === undefined ? `\n${rounds} passed, 0 failed` : '\n0 passed, 1 failed')
   process.exit(failure === undefined ? 0 : 1)
 }
 

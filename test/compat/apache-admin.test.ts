@@ -17,9 +17,19 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { callAdmin } from './support/admin-calls.ts'
-import { controllerQuestions, questions } from './support/admin-questions.ts'
-import { masked, type ToolOutcome, type ToolStep, untilToolPrints } from './support/apache-tools.ts'
-import { addressOf, BothBrokers, type Outcomes, type Side } from './support/both-brokers.ts'
+import { controllerProbes, brokerProbes } from './support/admin-questions.ts'
+import {
+  maskOutput,
+  type ToolOutcome,
+  type ToolStep,
+  untilToolPrints,
+} from './support/apache-tools.ts'
+import {
+  addressOf,
+  BothBrokers,
+  type Outcomes,
+  type BrokerEndpoints,
+} from './support/both-brokers.ts'
 import { comparable } from './support/comparable.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
@@ -35,7 +45,7 @@ const OFFSETS_PARTITIONS = 50
 const timestamp = BigInt(clock.wallMs())
 
 /** The connections to one broker, and a member of group `readers` that has read topic `t`. */
-interface Asked {
+interface BrokerClients {
   readonly client: PlainClient
   /** A connection to the controller listener. */
   readonly controller: PlainClient
@@ -43,7 +53,7 @@ interface Asked {
   readonly reader: Consumer
 }
 
-async function prepare(side: Side): Promise<Asked> {
+async function prepare(side: BrokerEndpoints): Promise<BrokerClients> {
   const address = addressOf(side.bootstrap)
   const options = { net, clock, random, tools: batchTools, bootstrap: [address], clientId: 'test' }
   const client = await PlainClient.open(address)
@@ -75,7 +85,7 @@ async function prepare(side: Side): Promise<Asked> {
   })
   const directory = await eventually('all partition logs exist', async () => {
     const all = describeLogDirsRequest({ topics: null })
-    const [only] = (await client.ask(describeLogDirsApi, all)).results
+    const [only] = (await client.send(describeLogDirsApi, all)).results
     const count = only?.topics.reduce((sum, { partitions: logs }) => sum + logs.length, 0)
     return count === 2 + OFFSETS_PARTITIONS ? only?.logDir : undefined
   })
@@ -169,8 +179,8 @@ const files: Readonly<Record<string, unknown>> = {
 }
 
 /** Masks the IDs, addresses and offsets in the output of the tools that this file runs. */
-function ownMasked(toolStep: ToolStep, output: string): string {
-  return masked(
+function maskBrokerSpecifics(toolStep: ToolStep, output: string): string {
+  return maskOutput(
     toolStep,
     output
       .replace(/"\/[^"]*"/g, '"DIRECTORY"')
@@ -185,19 +195,19 @@ function ownMasked(toolStep: ToolStep, output: string): string {
 
 describe('Apache Kafka and Samsa respond identically', () => {
   let both: BothBrokers | undefined
-  let asked: Outcomes<Asked> | undefined
+  let clients: Outcomes<BrokerClients> | undefined
 
   beforeAll(async () => {
     if (kit === undefined) return
     both = await BothBrokers.start(kit)
     for (const [name, content] of Object.entries(files)) {
-      await writeFile(join(both.folder, name), JSON.stringify(content))
+      await writeFile(join(both.directory, name), JSON.stringify(content))
     }
-    asked = await both.each(prepare)
+    clients = await both.each(prepare)
   })
 
   afterAll(async () => {
-    for (const side of asked === undefined ? [] : [asked.theirs, asked.ours]) {
+    for (const side of clients === undefined ? [] : [clients.theirs, clients.ours]) {
       await side.reader.close()
       side.client.close()
       side.controller.close()
@@ -206,22 +216,22 @@ describe('Apache Kafka and Samsa respond identically', () => {
     await compute.close()
   })
 
-  test.for(questions)('to requests for %s, in every version', async ([, question], { skip }) => {
+  test.for(brokerProbes)('to requests for %s, in every version', async ([, probe], { skip }) => {
     skip(kit === undefined, reason)
-    if (asked === undefined) throw new Error(reason)
-    const answersOf = async ({ client, directory }: Asked) =>
-      (await question(client, directory)).map(comparable)
-    expect(await answersOf(asked.ours)).toEqual(await answersOf(asked.theirs))
+    if (clients === undefined) throw new Error(reason)
+    const collectResponses = async ({ client, directory }: BrokerClients) =>
+      (await probe(client, directory)).map(comparable)
+    expect(await collectResponses(clients.ours)).toEqual(await collectResponses(clients.theirs))
   })
 
-  test.for(controllerQuestions)(
+  test.for(controllerProbes)(
     'to requests for %s on the controller listener',
-    async ([, question], { skip }) => {
+    async ([, probe], { skip }) => {
       skip(kit === undefined, reason)
-      if (asked === undefined) throw new Error(reason)
-      const answersOf = async ({ controller, directory }: Asked) =>
-        (await question(controller, directory)).map(comparable)
-      expect(await answersOf(asked.ours)).toEqual(await answersOf(asked.theirs))
+      if (clients === undefined) throw new Error(reason)
+      const collectResponses = async ({ controller, directory }: BrokerClients) =>
+        (await probe(controller, directory)).map(comparable)
+      expect(await collectResponses(clients.ours)).toEqual(await collectResponses(clients.theirs))
     },
   )
 
@@ -229,21 +239,21 @@ describe('Apache Kafka and Samsa respond identically', () => {
     skip,
   }) => {
     skip(kit === undefined, reason)
-    if (asked === undefined) throw new Error(reason)
+    if (clients === undefined) throw new Error(reason)
     const request = apiVersionsRequest({ clientSoftwareName: 'test', clientSoftwareVersion: '1' })
-    const { theirs, ours } = asked
+    const { theirs, ours } = clients
     for (let version = 0; version <= apiVersionsApi.versionMaxStable; version++) {
-      const told = await ours.client.connection.send(apiVersionsApi, version, request)
+      const actual = await ours.client.connection.send(apiVersionsApi, version, request)
       const expected = await theirs.client.connection.send(apiVersionsApi, version, request)
-      const keys = new Set(told.apiKeys.map(({ apiKey }) => apiKey))
-      expect(told.apiKeys).toEqual(expected.apiKeys.filter(({ apiKey }) => keys.has(apiKey)))
+      const keys = new Set(actual.apiKeys.map(({ apiKey }) => apiKey))
+      expect(actual.apiKeys).toEqual(expected.apiKeys.filter(({ apiKey }) => keys.has(apiKey)))
       for (const features of ['supportedFeatures', 'finalizedFeatures'] as const) {
-        const names = new Set(told[features].map(({ name }) => name))
+        const names = new Set(actual[features].map(({ name }) => name))
         expect(names.has('metadata.version')).toBe(version >= 3)
         const common = expected[features].filter(({ name }) => names.has(name))
-        expect(comparable(told[features])).toEqual(comparable(common))
+        expect(comparable(actual[features])).toEqual(comparable(common))
       }
-      expect(Math.sign(told.finalizedFeaturesEpoch)).toBe(
+      expect(Math.sign(actual.finalizedFeaturesEpoch)).toBe(
         Math.sign(expected.finalizedFeaturesEpoch),
       )
     }
@@ -264,7 +274,7 @@ describe('Apache Kafka and Samsa respond identically', () => {
     const describing = step('kafka-features', 'describe')
     const { theirs, ours } = await both.runTool(describing)
     const linesOf = ({ output }: ToolOutcome): string[] =>
-      masked(describing, output.replace(/Epoch: \d+/g, 'Epoch: OWN')).split('\n')
+      maskOutput(describing, output.replace(/Epoch: \d+/g, 'Epoch: OWN')).split('\n')
     expect(linesOf(theirs)).toEqual(expect.arrayContaining(linesOf(ours)))
     expect(ours.output).toMatch(/metadata\.version .* FinalizedVersionLevel: 4\.3-IV0/)
   })
@@ -272,7 +282,7 @@ describe('Apache Kafka and Samsa respond identically', () => {
   test('through kafka-replica-verification', async ({ skip }) => {
     skip(kit === undefined, reason)
     if (kit === undefined || both === undefined) throw new Error(reason)
-    const verifies = ({ bootstrap }: Side): Promise<string> => {
+    const verify = ({ bootstrap }: BrokerEndpoints): Promise<string> => {
       const argv = [
         '--broker-list',
         bootstrap,
@@ -284,8 +294,8 @@ describe('Apache Kafka and Samsa respond identically', () => {
       const verification = { tool: 'kafka-replica-verification', arguments: argv }
       return untilToolPrints(kit, verification, /max lag is \d+ .* among \d+ partitions/)
     }
-    for (const said of await Promise.all([verifies(both.apache), verifies(both.samsa)])) {
-      expect(said).toMatch(/^max lag is 0 for partition t-\d at offset \d among 2 partitions$/)
+    for (const output of await Promise.all([verify(both.apache), verify(both.samsa)])) {
+      expect(output).toMatch(/^max lag is 0 for partition t-\d at offset \d among 2 partitions$/)
     }
   })
 
@@ -293,7 +303,9 @@ describe('Apache Kafka and Samsa respond identically', () => {
     skip(kit === undefined, reason)
     if (both === undefined) throw new Error(reason)
     const { theirs, ours } = await both.runTool(toolStep)
-    expect(ownMasked(toolStep, ours.output)).toBe(ownMasked(toolStep, theirs.output))
+    expect(maskBrokerSpecifics(toolStep, ours.output)).toBe(
+      maskBrokerSpecifics(toolStep, theirs.output),
+    )
     expect(ours.exitCode).toBe(theirs.exitCode)
   })
 })

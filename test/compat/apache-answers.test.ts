@@ -2,10 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { inputConfigs, inputs, Peer } from '../support/inputs/index.ts'
+import { inputConfigs, inputs, TargetBroker } from '../support/inputs/index.ts'
 import { recordableApis } from '../support/versions/recordable.ts'
-import { recordedStories, recordStories } from '../support/versions/recorded.ts'
-import { storyOf } from '../support/versions/story.ts'
+import { readRecordedTranscripts, writeRecordedTranscripts } from '../support/versions/recorded.ts'
+import { buildTranscript } from '../support/versions/story.ts'
 import { ApacheKafka } from './support/apache-tools.ts'
 import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from '../support/free-ports.ts'
@@ -13,36 +13,41 @@ import { freePortPair } from '../support/free-ports.ts'
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 /** Marks inputs to which Apache Kafka sends no response. These are not sent, to avoid the wait. */
-const SILENCE = 'no answer'
+const NO_RESPONSE = 'no answer'
 
-let folder: string | undefined
+let directory: string | undefined
 let kafka: ApacheKafka | undefined
-let apache: Peer | undefined
+let apache: TargetBroker | undefined
 
 beforeAll(async () => {
   if (kit === undefined) return
-  folder = await mkdtemp(join(tmpdir(), 'samsa-answers-'))
-  kafka = await ApacheKafka.start(kit, join(folder, 'apache'), await freePortPair(), inputConfigs)
-  apache = new Peer(addressOf(kafka.bootstrap), addressOf(kafka.controller))
+  directory = await mkdtemp(join(tmpdir(), 'samsa-answers-'))
+  kafka = await ApacheKafka.start(
+    kit,
+    join(directory, 'apache'),
+    await freePortPair(),
+    inputConfigs,
+  )
+  apache = new TargetBroker(addressOf(kafka.bootstrap), addressOf(kafka.controller))
   await apache.groupsReady()
 })
 
 afterAll(async () => {
   await kafka?.stop()
-  if (folder !== undefined) await rm(folder, { recursive: true, force: true })
+  if (directory !== undefined) await rm(directory, { recursive: true, force: true })
 })
 
 test('the recorded responses for every API version match Apache Kafka’s', async ({ skip }) => {
   skip(kit === undefined, reason)
   const peer = apache
   if (peer === undefined) throw new Error(reason)
-  const told = recordableApis.map(async ({ name, versionMin, versionMaxStable }) => {
-    const story = await storyOf(peer, name, [versionMin, versionMaxStable])
+  const pending = recordableApis.map(async ({ name, versionMin, versionMaxStable }) => {
+    const story = await buildTranscript(peer, name, [versionMin, versionMaxStable])
     return [name, story] as const
   })
-  const stories = new Map(await Promise.all(told))
-  if (process.env['UPDATE_GOLDEN'] !== undefined) recordStories(stories)
-  expect(stories).toEqual(recordedStories())
+  const stories = new Map(await Promise.all(pending))
+  if (process.env['UPDATE_GOLDEN'] !== undefined) writeRecordedTranscripts(stories)
+  expect(stories).toEqual(readRecordedTranscripts())
 })
 
 describe('the expected responses to invalid input match Apache Kafka’s', () => {
@@ -53,7 +58,7 @@ describe('the expected responses to invalid input match Apache Kafka’s', () =>
     const got: Record<string, string> = {}
     for (const input of group) {
       expected[input.name] = input.apache ?? input.expected
-      got[input.name] = input.apache === SILENCE ? SILENCE : await input.send(apache)
+      got[input.name] = input.apache === NO_RESPONSE ? NO_RESPONSE : await input.send(apache)
     }
     expect(got).toEqual(expected)
   })

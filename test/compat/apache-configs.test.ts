@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { PlainClient } from '../support/plain-client.ts'
-import { masked, type ToolStep } from './support/apache-tools.ts'
+import { maskOutput, type ToolStep } from './support/apache-tools.ts'
 import { BothBrokers } from './support/both-brokers.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
@@ -25,7 +25,7 @@ const alter = (type: string, name: string, added: string, deleted?: string): Too
     ...(added === '' ? [] : ['--add-config', added]),
     ...(deleted === undefined ? [] : ['--delete-config', deleted]),
   )
-const tell = (type: string, ...argv: readonly string[]): ToolStep =>
+const describeConfigs = (type: string, ...argv: readonly string[]): ToolStep =>
   configs('--describe', '--entity-type', type, ...argv)
 const metrics = (...argv: readonly string[]): ToolStep => ({
   tool: 'kafka-client-metrics',
@@ -33,7 +33,7 @@ const metrics = (...argv: readonly string[]): ToolStep => ({
 })
 
 /** Later steps describe what earlier steps altered, so that a constant response cannot pass. */
-const story: readonly (readonly [name: string, step: ConfigStep])[] = [
+const steps: readonly (readonly [name: string, step: ConfigStep])[] = [
   [
     'alters all brokers',
     alter('brokers', '', 'message.max.bytes=2000000,log.retention.ms=7000000'),
@@ -42,11 +42,11 @@ const story: readonly (readonly [name: string, step: ConfigStep])[] = [
     'alters one broker',
     alter('brokers', '1', 'log.retention.ms=8000000,log.cleanup.policy=[compact,delete]'),
   ],
-  ['describes the cluster-wide broker defaults', tell('brokers', '--entity-default')],
-  ['describes one broker', tell('brokers', '--entity-name', '1')],
+  ['describes the cluster-wide broker defaults', describeConfigs('brokers', '--entity-default')],
+  ['describes one broker', describeConfigs('brokers', '--entity-name', '1')],
   [
     'describes every config of a broker',
-    { ...tell('brokers', '--entity-name', '1', '--all'), withoutStatic: true },
+    { ...describeConfigs('brokers', '--entity-name', '1', '--all'), withoutStatic: true },
   ],
   ['rejects a change to a read-only config', alter('brokers', '1', 'node.id=2')],
   [
@@ -56,18 +56,21 @@ const story: readonly (readonly [name: string, step: ConfigStep])[] = [
   ['rejects too large a change of a thread count', alter('brokers', '1', 'num.io.threads=100')],
   ['deletes a broker config', alter('brokers', '1', '', 'log.cleanup.policy')],
   ['alters a topic', alter('topics', 't', 'retention.bytes=5000000,flush.ms=9000')],
-  ['describes the sources of a topic’s configs', tell('topics', '--entity-name', 't', '--all')],
+  [
+    'describes the sources of a topic’s configs',
+    describeConfigs('topics', '--entity-name', 't', '--all'),
+  ],
   ['alters a group', alter('groups', 'g', 'consumer.session.timeout.ms=50000')],
   [
     'rejects a group config outside the broker’s limits',
     alter('groups', 'g', 'share.session.timeout.ms=5'),
   ],
-  ['describes all groups', tell('groups')],
-  ['describes every config of a group', tell('groups', '--entity-name', 'g', '--all')],
+  ['describes all groups', describeConfigs('groups')],
+  ['describes every config of a group', describeConfigs('groups', '--entity-name', 'g', '--all')],
   ['alters a logger', alter('broker-loggers', '1', 'root=WARN')],
   [
     'describes logger levels',
-    { ...tell('broker-loggers', '--entity-name', '1'), only: /^(Dynamic| root=)/ },
+    { ...describeConfigs('broker-loggers', '--entity-name', '1'), only: /^(Dynamic| root=)/ },
   ],
   ['rejects an unknown logger', alter('broker-loggers', '1', 'no.such=INFO')],
   [
@@ -75,15 +78,18 @@ const story: readonly (readonly [name: string, step: ConfigStep])[] = [
     metrics('--alter', '--name', 'm', '--interval', '5000', '--match', 'client_id=a.*'),
   ],
   ['describes subscriptions', metrics('--describe')],
-  ['describes a subscription as a config', tell('client-metrics', '--entity-name', 'm', '--all')],
+  [
+    'describes a subscription as a config',
+    describeConfigs('client-metrics', '--entity-name', 'm', '--all'),
+  ],
   ['rejects an invalid pattern', metrics('--alter', '--name', 'm', '--match', 'client_id=(')],
   ['lists subscriptions', metrics('--list')],
   ['deletes a subscription', metrics('--delete', '--name', 'm')],
 ]
 
 /** Reduces both outputs to the lines that are compared. */
-function compared(step: ConfigStep, outputs: readonly string[]): string[] {
-  const all = outputs.map((output) => masked(step, output).split('\n'))
+function selectComparedLines(step: ConfigStep, outputs: readonly string[]): string[] {
+  const all = outputs.map((output) => maskOutput(step, output).split('\n'))
   const keyOf = (line: string): string => line.slice(0, line.indexOf('='))
   const statics = new Set(
     all
@@ -112,13 +118,13 @@ describe('Apache Kafka’s config tools print the same for Samsa as for Apache K
 
   afterAll(() => both?.dispose())
 
-  test.for(story)('%s', async ([, step], { skip }) => {
+  test.for(steps)('%s', async ([, step], { skip }) => {
     skip(kit === undefined, reason)
     if (both === undefined) throw new Error(reason)
     const { theirs, ours } = await both.runTool(step)
-    const [wanted, told] = compared(step, [theirs.output, ours.output])
-    expect(wanted).not.toBe('')
-    expect(told).toBe(wanted)
+    const [expected, actual] = selectComparedLines(step, [theirs.output, ours.output])
+    expect(expected).not.toBe('')
+    expect(actual).toBe(expected)
     expect(ours.exitCode).toBe(theirs.exitCode)
   })
 })

@@ -14,10 +14,10 @@ import {
   ORDERS,
   ROLLED_BATCHES,
   TRIMMED_RECORDS,
-  writeStory,
-  type Story,
+  writeDirectoryData,
+  type DirectoryData,
 } from './support/directory-story.ts'
-import { lookAt, type View } from './support/directory-view.ts'
+import { viewDirectory, type DirectoryView } from './support/directory-view.ts'
 import { type Dump, dumpBy, filesIn } from './support/dump-log.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { ToolShell } from './support/tool-shell.ts'
@@ -27,21 +27,21 @@ const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 /** Exit code of a JVM after a graceful shutdown by SIGTERM. */
-const SIGTERM_OF_JVM = 143
+const JVM_SIGTERM_EXIT_CODE = 143
 
 /**
  * The results of a round trip: Samsa writes a data directory, Apache Kafka runs on a copy, then Samsa runs on that
  * copy.
  */
-interface Journey {
-  readonly story: Story
+interface RoundTrip {
+  readonly testData: DirectoryData
   /** Path of the original directory, which only Samsa has written. */
   readonly written: string
-  readonly samsa: View
+  readonly samsa: DirectoryView
   readonly samsaExit: number | null
-  readonly apache: View
+  readonly apache: DirectoryView
   readonly apacheExit: number | null
-  readonly samsaAgain: View
+  readonly samsaAgain: DirectoryView
 }
 
 /** All three runs use the same address, because the quorum's voter set records the controller's endpoint. */
@@ -71,11 +71,11 @@ async function onSamsa(
 }
 
 async function onApache(
-  { folder, data }: { readonly folder: string; readonly data: string },
+  { directory, data }: { readonly directory: string; readonly data: string },
   port: number,
   use: () => Promise<void>,
 ): Promise<number | null> {
-  const server = await ApacheServer.start(kit ?? '', folder, combinedNode(port, data))
+  const server = await ApacheServer.start(kit ?? '', directory, combinedNode(port, data))
   try {
     await use()
     return await server.stop()
@@ -84,29 +84,29 @@ async function onApache(
   }
 }
 
-async function travel(tools: ToolShell, folder: string): Promise<Journey> {
+async function runRoundTrip(tools: ToolShell, directory: string): Promise<RoundTrip> {
   const port = await freePortPair()
-  const place = { shell: tools, folder, port }
-  const [written, copy] = [join(folder, 'samsa'), join(folder, 'apache')]
-  const views: View[] = []
-  let story: Story | undefined
-  const look = async (): Promise<void> => {
-    if (story === undefined) throw new Error('the test data has not been written')
-    views.push(await lookAt(place, story, views.length))
+  const target = { shell: tools, directory, port }
+  const [written, copy] = [join(directory, 'samsa'), join(directory, 'apache')]
+  const views: DirectoryView[] = []
+  let testData: DirectoryData | undefined
+  const inspect = async (): Promise<void> => {
+    if (testData === undefined) throw new Error('the test data has not been written')
+    views.push(await viewDirectory(target, testData, views.length))
   }
   const samsaExit = await onSamsa(written, port, async ({ bootstrap }) => {
     const client = await PlainClient.open({ host: '127.0.0.1', port })
-    story = await writeStory(client, bootstrap)
+    testData = await writeDirectoryData(client, bootstrap)
     client.close()
-    await look()
+    await inspect()
   })
   await cp(written, copy, { recursive: true })
-  const apacheExit = await onApache({ folder, data: copy }, port, look)
-  await onSamsa(copy, port, look)
+  const apacheExit = await onApache({ directory, data: copy }, port, inspect)
+  await onSamsa(copy, port, inspect)
   const [samsa, apache, samsaAgain] = views
-  if (story === undefined || samsa === undefined || apache === undefined) throw new Error(reason)
+  if (testData === undefined || samsa === undefined || apache === undefined) throw new Error(reason)
   if (samsaAgain === undefined) throw new Error('the third run was not inspected')
-  return { story, written, samsa, samsaExit, apache, apacheExit, samsaAgain }
+  return { testData, written, samsa, samsaExit, apache, apacheExit, samsaAgain }
 }
 
 let shell: ToolShell | undefined
@@ -118,33 +118,33 @@ beforeAll(async () => {
 afterAll(() => shell?.close())
 
 describe('a Samsa data directory, moved to Apache Kafka and back', () => {
-  let folder: string | undefined
-  let journey: Journey | undefined
+  let directory: string | undefined
+  let roundTrip: RoundTrip | undefined
 
   beforeAll(async () => {
     if (shell === undefined) return
-    folder = await mkdtemp(join(tmpdir(), 'samsa-directory-'))
-    journey = await travel(shell, folder)
+    directory = await mkdtemp(join(tmpdir(), 'samsa-directory-'))
+    roundTrip = await runRoundTrip(shell, directory)
   }, MINUTES_5_MS)
 
   afterAll(async () => {
-    if (folder !== undefined) await rm(folder, { recursive: true, force: true })
+    if (directory !== undefined) await rm(directory, { recursive: true, force: true })
   })
 
-  function travelled(): Journey {
-    if (journey === undefined) throw new Error(reason)
-    return journey
+  function getRoundTrip(): RoundTrip {
+    if (roundTrip === undefined) throw new Error(reason)
+    return roundTrip
   }
 
   test('is shut down cleanly by both', ({ skip }) => {
     skip(kit === undefined, reason)
-    expect(travelled().samsaExit).toBe(0)
-    expect(travelled().apacheExit).toBe(SIGTERM_OF_JVM)
+    expect(getRoundTrip().samsaExit).toBe(0)
+    expect(getRoundTrip().apacheExit).toBe(JVM_SIGTERM_EXIT_CODE)
   })
 
   test('has the same topics, ids and configs, and no deleted topic', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { samsa, apache, samsaAgain } = travelled()
+    const { samsa, apache, samsaAgain } = getRoundTrip()
     for (const name of ['orders', 'codecs', 'trimmed', 'rolled', 'sequenced']) {
       expect(samsa.topics).toMatch(new RegExp(`Topic: ${name}\\s+TopicId: \\S{22}`))
     }
@@ -156,7 +156,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
 
   test('has the same configs of brokers, groups and client metrics', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { samsa, apache, samsaAgain } = travelled()
+    const { samsa, apache, samsaAgain } = getRoundTrip()
     expect(samsa.configs).toEqual([
       '4 "" message.max.bytes=3000000',
       '4 "" min.insync.replicas=1',
@@ -172,15 +172,15 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
 
   test('has the same records with keys, headers and offsets, in every codec', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { story, samsa, apache, samsaAgain } = travelled()
-    expect(samsa.recordLines).toEqual(story.recordLines)
-    expect(apache.recordLines).toEqual(story.recordLines)
-    expect(samsaAgain.recordLines).toEqual(story.recordLines)
+    const { testData, samsa, apache, samsaAgain } = getRoundTrip()
+    expect(samsa.recordLines).toEqual(testData.recordLines)
+    expect(apache.recordLines).toEqual(testData.recordLines)
+    expect(samsaAgain.recordLines).toEqual(testData.recordLines)
   })
 
   test('has the same bytes between the same start and end offsets', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { samsa, apache, samsaAgain } = travelled()
+    const { samsa, apache, samsaAgain } = getRoundTrip()
     expect(Object.keys(samsa.logs)).toHaveLength(11)
     expect(samsa.logs['trimmed-0']?.logStartOffset).toBe(10)
     expect(apache.logs).toEqual(samsa.logs)
@@ -189,7 +189,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
 
   test('has the same group with the same committed offsets', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { samsa, apache, samsaAgain } = travelled()
+    const { samsa, apache, samsaAgain } = getRoundTrip()
     expect(samsa.offsets.match(/^readers\s+orders\s+\d\s+20\s+20\s+0/gm)).toHaveLength(3)
     expect(apache.offsets).toBe(samsa.offsets)
     expect(samsaAgain.offsets).toBe(samsa.offsets)
@@ -197,7 +197,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
 
   test('deduplicates an idempotent producer’s last batch and accepts the next ones', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { samsa, apache, samsaAgain } = travelled()
+    const { samsa, apache, samsaAgain } = getRoundTrip()
     expect(samsa.sequence).toEqual([
       [0, 0],
       [0, 1],
@@ -215,12 +215,12 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
   })
 
   async function dumpOf(partitions: RegExp, files: RegExp, ...flags: string[]): Promise<Dump> {
-    const { written } = travelled()
+    const { written } = getRoundTrip()
     return dumpBy(shell!, await filesIn(written, partitions, files), ...flags)
   }
 
-  function expectSound({ files, exitCode, complaints, lines }: Dump): void {
-    expect(complaints).toEqual([])
+  function expectValid({ files, exitCode, problems, lines }: Dump): void {
+    expect(problems).toEqual([])
     expect(exitCode).toBe(0)
     expect(files.length).toBeGreaterThan(0)
     expect(lines.filter((line) => line.startsWith('Dumping '))).toEqual(
@@ -232,25 +232,25 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     skip(kit === undefined, reason)
     const partitions = /^(orders|codecs|trimmed|rolled|sequenced)-\d+$/
     const logs = await dumpOf(partitions, /\.(log|index|timeindex)$/, '--deep-iteration')
-    expectSound(logs)
+    expectValid(logs)
     expect(logs.files.length).toBeGreaterThanOrEqual(42)
     expect(logs.lines.filter((line) => line.startsWith('| offset: '))).toHaveLength(
       ORDERS + CODEC_RECORDS * codecs.length + TRIMMED_RECORDS + ROLLED_BATCHES + 2,
     )
     const indexes = await dumpOf(partitions, /\.index$/, '--index-sanity-check')
-    expectSound(indexes)
+    expectValid(indexes)
     const { lines, files } = indexes
     // The tool does not check empty indexes.
     expect(lines.filter((line) => line.endsWith(' passed sanity check.'))).toHaveLength(4)
     expect(lines.filter((line) => line.endsWith(' is empty.'))).toHaveLength(files.length - 4)
-    expectSound(await dumpOf(partitions, /\.index$/, '--verify-index-only'))
+    expectValid(await dumpOf(partitions, /\.index$/, '--verify-index-only'))
   })
 
   test('has producer snapshots that kafka-dump-log reads', async ({ skip }) => {
     skip(kit === undefined, reason)
     const snapshots = await dumpOf(/^sequenced-0$/, /\.snapshot$/)
-    expectSound(snapshots)
-    const { producerId } = travelled().story.sequence
+    expectValid(snapshots)
+    const { producerId } = getRoundTrip().testData.sequence
     expect(snapshots.lines.join('\n')).toMatch(
       new RegExp(`producerId: ${producerId} producerEpoch: 0 .* lastSequence: 1`),
     )
@@ -260,10 +260,10 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     skip(kit === undefined, reason)
     const files = /\.(log|index|timeindex)$/
     const offsets = await dumpOf(/^__consumer_offsets-\d+$/, files, '--offsets-decoder')
-    expectSound(offsets)
-    const told = offsets.lines.join('\n')
-    expect(told).toMatch(/"group":"readers","topic":"orders","partition":2\}.*"offset":20,/)
-    expect(told).toMatch(/"group":"readers"\}\}.*"protocolType":"consumer","generation":1/)
+    expectValid(offsets)
+    const output = offsets.lines.join('\n')
+    expect(output).toMatch(/"group":"readers","topic":"orders","partition":2\}.*"offset":20,/)
+    expect(output).toMatch(/"group":"readers"\}\}.*"protocolType":"consumer","generation":1/)
   })
 
   test('has a metadata log and snapshots that kafka-dump-log decodes', async ({ skip }) => {
@@ -273,14 +273,14 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
       /^0.*(?:log|index|timeindex|checkpoint)$/,
       '--cluster-metadata-decoder',
     )
-    expectSound(metadata)
-    const told = metadata.lines.join('\n')
-    expect(told).toContain('"type":"TOPIC_RECORD","version":0,"data":{"name":"orders"')
+    expectValid(metadata)
+    const output = metadata.lines.join('\n')
+    expect(output).toContain('"type":"TOPIC_RECORD","version":0,"data":{"name":"orders"')
     // The start of the log was deleted, so Apache Kafka must have loaded that metadata from a snapshot.
     expect(metadata.files.some((file) => /\/0{20}\.log$/.test(file))).toBe(false)
-    expect(told).toContain('SnapshotFooter')
-    expect(told).toContain('"type":"BROKER_REGISTRATION_CHANGE_RECORD"')
-    expect(told).toContain('KRaftVoters')
+    expect(output).toContain('SnapshotFooter')
+    expect(output).toContain('"type":"BROKER_REGISTRATION_CHANGE_RECORD"')
+    expect(output).toContain('KRaftVoters')
   })
 })
 
@@ -294,12 +294,12 @@ async function killWhileWriting(broker: BrokerProcess, topic: string): Promise<n
   const topicName = await client.createTopic(topic, 1)
   let acknowledged = 0
   let killed: Promise<void> | undefined
-  const answers = Array.from({ length: SENT }, async (_, index) => {
+  const responses = Array.from({ length: SENT }, async (_, index) => {
     const { errorCode } = await client.produce(topicName, 0, -1, batch({}, [`value ${index}`]))
     if (errorCode === ErrorCode.NONE) acknowledged += 1
     if (acknowledged === ACKNOWLEDGED_MIN) killed = broker.kill()
   })
-  await Promise.allSettled(answers)
+  await Promise.allSettled(responses)
   await killed
   client.close()
   return acknowledged
@@ -311,11 +311,11 @@ test(
   { timeout: MINUTES_5_MS },
   async ({ skip }) => {
     skip(kit === undefined, reason)
-    const folder = await mkdtemp(join(tmpdir(), 'samsa-dev-directory-'))
+    const directory = await mkdtemp(join(tmpdir(), 'samsa-dev-directory-'))
     const broker = await startBundled()
     const run = async (tool: string, bootstrap: string, ...rest: string[]): Promise<string> => {
       const step = { tool, arguments: ['--bootstrap-server', bootstrap, ...rest] }
-      const side = { bootstrap, controller: '', folder }
+      const side = { bootstrap, controller: '', directory }
       return (await shell!.run(step, side)).output.trim()
     }
     const valuesOn = async (bootstrap: string, count: number): Promise<readonly string[]> => {
@@ -331,7 +331,7 @@ test(
       const values = Array.from({ length: acknowledged }, (_, index) => `value ${index}`)
 
       const port = await freePortPair()
-      await onApache({ folder, data: broker.data }, port, async () => {
+      await onApache({ directory, data: broker.data }, port, async () => {
         const bootstrap = `127.0.0.1:${port}`
         expect(await run('kafka-topics', bootstrap, '--list')).toBe('by-samsa')
         expect(await valuesOn(bootstrap, acknowledged)).toEqual(values)
@@ -339,12 +339,12 @@ test(
       })
 
       await broker.startAgain()
-      const told = await run('kafka-topics', broker.bootstrap, '--describe', '--exclude-internal')
-      expect(told.match(/Partition: \d+\s+Leader: 1/g)).toHaveLength(2)
+      const output = await run('kafka-topics', broker.bootstrap, '--describe', '--exclude-internal')
+      expect(output.match(/Partition: \d+\s+Leader: 1/g)).toHaveLength(2)
       expect(await valuesOn(broker.bootstrap, acknowledged)).toEqual(values)
     } finally {
       await broker.dispose()
-      await rm(folder, { recursive: true, force: true })
+      await rm(directory, { recursive: true, force: true })
     }
   },
 )

@@ -4,9 +4,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { recordedRights, rightsAnswers } from '../support/rights/answers.ts'
+import {
+  recordedAuthorizationResults,
+  collectAuthorizationResults,
+} from '../support/rights/answers.ts'
 import { programs } from '../support/samsa-server.ts'
-import type { Access } from './judges/support/line-protocol.ts'
+import type { TlsAccess } from './judges/support/line-protocol.ts'
 import { ApacheKafka } from './support/apache-tools.ts'
 import { addressOf } from './support/both-brokers.ts'
 import {
@@ -20,7 +23,7 @@ import {
   type PortOf,
   securedListeners,
   securedProperties,
-  SecuredSide,
+  SecurityToolRunner,
 } from './support/secured-side.ts'
 import { securitySteps } from './support/security-steps.table.ts'
 import { ToolShell } from './support/tool-shell.ts'
@@ -28,10 +31,10 @@ import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const started = new AsyncDisposableStack()
-let folder: string
+let directory: string
 let files: CertificateFiles
-let apache: SecuredSide
-let samsa: SecuredSide
+let apache: SecurityToolRunner
+let samsa: SecurityToolRunner
 
 async function startApache(): Promise<PortOf> {
   const ports: number[] = []
@@ -41,7 +44,7 @@ async function startApache(): Promise<PortOf> {
   }
   const portOf: PortOf = (listener) => ports[securedListeners.indexOf(listener)]!
   const properties = [...securedProperties(portOf), ...files.serverProperties]
-  const kafka = await ApacheKafka.start(kit!, join(folder, 'apache'), ports[0]!, properties)
+  const kafka = await ApacheKafka.start(kit!, join(directory, 'apache'), ports[0]!, properties)
   started.defer(() => kafka.stop())
   return portOf
 }
@@ -56,13 +59,13 @@ async function startSamsa(): Promise<PortOf> {
 
 beforeAll(async () => {
   if (kit === undefined) return
-  folder = await mkdtemp(join(tmpdir(), 'samsa-rights-'))
-  started.defer(() => rm(folder, { recursive: true, force: true }))
-  files = await writeCertificates(folder)
+  directory = await mkdtemp(join(tmpdir(), 'samsa-rights-'))
+  started.defer(() => rm(directory, { recursive: true, force: true }))
+  files = await writeCertificates(directory)
   const shell = await ToolShell.start(kit)
   started.defer(() => shell.close())
-  samsa = new SecuredSide(shell, join(folder, 'ours'), await startSamsa())
-  apache = new SecuredSide(shell, join(folder, 'theirs'), await startApache())
+  samsa = new SecurityToolRunner(shell, join(directory, 'ours'), await startSamsa())
+  apache = new SecurityToolRunner(shell, join(directory, 'theirs'), await startApache())
 })
 
 afterAll(() => started.disposeAsync())
@@ -73,9 +76,13 @@ beforeEach(({ skip }) => {
 
 test('the recorded authorization matrix matches Apache Kafka’s', async () => {
   // Samsa gets the same requests, so that both brokers have the same state for the tool tests below.
-  const [answers] = await Promise.all([rightsAnswers(apache.portOf), rightsAnswers(samsa.portOf)])
-  if (process.env['UPDATE_GOLDEN'] !== undefined) await writeFile(recordedRights, answers)
-  expect(answers).toBe(await readFile(recordedRights, 'utf8'))
+  const [responses] = await Promise.all([
+    collectAuthorizationResults(apache.portOf),
+    collectAuthorizationResults(samsa.portOf),
+  ])
+  if (process.env['UPDATE_GOLDEN'] !== undefined)
+    await writeFile(recordedAuthorizationResults, responses)
+  expect(responses).toBe(await readFile(recordedAuthorizationResults, 'utf8'))
 })
 
 describe('Apache Kafka’s security tools print the same for Samsa as for Apache Kafka', () => {
@@ -89,20 +96,20 @@ describe('Apache Kafka’s security tools print the same for Samsa as for Apache
 /** Runs a `samsa` command against Apache Kafka. Resolves with its stdout, or rejects with its error output. */
 async function runSamsa(
   command: string,
-  login: Omit<Access, 'authority'>,
+  login: Omit<TlsAccess, 'authority'>,
   input: string = '',
 ): Promise<string> {
-  const file = join(folder, 'client.properties')
+  const file = join(directory, 'client.properties')
   await writeFile(file, javaSettings({ authority: files.authority, ...login }).join('\n'))
   const port = apache.portOf(login.username === undefined ? 'SSL' : 'SASL_SSL')
-  const words = [
+  const args = [
     ...command.split(' '),
     '--bootstrap-server',
     `127.0.0.1:${port}`,
     '--command-config',
     file,
   ]
-  const running = promisify(execFile)(process.execPath, [programs.bundle, ...words], {
+  const running = promisify(execFile)(process.execPath, [programs.bundle, ...args], {
     timeout: 90_000,
   })
   running.child.stdin?.end(input)

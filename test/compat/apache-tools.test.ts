@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { brokerHandlers } from '@samsa/broker'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { masked, type ToolStep } from './support/apache-tools.ts'
+import { maskOutput, type ToolStep } from './support/apache-tools.ts'
 import { BothBrokers } from './support/both-brokers.ts'
 import { apisIn } from './support/tool-reports.ts'
 
@@ -26,7 +26,7 @@ const groups = (...argv: string[]): ToolStep => ({
 const lines = Array.from({ length: 50 }, (_, index) => `h:${index}\tk${index}\tvalue ${index}`)
 
 /** Steps that run in order on both brokers. The output of each step is compared. */
-const story: readonly (readonly [name: string, step: ToolStep])[] = [
+const steps: readonly (readonly [name: string, step: ToolStep])[] = [
   ['creates a topic', topics('--create', '--topic', 'story', '--partitions', '3')],
   [
     'creates a topic with configs and an assignment',
@@ -209,16 +209,16 @@ describe('Apache Kafka’s tools print the same for Samsa as for Apache Kafka', 
   beforeAll(async () => {
     if (kit === undefined) return
     both = await BothBrokers.start(kit)
-    await writeFile(join(both.folder, 'delete-records.json'), JSON.stringify(deleteRecords))
+    await writeFile(join(both.directory, 'delete-records.json'), JSON.stringify(deleteRecords))
   })
 
   afterAll(() => both?.dispose())
 
-  test.for(story)('%s', async ([, step], { skip }) => {
+  test.for(steps)('%s', async ([, step], { skip }) => {
     skip(kit === undefined, reason)
     if (both === undefined) throw new Error(reason)
     const { theirs, ours } = await both.runTool(step)
-    expect(masked(step, ours.output)).toBe(masked(step, theirs.output))
+    expect(maskOutput(step, ours.output)).toBe(maskOutput(step, theirs.output))
     expect(ours.exitCode).toBe(theirs.exitCode)
   })
 
@@ -230,14 +230,14 @@ describe('Apache Kafka’s tools print the same for Samsa as for Apache Kafka', 
     const step = { tool: 'kafka-broker-api-versions', arguments: bootstrap }
     const { theirs, ours } = await both.runTool(step)
     const served = new Set(brokerHandlers.map(({ api }) => api.key))
-    const expected = masked(step, theirs.output)
+    const expected = maskOutput(step, theirs.output)
       .split('\n')
       .map((line) =>
         line.replace(/^( \w+\((\d+)\): )[^,]+(,?)$/, (whole, api, key, comma) =>
           served.has(Number(key)) ? whole : `${api}UNSUPPORTED${comma}`,
         ),
       )
-    expect(masked(step, ours.output).split('\n')).toEqual(expected)
+    expect(maskOutput(step, ours.output).split('\n')).toEqual(expected)
     expect(apisIn(ours.output).size).toBeGreaterThan(served.size)
     expect([ours.exitCode, theirs.exitCode]).toEqual([0, 0])
   })

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs'
 import { RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { cleanedAtOnce, EMPTIED, writeEmptied } from '../support/emptied-batches.ts'
+import { eagerCompactionConfigs, EMPTIED, writeEmptied } from '../support/emptied-batches.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { dumpBy, filesIn } from './support/dump-log.ts'
 import { ToolShell } from './support/tool-shell.ts'
@@ -34,7 +34,7 @@ for (const codec of ['uncompressed', 'zstd']) {
     try {
       const [host = '', port] = broker.bootstrap.split(':')
       const client = await PlainClient.open({ host, port: Number(port) })
-      const configs = { ...cleanedAtOnce, 'compression.type': codec }
+      const configs = { ...eagerCompactionConfigs, 'compression.type': codec }
       const topic = await client.createTopic('cleaned', 1, configs)
       await writeEmptied(client, topic, RECORDS, (index) => ({
         key: Buffer.from(`k${index % KEYS}`),
@@ -46,12 +46,12 @@ for (const codec of ['uncompressed', 'zstd']) {
         filesIn(broker.data, /^cleaned-0$/, pattern)
       const logs = await dumpBy(shell!, await files(/\.log$/), '--deep-iteration')
       const records = logs.lines.filter((line) => line.startsWith('| offset: '))
-      expect(logs.complaints).toEqual([])
+      expect(logs.problems).toEqual([])
       expect(records.length).toBeGreaterThanOrEqual(KEYS)
       expect(records.length).toBeLessThan(RECORDS + EMPTIED)
       const indexed = (await files(/\.(index|timeindex)$/)).filter(hasRecords)
       const indexes = await dumpBy(shell!, indexed)
-      expect(indexes.complaints).toEqual([])
+      expect(indexes.problems).toEqual([])
     } finally {
       await broker.dispose()
     }

@@ -1,30 +1,30 @@
 import { randomUUID } from 'node:crypto'
 import { CompressionTypes, Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { cleanedAtOnce, writeEmptied } from '../support/emptied-batches.ts'
+import { eagerCompactionConfigs, writeEmptied } from '../support/emptied-batches.ts'
 import { eventually } from '../support/eventually.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { startCluster, type ClusterUnderTest } from './support/cluster-under-test.ts'
 import {
   codecs,
-  Member,
-  complete,
-  type Command,
+  GroupMemberProcess,
+  runToCompletion,
+  type ClientCommand,
   type Codec,
-  type Judge,
-  type ToldRecord,
+  type TestClient,
+  type ConsumedRecord,
 } from './support/judge.ts'
-import { judges, closeJudges } from './support/judges.ts'
+import { testClients, closeTestClients } from './support/judges.ts'
 import { Matrix } from './support/matrix.ts'
 import { FORBIDDEN_TOPIC, GRANTED, SecuredNode } from './support/secured-node.ts'
-import { type Access, headerOf, keyOf, valueOf } from './judges/support/line-protocol.ts'
+import { type TlsAccess, headerOf, keyOf, valueOf } from './judges/support/line-protocol.ts'
 
 const RECORDS = 100
 /** Some clients wait 30 seconds before they retry a failed lookup. */
 const READ_MS_MAX = 90_000
 const matrix = new Matrix()
 let cluster: ClusterUnderTest
-const members: Member[] = []
+const members: GroupMemberProcess[] = []
 
 beforeAll(async () => {
   cluster = await startCluster()
@@ -33,18 +33,30 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const member of members) member.kill()
   await cluster.dispose()
-  await closeJudges()
+  await closeTestClients()
   process.stdout.write(`\n${matrix.toString()}\n`)
 })
 
-function join(judge: Judge, topic: string, group: string): Member {
-  const member = new Member(judge, judge.memberCommand(cluster.bootstrap, topic, group))
+function join(testClient: TestClient, topic: string, group: string): GroupMemberProcess {
+  const member = new GroupMemberProcess(
+    testClient,
+    testClient.memberCommand(cluster.bootstrap, topic, group),
+  )
   members.push(member)
   return member
 }
 
-async function send(judge: Judge, topic: string, codec: Codec, from: number, count: number) {
-  await complete(judge, judge.produceCommand(cluster.bootstrap, topic, codec, from, count))
+async function send(
+  testClient: TestClient,
+  topic: string,
+  codec: Codec,
+  from: number,
+  count: number,
+) {
+  await runToCompletion(
+    testClient,
+    testClient.produceCommand(cluster.bootstrap, topic, codec, from, count),
+  )
 }
 
 /** Produces gzip batches with kafkajs, for a topic that has its own `compression.type`. */
@@ -62,21 +74,28 @@ async function sendPlain(topic: string, from: number): Promise<void> {
 }
 
 /** Waits until the members together have reported every record in [from, to), each once and unchanged. */
-async function expectRecords(judge: Judge, readers: readonly Member[], from: number, to: number) {
+async function expectRecords(
+  testClient: TestClient,
+  readers: readonly GroupMemberProcess[],
+  from: number,
+  to: number,
+) {
   const recordsOf = () => readers.flatMap((reader) => reader.records)
-  const read = (): readonly ToldRecord[] | undefined => {
+  const read = (): readonly ConsumedRecord[] | undefined => {
     const records = recordsOf()
-    for (const reader of readers) expect(reader.hasExited, reader.said).toBe(false)
+    for (const reader of readers) expect(reader.hasExited, reader.stderr).toBe(false)
     return records.length >= to - from ? records : undefined
   }
-  const what = `${judge.name} reads ${to - from} records`
-  const told = await eventually(what, read, READ_MS_MAX).catch((error: Error) => {
-    const said = readers.map((reader) => reader.said).join('\n')
-    throw new Error(`${error.message}: ${recordsOf().length} were read\n${said}`, { cause: error })
+  const what = `${testClient.name} reads ${to - from} records`
+  const consumed = await eventually(what, read, READ_MS_MAX).catch((error: Error) => {
+    const output = readers.map((reader) => reader.stderr).join('\n')
+    throw new Error(`${error.message}: ${recordsOf().length} were read\n${output}`, {
+      cause: error,
+    })
   })
-  const keys = told.map(({ key }) => Number(key.slice(1))).sort((a, b) => a - b)
+  const keys = consumed.map(({ key }) => Number(key.slice(1))).sort((a, b) => a - b)
   expect(keys).toEqual(Array.from({ length: to - from }, (_, index) => from + index))
-  for (const { key, value, header } of told) {
+  for (const { key, value, header } of consumed) {
     const index = Number(key.slice(1))
     expect(value).toBe(valueOf(index))
     // kcat gives all records of one invocation the header of the first record.
@@ -98,55 +117,55 @@ async function createTopic(topic: string, config: Readonly<Record<string, string
  * unavailable.
  */
 async function step(
-  judge: Judge,
+  testClient: TestClient,
   cells: readonly string[],
   skip: (condition: boolean, reason: string) => void,
   run: () => Promise<void>,
-  access?: Access,
+  access?: TlsAccess,
 ): Promise<void> {
-  const missing = await judge.missing(access)
+  const missing = await testClient.missing(access)
   if (missing !== undefined) {
-    for (const cell of cells) matrix.set(judge.name, cell, 'unavailable')
+    for (const cell of cells) matrix.set(testClient.name, cell, 'unavailable')
     skip(true, missing)
     return
   }
-  for (const cell of cells) matrix.set(judge.name, cell, 'FAILED')
+  for (const cell of cells) matrix.set(testClient.name, cell, 'FAILED')
   await run()
-  for (const cell of cells) matrix.set(judge.name, cell, 'ok')
+  for (const cell of cells) matrix.set(testClient.name, cell, 'ok')
 }
 
-const named = judges.map((judge) => [judge.name, judge] as const)
+const named = testClients.map((testClient) => [testClient.name, testClient] as const)
 const unique = randomUUID().slice(0, 8)
 
 // Clients spend most of their time waiting for heartbeats and fetches, so they run concurrently.
-describe.concurrent.each(named)('%s', (_name, judge) => {
+describe.concurrent.each(named)('%s', (_name, testClient) => {
   for (const codec of codecs) {
-    if (!judge.codecs.includes(codec)) matrix.set(judge.name, codec, 'no codec')
+    if (!testClient.codecs.includes(codec)) matrix.set(testClient.name, codec, 'no codec')
   }
 
   test('produces with every codec it supports and consumes all records in a group', ({ skip }) =>
-    step(judge, judge.codecs, skip, async () => {
-      const topic = `${judge.name}-codecs-${unique}`
+    step(testClient, testClient.codecs, skip, async () => {
+      const topic = `${testClient.name}-codecs-${unique}`
       await createTopic(topic)
-      const member = join(judge, topic, `${topic}-group`)
-      for (const [turn, codec] of judge.codecs.entries()) {
-        await send(judge, topic, codec, turn * RECORDS, RECORDS)
+      const member = join(testClient, topic, `${topic}-group`)
+      for (const [index, codec] of testClient.codecs.entries()) {
+        await send(testClient, topic, codec, index * RECORDS, RECORDS)
       }
-      await expectRecords(judge, [member], 0, judge.codecs.length * RECORDS)
+      await expectRecords(testClient, [member], 0, testClient.codecs.length * RECORDS)
       expect(member.assigned.length).toBe(2)
       await member.leave()
     }))
 
   test('consumes records that the broker recompressed with each of these codecs', ({ skip }) =>
-    step(judge, ['broker codecs'], skip, async () => {
-      const topics = judge.codecs.map((codec) => `${judge.name}-topic-${codec}-${unique}`)
-      for (const [turn, codec] of judge.codecs.entries()) {
-        const topic = topics[turn] ?? ''
+    step(testClient, ['broker codecs'], skip, async () => {
+      const topics = testClient.codecs.map((codec) => `${testClient.name}-topic-${codec}-${unique}`)
+      for (const [index, codec] of testClient.codecs.entries()) {
+        const topic = topics[index] ?? ''
         await createTopic(topic, { 'compression.type': codec === 'none' ? 'uncompressed' : codec })
-        await sendPlain(topic, turn * RECORDS)
+        await sendPlain(topic, index * RECORDS)
       }
-      const member = join(judge, topics.join(','), `${judge.name}-topics-${unique}-group`)
-      await expectRecords(judge, [member], 0, judge.codecs.length * RECORDS)
+      const member = join(testClient, topics.join(','), `${testClient.name}-topics-${unique}-group`)
+      await expectRecords(testClient, [member], 0, testClient.codecs.length * RECORDS)
       expect(member.assigned.length).toBe(2 * topics.length)
       await member.leave()
     }))
@@ -154,34 +173,34 @@ describe.concurrent.each(named)('%s', (_name, judge) => {
   test('skips batches that compaction has emptied, and reads the remaining records once', ({
     skip,
   }) =>
-    step(judge, ['compacted'], skip, async () => {
-      const topic = `${judge.name}-compacted-${unique}`
+    step(testClient, ['compacted'], skip, async () => {
+      const topic = `${testClient.name}-compacted-${unique}`
       const [host = '', port] = cluster.bootstrap.split(':')
       const client = await PlainClient.open({ host, port: Number(port) })
-      const made = await client.createTopic(topic, 1, cleanedAtOnce)
-      await writeEmptied(client, made, 5 * RECORDS, (index) => ({
+      const created = await client.createTopic(topic, 1, eagerCompactionConfigs)
+      await writeEmptied(client, created, 5 * RECORDS, (index) => ({
         key: Buffer.from(keyOf(index)),
         value: Buffer.from(valueOf(index)),
         headers: [{ key: Buffer.from('h'), value: Buffer.from(headerOf(index)) }],
       }))
       client.close()
-      const member = join(judge, topic, `${topic}-group`)
-      await expectRecords(judge, [member], 0, 5 * RECORDS)
+      const member = join(testClient, topic, `${topic}-group`)
+      await expectRecords(testClient, [member], 0, 5 * RECORDS)
       await member.leave()
       expect(member.records.length).toBe(5 * RECORDS)
     }))
 
   test('shares a topic between two members, and one takes over when the other leaves', ({ skip }) =>
-    step(judge, ['two members'], skip, async () => {
-      const topic = `${judge.name}-shared-${unique}`
+    step(testClient, ['two members'], skip, async () => {
+      const topic = `${testClient.name}-shared-${unique}`
       await createTopic(topic)
       const group = `${topic}-group`
-      const first = join(judge, topic, group)
+      const first = join(testClient, topic, group)
       await eventually('the first member owns both partitions', () => owns(first, 2))
-      const second = join(judge, topic, group)
+      const second = join(testClient, topic, group)
       await eventually('each member owns one partition', () => owns(first, 1) && owns(second, 1))
-      await send(judge, topic, 'none', 0, RECORDS)
-      await expectRecords(judge, [first, second], 0, RECORDS)
+      await send(testClient, topic, 'none', 0, RECORDS)
+      await expectRecords(testClient, [first, second], 0, RECORDS)
       await second.leave()
       await eventually('the remaining member owns both partitions again', () => owns(first, 2))
       await first.leave()
@@ -190,41 +209,44 @@ describe.concurrent.each(named)('%s', (_name, judge) => {
 })
 
 describe('after a restart of the broker', () => {
-  const topicOf = (judge: Judge): string => `${judge.name}-continued-${unique}`
-  const committed = new Map<Judge, Promise<void>>()
+  const topicOf = (testClient: TestClient): string => `${testClient.name}-continued-${unique}`
+  const committed = new Map<TestClient, Promise<void>>()
 
-  async function sendAndRead(judge: Judge, from: number): Promise<readonly ToldRecord[]> {
-    const topic = topicOf(judge)
-    await send(judge, topic, 'none', from, RECORDS)
-    const member = join(judge, topic, `${topic}-group`)
-    await expectRecords(judge, [member], from, from + RECORDS)
+  async function sendAndRead(
+    testClient: TestClient,
+    from: number,
+  ): Promise<readonly ConsumedRecord[]> {
+    const topic = topicOf(testClient)
+    await send(testClient, topic, 'none', from, RECORDS)
+    const member = join(testClient, topic, `${topic}-group`)
+    await expectRecords(testClient, [member], from, from + RECORDS)
     await member.leave()
     return member.records
   }
 
-  async function commit(judge: Judge): Promise<void> {
-    if ((await judge.missing()) !== undefined) return
-    await createTopic(topicOf(judge))
-    await sendAndRead(judge, 0)
+  async function commit(testClient: TestClient): Promise<void> {
+    if ((await testClient.missing()) !== undefined) return
+    await createTopic(topicOf(testClient))
+    await sendAndRead(testClient, 0)
   }
 
   beforeAll(async () => {
-    for (const judge of judges) committed.set(judge, commit(judge))
+    for (const testClient of testClients) committed.set(testClient, commit(testClient))
     // A failure is reported by that client's own test.
     await Promise.allSettled(committed.values())
     await cluster.restart()
   })
 
-  test.concurrent.for(named)('%s resumes from its committed offsets', ([, judge], { skip }) =>
-    step(judge, ['restart'], skip, async () => {
-      await committed.get(judge)
-      expect(await sendAndRead(judge, RECORDS)).toHaveLength(RECORDS)
+  test.concurrent.for(named)('%s resumes from its committed offsets', ([, testClient], { skip }) =>
+    step(testClient, ['restart'], skip, async () => {
+      await committed.get(testClient)
+      expect(await sendAndRead(testClient, RECORDS)).toHaveLength(RECORDS)
     }),
   )
 })
 
 /** The text of each client's errors for an unauthorized topic and for a wrong password. */
-const refusals: Readonly<Record<string, readonly [topic: string, password?: string]>> = {
+const expectedErrors: Readonly<Record<string, readonly [topic: string, password?: string]>> = {
   kafkajs: ['TOPIC_AUTHORIZATION_FAILED', 'KafkaJSSASLAuthenticationError'],
   platformatic: ['TOPIC_AUTHORIZATION_FAILED', 'AuthenticationError'],
   kcat: ['Topic authorization failed', 'SASL authentication error'],
@@ -243,61 +265,62 @@ describe('on a node with TLS, SASL and ACLs', () => {
     return () => node.dispose()
   })
 
-  describe.concurrent.each(named)('%s', (name, judge) => {
-    const [denied, wrongPassword] = refusals[name]!
+  describe.concurrent.each(named)('%s', (name, testClient) => {
+    const [denied, wrongPassword] = expectedErrors[name]!
 
     test.for(['SCRAM', 'mTLS'] as const)(
       'creates, produces and consumes with %s, and reports an authorization error for another topic',
-      (way, { skip }) => {
-        const { bootstrap, access } = node.entrance(way)
-        const run = (command: Command) => complete(judge, judge.secured(command, access))
+      (method, { skip }) => {
+        const { bootstrap, access } = node.connectionFor(method)
+        const run = (command: ClientCommand) =>
+          runToCompletion(testClient, testClient.secured(command, access))
         const work = async (): Promise<void> => {
-          const topic = `${GRANTED[way]}-${name}`
-          await run(judge.createCommand(bootstrap, topic))
+          const topic = `${GRANTED[method]}-${name}`
+          await run(testClient.createCommand(bootstrap, topic))
           await eventually(
             `${topic} exists`,
             async () => (await node.topics()).includes(topic) || undefined,
           )
-          await run(judge.produceCommand(bootstrap, topic, 'none', 0, RECORDS))
-          const member = new Member(
-            judge,
-            judge.secured(judge.memberCommand(bootstrap, topic, topic), access),
+          await run(testClient.produceCommand(bootstrap, topic, 'none', 0, RECORDS))
+          const member = new GroupMemberProcess(
+            testClient,
+            testClient.secured(testClient.memberCommand(bootstrap, topic, topic), access),
           )
           members.push(member)
-          await expectRecords(judge, [member], 0, RECORDS)
+          await expectRecords(testClient, [member], 0, RECORDS)
           await member.leave()
-          const forbidden = judge.produceCommand(bootstrap, FORBIDDEN_TOPIC, 'none', 0, 1)
+          const forbidden = testClient.produceCommand(bootstrap, FORBIDDEN_TOPIC, 'none', 0, 1)
           expect(await run(forbidden).catch(String)).toContain(denied)
         }
-        return step(judge, [way], skip, work, access)
+        return step(testClient, [method], skip, work, access)
       },
     )
 
     if (wrongPassword === undefined) return
 
     test('fails with its authentication error if the password is wrong', ({ skip }) => {
-      const { bootstrap, access } = node.entrance('SCRAM')
+      const { bootstrap, access } = node.connectionFor('SCRAM')
       const work = async (): Promise<void> => {
         // Some producers retry forever, and `kcat -L` always waits for its full timeout.
         const command =
           name === 'kcat'
-            ? judge.produceCommand(bootstrap, GRANTED.SCRAM, 'none', 0, 1)
-            : judge.createCommand(bootstrap, GRANTED.SCRAM)
-        const said = await complete(
-          judge,
-          judge.secured(command, { ...access, password: 'wrong' }),
+            ? testClient.produceCommand(bootstrap, GRANTED.SCRAM, 'none', 0, 1)
+            : testClient.createCommand(bootstrap, GRANTED.SCRAM)
+        const output = await runToCompletion(
+          testClient,
+          testClient.secured(command, { ...access, password: 'wrong' }),
         ).catch(String)
-        expect(said).toContain(wrongPassword)
-        expect(said).toContain(`${name} exited with code 1:`)
-        expect(said).not.toMatch(/timed out|Timeout(Error|Exception)/i)
+        expect(output).toContain(wrongPassword)
+        expect(output).toContain(`${name} exited with code 1:`)
+        expect(output).not.toMatch(/timed out|Timeout(Error|Exception)/i)
       }
-      return step(judge, ['wrong password'], skip, work, access)
+      return step(testClient, ['wrong password'], skip, work, access)
     })
   })
 })
 
 /** Returns true if the member's latest assignment has `count` partitions, or undefined to keep waiting. */
-function owns(member: Member, count: number): true | undefined {
-  expect(member.hasExited, member.said).toBe(false)
+function owns(member: GroupMemberProcess, count: number): true | undefined {
+  expect(member.hasExited, member.stderr).toBe(false)
   return member.assigned.length === count ? true : undefined
 }

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import type { ToolOutcome } from './support/apache-tools.ts'
-import { play } from './support/cluster-play.ts'
-import { acts } from './support/cluster-steps.ts'
-import { sampleSeats, ThreeServers } from './support/three-servers.ts'
-import { linesOf } from './support/told-lines.ts'
+import { runPhase } from './support/cluster-play.ts'
+import { clusterPhases } from './support/cluster-steps.ts'
+import { copySampleLayout, ThreeServers } from './support/three-servers.ts'
+import { normalizeLines } from './support/told-lines.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
@@ -14,7 +14,7 @@ const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
 /** Tool outcomes by phase name and command. */
-type Told = ReadonlyMap<string, ReadonlyMap<string, ToolOutcome>>
+type OutcomesByPhase = ReadonlyMap<string, ReadonlyMap<string, ToolOutcome>>
 
 const properties: readonly string[] = [
   'min.insync.replicas=2',
@@ -29,45 +29,52 @@ const properties: readonly string[] = [
 ]
 
 /** Runs all phases on a fresh copy of the sample cluster, so that IDs, records and ports are always the same. */
-async function playAll(shell: ToolShell, who: 'apache' | 'samsa'): Promise<Told> {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-cluster-tools-'))
-  const own = who === 'samsa' ? ['samsa.features.tolerate=true', 'samsa.http.address='] : []
-  const seats = await sampleSeats(kit ?? '', 'quorum-clean', folder, [...properties, ...own])
-  const cluster = await (who === 'apache'
-    ? ThreeServers.apache(kit ?? '', seats)
-    : ThreeServers.samsa(seats))
+async function runAllPhases(
+  shell: ToolShell,
+  implementation: 'apache' | 'samsa',
+): Promise<OutcomesByPhase> {
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-cluster-tools-'))
+  const own =
+    implementation === 'samsa' ? ['samsa.features.tolerate=true', 'samsa.http.address='] : []
+  const layout = await copySampleLayout(kit ?? '', 'quorum-clean', directory, [
+    ...properties,
+    ...own,
+  ])
+  const cluster = await (implementation === 'apache'
+    ? ThreeServers.apache(kit ?? '', layout)
+    : ThreeServers.samsa(layout))
   try {
-    const told = new Map<string, ReadonlyMap<string, ToolOutcome>>()
-    for (const [name, act] of Object.entries(acts)) {
-      told.set(name, await play({ cluster, seats, shell }, act))
+    const outcomes = new Map<string, ReadonlyMap<string, ToolOutcome>>()
+    for (const [name, phase] of Object.entries(clusterPhases)) {
+      outcomes.set(name, await runPhase({ cluster, layout, shell }, phase))
     }
-    return told
+    return outcomes
   } finally {
     await cluster.kill()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
 describe('Apache Kafka’s tools print the same for a three-node Samsa cluster as for Apache Kafka', () => {
-  let theirs: Told | undefined
-  let ours: Told | undefined
+  let theirs: OutcomesByPhase | undefined
+  let ours: OutcomesByPhase | undefined
 
   beforeAll(async () => {
     if (kit === undefined) return
     const shell = await ToolShell.start(kit)
     try {
-      theirs = await playAll(shell, 'apache')
-      ours = await playAll(shell, 'samsa')
+      theirs = await runAllPhases(shell, 'apache')
+      ours = await runAllPhases(shell, 'samsa')
     } finally {
       await shell.close()
     }
   }, MINUTES_5_MS)
 
-  describe.each(Object.entries(acts))('%s', (act, { commands }) => {
+  describe.each(Object.entries(clusterPhases))('%s', (phase, { commands }) => {
     test.for(commands)('%s', (command, { skip }) => {
       skip(kit === undefined, reason)
-      const [their, our] = [theirs, ours].map((told) => told!.get(act)!.get(command)!)
-      expect(linesOf(our!)).toEqual(linesOf(their!))
+      const [their, our] = [theirs, ours].map((outcomes) => outcomes!.get(phase)!.get(command)!)
+      expect(normalizeLines(our!)).toEqual(normalizeLines(their!))
       expect(our!.exitCode).toBe(their!.exitCode)
     })
   })

@@ -44,17 +44,17 @@ interface Cluster {
   readonly client: PlainClient
   /** A client connected to the Apache Kafka broker. */
   readonly joined: PlainClient
-  readonly folder: string
+  readonly directory: string
 }
 
 let cluster: Cluster | undefined
 
-async function started(kitPath: string): Promise<Cluster> {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-joining-'))
+async function startCluster(kitPath: string): Promise<Cluster> {
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-joining-'))
   const port = await freePortPair()
   const listeners = `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
   const samsa = await startBundled({ overrides: [listeners] })
-  const directories = directoryIds.map((id) => join(folder, id))
+  const directories = directoryIds.map((id) => join(directory, id))
   for (const [index, directory] of directories.entries()) {
     await mkdir(directory)
     const meta = ['version=1', `cluster.id=${samsa.ready.clusterId}`, `node.id=${BROKER_ID}`]
@@ -62,7 +62,7 @@ async function started(kitPath: string): Promise<Cluster> {
     await writeFile(join(directory, 'meta.properties'), text)
   }
   const ownPort = await freePortPair()
-  const apache = await ApacheServer.start(kitPath, folder, [
+  const apache = await ApacheServer.start(kitPath, directory, [
     'process.roles=broker',
     `node.id=${BROKER_ID}`,
     `listeners=PLAINTEXT://127.0.0.1:${ownPort}`,
@@ -74,11 +74,11 @@ async function started(kitPath: string): Promise<Cluster> {
   ])
   const client = await PlainClient.open(addressOf(samsa.bootstrap))
   const joined = await PlainClient.open({ host: '127.0.0.1', port: ownPort })
-  return { samsa, apache, client, joined, folder }
+  return { samsa, apache, client, joined, directory }
 }
 
-async function openBrokers({ client }: Cluster): Promise<number[]> {
-  const { brokers } = await client.ask(describeClusterApi, describeClusterRequest())
+async function unfencedBrokers({ client }: Cluster): Promise<number[]> {
+  const { brokers } = await client.send(describeClusterApi, describeClusterRequest())
   return brokers.map(({ brokerId }) => brokerId).sort((a, b) => a - b)
 }
 
@@ -89,13 +89,13 @@ async function createTopic(client: PlainClient, name: string): Promise<TopicName
   )
   const topic = { name, numPartitions: -1, replicationFactor: -1, assignments }
   const topics = [createTopicsRequestTopic(topic)]
-  const [made] = (await client.ask(createTopicsApi, createTopicsRequest({ topics }))).topics
-  expect(made).toMatchObject({ errorCode: ErrorCode.NONE })
-  return { name, topicId: made!.topicId }
+  const [created] = (await client.send(createTopicsApi, createTopicsRequest({ topics }))).topics
+  expect(created).toMatchObject({ errorCode: ErrorCode.NONE })
+  return { name, topicId: created!.topicId }
 }
 
 beforeAll(async () => {
-  if (kit !== undefined) cluster = await started(kit)
+  if (kit !== undefined) cluster = await startCluster(kit)
 })
 
 afterAll(async () => {
@@ -103,7 +103,7 @@ afterAll(async () => {
   cluster?.joined.close()
   await cluster?.apache.kill()
   await cluster?.samsa.dispose()
-  if (cluster !== undefined) await rm(cluster.folder, { recursive: true, force: true })
+  if (cluster !== undefined) await rm(cluster.directory, { recursive: true, force: true })
 })
 
 test('an Apache Kafka broker registers with a Samsa controller and serves clients', async ({
@@ -112,17 +112,17 @@ test('an Apache Kafka broker registers with a Samsa controller and serves client
   skip(kit === undefined, reason)
   if (cluster === undefined) throw new Error(reason)
   const { client, joined } = cluster
-  expect(await openBrokers(cluster)).toEqual([1, BROKER_ID])
+  expect(await unfencedBrokers(cluster)).toEqual([1, BROKER_ID])
 
   const topic = await createTopic(client, 't')
-  await joined.leading(topic, 0)
+  await joined.waitForLeader(topic, 0)
   const records = batch()
   expect(await joined.produce(topic, 0, -1, records)).toMatchObject({ errorCode: ErrorCode.NONE })
   expect((await joined.fetch(topic, 0, 0)).records).toHaveLength(records.length)
 
   await eventually('the controller has allocated producer IDs to the broker', async () => {
     const request = initProducerIdRequest({ transactionalId: null })
-    const { errorCode, producerId } = await joined.ask(initProducerIdApi, request)
+    const { errorCode, producerId } = await joined.send(initProducerIdApi, request)
     return (errorCode === ErrorCode.NONE && producerId >= 0) || undefined
   })
 })
@@ -132,9 +132,12 @@ test('when the broker loses a log directory, the partition in it has no leader',
 }) => {
   skip(kit === undefined, reason)
   if (cluster === undefined) throw new Error(reason)
-  const { client, folder, joined } = cluster
-  const { results } = await joined.ask(describeLogDirsApi, describeLogDirsRequest({ topics: null }))
-  const lost = results.find(({ logDir }) => logDir === join(folder, directoryIds[1]!))!
+  const { client, directory, joined } = cluster
+  const { results } = await joined.send(
+    describeLogDirsApi,
+    describeLogDirsRequest({ topics: null }),
+  )
+  const lost = results.find(({ logDir }) => logDir === join(directory, directoryIds[1]!))!
   const [partition, ...others] = lost.topics[0]!.partitions
   expect(others).toEqual([])
   await rm(lost.logDir, { recursive: true })
@@ -144,7 +147,7 @@ test('when the broker loses a log directory, the partition in it has no leader',
     'the controller has marked the partition leaderless',
     async () => {
       const request = metadataRequest({ topics: [metadataRequestTopic({ name: 't' })] })
-      const { partitions } = (await client.ask(metadataApi, request)).topics[0]!
+      const { partitions } = (await client.send(metadataApi, request)).topics[0]!
       const ids = partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
       return ids.some(({ leaderId }) => leaderId < 0) ? ids.map((it) => it.leaderId) : undefined
     },
@@ -156,7 +159,7 @@ test('the broker completes a controlled shutdown', async ({ skip }) => {
   skip(kit === undefined, reason)
   if (cluster === undefined) throw new Error(reason)
   const topics = ['t', 'u'].map((name) => deleteTopicsRequestTopic({ name }))
-  await cluster.client.ask(deleteTopicsApi, deleteTopicsRequest({ topics, timeoutMs: 5000 }))
+  await cluster.client.send(deleteTopicsApi, deleteTopicsRequest({ topics, timeoutMs: 5000 }))
   expect(await cluster.apache.stop()).toBe(143)
-  expect(await openBrokers(cluster)).toEqual([1])
+  expect(await unfencedBrokers(cluster)).toEqual([1])
 })

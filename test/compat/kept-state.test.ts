@@ -6,14 +6,14 @@ import { ApacheServer, combinedNode } from './support/apache-server.ts'
 import { SCRAM_MODULE } from './support/client-settings.ts'
 import { CLEANED_GAP, type Dump, dumpBy, filesIn } from './support/dump-log.ts'
 import { freePortPair } from '../support/free-ports.ts'
-import { type Ending, samsaTurn, type Turn } from './support/samsa-turn.ts'
-import { createTenant, type Treatment, treatmentOf } from './support/tenants.ts'
+import { type Ending, runSamsaOn, type SamsaRun } from './support/samsa-turn.ts'
+import { createTenant, type ProduceResults, produceAsTenant } from './support/tenants.ts'
 import {
-  type Asked,
+  type SampleServer,
   createToken,
   endTransaction,
-  type ToldState,
-  toldState,
+  type ReportedState,
+  readReportedState,
 } from './support/told-state.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
@@ -22,14 +22,14 @@ const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
 /** The results of running Samsa on an Apache Kafka data directory and then switching back. */
-interface Stay {
-  readonly before: ToldState
-  readonly samsa: Turn
+interface RoundTrip {
+  readonly before: ReportedState
+  readonly samsa: SamsaRun
   /** The kafka-dump-log output for all files that Samsa left. */
   readonly dumps: readonly Dump[]
-  readonly after: ToldState
+  readonly after: ReportedState
   /** Produce results on Apache Kafka afterwards, for the tenant it created and for the one Samsa created. */
-  readonly treatments: readonly Treatment[]
+  readonly produceResults: readonly ProduceResults[]
 }
 
 /** Security settings for both servers. */
@@ -44,7 +44,7 @@ const securityProperties: readonly string[] = [
 ]
 
 /** Apache Kafka's properties: security is enabled, and expiry is disabled because the samples are old. */
-function properties(data: string, { port, saslPort }: Asked): readonly string[] {
+function properties(data: string, { port, saslPort }: SampleServer): readonly string[] {
   return [
     ...combinedNode(port, data, `SASL://127.0.0.1:${saslPort}`),
     ...securityProperties,
@@ -71,48 +71,51 @@ async function dumpsOf(data: string, shell: ToolShell): Promise<readonly Dump[]>
 }
 
 /** `ending` determines how both the first Apache Kafka run and the last Samsa run end. */
-async function stay(sample: string, ending: Ending, shell: ToolShell): Promise<Stay> {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-kept-'))
-  const data = join(folder, 'data')
+async function runRoundTrip(sample: string, ending: Ending, shell: ToolShell): Promise<RoundTrip> {
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-kept-'))
+  const data = join(directory, 'data')
   const [port, saslPort] = [await freePortPair(), await freePortPair()]
-  const asked: Asked = { shell, folder, port, saslPort }
+  const target: SampleServer = { shell, directory, port, saslPort }
   const start = (): Promise<ApacheServer> =>
-    ApacheServer.start(kit ?? '', folder, properties(data, asked))
+    ApacheServer.start(kit ?? '', directory, properties(data, target))
   let server: ApacheServer | undefined
   try {
     await cp(join(kit ?? '', 'data-samples', sample, 'data', 'node1'), data, { recursive: true })
     server = await start()
-    await createToken(asked)
-    const tenant = await createTenant(asked, 'by-apache')
-    const before = await toldState(asked)
+    await createToken(target)
+    const tenant = await createTenant(target, 'by-apache')
+    const before = await readReportedState(target)
     await (ending === 'stop' ? server.stop() : server.kill())
     if (ending === 'kill') await loseIndexes(data)
     const groupIds = Object.keys(before.offsets)
-    const samsa = await samsaTurn(
-      { data, groupIds, tenant, securityProperties, tools: asked },
+    const samsa = await runSamsaOn(
+      { data, groupIds, tenant, securityProperties, tools: target },
       ending,
     )
     const dumps = await dumpsOf(data, shell)
     server = await start()
-    const after = await toldState(asked)
-    await endTransaction(asked)
-    const treatments = [await treatmentOf(asked, tenant), await treatmentOf(asked, samsa.tenant)]
-    return { before, samsa, dumps, after, treatments }
+    const after = await readReportedState(target)
+    await endTransaction(target)
+    const produceResults = [
+      await produceAsTenant(target, tenant),
+      await produceAsTenant(target, samsa.tenant),
+    ]
+    return { before, samsa, dumps, after, produceResults }
   } finally {
     await server?.kill()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
 const samples = { 'single-clean': 'stop', 'single-killed': 'kill' } as const
-const stays = new Map<string, Stay>()
+const roundTrips = new Map<string, RoundTrip>()
 
 beforeAll(async () => {
   if (kit === undefined) return
   const all = Object.entries(samples).map(async ([sample, ending]) => {
     const shell = await ToolShell.start(kit)
     try {
-      stays.set(sample, await stay(sample, ending, shell))
+      roundTrips.set(sample, await runRoundTrip(sample, ending, shell))
     } finally {
       await shell.close()
     }
@@ -123,15 +126,15 @@ beforeAll(async () => {
 }, MINUTES_5_MS)
 
 describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) => {
-  function stayed(): Stay {
-    const found = stays.get(sample)
+  function getRoundTrip(): RoundTrip {
+    const found = roundTrips.get(sample)
     if (found === undefined) throw new Error(reason)
     return found
   }
 
   test('keeps its ACLs, credentials, tokens and quotas', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { before, samsa, after } = stayed()
+    const { before, samsa, after } = getRoundTrip()
     const lines = Object.values(before.security).flat().join('\n')
     for (const known of ['User:mallory', 'SCRAM-SHA-512=iterations=8192', '[User:bob]', 'app-1']) {
       expect(lines).toContain(known)
@@ -144,17 +147,17 @@ describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) =>
     skip,
   }) => {
     skip(kit === undefined, reason)
-    const { samsa, treatments } = stayed()
+    const { samsa, produceResults } = getRoundTrip()
     const admitted = 'closed: TOPIC_AUTHORIZATION_FAILED, open: NONE, throttled'
     const wrongPassword: unknown = expect.stringContaining('invalid credentials')
     const inForce = { password: admitted, token: admitted, wrongPassword }
-    expect(samsa.treatments).toEqual([inForce, inForce])
-    expect(treatments).toEqual([inForce, inForce])
+    expect(samsa.produceResults).toEqual([inForce, inForce])
+    expect(produceResults).toEqual([inForce, inForce])
   })
 
   test('keeps groups of every type, with their members, configs and offsets', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { before, samsa, after } = stayed()
+    const { before, samsa, after } = getRoundTrip()
     const kinds = before.groups['kafka-groups --list']!.map((line) => line.split(' ')[1])
     expect(new Set(kinds)).toEqual(new Set(['TYPE', 'Classic', 'Consumer', 'Share', 'Streams']))
     expect(after.groups).toEqual(before.groups)
@@ -164,7 +167,7 @@ describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) =>
 
   test('keeps its transactions, and hides aborted and uncommitted records', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { before, after } = stayed()
+    const { before, after } = getRoundTrip()
     expect(before.transactions['kafka-transactions list']).toContain('txn-open 1 1000 Ongoing')
     expect(after.transactions).toEqual(before.transactions)
     expect(after.committed).toEqual(before.committed)
@@ -172,20 +175,20 @@ describe.each(Object.keys(samples))('%s, after Samsa has run on it', (sample) =>
 
   test('keeps its topics, features and configs', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { before, after } = stayed()
+    const { before, after } = getRoundTrip()
     expect(after.topics).toEqual(before.topics)
   })
 
   test('has byte-identical logs on Samsa and afterwards', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { before, samsa, after } = stayed()
+    const { before, samsa, after } = getRoundTrip()
     expect(samsa.first).toEqual(before.logs)
     expect(after.logs).toEqual(samsa.last)
   })
   test('has files in which kafka-dump-log finds no errors', ({ skip }) => {
     skip(kit === undefined, reason)
-    for (const { files, exitCode, complaints, lines } of stayed().dumps) {
-      expect(complaints.filter((line) => !CLEANED_GAP.test(line))).toEqual([])
+    for (const { files, exitCode, problems, lines } of getRoundTrip().dumps) {
+      expect(problems.filter((line) => !CLEANED_GAP.test(line))).toEqual([])
       expect(exitCode).toBe(0)
       expect(files.length).toBeGreaterThan(100)
       expect(lines.filter((line) => line.startsWith('Dumping '))).toHaveLength(files.length)

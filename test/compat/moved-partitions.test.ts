@@ -25,8 +25,8 @@ test('kafka-reassign-partitions moves a partition to another log directory, and 
   skip,
 }) => {
   skip(kit === undefined, reason)
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-moved-'))
-  const [first, second] = ['first', 'second'].map((name) => join(folder, name))
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-moved-'))
+  const [first, second] = ['first', 'second'].map((name) => join(directory, name))
   const overrides = [`log.dirs=${first},${second}`]
   const shell = await ToolShell.start(kit!)
   const broker = await startBundled({ data: first!, overrides })
@@ -37,10 +37,10 @@ test('kafka-reassign-partitions moves a partition to another log directory, and 
     const topic = await client.createTopic('t', 1)
     for (let count = 0; count < 3; count++) await client.produce(topic, 0, -1, batch())
     const partitions = [{ topic: 't', partition: 0, replicas: [1], log_dirs: [second] }]
-    await writeFile(join(folder, 'plan.json'), JSON.stringify({ version: 1, partitions }))
+    await writeFile(join(directory, 'plan.json'), JSON.stringify({ version: 1, partitions }))
     const run = async (tool: string, ...argv: readonly string[]): Promise<string> => {
       const step = { tool, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...argv] }
-      const { exitCode, output } = await shell.run(step, { bootstrap, controller: '', folder })
+      const { exitCode, output } = await shell.run(step, { bootstrap, controller: '', directory })
       expect(exitCode, output).toBe(0)
       return output
     }
@@ -50,14 +50,14 @@ test('kafka-reassign-partitions moves a partition to another log directory, and 
       `Successfully started moving log directory to ${second} for replica t-0`,
     )
     await eventually('the move is complete', async () => {
-      const told = await run('kafka-reassign-partitions', '--verify', ...plan)
-      return /Reassignment of replica t-0-1 completed successfully/.test(told) || undefined
+      const reported = await run('kafka-reassign-partitions', '--verify', ...plan)
+      return /Reassignment of replica t-0-1 completed successfully/.test(reported) || undefined
     })
     const output = await run('kafka-log-dirs', '--describe', '--topic-list', 't')
     const { brokers } = JSON.parse(/^\{.*$/m.exec(output)![0]) as DescribedDirectories
-    const found = brokers[0]!.logDirs.map(({ logDir, partitions: lying }) => [
+    const found = brokers[0]!.logDirs.map(({ logDir, partitions: replicas }) => [
       logDir,
-      lying.map(({ partition, isFuture }) => [partition, isFuture]),
+      replicas.map(({ partition, isFuture }) => [partition, isFuture]),
     ])
     expect(Object.fromEntries(found)).toEqual({ [first!]: [], [second!]: [['t-0', false]] })
     expect((await client.fetch(topic, 0, 0)).highWatermark).toBe(3)
@@ -65,6 +65,6 @@ test('kafka-reassign-partitions moves a partition to another log directory, and 
   } finally {
     await shell.close()
     await broker.dispose()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 })

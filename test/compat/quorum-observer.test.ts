@@ -35,16 +35,16 @@ const snapshots = [
 ]
 
 /** A Samsa node, and an Apache Kafka controller that is configured with only the Samsa node's address. */
-interface Followed {
+interface ObservedCluster {
   readonly samsa: BrokerProcess
   readonly apache: ApacheServer
-  readonly folder: string
+  readonly directory: string
 }
 
-let followed: Followed | undefined
+let cluster: ObservedCluster | undefined
 
-async function started(kitPath: string): Promise<Followed> {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-observer-'))
+async function startCluster(kitPath: string): Promise<ObservedCluster> {
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-observer-'))
   const port = await freePortPair()
   const listeners = `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
   const samsa = await startBundled({ overrides: [listeners, ...snapshots] })
@@ -52,7 +52,7 @@ async function started(kitPath: string): Promise<Followed> {
   for (let n = 0; n < 30; n++) await client.createTopic(`topic-${n}`, 3)
   client.close()
 
-  const data = join(folder, 'data')
+  const data = join(directory, 'data')
   await mkdir(data)
   const meta = ['version=1', `cluster.id=${samsa.ready.clusterId}`, `node.id=${OBSERVER_ID}`]
   await writeFile(
@@ -68,21 +68,23 @@ async function started(kitPath: string): Promise<Followed> {
     `controller.quorum.bootstrap.servers=127.0.0.1:${port + 1}`,
     `log.dirs=${data}`,
   ]
-  const apache = await ApacheServer.start(kitPath, folder, properties)
-  return { samsa, apache, folder }
+  const apache = await ApacheServer.start(kitPath, directory, properties)
+  return { samsa, apache, directory }
 }
 
 /** Waits until the leader reports that the observer has reached the high watermark. */
-function caughtUp({ samsa }: Followed): Promise<DescribeQuorumResponseTopicPartition> {
+function waitForObserver({
+  samsa,
+}: ObservedCluster): Promise<DescribeQuorumResponseTopicPartition> {
   return eventually('the observer has caught up', async () => {
     const controller = await PlainClient.open(addressOf(samsa.ready.listeners['CONTROLLER'] ?? ''))
     const partitions = [describeQuorumRequestTopicPartition()]
     const topics = [describeQuorumRequestTopic({ topicName: CLUSTER_METADATA, partitions })]
-    const answer = await controller.ask(describeQuorumApi, describeQuorumRequest({ topics }))
+    const response = await controller.send(describeQuorumApi, describeQuorumRequest({ topics }))
     controller.close()
-    const told = answer.topics[0]!.partitions[0]!
-    const [observer] = told.observers
-    return observer?.logEndOffset === told.highWatermark ? told : undefined
+    const reported = response.topics[0]!.partitions[0]!
+    const [observer] = reported.observers
+    return observer?.logEndOffset === reported.highWatermark ? reported : undefined
   })
 }
 
@@ -90,9 +92,9 @@ function caughtUp({ samsa }: Followed): Promise<DescribeQuorumResponseTopicParti
 async function metadataOf(
   data: string,
 ): Promise<{ readonly log: Buffer; readonly snapshots: ReadonlyMap<string, Buffer> }> {
-  const folder = join(data, `${CLUSTER_METADATA}-0`)
-  const names = (await readdir(folder)).sort()
-  const read = async (name: string) => [name, await readFile(join(folder, name))] as const
+  const directory = join(data, `${CLUSTER_METADATA}-0`)
+  const names = (await readdir(directory)).sort()
+  const read = async (name: string) => [name, await readFile(join(directory, name))] as const
   const ending = (end: string) => Promise.all(names.filter((name) => name.endsWith(end)).map(read))
   const segments = (await ending('.log')).map(([, bytes]) => bytes)
   return { log: Buffer.concat(segments), snapshots: new Map(await ending('.checkpoint')) }
@@ -108,8 +110,8 @@ function batchesOf(log: Buffer): Map<bigint, Buffer> {
   return batches
 }
 
-async function expectSameLog({ folder, samsa }: Followed): Promise<void> {
-  const [ours, theirs] = [await metadataOf(samsa.data), await metadataOf(join(folder, 'data'))]
+async function expectSameLog({ directory, samsa }: ObservedCluster): Promise<void> {
+  const [ours, theirs] = [await metadataOf(samsa.data), await metadataOf(join(directory, 'data'))]
   const [[name, snapshot] = []] = theirs.snapshots
   expect(name).toMatch(/^0*[1-9]\d*-\d{10}\.checkpoint$/)
   // Samsa may already have deleted this snapshot in favor of newer ones.
@@ -123,38 +125,38 @@ async function expectSameLog({ folder, samsa }: Followed): Promise<void> {
 }
 
 beforeAll(async () => {
-  if (kit !== undefined) followed = await started(kit)
+  if (kit !== undefined) cluster = await startCluster(kit)
 })
 
 afterAll(async () => {
-  await followed?.apache.stop()
-  await followed?.samsa.dispose()
-  if (followed !== undefined) await rm(followed.folder, { recursive: true, force: true })
+  await cluster?.apache.stop()
+  await cluster?.samsa.dispose()
+  if (cluster !== undefined) await rm(cluster.directory, { recursive: true, force: true })
 })
 
 test('an Apache Kafka controller replicates Samsa’s metadata log, starting from a snapshot', async ({
   skip,
 }) => {
   skip(kit === undefined, reason)
-  if (followed === undefined) throw new Error(reason)
-  const { currentVoters, leaderId, observers } = await caughtUp(followed)
+  if (cluster === undefined) throw new Error(reason)
+  const { currentVoters, leaderId, observers } = await waitForObserver(cluster)
   expect([leaderId, currentVoters.map(({ replicaId }) => replicaId)]).toEqual([1, [1]])
   expect(observers).toMatchObject([
     { replicaId: OBSERVER_ID, replicaDirectoryId: 'KUtEX-X2MbzE8QS5XQ-Ubg' },
   ])
-  await expectSameLog(followed)
+  await expectSameLog(cluster)
 })
 
 test('the controller keeps replicating after the Samsa node restarts', async ({ skip }) => {
   skip(kit === undefined, reason)
-  if (followed === undefined) throw new Error(reason)
-  const before = await caughtUp(followed)
-  await followed.samsa.restart()
-  const client = await PlainClient.open(addressOf(followed.samsa.bootstrap))
+  if (cluster === undefined) throw new Error(reason)
+  const before = await waitForObserver(cluster)
+  await cluster.samsa.restart()
+  const client = await PlainClient.open(addressOf(cluster.samsa.bootstrap))
   await client.createTopic('later', 1)
   client.close()
-  const after = await caughtUp(followed)
+  const after = await waitForObserver(cluster)
   expect(after.leaderEpoch).toBeGreaterThan(before.leaderEpoch)
   expect(after.highWatermark).toBeGreaterThan(before.highWatermark)
-  await expectSameLog(followed)
+  await expectSameLog(cluster)
 })

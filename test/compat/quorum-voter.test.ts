@@ -14,7 +14,7 @@ import { ApacheServer } from './support/apache-server.ts'
 import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { SamsaReplica } from './support/samsa-replica.ts'
-import { answersToRivals } from './support/vote-questions.ts'
+import { probeElections } from './support/vote-questions.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
@@ -24,28 +24,28 @@ const SAMSA = 2
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 
 interface Quorum {
-  readonly folder: string
+  readonly directory: string
   readonly apache: ApacheServer
   readonly controller: string
   /** Apache Kafka's responses to competing candidates while it was the only voter. */
-  readonly saidToRivals: readonly unknown[]
+  readonly apacheResponses: readonly unknown[]
   readonly samsa: SamsaReplica
 }
 
 let quorum: Quorum | undefined
 
 /** Starts an Apache Kafka controller as the only voter, and a Samsa replica that bootstraps from it. */
-async function started(kitPath: string): Promise<Quorum> {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-voter-'))
+async function startQuorum(kitPath: string): Promise<Quorum> {
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-voter-'))
   const port = await freePortPair()
   const controller = `127.0.0.1:${port}`
   const listeners = `listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://${controller}`
-  const logDir = join(folder, 'apache')
+  const logDir = join(directory, 'apache')
   const doors = createNodeDoors()
   const tools = createBatchTools(loadNodeAccelerators())
   const config = loneNodeConfig({ logDir, overrides: [listeners] })
   await formatNode({ config, doors, tools, clusterId: CLUSTER_ID })
-  const apache = await ApacheServer.start(kitPath, folder, [
+  const apache = await ApacheServer.start(kitPath, directory, [
     'process.roles=controller',
     `node.id=${APACHE}`,
     `listeners=CONTROLLER://${controller}`,
@@ -55,22 +55,22 @@ async function started(kitPath: string): Promise<Quorum> {
     `log.dirs=${logDir}`,
   ])
   const client = await PlainClient.open(addressOf(controller))
-  const saidToRivals = await answersToRivals(client, APACHE)
+  const apacheResponses = await probeElections(client, APACHE)
   client.close()
   const samsa = await SamsaReplica.start({
     id: SAMSA,
     directoryId: uuid('LXhJPt2FVoAU9poXTy9PZw'),
-    folder: join(folder, 'samsa'),
+    directory: join(directory, 'samsa'),
     clusterId: CLUSTER_ID,
     port: port + 1,
     bootstrap: controller,
     isJoining: true,
   })
-  return { folder, apache, controller, saidToRivals, samsa }
+  return { directory, apache, controller, apacheResponses, samsa }
 }
 
 /** Waits until a committed voter set has exactly these IDs. */
-function votersAre({ samsa }: Quorum, ids: readonly number[]): Promise<true> {
+function waitForVoters({ samsa }: Quorum, ids: readonly number[]): Promise<true> {
   return eventually(`the voters are ${ids.join(', ')}`, () => {
     const { highWatermark, voters: history } = samsa.raft.state
     const { offset, voters } = latestVoters(history)
@@ -80,13 +80,13 @@ function votersAre({ samsa }: Quorum, ids: readonly number[]): Promise<true> {
 }
 
 beforeAll(async () => {
-  if (kit !== undefined) quorum = await started(kit)
+  if (kit !== undefined) quorum = await startQuorum(kit)
 })
 
 afterAll(async () => {
   await quorum?.samsa.close()
   await quorum?.apache.stop()
-  if (quorum !== undefined) await rm(quorum.folder, { recursive: true, force: true })
+  if (quorum !== undefined) await rm(quorum.directory, { recursive: true, force: true })
 })
 
 test('a Samsa replica becomes a voter in an Apache Kafka quorum, and the leader once Apache Kafka is removed', async ({
@@ -95,17 +95,17 @@ test('a Samsa replica becomes a voter in an Apache Kafka quorum, and the leader 
   skip(kit === undefined, reason)
   if (quorum === undefined) throw new Error(reason)
   const { controller, samsa } = quorum
-  await votersAre(quorum, [APACHE, SAMSA])
+  await waitForVoters(quorum, [APACHE, SAMSA])
   expect(samsa.raft.leaderAndEpoch()).toMatchObject({ leaderId: APACHE })
 
   const { directoryId } = latestVoters(samsa.raft.state.voters).voters[0]!
   const client = await PlainClient.open(addressOf(controller))
   const request = { clusterId: CLUSTER_ID, voterId: APACHE, voterDirectoryId: directoryId }
   // Ignore the response: Apache Kafka is no longer the leader by the time its removal is committed.
-  await client.ask(removeRaftVoterApi, removeRaftVoterRequest(request))
+  await client.send(removeRaftVoterApi, removeRaftVoterRequest(request))
   client.close()
 
-  await votersAre(quorum, [SAMSA])
+  await waitForVoters(quorum, [SAMSA])
   await eventually('the Samsa replica is the leader', () => samsa.raft.voterStates()[0])
   const follower = await eventually('Apache Kafka has caught up as an observer', () =>
     samsa.raft
@@ -121,7 +121,7 @@ test('as the only voter, Samsa responds to competing candidates as Apache Kafka 
   skip(kit === undefined, reason)
   if (quorum === undefined) throw new Error(reason)
   const client = await PlainClient.open(quorum.samsa.address)
-  const answers = await answersToRivals(client, SAMSA)
+  const responses = await probeElections(client, SAMSA)
   client.close()
-  expect(answers).toEqual(quorum.saidToRivals)
+  expect(responses).toEqual(quorum.apacheResponses)
 })

@@ -21,17 +21,17 @@ function offsetsIn(ranges: string): number[] {
   })
 }
 
-interface ToldPartition {
+interface RecordedPartition {
   /** The offsets that a Java consumer with `isolation.level=read_committed` received. */
   readonly read_committed_offsets: string
   readonly last_stable: number
 }
 
-type Told = Readonly<Record<string, ToldPartition>>
+type RecordedPartitions = Readonly<Record<string, RecordedPartition>>
 
-async function toldOf(sample: string, expectation: string): Promise<Told> {
+async function readRecorded(sample: string, expectation: string): Promise<RecordedPartitions> {
   const text = await readFile(join(sample, expectation, 'partitions.json'), 'utf8')
-  return JSON.parse(text) as Told
+  return JSON.parse(text) as RecordedPartitions
 }
 
 /** Returns the offsets that kafkajs delivers to the application. It uses read_committed by default. */
@@ -59,9 +59,12 @@ async function consumedOffsets(bootstrap: string, count: number): Promise<Map<st
   return offsets
 }
 
-const expectedIn = (told: Told): Map<string, number[]> =>
+const expectedIn = (recorded: RecordedPartitions): Map<string, number[]> =>
   new Map(
-    transactionalPartitions.map((name) => [name, offsetsIn(told[name]!.read_committed_offsets)]),
+    transactionalPartitions.map((name) => [
+      name,
+      offsetsIn(recorded[name]!.read_committed_offsets),
+    ]),
   )
 
 const countOf = (offsets: ReadonlyMap<string, readonly number[]>): number =>
@@ -69,10 +72,10 @@ const countOf = (offsets: ReadonlyMap<string, readonly number[]>): number =>
 
 /** Copies the sample's data into a directory that is deleted on disposal. */
 async function copyOf(sample: string): Promise<AsyncDisposable & { data: string }> {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-committed-'))
-  const data = join(folder, 'data')
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-committed-'))
+  const data = join(directory, 'data')
   await cp(join(sample, 'data', 'node1'), data, { recursive: true })
-  const remove = (): Promise<void> => rm(folder, { recursive: true, force: true })
+  const remove = (): Promise<void> => rm(directory, { recursive: true, force: true })
   return { data, [Symbol.asyncDispose]: remove }
 }
 
@@ -95,10 +98,10 @@ for (const [name, expectation] of [
     await using copy = await copyOf(sample)
     const broker = await startBundled({ data: copy.data, overrides })
     try {
-      const told = await toldOf(sample, expectation)
-      const expected = expectedIn(told)
+      const recorded = await readRecorded(sample, expectation)
+      const expected = expectedIn(recorded)
       expect(await consumedOffsets(broker.bootstrap, countOf(expected))).toEqual(expected)
-      const lastStable = (partition: string): number => told[partition]!.last_stable
+      const lastStable = (partition: string): number => recorded[partition]!.last_stable
       expect(await committedOffsets(broker.bootstrap, lastStable)).toEqual(expected)
     } finally {
       await broker.dispose()

@@ -18,7 +18,7 @@ interface Tally {
   failed: number
 }
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -26,17 +26,17 @@ function row(...cells: readonly string[]): string {
   return cells.map((cell, at) => cell.padEnd(WIDTHS[at] ?? 0)).join(' ')
 }
 
-async function carryOut(check: ToolCheck, tally: Tally, signal: AbortSignal): Promise<void> {
+async function runCheck(check: ToolCheck, tally: Tally, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted()
   try {
-    const figure = await check.run()
+    const result = await check.run()
     tally.passed++
-    say(row(check.tool, check.checked, figure, 'ok'))
+    print(row(check.tool, check.checked, result, 'ok'))
   } catch (error) {
     signal.throwIfAborted()
     tally.failed++
-    say(row(check.tool, check.checked, '-', 'FAILED'))
-    say(`  ${error instanceof Error ? error.message : String(error)}`)
+    print(row(check.tool, check.checked, '-', 'FAILED'))
+    print(`  ${error instanceof Error ? error.message : String(error)}`)
   }
 }
 
@@ -45,18 +45,19 @@ async function stopCleanly(broker: BrokerProcess): Promise<string> {
   const started = performance.now()
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
-    const give = (): void => reject(new Error(`the broker did not stop within ${STOP_MS_MAX} ms`))
-    timer = setTimeout(give, STOP_MS_MAX)
+    const onTimeout = (): void =>
+      reject(new Error(`the broker did not stop within ${STOP_MS_MAX} ms`))
+    timer = setTimeout(onTimeout, STOP_MS_MAX)
   })
   try {
     expectSame('exit code', await Promise.race([broker.stop(), late]), 0)
   } finally {
     clearTimeout(timer)
   }
-  const alarms = broker.stderr
+  const warnings = broker.stderr
     .split('\n')
     .filter((line) => /"level":"(warn|error|fatal)"/.test(line))
-  expectSame('warnings and errors in the log', alarms.join('\n'), '')
+  expectSame('warnings and errors in the log', warnings.join('\n'), '')
   return `${Math.round(performance.now() - started)} ms`
 }
 
@@ -67,20 +68,20 @@ async function main(kit: string): Promise<void> {
   const tally: Tally = { passed: 0, failed: 0 }
   const broker = await BrokerProcess.start({ program: 'bundle' })
   try {
-    say(row('tool', 'check', 'result', ''))
-    const place = { kit, bootstrap: broker.bootstrap, data: broker.data, signal }
-    for (const check of checksOfClients(place)) await carryOut(check, tally, signal)
+    print(row('tool', 'check', 'result', ''))
+    const context = { kit, bootstrap: broker.bootstrap, data: broker.data, signal }
+    for (const check of checksOfClients(context)) await runCheck(check, tally, signal)
     const run = (): Promise<string> => stopCleanly(broker)
     const stop = { tool: 'SIGTERM', checked: 'exit code 0, no warnings in the log', run }
-    await carryOut(stop, tally, signal)
-    for (const check of checksOfFiles(place)) await carryOut(check, tally, signal)
+    await runCheck(stop, tally, signal)
+    for (const check of checksOfFiles(context)) await runCheck(check, tally, signal)
   } catch (error) {
     tally.failed++
-    say(signal.aborted ? 'interrupted' : String(error))
+    print(signal.aborted ? 'interrupted' : String(error))
   } finally {
     await broker.dispose()
   }
-  say(`\n${tally.passed} passed, ${tally.failed} failed`)
+  print(`\n${tally.passed} passed, ${tally.failed} failed`)
   process.exitCode = tally.failed > 0 ? 1 : 0
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import {
-  alarmsIn,
+  warningsIn,
   apisIn,
   consumerReport,
   eventsIn,
@@ -53,8 +53,8 @@ describe('parsing the output of Apache Kafka’s tools', () => {
   })
 
   test('reports client warnings but not JVM warnings', () => {
-    const alarm = '[2026-11-30 18:51:32,851] WARN [Producer clientId=p] metadata (NetworkClient)'
+    const warning = '[2026-11-30 18:51:32,851] WARN [Producer clientId=p] metadata (NetworkClient)'
     const noise = 'WARNING: A deprecated method has been called\nOpenJDK VM warning: sharing is off'
-    expect(alarmsIn(`${noise}\n${alarm}\n`)).toEqual([alarm])
+    expect(warningsIn(`${noise}\n${warning}\n`)).toEqual([warning])
   })
 })

@@ -34,7 +34,7 @@ const MINUTE_MS = 60_000
 const CODECS = 5
 const TOPIC_ID = 'EjRWeJCrze9-3LoJh2VDIQ'
 
-let folder = ''
+let directory = ''
 let shell: ToolShell | undefined
 
 /** Writes a partition with several segments and every kind of batch and file. */
@@ -77,15 +77,15 @@ async function writePartition(directory: string): Promise<void> {
 
 beforeAll(async () => {
   if (kit === undefined) return
-  folder = await mkdtemp(join(tmpdir(), 'samsa-written-'))
-  await formatStorage({ config: loneNodeConfig({ logDir: folder }) })
-  await writePartition(folder)
+  directory = await mkdtemp(join(tmpdir(), 'samsa-written-'))
+  await formatStorage({ config: loneNodeConfig({ logDir: directory }) })
+  await writePartition(directory)
   shell = await ToolShell.start(kit)
 }, MINUTE_MS)
 
 afterAll(async () => {
   await shell?.close()
-  if (folder !== '') await rm(folder, { recursive: true, force: true })
+  if (directory !== '') await rm(directory, { recursive: true, force: true })
 })
 
 test.for([
@@ -99,10 +99,12 @@ test.for([
   ['checkpoint', '--cluster-metadata-decoder'],
 ])('kafka-dump-log finds no errors in any .%s file with %s', async ([kind, flag], { skip }) => {
   skip(shell === undefined, reason)
-  const names = await readdir(folder, { recursive: true })
-  const files = names.filter((name) => name.endsWith(`.${kind}`)).map((name) => join(folder, name))
-  const { complaints, exitCode, lines } = await dumpBy(shell!, files, flag!)
-  expect(complaints).toEqual([])
+  const names = await readdir(directory, { recursive: true })
+  const files = names
+    .filter((name) => name.endsWith(`.${kind}`))
+    .map((name) => join(directory, name))
+  const { problems, exitCode, lines } = await dumpBy(shell!, files, flag!)
+  expect(problems).toEqual([])
   expect(exitCode).toBe(0)
   expect(files.length).toBeGreaterThan(0)
   expect(lines.filter((line) => line.startsWith('Dumping '))).toHaveLength(files.length)
@@ -124,14 +126,14 @@ test('kafka-metadata-shell reads a metadata snapshot', async ({ skip }) => {
       metadataRecord(topicRecordSchema, topicRecord({ name: 'seen', topicId: uuid(TOPIC_ID) })),
     ],
   }
-  const file = join(folder, snapshotFileName(snapshot.id))
+  const file = join(directory, snapshotFileName(snapshot.id))
   await writeFile(file, buildSnapshot(createBatchTools(loadNodeAccelerators()), snapshot, 6))
   const step = {
     tool: 'kafka-metadata-shell',
     arguments: ['--snapshot', file, 'ls', 'image/topics/byName'],
   }
   // Run a separate process: this tool writes directly to the terminal, which `ToolShell` does not capture.
-  const outcome = await runTool(kit!, step, { bootstrap: '', folder })
+  const outcome = await runTool(kit!, step, { bootstrap: '', directory })
   // Another thread of the tool logs the snapshot's footer, before or after the result.
   expect(outcome.output.split('\n').map((line) => line.trim())).toContain('seen')
 })

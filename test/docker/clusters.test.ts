@@ -4,19 +4,19 @@
  */
 import type { ChildProcess } from 'node:child_process'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { Composed, whyNoDocker } from './support/docker.ts'
+import { ComposeProject, whyNoDocker } from './support/docker.ts'
 import { freePorts } from '../support/free-ports.ts'
 
 const reason = whyNoDocker()
 const STOP_MS_MAX = 10_000
 
-async function composed(kind: string, brokers: readonly string[]): Promise<Composed> {
+async function createProject(kind: string, brokers: readonly string[]): Promise<ComposeProject> {
   const ports = await freePorts(2 * brokers.length)
   const variables = brokers.flatMap((_, index): [string, number][] => [
     [`SAMSA_PORT_${index + 1}`, ports[index]!],
     [`SAMSA_HTTP_PORT_${index + 1}`, ports[brokers.length + index]!],
   ])
-  return new Composed({
+  return new ComposeProject({
     file: `compose.${kind}.yaml`,
     name: `samsa-test-${kind}-${process.pid}`,
     variables: Object.fromEntries(variables),
@@ -34,17 +34,17 @@ describe.each([
   ],
 ])('compose.%s.yaml', (kind, brokers, controllers) => {
   const [first, second] = brokers as [string, string]
-  let cluster: Composed
+  let cluster: ComposeProject
 
-  const samsa = (...words: readonly string[]): Promise<string> =>
-    cluster.compose('exec', '--no-TTY', first, 'samsa', ...words)
+  const samsa = (...args: readonly string[]): Promise<string> =>
+    cluster.compose('exec', '--no-TTY', first, 'samsa', ...args)
   /** `samsa status` fails while anything is wrong, such as a lagging replica or an offline broker. */
-  const isWell = (): Promise<void> =>
+  const waitUntilHealthy = (): Promise<void> =>
     expect.poll(() => samsa('status').catch(String), { interval: 500 }).toMatch(/^status +healthy/)
 
   beforeAll(async () => {
     if (reason !== undefined) return
-    cluster = await composed(kind, brokers)
+    cluster = await createProject(kind, brokers)
     await cluster.compose('up', '--build', '--detach', '--wait')
   })
 
@@ -71,7 +71,7 @@ describe.each([
   })
 
   test('all topics have three replicas', async () => {
-    await isWell()
+    await waitUntilHealthy()
     for (const topic of ['greetings', '__consumer_offsets']) {
       expect(await samsa('topic', 'describe', topic)).toContain('with 3 replicas each')
     }
@@ -88,7 +88,7 @@ describe.each([
     producer!.stdin!.end()
     const count = Number(await counting)
     await cluster.compose('up', '--detach', '--wait')
-    await isWell()
+    await waitUntilHealthy()
     // A non-idempotent producer may duplicate unacknowledged records.
     const values = new Set((await samsa('consume', 'numbers', '--exit')).split('\n'))
     expect(values.size).toBe(count)

@@ -4,17 +4,17 @@
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { freePortPair } from '../support/free-ports.ts'
-import { Composed, whyNoDocker } from './support/docker.ts'
+import { ComposeProject, whyNoDocker } from './support/docker.ts'
 
 const reason = whyNoDocker()
-let node: Composed
+let node: ComposeProject
 let container: string
 let http: string
 
 beforeAll(async () => {
   if (reason !== undefined) return
   const port = await freePortPair()
-  node = new Composed({
+  node = new ComposeProject({
     file: 'compose.yaml',
     name: `samsa-test-${process.pid}`,
     variables: { SAMSA_PORT: port, SAMSA_HTTP_PORT: port + 1 },

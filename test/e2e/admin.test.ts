@@ -80,7 +80,9 @@ async function onDisk(directory: string): Promise<Record<string, number>> {
   return sizes
 }
 
-function told({ results }: DescribeLogDirsResponse): Record<string, Record<string, number>> {
+function sizesByDirectory({
+  results,
+}: DescribeLogDirsResponse): Record<string, Record<string, number>> {
   return Object.fromEntries(
     results.map(({ logDir, topics }) => [
       logDir,
@@ -100,9 +102,9 @@ test("DescribeLogDirs reports each directory's partitions and their sizes on dis
   expect(Object.values(truth).map((partitions) => Object.keys(partitions).length)).toEqual([2, 2])
   for (let version = 1; version <= 5; version++) {
     const all = describeLogDirsRequest({ topics: null })
-    const answer = await client.connection.send(describeLogDirsApi, version, all)
-    expect(told(answer)).toEqual(truth)
-    for (const { totalBytes, usableBytes, isCordoned } of answer.results) {
+    const response = await client.connection.send(describeLogDirsApi, version, all)
+    expect(sizesByDirectory(response)).toEqual(truth)
+    for (const { totalBytes, usableBytes, isCordoned } of response.results) {
       expect(isCordoned).toBe(false)
       expect(usableBytes).toBeLessThanOrEqual(totalBytes)
       if (version < 4) expect(totalBytes).toBe(-1)
@@ -110,14 +112,16 @@ test("DescribeLogDirs reports each directory's partitions and their sizes on dis
     }
     const one = describeLogDirsRequestTopic({ topic: 't', partitions: [1, 9] })
     const request = describeLogDirsRequest({ topics: [one] })
-    const some = told(await client.connection.send(describeLogDirsApi, version, request))
+    const some = sizesByDirectory(
+      await client.connection.send(describeLogDirsApi, version, request),
+    )
     expect(Object.values(some).flatMap((partitions) => Object.keys(partitions))).toEqual(['t-1'])
   }
 })
 
 test("AlterReplicaLogDirs accepts a replica's current directory and returns errors for invalid moves", async () => {
   const [first = ''] = directories
-  const lying = Object.keys(await onDisk(first)).map((name) => Number(name.slice(2)))
+  const hosted = Object.keys(await onDisk(first)).map((name) => Number(name.slice(2)))
   const codes = async (version: number, path: string, name: string, partitions: number[]) => {
     const topics = [alterReplicaLogDirsRequestDirTopic({ name, partitions })]
     const dirs = [alterReplicaLogDirsRequestDir({ path, topics })]
@@ -126,9 +130,11 @@ test("AlterReplicaLogDirs accepts a replica's current directory and returns erro
     return results.flatMap((it) => it.partitions.map(({ errorCode }) => errorCode))
   }
   for (const version of [1, 2]) {
-    expect(await codes(version, first, 't', lying)).toEqual([0, 0])
+    expect(await codes(version, first, 't', hosted)).toEqual([0, 0])
     expect(await codes(version, first, 't', [9])).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION])
-    expect(await codes(version, folder, 't', lying.slice(1))).toEqual([ErrorCode.LOG_DIR_NOT_FOUND])
+    expect(await codes(version, folder, 't', hosted.slice(1))).toEqual([
+      ErrorCode.LOG_DIR_NOT_FOUND,
+    ])
     const long = 'n'.repeat(249)
     expect(await codes(version, first, long, [0])).toEqual([ErrorCode.INVALID_TOPIC_EXCEPTION])
   }
@@ -143,12 +149,12 @@ test('a cordoned log directory is reported as cordoned and accepts no replicas',
     const broker = { resourceType: 4, resourceName: '1', configs }
     const resources = [incrementalAlterConfigsRequestResource(broker)]
     const request = incrementalAlterConfigsRequest({ resources })
-    const { responses } = await client.ask(incrementalAlterConfigsApi, request)
+    const { responses } = await client.send(incrementalAlterConfigsApi, request)
     expect(responses).toMatchObject([{ errorCode: ErrorCode.NONE }])
   }
   const cordoned = async (): Promise<boolean[]> => {
     const all = describeLogDirsRequest({ topics: null })
-    return (await client.ask(describeLogDirsApi, all)).results.map(({ isCordoned }) => isCordoned)
+    return (await client.send(describeLogDirsApi, all)).results.map(({ isCordoned }) => isCordoned)
   }
   await cordon(second)
   await eventually(
@@ -156,19 +162,22 @@ test('a cordoned log directory is reported as cordoned and accepts no replicas',
     async () => (await cordoned())[1] || undefined,
   )
   expect(await cordoned()).toEqual([false, true])
-  const lying = Object.keys(await onDisk(second)).map((name) => Number(name.slice(2)))
-  const topics = [alterReplicaLogDirsRequestDirTopic({ name: 't', partitions: lying })]
+  const hosted = Object.keys(await onDisk(second)).map((name) => Number(name.slice(2)))
+  const topics = [alterReplicaLogDirsRequestDirTopic({ name: 't', partitions: hosted })]
   const dirs = [alterReplicaLogDirsRequestDir({ path: second, topics })]
-  const { results } = await client.ask(alterReplicaLogDirsApi, alterReplicaLogDirsRequest({ dirs }))
+  const { results } = await client.send(
+    alterReplicaLogDirsApi,
+    alterReplicaLogDirsRequest({ dirs }),
+  )
   const refused = { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT }
-  expect(results[0]!.partitions).toMatchObject(lying.map(() => refused))
+  expect(results[0]!.partitions).toMatchObject(hosted.map(() => refused))
   await cordon('')
   await eventually('the directory is uncordoned', async () => !(await cordoned())[1] || undefined)
 })
 
 test('DescribeProducers returns the last sequence and timestamp of each producer of a partition', async () => {
   const ask = (name: string, partitionIndexes: number[]) =>
-    client.ask(
+    client.send(
       describeProducersApi,
       describeProducersRequest({
         topics: [describeProducersRequestTopic({ name, partitionIndexes })],
@@ -197,10 +206,10 @@ test("OffsetDelete removes a topic's offsets once no group member is subscribed 
   const remove = async (groupId: string, partitions: readonly number[]) => {
     const asked = partitions.map((it) => offsetDeleteRequestTopicPartition({ partitionIndex: it }))
     const topics = [offsetDeleteRequestTopic({ name: 't', partitions: asked })]
-    const answer = await client.ask(offsetDeleteApi, offsetDeleteRequest({ groupId, topics }))
+    const response = await client.send(offsetDeleteApi, offsetDeleteRequest({ groupId, topics }))
     return [
-      answer.errorCode,
-      ...answer.topics.flatMap((it) => it.partitions.map((p) => p.errorCode)),
+      response.errorCode,
+      ...response.topics.flatMap((it) => it.partitions.map((p) => p.errorCode)),
     ]
   }
   const consumer = new Consumer({ ...options(), groupId: 'readers', offsetReset: 'earliest' })
@@ -217,8 +226,8 @@ test("OffsetDelete removes a topic's offsets once no group member is subscribed 
   expect(await remove('readers', [0, 1, 9])).toEqual([0, unknown, 0, 0])
   // This group maps to another partition of the offsets topic, which may still be loading.
   const nobody = await eventually('the coordinator of the unknown group is loaded', async () => {
-    const answer = await remove('nobody', [0])
-    return answer[0] === ErrorCode.NOT_COORDINATOR ? undefined : answer
+    const response = await remove('nobody', [0])
+    return response[0] === ErrorCode.NOT_COORDINATOR ? undefined : response
   })
   expect(nobody).toEqual([ErrorCode.GROUP_ID_NOT_FOUND])
   expect(await remove('', [0])).toEqual([ErrorCode.INVALID_GROUP_ID])
@@ -232,16 +241,16 @@ test('an unregistered broker stops serving, shuts down cleanly, and registers ag
     const before = await open()
     const topic = await before.createTopic('t', 1)
     const request = unregisterBrokerRequest({ brokerId: 1 })
-    expect(await before.ask(unregisterBrokerApi, request)).toMatchObject({ errorCode: 0 })
+    expect(await before.send(unregisterBrokerApi, request)).toMatchObject({ errorCode: 0 })
     const refused = ErrorCode.NOT_LEADER_OR_FOLLOWER
     expect((await before.fetch(topic, 0, 0)).errorCode).toBe(refused)
-    expect((await before.ask(describeClusterApi, describeClusterRequest())).brokers).toEqual([])
+    expect((await before.send(describeClusterApi, describeClusterRequest())).brokers).toEqual([])
     before.close()
     expect(await broker.stop()).toBe(0)
     expect(broker.stderr).not.toContain('without controlled shutdown')
     await broker.startAgain()
     const after = await open()
-    await after.leading(topic, 0)
+    await after.waitForLeader(topic, 0)
     after.close()
   } finally {
     await broker.dispose()

@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { inputConfigs, inputs, Peer } from '../support/inputs/index.ts'
-import { plants } from './support/measured-questions.ts'
+import { inputConfigs, inputs, TargetBroker } from '../support/inputs/index.ts'
+import { leakKinds } from './support/measured-questions.ts'
 import { MeasuredNode } from './support/measured-node.ts'
 
 let node: MeasuredNode
-let samsa: Peer
+let samsa: TargetBroker
 
 beforeAll(async () => {
   node = await MeasuredNode.start(inputConfigs)
-  samsa = new Peer(node.address, node.controllerAddress)
+  samsa = new TargetBroker(node.address, node.controllerAddress)
   await samsa.groupsReady()
-  await node.remember()
+  await node.recordBaseline()
 })
 
 afterAll(async () => {
@@ -24,15 +24,15 @@ describe.for(Object.entries(inputs))('%s', ([, group]) => {
       const got = await send(samsa)
       task.meta.input = { sent, expected, got }
       expect(got).toBe(expected)
-      await node.expectUnharmed()
+      await node.expectHealthyWithoutLeaks()
     },
   )
 })
 
 describe('the leak check that runs after each input', () => {
-  test.for(plants)('detects a leak: %s', async (plant) => {
-    await node.remember()
+  test.for(leakKinds)('detects a leak: %s', async (plant) => {
+    await node.recordBaseline()
     await node.plant(plant)
-    await expect(node.expectUnharmed(300)).rejects.toThrow('the node leaked resources')
+    await expect(node.expectHealthyWithoutLeaks(300)).rejects.toThrow('the node leaked resources')
   })
 })

@@ -17,7 +17,7 @@ import {
   CODEC_ZSTD,
   ErrorCode,
 } from '@samsa/protocol'
-import { CuttingNet } from './support/cutting-net.ts'
+import { DisconnectingNet } from './support/cutting-net.ts'
 import { type InProcessNode, startInProcessNode } from './support/in-process-node.ts'
 
 const { clock, random, net: realNet, compute } = createNodeDoors()
@@ -130,7 +130,7 @@ describe('producer and consumer', () => {
 
   test('an idempotent producer writes each record once and in order despite dropped connections', async () => {
     const topic = await newTopic(3)
-    const net = new CuttingNet(realNet)
+    const net = new DisconnectingNet(realNet)
     const producer = new Producer({ ...common(net), lingerMs: 0, retryBackoffMs: 5 })
     let delivered = 0
     const sent: Promise<unknown>[] = []
@@ -145,7 +145,7 @@ describe('producer and consumer', () => {
           const extra = { topic, partition: more, key: null, value: bytesOf(`extra${index}`) }
           sent.push(producer.send(extra))
         }
-        clock.afterIo(() => net.cutAll())
+        clock.afterIo(() => net.disconnectAll())
       }
     }
     await Promise.all(sent)
@@ -188,7 +188,7 @@ describe('producer and consumer', () => {
 
   test('a consumer resumes after its connections are dropped', async () => {
     const topic = await newTopic(2)
-    const net = new CuttingNet(realNet)
+    const net = new DisconnectingNet(realNet)
     const consumer = new Consumer({ ...common(net), offsetReset: 'earliest', retryBackoffMs: 5 })
     await consumer.assign([0, 1].map((partition) => ({ topic, partition })))
     const producer = new Producer({ ...common(), lingerMs: 0 })
@@ -203,7 +203,7 @@ describe('producer and consumer', () => {
         })
       }
       seen.push(...(await take(consumer, 2)).map(textOf))
-      net.cutAll()
+      net.disconnectAll()
     }
     const expected = seen.map((_, index) => `${index % 2}:${index >> 1}`)
     expect(new Set(seen)).toEqual(new Set(expected))

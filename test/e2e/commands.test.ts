@@ -11,11 +11,11 @@ import { programs } from '../support/samsa-server.ts'
 const program = programs.bundle
 let folder: string
 let child: ChildProcess | undefined
-let said: string
+let output: string
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'samsa-commands-'))
-  said = ''
+  output = ''
 })
 
 afterEach(async () => {
@@ -37,7 +37,7 @@ function startIn(environment: NodeJS.ProcessEnv, args: readonly string[]): Child
     npm_lifecycle_event: 'start',
   }
   const started = spawn(process.execPath, [program, ...args], { cwd: folder, env })
-  started.stdout.setEncoding('utf8').on('data', (text: string) => (said += text))
+  started.stdout.setEncoding('utf8').on('data', (text: string) => (output += text))
   child = started
   return started
 }
@@ -86,8 +86,8 @@ test.each([
     // Keeps the event loop alive, as an injected monitoring agent would.
     const agent = '--import=data:text/javascript,setInterval(()=>{},1e6)'
     const node = startIn({ NODE_OPTIONS: agent }, [...command.split(' '), ...args])
-    node.stderr?.on('data', (text: Buffer) => (said += text.toString()))
-    await eventually('the node is ready', () => Promise.resolve(/ready/.test(said) || undefined))
+    node.stderr?.on('data', (text: Buffer) => (output += text.toString()))
+    await eventually('the node is ready', () => Promise.resolve(/ready/.test(output) || undefined))
     node.kill(signal)
     expect(await once(node, 'exit')).toEqual([0, null])
   },
@@ -105,14 +105,14 @@ test('dev prints the address and data directory set by overrides, and reports it
   const listeners = await listenersOf(dev, path)
   const port = listeners['EXT']?.split(':').at(-1) ?? ''
   await eventually('the startup message is printed', () =>
-    Promise.resolve(said.includes('Ctrl-C') || undefined),
+    Promise.resolve(output.includes('Ctrl-C') || undefined),
   )
-  expect(said).toContain(`Samsa is ready on localhost:${port} (`)
-  expect(said).toContain(`data in ${folder}/elsewhere/\n`)
+  expect(output).toContain(`Samsa is ready on localhost:${port} (`)
+  expect(output).toContain(`data in ${folder}/elsewhere/\n`)
   const command = 'npx -y pnpm@12 samsa'
-  expect(said).toContain('\nTry this in another terminal, in this directory:\n')
-  expect(said).toContain(`\n  echo hello | ${command} produce greetings -b localhost:${port}\n`)
-  expect(said).toContain(`\n  ${command} consume greetings -b localhost:${port}\n`)
+  expect(output).toContain('\nTry this in another terminal, in this directory:\n')
+  expect(output).toContain(`\n  echo hello | ${command} produce greetings -b localhost:${port}\n`)
+  expect(output).toContain(`\n  ${command} consume greetings -b localhost:${port}\n`)
   expect(existsSync(join(folder, 'unused'))).toBe(false)
 
   const another = spawnSync(process.execPath, [program, 'dev', '-p', '0', '-d', 'elsewhere'], {
@@ -126,7 +126,9 @@ test('dev prints the address and data directory set by overrides, and reports it
   dev.kill('SIGINT')
   const [code] = (await once(dev, 'close')) as [number]
   expect(code).toBe(0)
-  expect(said.endsWith(`Samsa has stopped; the data is kept in ${folder}/elsewhere/\n`)).toBe(true)
+  expect(output.endsWith(`Samsa has stopped; the data is kept in ${folder}/elsewhere/\n`)).toBe(
+    true,
+  )
   expect(existsSync(path)).toBe(false)
 })
 
@@ -153,7 +155,7 @@ test('the config shown by broker start --help starts a node that ignores SIGHUP 
   broker.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text))
   for (const signal of ['SIGHUP', 'SIGUSR1', 'SIGTERM'] as const) broker.kill(signal)
   expect(await once(broker, 'close')).toEqual([0, null])
-  expect(said + stderr).toContain('"signal":"SIGTERM"')
+  expect(output + stderr).toContain('"signal":"SIGTERM"')
   expect(stderr).not.toMatch(/debugger|inspector/i)
   expect(existsSync(join(folder, 'data/.kafka_cleanshutdown'))).toBe(true)
 })

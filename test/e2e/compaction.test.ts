@@ -5,9 +5,9 @@ import { Consumer } from '@samsa/client'
 import { BatchView, ErrorCode } from '@samsa/protocol'
 import { BrokerProcess } from '../support/broker-process.ts'
 import {
-  cleanedAtOnce,
+  eagerCompactionConfigs,
   EMPTIED,
-  FORGOTTEN,
+  SUPERSEDED_PRODUCER_ID,
   produceAs,
   writeEmptied,
 } from '../support/emptied-batches.ts'
@@ -53,7 +53,7 @@ async function keysReadByGroup(topic: string): Promise<string[]> {
 
 test('consumers skip a batch emptied by compaction, and its producer keeps its sequence', async () => {
   let client = await PlainClient.open(address())
-  const topic = await client.createTopic('emptied', 1, cleanedAtOnce)
+  const topic = await client.createTopic('emptied', 1, eagerCompactionConfigs)
   await writeEmptied(client, topic, RECORDS, record)
   const { records } = await client.fetch(topic, 0, 0)
   const first = new BatchView(records)
@@ -65,11 +65,11 @@ test('consumers skip a batch emptied by compaction, and its producer keeps its s
   client.close()
   await broker.restart()
   client = await PlainClient.open(address())
-  await client.leading(topic, 0)
+  await client.waitForLeader(topic, 0)
   const next = [record(RECORDS)]
   const codes = [
-    await produceAs(client, topic, FORGOTTEN, EMPTIED, next),
-    await produceAs(client, topic, FORGOTTEN, EMPTIED + 2, next),
+    await produceAs(client, topic, SUPERSEDED_PRODUCER_ID, EMPTIED, next),
+    await produceAs(client, topic, SUPERSEDED_PRODUCER_ID, EMPTIED + 2, next),
   ]
   expect(codes).toEqual([ErrorCode.NONE, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER])
   client.close()

@@ -73,7 +73,7 @@ async function configure(limits: Readonly<Record<string, string>>): Promise<void
     configs,
   })
   const request = incrementalAlterConfigsRequest({ resources: [resource] })
-  const { responses } = await admin.ask(incrementalAlterConfigsApi, request)
+  const { responses } = await admin.send(incrementalAlterConfigsApi, request)
   expect(responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])).toEqual([
     [ErrorCode.NONE, null],
   ])
@@ -85,7 +85,7 @@ async function connect(address: Address, from?: string): Promise<RawConnection> 
   return connection
 }
 
-function ask(connection: RawConnection): void {
+function sendApiVersions(connection: RawConnection): void {
   const writer = new Writer()
   const request = apiVersionsRequest({ clientSoftwareName: 'test', clientSoftwareVersion: '1' })
   apiVersionsApi.request.encode(writer, request, 3)
@@ -94,19 +94,19 @@ function ask(connection: RawConnection): void {
 
 async function served(address: Address, from?: string): Promise<RawConnection> {
   const connection = await connect(address, from)
-  ask(connection)
+  sendApiVersions(connection)
   await connection.frame()
   return connection
 }
 
 /** Whether the broker closed the connection without sending anything. */
-async function isRefused(connection: RawConnection): Promise<boolean> {
+async function isRejected(connection: RawConnection): Promise<boolean> {
   await connection.closed()
   return connection.received.length === 0
 }
 
 /** Whether the request sent on the connection gets its response. */
-async function isAnswered(connection: RawConnection): Promise<boolean> {
+async function getsResponse(connection: RawConnection): Promise<boolean> {
   return (await connection.frame()).readInt32BE(0) === 1
 }
 
@@ -115,8 +115,8 @@ async function isAnswered(connection: RawConnection): Promise<boolean> {
  * completed.
  */
 async function waits(connection: RawConnection): Promise<void> {
-  ask(connection)
-  await admin.ask(apiVersionsApi, apiVersionsRequest())
+  sendApiVersions(connection)
+  await admin.send(apiVersionsApi, apiVersionsRequest())
   expect(connection.received.length).toBe(0)
   expect(connection.socket.destroyed).toBe(false)
 }
@@ -126,12 +126,12 @@ describe('too many connections from one address', () => {
     await configure({ 'max.connections.per.ip': '2' })
     await served(samsa.address, '127.0.0.2')
     const second = await served(samsa.address, '127.0.0.2')
-    expect(await isRefused(await connect(samsa.address, '127.0.0.2'))).toBe(true)
+    expect(await isRejected(await connect(samsa.address, '127.0.0.2'))).toBe(true)
     await served(samsa.address, '127.0.0.3')
     second.close()
     await eventually('a new connection is accepted', async () => {
       const next = await connect(samsa.address, '127.0.0.2')
-      ask(next)
+      sendApiVersions(next)
       return next.frame().then(
         () => true,
         () => undefined,
@@ -146,8 +146,8 @@ describe('too many connections from one address', () => {
     })
     await served(samsa.address, '127.0.0.2')
     await served(samsa.address, '127.0.0.2')
-    expect(await isRefused(await connect(samsa.address, '127.0.0.2'))).toBe(true)
-    expect(await isRefused(await connect(samsa.address, '127.0.0.3'))).toBe(true)
+    expect(await isRejected(await connect(samsa.address, '127.0.0.2'))).toBe(true)
+    expect(await isRejected(await connect(samsa.address, '127.0.0.3'))).toBe(true)
   })
 })
 
@@ -159,7 +159,7 @@ describe('too many connections', () => {
     const third = await connect(samsa.address)
     await waits(third)
     second.close()
-    expect(await isAnswered(third)).toBe(true)
+    expect(await getsResponse(third)).toBe(true)
   })
 
   test('waiting connections are served as soon as max.connections is raised', async () => {
@@ -168,7 +168,7 @@ describe('too many connections', () => {
     const waiting = await connect(samsa.address)
     await waits(waiting)
     await configure({ 'max.connections': '3' })
-    expect(await isAnswered(waiting)).toBe(true)
+    expect(await getsResponse(waiting)).toBe(true)
   })
 
   test('an inter-broker connection beyond max.connections evicts the longest-idle client', async () => {
@@ -177,8 +177,8 @@ describe('too many connections', () => {
     const busy = await served(samsa.address)
     await served(internal)
     await silent.closed()
-    ask(busy)
-    expect(await isAnswered(busy)).toBe(true)
+    sendApiVersions(busy)
+    expect(await getsResponse(busy)).toBe(true)
   })
 
   test('the inter-broker listener has its own connection limit', async () => {
@@ -188,7 +188,7 @@ describe('too many connections', () => {
     await waits(waiting)
     await served(samsa.address)
     await configure({})
-    expect(await isAnswered(waiting)).toBe(true)
+    expect(await getsResponse(waiting)).toBe(true)
   })
 })
 
@@ -196,7 +196,7 @@ test('connections above max.connection.creation.rate are delayed', async () => {
   const startedMs = performance.now()
   await configure({ 'max.connection.creation.rate': '1' })
   const connections = await Promise.all([1, 2].map(() => connect(samsa.address)))
-  for (const connection of connections) ask(connection)
+  for (const connection of connections) sendApiVersions(connection)
   for (const connection of connections) await connection.frame()
   expect(performance.now() - startedMs).toBeGreaterThan(900)
 })

@@ -65,7 +65,7 @@ beforeAll(async () => {
   }
   await broker.startAgain()
   await connect()
-  for (const partition of damages.keys()) await client.leading(topic, partition)
+  for (const partition of damages.keys()) await client.waitForLeader(topic, partition)
 })
 
 afterAll(async () => {

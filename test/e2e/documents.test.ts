@@ -29,7 +29,7 @@ const given: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Pages on which a `text` block directly after commands must match their output exactly. */
-const toTheLetter: ReadonlySet<string> = new Set(['docs/producing-and-consuming.md'])
+const exactOutputPages: ReadonlySet<string> = new Set(['docs/producing-and-consuming.md'])
 
 let reader: DocumentReader
 
@@ -62,7 +62,7 @@ test.for(commandsByPage.filter(([, commands]) => !commands.every(isElsewhere)))(
       const commands = commandsOf(fence)
       for (const command of commands) await type(command)
       isPrinted =
-        toTheLetter.has(page) &&
+        exactOutputPages.has(page) &&
         commands.every((it) => !isElsewhere(it) && missingTool(it) === undefined)
     }
     expect(failed).toEqual([])

@@ -1,31 +1,31 @@
 import { brokerHandlers, controllerHandlers } from '@samsa/broker'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { Peer } from '../support/inputs/index.ts'
+import { TargetBroker } from '../support/inputs/index.ts'
 import { outcomeOf } from '../support/inputs/outcome.ts'
-import { answerOf, CLOSED } from '../support/schema-client.ts'
+import { decodeResponse, CLOSED } from '../support/schema-client.ts'
 import { recordableApis } from '../support/versions/recordable.ts'
-import { recordedStories } from '../support/versions/recorded.ts'
+import { readRecordedTranscripts } from '../support/versions/recorded.ts'
 import { filledRequest } from '../support/versions/requests.ts'
-import { storyOf } from '../support/versions/story.ts'
-import { cutShort, tooManyTags } from '../support/versions/odd-frames.ts'
+import { buildTranscript } from '../support/versions/story.ts'
+import { truncatedRequest, tooManyTags } from '../support/versions/odd-frames.ts'
 import { MeasuredNode } from './support/measured-node.ts'
 
-const recorded = recordedStories()
+const recorded = readRecordedTranscripts()
 /** APIs that both brokers and controllers serve are sent to the broker listener. */
-const ofControllers = controllerHandlers.filter(({ api }) => !api.listeners.includes('broker'))
-const served = [...brokerHandlers, ...ofControllers].map(
+const controllerOnly = controllerHandlers.filter(({ api }) => !api.listeners.includes('broker'))
+const served = [...brokerHandlers, ...controllerOnly].map(
   (handler) => [handler.api.name, handler] as const,
 )
-const told = served.filter(([name]) => recordableApis.some((api) => api.name === name))
+const recordable = served.filter(([name]) => recordableApis.some((api) => api.name === name))
 
 let node: MeasuredNode
-let samsa: Peer
+let samsa: TargetBroker
 
 beforeAll(async () => {
   node = await MeasuredNode.start()
-  samsa = new Peer(node.address, node.controllerAddress)
+  samsa = new TargetBroker(node.address, node.controllerAddress)
   await samsa.groupsReady()
-  await node.remember()
+  await node.recordBaseline()
 })
 
 afterAll(async () => {
@@ -33,9 +33,9 @@ afterAll(async () => {
 })
 
 describe("every version's response matches Apache Kafka's, including error codes", () => {
-  test.for(told)('%s', async ([name, { versions }]) => {
-    expect(await storyOf(samsa, name, versions)).toEqual(recorded.get(name))
-    await node.expectUnharmed()
+  test.for(recordable)('%s', async ([name, { versions }]) => {
+    expect(await buildTranscript(samsa, name, versions)).toEqual(recorded.get(name))
+    await node.expectHealthyWithoutLeaks()
   })
 })
 
@@ -46,10 +46,10 @@ describe('a request with too many elements is rejected with an error response in
       const request = tooManyTags(name, version)
       if (request === undefined) continue
       const frame = await samsa.frame(request, samsa.addressFor(name))
-      const outcome = frame === undefined ? CLOSED : outcomeOf(answerOf(frame, name, version))
+      const outcome = frame === undefined ? CLOSED : outcomeOf(decodeResponse(frame, name, version))
       expect([version, outcome]).toEqual([version, expected])
     }
-    await node.expectUnharmed()
+    await node.expectHealthyWithoutLeaks()
   })
 })
 
@@ -57,12 +57,12 @@ describe('a truncated request closes the connection in every version', () => {
   test.for(served)('%s', async ([name, { versions }]) => {
     const outcomes: string[] = []
     for (let version = versions[0]; version <= versions[1]; version++) {
-      const request = cutShort(name, version)
+      const request = truncatedRequest(name, version)
       if (request !== undefined)
         outcomes.push(`${version}: ${await samsa.raw(request, samsa.addressFor(name))}`)
     }
     expect(outcomes.filter((outcome) => !outcome.endsWith(CLOSED))).toEqual([])
-    await node.expectUnharmed()
+    await node.expectHealthyWithoutLeaks()
   })
 })
 
@@ -75,11 +75,11 @@ describe('extreme int64 values get a response in every int64 field', () => {
       for (let version = versions[0]; version <= versions[1]; version++) {
         const { name: text, topicId } = await samsa.topic('long')
         const request = filledRequest(name, version, { text, topicId, long })
-        const answer = await samsa.ask(name, version, request)
+        const answer = await samsa.send(name, version, request)
         if (answer === CLOSED) outcomes.push(`v${version} with ${long}`)
       }
     }
     expect(outcomes).toEqual([])
-    await node.expectUnharmed()
+    await node.expectHealthyWithoutLeaks()
   })
 })

@@ -19,7 +19,7 @@ import { expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { batch } from '../support/inputs/batches.ts'
 import { PlainClient, type TopicName } from '../support/plain-client.ts'
-import { describeDirectories, orderInto } from './support/log-directories.ts'
+import { describeDirectories, moveToLogDir } from './support/log-directories.ts'
 
 const COPY_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const RECOVERIES = 'num.recovery.threads.per.data.dir'
@@ -92,14 +92,14 @@ class Node implements AsyncDisposable {
   /** Returns the leader and offline replicas of each partition from a Metadata response. */
   async metadata(topic: string): Promise<[leader: number, offline: readonly number[]][]> {
     const topics = [{ name: topic, topicId: null, unknownTaggedFields: null }]
-    const answer = await this.client.connection.send(
+    const response = await this.client.connection.send(
       metadataApi,
       9,
       metadataRequest({ topics } as never),
     )
-    return answer.topics[0]!.partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex).map(
-      ({ leaderId, offlineReplicas }) => [leaderId, offlineReplicas],
-    )
+    return response.topics[0]!.partitions.toSorted(
+      (a, b) => a.partitionIndex - b.partitionIndex,
+    ).map(({ leaderId, offlineReplicas }) => [leaderId, offlineReplicas])
   }
 
   /** Sets a dynamic broker config. */
@@ -108,7 +108,7 @@ class Node implements AsyncDisposable {
     const broker = { resourceType: 4, resourceName: '1', configs }
     const resources = [incrementalAlterConfigsRequestResource(broker)]
     const request = incrementalAlterConfigsRequest({ resources })
-    const { responses } = await this.client.ask(incrementalAlterConfigsApi, request)
+    const { responses } = await this.client.send(incrementalAlterConfigsApi, request)
     if (responses[0]?.errorCode !== ErrorCode.NONE)
       throw new Error(`failed to set broker config ${name}`)
   }
@@ -129,10 +129,10 @@ test('a failed log directory takes only its own partitions offline, and a restar
   await using node = await Node.start()
   const topic = await node.client.createTopic('t', 3)
   expect(await node.write(topic, 0, 1, 2)).toEqual([0, 0, 0])
-  const mend = node.failing.fail(['writev', 'writevNow'], /\/b\//)
+  const clearFailure = node.failing.fail(['writev', 'writevNow'], /\/b\//)
   const lost = ErrorCode.KAFKA_STORAGE_ERROR
   expect(await node.write(topic, 0, 1, 2)).toEqual([0, lost, 0])
-  const told = [
+  const expectedMetadata = [
     [1, []],
     [-1, [1]],
     [1, []],
@@ -141,17 +141,17 @@ test('a failed log directory takes only its own partitions offline, and a restar
     const found = await node.metadata('t')
     return found[1]![0] === -1 || undefined
   })
-  expect(await node.metadata('t')).toEqual(told)
+  expect(await node.metadata('t')).toEqual(expectedMetadata)
   expect(await describeDirectories(node.client)).toEqual({ a: ['t-0'], b: lost, c: ['t-2'] })
-  expect(await orderInto(node.client, join(node.folder, 'b'), 't', [0])).toEqual([lost])
+  expect(await moveToLogDir(node.client, join(node.folder, 'b'), 't', [0])).toEqual([lost])
 
   await node.stop()
   await node.start()
-  expect(await node.metadata('t')).toEqual(told)
+  expect(await node.metadata('t')).toEqual(expectedMetadata)
   expect(await node.write(topic, 0, 1, 2)).toEqual([0, lost, 0])
 
   await node.stop()
-  mend()
+  clearFailure()
   await node.start()
   expect((await node.metadata('t')).map(([leader]) => leader)).toEqual([1, 1, 1])
   expect((await node.client.produce(topic, 1, -1, batch())).baseOffset).toBe(1)
@@ -215,9 +215,9 @@ test('a new first entry in log.dirs does not start an empty cluster', async () =
   await node.stop()
   const before = await readdir(node.folder, { recursive: true })
   node.reconfigure(['new', 'a', 'b', 'c'])
-  const refusal = { code: 'METADATA_PLACE', metadataLogDirs: [join(node.folder, 'a')] }
-  await expect(node.formatNew()).rejects.toMatchObject(refusal)
-  await expect(node.start()).rejects.toMatchObject(refusal)
+  const expectedError = { code: 'METADATA_PLACE', metadataLogDirs: [join(node.folder, 'a')] }
+  await expect(node.formatNew()).rejects.toMatchObject(expectedError)
+  await expect(node.start()).rejects.toMatchObject(expectedError)
   expect(await readdir(node.folder, { recursive: true })).toEqual(before)
   node.reconfigure(['new', 'a', 'b', 'c'], `metadata.log.dir=${join(node.folder, 'a')}`)
   await node.formatNew()
@@ -315,11 +315,11 @@ test(`a move between log directories follows changes to ${COPY_RATE} and resumes
   const large = batch({}, ['x'.repeat(700_000)])
   for (let count = 0; count < 3; count++) await node.client.produce(topic, 0, -1, large)
   const [first, second] = [join(node.folder, 'a'), join(node.folder, 'b')]
-  expect(await orderInto(node.client, second, 't', [0])).toEqual([0])
+  expect(await moveToLogDir(node.client, second, 't', [0])).toEqual([0])
   expect(await describeDirectories(node.client)).toEqual({ a: ['t-0'], b: ['t-0*'], c: [] })
-  expect(await orderInto(node.client, first, 't', [0])).toEqual([0])
+  expect(await moveToLogDir(node.client, first, 't', [0])).toEqual([0])
   expect(await describeDirectories(node.client)).toEqual({ a: ['t-0'], b: [], c: [] })
-  expect(await orderInto(node.client, second, 't', [0])).toEqual([0])
+  expect(await moveToLogDir(node.client, second, 't', [0])).toEqual([0])
   await node.crash()
   await node.start()
   expect(await describeDirectories(node.client)).toEqual({ a: ['t-0'], b: ['t-0*'], c: [] })

@@ -12,7 +12,7 @@ import {
 } from '@samsa/broker/server'
 import { Admin, Consumer, Producer } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { boards, type BoardSeries } from './support/board-series.ts'
+import { dashboards, type DashboardSeries } from './support/board-series.ts'
 import { parseMetrics, type Sample } from './support/scraped.ts'
 
 const RECORDS = 500
@@ -79,12 +79,12 @@ afterAll(async () => {
   await doors.compute.close()
 })
 
-test.each(Object.entries(boards))(
+test.each(Object.entries(dashboards))(
   '%s: every series is exported or documented as missing',
   async (_, series) => {
     const page = await readFile('docs/metrics.md', 'utf8')
     const waiting = page.slice(page.indexOf('## Missing metrics'))
-    const isThere = ({ labels = [], name }: BoardSeries): boolean =>
+    const isThere = ({ labels = [], name }: DashboardSeries): boolean =>
       samples.some((sample) => sample.name === name && labels.every((it) => it in sample.labels))
     const missing = series.filter((one) => !isThere(one) && !waiting.includes(`\`${one.name}\``))
     expect(missing).toEqual([])

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { buildBatch, createChecksum, createCompression, ErrorCode } from '@samsa/protocol'
-import { endChild, startChild } from '../chaos/load/child.ts'
+import { killChild, startChild } from '../chaos/load/child.ts'
 import type { MisbehaviourName } from '../chaos/load/misbehaviours.ts'
-import type { Target } from '../chaos/load/target.ts'
+import type { LoadTarget } from '../chaos/load/target.ts'
 import { eventually } from '../support/eventually.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { startInProcessNode, type InProcessNode } from './support/in-process-node.ts'
@@ -11,7 +11,7 @@ const ROUNDS = 20
 
 let samsa: InProcessNode
 let healthy: PlainClient
-let target: Target
+let target: LoadTarget
 
 beforeAll(async () => {
   samsa = await startInProcessNode()
@@ -51,7 +51,7 @@ test.each<[string, MisbehaviourName]>([
       expect(records.length).toBeGreaterThan(100_000)
     }
   } finally {
-    await endChild(culprit)
+    await killChild(culprit)
   }
   await eventually('all leased memory is released', () =>
     samsa.memory.leasedBytes === 0 ? true : undefined,

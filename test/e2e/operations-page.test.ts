@@ -14,9 +14,14 @@ const PARTITIONS = 6
 test('under load, the commands of docs/operations.md grow, shrink, repair and upgrade a cluster', async () => {
   await using shell = await PageShell.open(blocks.join(''))
   await shell.type(blocks[0]!)
-  const bootstrap = shell.here('localhost:9091,localhost:9092,localhost:9094')
+  const bootstrap = shell.withActualPorts('localhost:9091,localhost:9092,localhost:9094')
   const { folder } = shell
-  const load = await RecordedLoad.start({ folder, bootstrap, topic: TOPIC, partitions: PARTITIONS })
+  const load = await RecordedLoad.start({
+    directory: folder,
+    bootstrap,
+    topic: TOPIC,
+    partitions: PARTITIONS,
+  })
   let printed = ''
   try {
     for (const block of blocks.slice(1, -1)) {
@@ -26,7 +31,7 @@ test('under load, the commands of docs/operations.md grow, shrink, repair and up
   } finally {
     await load.stop()
   }
-  expect(await load.judge()).toMatch(/ [1-9]\d+ kept records read, 0 anomalies$/)
+  expect(await load.verify()).toMatch(/ [1-9]\d+ kept records read, 0 anomalies$/)
   await shell.type('ready 1')
   await shell.type(blocks.at(-1)!)
 

@@ -19,9 +19,9 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SAMSA_VERSION } from '@samsa/cli/versions'
 import { copyExample } from '../install/examples.ts'
-import { doMainJob } from '../install/main-job.ts'
+import { runSmokeTest } from '../install/main-job.ts'
 import { run, shellIn, type Shell } from '../install/shell.ts'
-import { complaintsOfTypes } from '../install/types.ts'
+import { findTypeErrors } from '../install/types.ts'
 
 const repository = fileURLToPath(new URL('../..', import.meta.url))
 const MIB = 1_048_576
@@ -76,8 +76,8 @@ test("the repository's package.json, used for git installs, matches the publishe
 })
 
 test('the installed CLI serves, produces and consumes, and prints hints with npx', async () => {
-  const { greeting } = await doMainJob(shell, ['node_modules/.bin/samsa'])
-  expect(greeting).toMatch(/^ {2}echo hello \| npx samsa produce greetings -b localhost:\d+$/m)
+  const { output } = await runSmokeTest(shell, ['node_modules/.bin/samsa'])
+  expect(output).toMatch(/^ {2}echo hello \| npx samsa produce greetings -b localhost:\d+$/m)
 })
 
 test('import and require return the same API, and the program exits once the node is stopped', async () => {
@@ -141,7 +141,7 @@ test.each([
 
 test('the type declarations compile in strict projects without skipLibCheck', async () => {
   const module = { type: 'module', module: 'nodenext', knowsNode: false } as const
-  expect(await complaintsOfTypes(shell, module)).toBe('')
+  expect(await findTypeErrors(shell, module)).toBe('')
   const script = { type: 'commonjs', module: 'node16', knowsNode: true } as const
-  expect(await complaintsOfTypes(shell, script)).toBe('')
+  expect(await findTypeErrors(shell, script)).toBe('')
 })

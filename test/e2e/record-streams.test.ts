@@ -40,9 +40,10 @@ class Command {
     return code ?? signal
   }
 
-  says(text: string): Promise<unknown> {
-    const hasSaid = (): true | undefined => (this.stdout + this.stderr).includes(text) || undefined
-    return eventually(`the command prints "${text}": ${this.stdout}${this.stderr}`, hasSaid)
+  waitForOutput(text: string): Promise<unknown> {
+    const hasPrinted = (): true | undefined =>
+      (this.stdout + this.stderr).includes(text) || undefined
+    return eventually(`the command prints "${text}": ${this.stdout}${this.stderr}`, hasPrinted)
   }
 }
 
@@ -74,7 +75,7 @@ test('an idle consumer exits quietly when its stdout pipe is closed', async ({ s
   skip(loadReaderCheck() === undefined, 'koffi is not available on this system')
   await produce('headed', 'a\nb\n')
   const command = new Command('consume', 'headed')
-  await command.says('b\n')
+  await command.waitForOutput('b\n')
   command.child.stdout.destroy()
   expect([await command.ended(), command.stderr]).toEqual([0, ''])
 })
@@ -82,7 +83,7 @@ test('an idle consumer exits quietly when its stdout pipe is closed', async ({ s
 test('on Ctrl-C a group consumer commits its offsets and leaves the group', async () => {
   await produce('grouped', 'a\nb\n')
   const command = new Command('consume', 'grouped', '-g', 'leavers')
-  await command.says('b\n')
+  await command.waitForOutput('b\n')
   command.child.kill('SIGINT')
   expect(await command.ended()).toBe(0)
   const { net, clock, random } = createNodeDoors()
@@ -99,7 +100,7 @@ test('on Ctrl-C a group consumer commits its offsets and leaves the group', asyn
 test('on Ctrl-C a producer exits after writing the records it has read', async () => {
   const command = new Command('produce', 'stopped', '-o', 'json')
   command.child.stdin.write('a\nb\nunfinished')
-  await command.says('"offset":1}')
+  await command.waitForOutput('"offset":1}')
   command.child.kill('SIGINT')
   expect([await command.ended(), command.stderr]).toEqual([130, ''])
 })
@@ -107,14 +108,14 @@ test('on Ctrl-C a producer exits after writing the records it has read', async (
 test('a producer that loses its broker reports its retries, then the records that were not written', async () => {
   await produce('waited', 'a\n')
   const reader = new Command('consume', 'waited', '--until', '5', '--timeout', '2s')
-  await reader.says('a\n')
+  await reader.waitForOutput('a\n')
   const command = new Command('produce', 'gone', '-o', 'json', '--timeout', '4s')
   command.child.stdin.write('a\nb\n')
-  await command.says('"offset":1}')
+  await command.waitForOutput('"offset":1}')
   await broker.kill()
   command.child.stdin.write('c\nd\n')
   const port = broker.bootstrap.split(':')[1]
-  await command.says('Still retrying after')
+  await command.waitForOutput('Still retrying after')
   expect(command.stderr).toMatch(
     new RegExp(`^samsa produce: .*:${port}: .* Still retrying after \\d+ s`),
   )

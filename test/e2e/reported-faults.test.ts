@@ -3,9 +3,9 @@ import type { JsonObject } from '@samsa/protocol/schema'
 import { BrokerProcess } from '../support/broker-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { batch, batchOf } from '../support/inputs/batches.ts'
-import { Peer } from '../support/inputs/index.ts'
+import { TargetBroker } from '../support/inputs/index.ts'
 import { outcomeOf } from '../support/inputs/outcome.ts'
-import { CLOSED, type Answered } from '../support/schema-client.ts'
+import { CLOSED, type ResponseOrClosed } from '../support/schema-client.ts'
 
 /**
  * Tests for problems that users have reported with Kafka-compatible brokers: fetches that return too early,
@@ -14,11 +14,11 @@ import { CLOSED, type Answered } from '../support/schema-client.ts'
  */
 
 let broker: BrokerProcess
-let samsa: Peer
+let samsa: TargetBroker
 
-function peer(): Peer {
+function peer(): TargetBroker {
   const [host = '', port] = broker.bootstrap.split(':')
-  return new Peer({ host, port: Number(port) })
+  return new TargetBroker({ host, port: Number(port) })
 }
 
 beforeAll(async () => {
@@ -38,14 +38,14 @@ afterAll(async () => {
 })
 
 /** Casts a response to the given type. Throws if the connection was closed instead. */
-function toldIn<Told>(answer: Answered): Told {
-  if (answer === CLOSED) throw new Error('the connection was closed')
-  return answer as Told
+function responseAs<Shape>(response: ResponseOrClosed): Shape {
+  if (response === CLOSED) throw new Error('the connection was closed')
+  return response as Shape
 }
 
 describe('a fetch with too little data available', () => {
-  const fetch = (topic: string, fetchOffset: number, wait: JsonObject): Promise<Answered> =>
-    samsa.ask('Fetch', 11, {
+  const fetch = (topic: string, fetchOffset: number, wait: JsonObject): Promise<ResponseOrClosed> =>
+    samsa.send('Fetch', 11, {
       maxBytes: 1_000_000,
       topics: [
         { topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1_000_000 }] },
@@ -53,8 +53,10 @@ describe('a fetch with too little data available', () => {
       ...wait,
     })
 
-  function recordsIn(answer: Answered): number {
-    const { responses } = toldIn<{ responses: { partitions: { records: string }[] }[] }>(answer)
+  function recordsIn(response: ResponseOrClosed): number {
+    const { responses } = responseAs<{ responses: { partitions: { records: string }[] }[] }>(
+      response,
+    )
     return responses[0]?.partitions[0]?.records.length ?? -1
   }
 
@@ -76,8 +78,8 @@ describe('a fetch with too little data available', () => {
     const { name } = await samsa.target({}, 'gives')
     await samsa.produce(batch(), { topic: name })
     const began = performance.now()
-    const answer = await fetch(name, 0, { maxWaitMs: 300, minBytes: 1_000_000 })
-    expect(recordsIn(answer)).toBeGreaterThan(0)
+    const response = await fetch(name, 0, { maxWaitMs: 300, minBytes: 1_000_000 })
+    expect(recordsIn(response)).toBeGreaterThan(0)
     expect(performance.now() - began).toBeGreaterThan(290)
   })
 
@@ -93,9 +95,9 @@ async function offsetsAt(topic: string, times: readonly number[]): Promise<unkno
   const found: unknown[] = []
   for (const timestamp of times) {
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0, timestamp }] }]
-    const answer = await samsa.ask('ListOffsets', 5, { replicaId: -1, topics })
-    const told = toldIn<{ topics: { partitions: Record<string, number>[] }[] }>(answer)
-    const { errorCode, timestamp: time, offset } = told.topics[0]?.partitions[0] ?? {}
+    const response = await samsa.send('ListOffsets', 5, { replicaId: -1, topics })
+    const decoded = responseAs<{ topics: { partitions: Record<string, number>[] }[] }>(response)
+    const { errorCode, timestamp: time, offset } = decoded.topics[0]?.partitions[0] ?? {}
     found.push(errorCode === 0 ? [time, offset] : errorCode)
   }
   return found
@@ -103,9 +105,9 @@ async function offsetsAt(topic: string, times: readonly number[]): Promise<unkno
 
 async function deleteTo(name: string, offset: number): Promise<unknown> {
   const topics = [{ name, partitions: [{ partitionIndex: 0, offset }] }]
-  const answer = await samsa.ask('DeleteRecords', 1, { topics, timeoutMs: 10_000 })
-  const told = toldIn<{ topics: { partitions: Record<string, number>[] }[] }>(answer)
-  const { errorCode, lowWatermark } = told.topics[0]?.partitions[0] ?? {}
+  const response = await samsa.send('DeleteRecords', 1, { topics, timeoutMs: 10_000 })
+  const decoded = responseAs<{ topics: { partitions: Record<string, number>[] }[] }>(response)
+  const { errorCode, lowWatermark } = decoded.topics[0]?.partitions[0] ?? {}
   return [errorCode, lowWatermark]
 }
 
@@ -158,7 +160,7 @@ interface Joined {
 async function join(version: number, request: JsonObject): Promise<Joined> {
   const protocols = [{ name: 'range', metadata: '' }]
   const common = { sessionTimeoutMs: 10_000, protocolType: 'consumer', protocols }
-  return toldIn<Joined>(await samsa.ask('JoinGroup', version, { ...common, ...request }))
+  return responseAs<Joined>(await samsa.send('JoinGroup', version, { ...common, ...request }))
 }
 
 test('a JoinGroup v0 member uses its session timeout as the rebalance timeout', async () => {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { RawConnection } from '../support/raw-connection.ts'
-import { answerOf, frameOf } from '../support/schema-client.ts'
+import { decodeResponse, frameOf } from '../support/schema-client.ts'
 import { startInProcessNode, type InProcessNode } from './support/in-process-node.ts'
 
 const BUDGET_BYTES = 4_194_304
@@ -38,9 +38,9 @@ test('clients that use all request memory block other clients but not the contro
   client.send(request)
   const controller = await RawConnection.open(samsa.controllerAddress)
   controller.send(request)
-  expect(answerOf(await controller.frame(), 'ApiVersions', 3)).toHaveProperty('errorCode')
+  expect(decodeResponse(await controller.frame(), 'ApiVersions', 3)).toHaveProperty('errorCode')
   expect(client.received).toHaveLength(0)
   for (const hog of hogs) hog.close()
-  expect(answerOf(await client.frame(), 'ApiVersions', 3)).toHaveProperty('errorCode')
+  expect(decodeResponse(await client.frame(), 'ApiVersions', 3)).toHaveProperty('errorCode')
   for (const one of [client, controller]) one.close()
 })

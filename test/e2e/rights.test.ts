@@ -1,9 +1,12 @@
 import { readFile } from 'node:fs/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { recordedRights, rightsAnswers } from '../support/rights/answers.ts'
+import {
+  recordedAuthorizationResults,
+  collectAuthorizationResults,
+} from '../support/rights/answers.ts'
 import { isRowOf, servedApis } from '../support/rights/matrix.ts'
 import { rows } from '../support/rights/rows.table.ts'
-import { rightsProperties } from '../support/rights/users.ts'
+import { authorizationProperties } from '../support/rights/users.ts'
 import { startInProcessNode } from './support/in-process-node.ts'
 
 test('every API has a row in the authorization matrix for each listener type that serves it', () => {
@@ -17,8 +20,10 @@ test('every API has a row in the authorization matrix for each listener type tha
 })
 
 test('each ACL allows the same operations as in Apache Kafka, and ACL requests get the same responses', async () => {
-  const started = await startInProcessNode(rightsProperties(() => 0))
+  const started = await startInProcessNode(authorizationProperties(() => 0))
   onTestFinished(() => started.dispose())
-  const answers = await rightsAnswers((listener) => started.node.addresses.get(listener)!.port)
-  expect(answers).toBe(await readFile(recordedRights, 'utf8'))
+  const results = await collectAuthorizationResults(
+    (listener) => started.node.addresses.get(listener)!.port,
+  )
+  expect(results).toBe(await readFile(recordedAuthorizationResults, 'utf8'))
 })

@@ -15,15 +15,15 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { SteadyLoad } from './support/steady-load.ts'
 
-const PATIENT = { timeout: 30_000, interval: 20 }
+const LONG_WAIT = { timeout: 30_000, interval: 20 }
 const TEST_MS_MAX = 120_000
 const SCRAM = 'SCRAM-SHA-512'
 const TOPIC = 'orders'
 const folder = mkdtempSync(join(tmpdir(), 'samsa-rolling-'))
 const nowMs = Date.now()
-const oldAuthority = createCa({ subject: { CN: 'old' }, nowMs })
-const newAuthority = createCa({ subject: { CN: 'new' }, nowMs })
-const ca = [...oldAuthority.chain, ...newAuthority.chain]
+const oldCa = createCa({ subject: { CN: 'old' }, nowMs })
+const newCa = createCa({ subject: { CN: 'new' }, nowMs })
+const ca = [...oldCa.chain, ...newCa.chain]
 let nodeUser = 'first'
 let cluster: ClusterProcesses
 let admin: Admin
@@ -122,7 +122,7 @@ async function setPassword(user: string, password: string | null): Promise<void>
   allOf(await admin.alterScramCredentials([{ user, mechanism: SCRAM, password }]))
   const outcome = password === null ? /invalid credentials/ : /^logged in$/
   for (const node of cluster.nodes) {
-    await vi.waitFor(async () => expect(await loginAt(node, user)).toMatch(outcome), PATIENT)
+    await vi.waitFor(async () => expect(await loginAt(node, user)).toMatch(outcome), LONG_WAIT)
   }
 }
 
@@ -133,15 +133,15 @@ async function expectHealthy(): Promise<void> {
       partitions.map(({ inSyncReplicas }) => inSyncReplicas.length),
     )
   // Three partitions of the topic and one of `__consumer_offsets`.
-  await vi.waitFor(async () => expect(await inSync()).toEqual([3, 3, 3, 3]), PATIENT)
+  await vi.waitFor(async () => expect(await inSync()).toEqual([3, 3, 3, 3]), LONG_WAIT)
   expect(load.errors).toEqual([])
 }
 
 beforeAll(async () => {
   for (const id of [1, 2, 3]) {
-    const { chain, key } = issuedBy(oldAuthority)
+    const { chain, key } = issuedBy(oldCa)
     writeStore(id, 'keystore', [key, ...chain])
-    writeStore(id, 'truststore', oldAuthority.chain)
+    writeStore(id, 'truststore', oldCa.chain)
   }
   const words = ['admin', 'first'].map(
     (user) => `--add-scram=${SCRAM}=[name=${user},password=${passwordOf(user)}]`,
@@ -151,7 +151,7 @@ beforeAll(async () => {
     words: [...words, '--log-level=trace'],
   })
   admin = await adminAs('admin', cluster.nodes)
-  await vi.waitUntil(async () => (await admin.describeCluster()).brokers.length === 3, PATIENT)
+  await vi.waitUntil(async () => (await admin.describeCluster()).brokers.length === 3, LONG_WAIT)
   await admin.createTopic({ name: TOPIC, partitions: 3 })
   const right = {
     resourceName: TOPIC,
@@ -172,7 +172,7 @@ beforeAll(async () => {
     brokers: cluster.bootstrap.split(','),
     ssl: { ca },
     sasl: { mechanism: 'scram-sha-512', username: 'shop', password: passwordOf('shop') },
-    connectionTimeout: PATIENT.timeout,
+    connectionTimeout: LONG_WAIT.timeout,
     retry: { retries: 200, initialRetryTime: 50, maxRetryTime: 200 },
     logLevel: logLevel.NOTHING,
   })
@@ -196,23 +196,21 @@ test(
   'running nodes rotate to a new CA one at a time without client errors',
   async () => {
     for (const node of cluster.nodes) {
-      expect(await served(node, newAuthority)).toEqual(['refused', 'refused'])
+      expect(await served(node, newCa)).toEqual(['refused', 'refused'])
       await replaceStore(node.id, 'truststore', ca)
-      await expect.poll(() => served(node, newAuthority), PATIENT).not.toContain('refused')
+      await expect.poll(() => served(node, newCa), LONG_WAIT).not.toContain('refused')
     }
     for (const node of cluster.nodes) {
-      const { chain, key } = issuedBy(newAuthority)
+      const { chain, key } = issuedBy(newCa)
       const { serialNumber } = new X509Certificate(chain[0]!)
       await replaceStore(node.id, 'keystore', [key, ...chain])
-      await expect
-        .poll(() => served(node, oldAuthority), PATIENT)
-        .toEqual([serialNumber, serialNumber])
+      await expect.poll(() => served(node, oldCa), LONG_WAIT).toEqual([serialNumber, serialNumber])
       await expectHealthy()
     }
     for (const node of cluster.nodes) {
-      await replaceStore(node.id, 'truststore', newAuthority.chain)
-      await expect.poll(() => served(node, oldAuthority), PATIENT).toEqual(['refused', 'refused'])
-      expect(await served(node, newAuthority)).not.toContain('refused')
+      await replaceStore(node.id, 'truststore', newCa.chain)
+      await expect.poll(() => served(node, oldCa), LONG_WAIT).toEqual(['refused', 'refused'])
+      expect(await served(node, newCa)).not.toContain('refused')
     }
     await expectHealthy()
   },

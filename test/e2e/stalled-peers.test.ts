@@ -12,8 +12,8 @@ beforeAll(async () => {
   node = await MeasuredNode.start(['connections.max.idle.ms=1000', 'samsa.frame.deadline.ms=600'])
 })
 
-beforeEach(() => node.remember())
-afterEach(() => node.expectUnharmed())
+beforeEach(() => node.recordBaseline())
+afterEach(() => node.expectHealthyWithoutLeaks())
 
 afterAll(async () => {
   await node.stop()

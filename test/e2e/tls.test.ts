@@ -27,21 +27,21 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { batch } from '../support/inputs/batches.ts'
 import type { PlainClient } from '../support/plain-client.ts'
 import {
-  authority,
-  foreignAuthority,
-  issued,
+  trustedCa,
+  untrustedCa,
+  issueNodeCertificate,
   pemOf,
   planTlsNodes,
   tlsClient,
   tlsOptions,
 } from './support/tls-nodes.ts'
 
-const PATIENT = { timeout: 20_000, interval: 10 }
+const LONG_WAIT = { timeout: 20_000, interval: 10 }
 const BROKER = 4
 const folder = mkdtempSync(join(tmpdir(), 'samsa-tls-'))
 const start = await planTlsNodes(folder)
-const expired = issued({ nowMs: Date.now() - 3 * 86_400_000, days: 1 })
-const foreign = issued({}, foreignAuthority)
+const expired = issueNodeCertificate({ nowMs: Date.now() - 3 * 86_400_000, days: 1 })
+const foreign = issueNodeCertificate({}, untrustedCa)
 const lines: string[] = []
 const nodes: RunningNode[] = []
 /**
@@ -74,12 +74,12 @@ async function secured(
   address: Address,
   options: tls.ConnectionOptions = {},
 ): Promise<tls.TLSSocket> {
-  const { chain, key } = issued()
+  const { chain, key } = issueNodeCertificate()
   const socket = tls.connect({
     ...address,
     key,
     cert: chain[0],
-    ca: [...authority.chain],
+    ca: [...trustedCa.chain],
     ...options,
   })
   await once(socket, 'secureConnect')
@@ -117,7 +117,7 @@ async function alter(
   const resources = [
     incrementalAlterConfigsRequestResource({ resourceType: BROKER, resourceName: '2', configs }),
   ]
-  const { responses } = await admin.ask(
+  const { responses } = await admin.send(
     incrementalAlterConfigsApi,
     incrementalAlterConfigsRequest({ resources }),
   )
@@ -125,8 +125,8 @@ async function alter(
 }
 
 beforeAll(async () => {
-  file('node.pem', pemOf(issued()))
-  file('authority.pem', authority.chain.join(''))
+  file('node.pem', pemOf(issueNodeCertificate()))
+  file('authority.pem', trustedCa.chain.join(''))
   const rules = String.raw`ssl.principal.mapping.rules=RULE:^CN=(node|Doe\\, Jane)$/$1/`
   const acls = [
     'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -156,8 +156,8 @@ test('three nodes with TLS on every listener forward requests and replicate reco
       configs,
     }),
   ]
-  const topic = (await admin.ask(createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
-  await admin.leading(topic, 0)
+  const topic = (await admin.send(createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
+  await admin.waitForLeader(topic, 0)
   const records = batch({}, ['x'.repeat(700_000)])
   expect(await admin.produce(topic, 0, -1, records)).toMatchObject({ errorCode: ErrorCode.NONE })
   const fetched = await admin.fetch(topic, 0, 0)
@@ -176,14 +176,14 @@ test('a producer with acks=0 loses no records if it closes immediately', async (
       assignments,
     }),
   ]
-  const topic = (await admin.ask(createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
-  await admin.leading(topic, 0)
+  const topic = (await admin.send(createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
+  await admin.waitForLeader(topic, 0)
   const tools = createBatchTools(loadNodeAccelerators())
   const producer = new Producer({ ...tlsOptions(), bootstrap: [at(2)], tools, acks: 0 })
   const record = { topic: topic.name, value: Buffer.alloc(100_000) }
   await Promise.all(Array.from({ length: 100 }, () => producer.send(record)))
   await producer.close()
-  await expect.poll(() => admin.offsetAt(topic, 0, -1n), PATIENT).toBe(100)
+  await expect.poll(() => admin.offsetAt(topic, 0, -1n), LONG_WAIT).toBe(100)
 })
 
 test('the client treats a corrupt TLS record as a lost connection, not an authentication failure', async () => {
@@ -196,7 +196,7 @@ test('the client treats a corrupt TLS record as a lost connection, not an authen
   const ended = Promise.all([closed(near), closed(far)])
   const client = await opening
   near.write(Buffer.from(`1703030020${'00'.repeat(32)}`, 'hex'))
-  await expect(client.ask(createTopicsApi, createTopicsRequest())).rejects.toMatchObject({
+  await expect(client.send(createTopicsApi, createTopicsRequest())).rejects.toMatchObject({
     code: 'CLIENT_DISCONNECTED',
     cause: { code: 'NET_TLS' },
   })
@@ -225,14 +225,19 @@ test('plaintext and HTTP connections are closed immediately and logged once', as
 test('TLS 1.1 is rejected with an alert', async () => {
   const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' } as const
   await expect(secured(at(1), old)).rejects.toThrow('alert protocol version')
-  await expect.poll(() => logged('no TLS version in common'), PATIENT).toBe(1)
+  await expect.poll(() => logged('no TLS version in common'), LONG_WAIT).toBe(1)
 })
 
 test.each([
   ['no', undefined, /requires? a certificate/, 'sent no certificate'],
   ['an expired', expired, /our certificate has expired/, 'certificate has expired'],
   ['an untrusted', foreign, /does not trust the CA/, 'not signed by a CA'],
-  ["a server's", issued({ usages: ['server'] }), /does not accept our certificate/, 'key usage'],
+  [
+    "a server's",
+    issueNodeCertificate({ usages: ['server'] }),
+    /does not accept our certificate/,
+    'key usage',
+  ],
 ])(
   'a client with %s certificate gets an alert, and the log gives the reason',
   async (_, identity, alert, reason) => {
@@ -255,7 +260,7 @@ test('with ssl.client.auth=requested a client certificate is optional but must b
 
 test("a client verifies the server's CA and host name", async () => {
   const byName = { ...at(1), host: 'localhost' }
-  expect(await outcome(at(1), { trusted: foreignAuthority.chain })).toContain('not signed by')
+  expect(await outcome(at(1), { trusted: untrustedCa.chain })).toContain('not signed by')
   expect(await outcome(byName)).toContain('does not match the host')
   expect(await outcome(byName, { checksHostName: false })).toBe('served')
 })
@@ -275,13 +280,17 @@ test('renegotiation closes the connection, and no session is resumed', async () 
 })
 
 test('a subject containing a comma is one principal, and a subject that matches no rule is rejected', async () => {
-  const jane = await tlsClient(at(1), { identity: issued({ subject: { CN: 'Doe, Jane' } }) })
+  const jane = await tlsClient(at(1), {
+    identity: issueNodeCertificate({ subject: { CN: 'Doe, Jane' } }),
+  })
   await expect(jane.createTopic('janes', 1)).rejects.toThrow(
     `${ErrorCode.TOPIC_AUTHORIZATION_FAILED}`,
   )
   jane.close()
   expect(lines.join('\n')).toMatch(/User:Doe\\+, Jane/)
-  expect(await outcome(at(1), { identity: issued({ subject: { CN: 'Doe' } }) })).not.toBe('served')
+  expect(
+    await outcome(at(1), { identity: issueNodeCertificate({ subject: { CN: 'Doe' } }) }),
+  ).not.toBe('served')
   expect(logged('no rule of ssl.principal.mapping.rules')).toBe(1)
 })
 
@@ -295,12 +304,12 @@ test.each([
   ],
   [
     'ssl.keystore.location',
-    file('dn.pem', pemOf(issued({ subject: { CN: 'b' } }))),
+    file('dn.pem', pemOf(issueNodeCertificate({ subject: { CN: 'b' } }))),
     'ssl.allow.dn.changes',
   ],
   [
     'ssl.keystore.location',
-    file('san.pem', pemOf(issued({ hosts: ['b'] }))),
+    file('san.pem', pemOf(issueNodeCertificate({ hosts: ['b'] }))),
     'ssl.allow.san.changes',
   ],
   ['ssl.keystore.type', 'JKS', 'PEM'],
@@ -315,7 +324,7 @@ test.each([
   )
 })
 
-const intermediate = issueIntermediateCa(authority, {
+const intermediate = issueIntermediateCa(trustedCa, {
   subject: { CN: 'intermediate' },
   nowMs: Date.now(),
 })
@@ -333,7 +342,7 @@ test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partia
   // A trust anchor can be an intermediate CA. Certificates issued directly by its root are then not trusted.
   [
     { 'ssl.truststore.location': '', 'ssl.truststore.certificates': intermediate.chain[0]! },
-    { identity: issued({}, intermediate) },
+    { identity: issueNodeCertificate({}, intermediate) },
     {},
   ],
   [
@@ -343,14 +352,14 @@ test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partia
       'ssl.keystore.key': createPrivateKey(foreign.key).export(encryption).toString(),
       'ssl.key.password': encryption.passphrase,
     },
-    { trusted: foreignAuthority.chain },
+    { trusted: untrustedCa.chain },
     {},
   ],
 ])('altered TLS settings apply to the next connection (%#)', async (values, served, refused) => {
   const renew = async (next: Record<string, string | null>): Promise<void> => {
     const before = logged('TLS settings renewed')
     expect(await alter('ssl', next)).toBeUndefined()
-    await expect.poll(() => logged('TLS settings renewed'), PATIENT).toBe(before + 1)
+    await expect.poll(() => logged('TLS settings renewed'), LONG_WAIT).toBe(before + 1)
   }
   await renew(values)
   expect(await outcome(at(2), served)).toBe('served')
@@ -359,12 +368,12 @@ test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partia
 })
 
 test('an altered keystore takes effect, also with an unchanged path and after a restart', async () => {
-  const renewed = [issued(), issued()]
+  const renewed = [issueNodeCertificate(), issueNodeCertificate()]
   for (const identity of renewed) {
     expect(
       await alter('inner', { 'ssl.keystore.location': file('renewed.pem', pemOf(identity)) }),
     ).toBeUndefined()
-    await expect.poll(() => servedSerial(at(2, 'INNER')), PATIENT).toBe(serialOf(identity))
+    await expect.poll(() => servedSerial(at(2, 'INNER')), LONG_WAIT).toBe(serialOf(identity))
   }
   await nodes[1]!.stop()
   nodes[1] = await start(2, [], lines)

@@ -50,7 +50,7 @@ async function topic(name: string) {
 }
 
 /** Formats a resource's status conditions as one line. */
-function said(name: string): string {
+function conditionsOf(name: string): string {
   const lines = bench
     .get(name)
     ?.status?.conditions?.map(({ type, status, reason, message }) =>
@@ -75,7 +75,7 @@ test('a topic is created, altered and deleted with its resource, without unneces
     spec: { partitions: 3, config: { 'retention.ms': 7, 'segment.ms': null } },
   })
   expect(await topic('a')).toEqual({ topicId, partitions: 3, configs: { 'retention.ms': '7' } })
-  expect([said('a'), bench.get('a')?.status?.observedGeneration]).toEqual(['Ready=True', 2])
+  expect([conditionsOf('a'), bench.get('a')?.status?.observedGeneration]).toEqual(['Ready=True', 2])
   await bench.delete('a')
   await bench.pass(60_000)
   expect([await names(), bench.all()]).toEqual([[], []])
@@ -93,7 +93,7 @@ test('an existing topic is adopted, and external changes are reverted at the nex
   await bench.start()
   await bench.create('a', { topicName: 'A_b', config: { 'retention.ms': 1 } })
   const wanted = { topicId, partitions: 5, configs: { 'retention.ms': '1' } }
-  expect([await topic('A_b'), said('a')]).toEqual([wanted, 'Ready=True'])
+  expect([await topic('A_b'), conditionsOf('a')]).toEqual([wanted, 'Ready=True'])
   await admin.alterConfigs([
     { type: 'topic', name: 'A_b', set: { 'retention.ms': '2', 'flush.ms': '3' } },
   ])
@@ -128,14 +128,16 @@ test("a Kafka error appears in the resource's status and does not affect other t
   await bench.add('c', { topicName: 'not a name' })
   await bench.add('d')
   await bench.start()
-  expect(said('a')).toMatch(/^Ready=False KafkaError .*3.*\(INVALID_REPLICATION_FACTOR\)\.$/)
-  expect(said('b')).toMatch(/^Ready=False KafkaError .*no\.such\.key/)
-  expect(said('c')).toMatch(/^Ready=False KafkaError .*INVALID_TOPIC/)
+  expect(conditionsOf('a')).toMatch(
+    /^Ready=False KafkaError .*3.*\(INVALID_REPLICATION_FACTOR\)\.$/,
+  )
+  expect(conditionsOf('b')).toMatch(/^Ready=False KafkaError .*no\.such\.key/)
+  expect(conditionsOf('c')).toMatch(/^Ready=False KafkaError .*INVALID_TOPIC/)
   await bench.patch('a', { spec: { replicas: 1 } })
   await bench.patch('c', { spec: { topicName: 'c' } })
   await bench.delete('b')
   expect(await names()).toEqual(['a', 'c', 'd'])
-  expect(bench.all().map(({ metadata }) => said(metadata.name))).toEqual(
+  expect(bench.all().map(({ metadata }) => conditionsOf(metadata.name))).toEqual(
     Array(3).fill('Ready=True'),
   )
 })
@@ -151,10 +153,10 @@ test.each([
     await bench.start()
     await bench.create('a', spec)
     await bench.patch('a', { spec: { ...change, config: { 'flush.ms': 4 } } })
-    expect(said('a')).toMatch(new RegExp(`^Ready=False NotSupported .*${advice}`))
+    expect(conditionsOf('a')).toMatch(new RegExp(`^Ready=False NotSupported .*${advice}`))
     expect([await names(), (await topic('a')).configs]).toEqual([['a'], configs])
     await bench.patch('a', { spec })
-    expect(said('a')).toBe('Ready=True')
+    expect(conditionsOf('a')).toBe('Ready=True')
   },
 )
 
@@ -163,7 +165,9 @@ test('non-alterable configs are neither set nor removed, and a warning lists the
   await bench.start({ alterableConfigs: ['flush.ms'] })
   await bench.create('a', { config: { 'flush.ms': 1, 'retention.ms': 2 } })
   expect((await topic('a')).configs).toEqual({ 'flush.ms': '1', 'segment.ms': '9' })
-  expect(said('a')).toMatch(/^Ready=True; Warning=True InvalidConfig .*applied: retention\.ms\./)
+  expect(conditionsOf('a')).toMatch(
+    /^Ready=True; Warning=True InvalidConfig .*applied: retention\.ms\./,
+  )
 })
 
 test.each([
@@ -176,7 +180,7 @@ test.each([
     await bench.create('a', {}, { finalizers: ['example.com/other'] })
     await bench.patch('a', { ...patch, spec: { partitions: 9 } })
     await bench.resync()
-    expect(said('a')).toBe(condition)
+    expect(conditionsOf('a')).toBe(condition)
     await bench.delete('a')
     expect(bench.get('a')?.metadata.finalizers).toEqual(['example.com/other'])
     expect(bench.requests).toEqual(['createTopics'])
@@ -188,12 +192,17 @@ test('the older of two resources for one topic manages it, and the other takes o
   await bench.create('old', { topicName: 't' })
   await bench.create('loser', { topicName: 't', partitions: 9 })
   await bench.create('heir', { topicName: 't', partitions: 3 })
-  expect(said('heir')).toMatch(/^Ready=False ResourceConflict Managed by KafkaTopic kafka\/old,/)
+  expect(conditionsOf('heir')).toMatch(
+    /^Ready=False ResourceConflict Managed by KafkaTopic kafka\/old,/,
+  )
   const before = await topic('t')
   await bench.delete('loser')
-  expect([await topic('t'), said('old')]).toEqual([before, 'Ready=True'])
+  expect([await topic('t'), conditionsOf('old')]).toEqual([before, 'Ready=True'])
   await bench.delete('old')
-  expect([await topic('t'), said('heir')]).toEqual([{ ...before, partitions: 3 }, 'Ready=True'])
+  expect([await topic('t'), conditionsOf('heir')]).toEqual([
+    { ...before, partitions: 3 },
+    'Ready=True',
+  ])
 })
 
 test.each([true, false])(
@@ -206,7 +215,7 @@ test.each([true, false])(
     await bench.patch('a', deselected)
     await bench.delete('a')
     await release('delivered')
-    expect([await names(), said('b')]).toEqual([['a'], ''])
+    expect([await names(), conditionsOf('b')]).toEqual([['a'], ''])
   },
 )
 
@@ -221,7 +230,7 @@ test.each([true, false])(
     await bench.create('a')
     await release?.('delivered')
     expect((await topic('a')).topicId).not.toBe(before.topicId)
-    expect(said('a')).toBe('Ready=True')
+    expect(conditionsOf('a')).toBe('Ready=True')
   },
 )
 
@@ -267,7 +276,7 @@ test('with delete.topic.enable=false the resource remains and reports the error 
   await bench.start()
   await bench.create('a')
   await bench.delete('a')
-  expect(said('a')).toMatch(
+  expect(conditionsOf('a')).toMatch(
     /^Ready=False KafkaError .*TOPIC_DELETION_DISABLED.*delete\.topic\.enable=true/,
   )
   await bench.kill()
@@ -282,7 +291,7 @@ test('a topic that a broker does not know yet is retried without an error in the
   bench.intercept = async (method, call) =>
     method === 'describeTopics' ? new Map([['a', unknown]]) : call()
   await bench.patch('a', { spec: { partitions: 3 } })
-  expect([said('a'), bench.get('a')?.status?.observedGeneration]).toEqual(['Ready=True', 1])
+  expect([conditionsOf('a'), bench.get('a')?.status?.observedGeneration]).toEqual(['Ready=True', 1])
   bench.intercept = (_, call) => call()
   await bench.pass(100)
   expect((await topic('a')).partitions).toBe(3)
@@ -300,7 +309,7 @@ test('while Kafka is unreachable each status reports it once, and all changes ar
   await bench.create('c')
   await bench.resync()
   for (const name of 'abc')
-    expect(said(name)).toMatch(/^Ready=False KafkaError Kafka cannot be reached/)
+    expect(conditionsOf(name)).toMatch(/^Ready=False KafkaError Kafka cannot be reached/)
   const writes = bench.api.writes.length
   attempts = 0
   await bench.pass(60_000)
@@ -308,7 +317,7 @@ test('while Kafka is unreachable each status reports it once, and all changes ar
   expect(bench.api.writes).toHaveLength(writes)
   bench.intercept = (_, call) => call()
   await bench.pass(10_000)
-  expect([await names(), said('a'), said('b'), said('c')]).toEqual([
+  expect([await names(), conditionsOf('a'), conditionsOf('b'), conditionsOf('c')]).toEqual([
     ['a', 'c'],
     'Ready=True',
     '',
@@ -329,7 +338,7 @@ test('a thousand topics are created within 20 s, then compared and deleted, in b
 })
 
 /** Runs a scenario that kills the operator before or after call number `killAt` and starts a new one. */
-async function storyWithKill(killAt: number, when: 'before' | 'after') {
+async function runWithKill(killAt: number, when: 'before' | 'after') {
   let calls = 0
   let killed: Promise<void> | undefined
   bench = new TopicBench(admin)
@@ -360,7 +369,7 @@ async function storyWithKill(killAt: number, when: 'before' | 'after') {
     .map(({ metadata, status }) => [
       metadata.name,
       metadata.finalizers,
-      said(metadata.name),
+      conditionsOf(metadata.name),
       status?.topicId === topicId,
     ])
   const end = { topics: await names(), made, resources }
@@ -369,7 +378,7 @@ async function storyWithKill(killAt: number, when: 'before' | 'after') {
 }
 
 test('the operator reaches the same final state if it is killed at any call', async () => {
-  const { calls, end } = await storyWithKill(0, 'before')
+  const { calls, end } = await runWithKill(0, 'before')
   expect(end).toEqual({
     topics: ['t'],
     made: { partitions: 2, configs: {} },
@@ -377,7 +386,7 @@ test('the operator reaches the same final state if it is killed at any call', as
   })
   for (let call = 1; call <= calls; call++) {
     for (const when of ['before', 'after'] as const) {
-      expect((await storyWithKill(call, when)).end, `${when} call ${call}`).toEqual(end)
+      expect((await runWithKill(call, when)).end, `${when} call ${call}`).toEqual(end)
     }
   }
 })

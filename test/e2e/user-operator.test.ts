@@ -7,7 +7,7 @@ import { type ClientSecurity, readSaslLogin, readTlsSettings } from '@samsa/secu
 import { createCa } from '@samsa/security/issuing'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { type InProcessNode, startInProcessNode } from './support/in-process-node.ts'
-import { authority, issued } from './support/tls-nodes.ts'
+import { trustedCa, issueNodeCertificate } from './support/tls-nodes.ts'
 
 const DAY_MS = 86_400_000
 const mechanism = 'SCRAM-SHA-512'
@@ -36,7 +36,7 @@ const adminAt = (address: Address, security: ClientSecurity = {}): Admin =>
 const oneLine = (pem: string): string => pem.replaceAll('\n', ' ')
 
 beforeAll(async () => {
-  const { key, chain } = issued()
+  const { key, chain } = issueNodeCertificate()
   node = await startInProcessNode([
     `listeners=${['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT'].map((name) => `${name}://127.0.0.1:0`).join()}`,
     'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT',
@@ -50,7 +50,7 @@ beforeAll(async () => {
     'ssl.truststore.type=PEM',
     `ssl.keystore.key=${oneLine(key)}`,
     `ssl.keystore.certificate.chain=${oneLine(chain[0]!)}`,
-    `ssl.truststore.certificates=${oneLine(authority.chain[0]!)}`,
+    `ssl.truststore.certificates=${oneLine(trustedCa.chain[0]!)}`,
   ])
   admin = adminAt(node.address)
   await admin.createTopics([{ name: 't' }])
@@ -68,7 +68,7 @@ afterAll(async () => {
 async function begin(): Promise<void> {
   bench = new UserBench(admin)
   bench.clock.advanceWithoutTimers(Date.now() - bench.clock.wallMs())
-  await bench.setAuthority(authority)
+  await bench.setAuthority(trustedCa)
 }
 
 async function clear(): Promise<void> {
@@ -104,7 +104,7 @@ async function seenWith(secret: string, jaas = bench.text(secret, 'sasl.jaas.con
     'ssl.keystore.location': 'user.p12',
     'ssl.keystore.password': bench.text(secret, 'user.password'),
     'ssl.truststore.type': 'PEM',
-    'ssl.truststore.certificates': authority.chain[0]!,
+    'ssl.truststore.certificates': trustedCa.chain[0]!,
   }
   const properties = { get: (key: string) => values[key], nameOf: (key: string) => key }
   const readFile = async (key: string) => Buffer.from(bench.secret(secret)!.data![key]!, 'base64')
@@ -258,7 +258,7 @@ test('a new CA issues no certificates until the brokers trust it', async () => {
   await bench.setAuthority(next, 1)
   await bench.apply('b', tls)
   await bench.resync()
-  expect([bench.said('a'), bench.text('a', 'ca.crt')]).toEqual(['Ready', authority.chain[0]])
+  expect([bench.said('a'), bench.text('a', 'ca.crt')]).toEqual(['Ready', trustedCa.chain[0]])
   expect([bench.said('b'), keysOf('b')]).toEqual([expect.stringContaining('ClientsCaNotReady'), ''])
   await bench.kill()
   await bench.start({ SAMSA_CLIENTS_CA_GENERATION: '1' })
@@ -298,7 +298,7 @@ test('the status reports a name too long for a certificate, and a missing author
   const client = adminAt(open.address)
   onTestFinished(async () => (client.close(), open.dispose()))
   bench = new UserBench(client)
-  await bench.setAuthority(authority)
+  await bench.setAuthority(trustedCa)
   await bench.start()
   for (const length of [64, 65]) await bench.apply('a'.repeat(length), tls)
   await bench.apply('b', full)

@@ -15,7 +15,7 @@ import {
   type Operation,
   anomalyIndexes,
 } from '@samsa/testkit/history'
-import { BadHistoryError, mergedHistory } from './history-files.ts'
+import { BadHistoryError, mergeHistories } from './history-files.ts'
 
 const { positionals: paths, values } = parseArgs({
   args: process.argv.slice(2).filter((word) => word !== '--'),
@@ -31,19 +31,19 @@ async function check(): Promise<HistoryReport> {
   for (const topic of values.transactional) gaps[topic] = 'control'
   for (const topic of values.compacted) gaps[topic] = 'compaction'
   const checker = new HistoryChecker({ gaps })
-  for await (const operation of mergedHistory(paths)) checker.add(operation)
+  for await (const operation of mergeHistories(paths)) checker.add(operation)
   return checker.finish()
 }
 
 /** Reads the operations that prove the anomalies in a second pass, because a history may not fit in memory. */
-async function proofsOf(report: HistoryReport): Promise<ReadonlyMap<number, Operation>> {
-  const places = anomalyIndexes(report)
+async function readEvidence(report: HistoryReport): Promise<ReadonlyMap<number, Operation>> {
+  const positions = anomalyIndexes(report)
   const found = new Map<number, Operation>()
-  if (places.size === 0) return found
-  let place = 0
-  for await (const operation of mergedHistory(paths)) {
-    if (places.has(place)) found.set(place, operation)
-    place++
+  if (positions.size === 0) return found
+  let position = 0
+  for await (const operation of mergeHistories(paths)) {
+    if (positions.has(position)) found.set(position, operation)
+    position++
   }
   return found
 }
@@ -55,8 +55,8 @@ async function main(): Promise<number> {
   }
   try {
     const report = await check()
-    const proofs = await proofsOf(report)
-    const lines = describe(report, (place) => proofs.get(place))
+    const evidence = await readEvidence(report)
+    const lines = describe(report, (position) => evidence.get(position))
     for (const line of lines) process.stdout.write(`${line}\n`)
     const { keptRecords, operations, unreadRecords } = report.figures
     const count = [...report.counts.values()].reduce((sum, each) => sum + each, 0)
@@ -66,8 +66,8 @@ async function main(): Promise<number> {
     )
     return count === 0 ? 0 : 1
   } catch (error) {
-    const isOfFiles = typeof (error as { code?: unknown }).code === 'string'
-    if (!isOfFiles && !(error instanceof BadHistoryError)) throw error
+    const isFileSystemError = typeof (error as { code?: unknown }).code === 'string'
+    if (!isFileSystemError && !(error instanceof BadHistoryError)) throw error
     process.stderr.write(`${(error as Error).message}\n`)
     return 2
   }

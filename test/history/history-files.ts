@@ -10,7 +10,7 @@ export class BadHistoryError extends Error {
  * Reads the operations of a file, one per line. A last line without a newline is ignored, because a killed process
  * may have written only part of it. Throws `BadHistoryError` for any other invalid line.
  */
-async function* operationsOf(path: string): AsyncGenerator<Operation> {
+async function* readOperations(path: string): AsyncGenerator<Operation> {
   await using file = await open(path)
   let [number, rest] = [0, '']
   for await (const piece of file.createReadStream({ encoding: 'utf8', autoClose: false })) {
@@ -28,10 +28,10 @@ async function* operationsOf(path: string): AsyncGenerator<Operation> {
 }
 
 /** Merges the history files of several processes by `atMs`, preserving the order within each file. */
-export async function* mergedHistory(paths: readonly string[]): AsyncGenerator<Operation> {
+export async function* mergeHistories(paths: readonly string[]): AsyncGenerator<Operation> {
   const files = await Promise.all(
     paths.map(async (path) => {
-      const operations = operationsOf(path)
+      const operations = readOperations(path)
       return { operations, head: (await operations.next()).value }
     }),
   )

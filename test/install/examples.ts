@@ -17,7 +17,7 @@ export function copyExample(shell: Shell, name: Example): Shell {
 }
 
 /** Runs `npm install` and `npm test` in a copy of the example. Rejects with the command's output on failure. */
-export async function tryExample(shell: Shell, name: Example, tarball: string): Promise<void> {
+export async function testExample(shell: Shell, name: Example, tarball: string): Promise<void> {
   const there = copyExample(shell, name)
   await run(there, ['npm', 'install', tarball])
   await run(there, ['npm', 'test'])

@@ -7,18 +7,21 @@ import { run, type Shell } from './shell.ts'
 
 const readySecondsMax = 60
 
-export interface MainJob {
+export interface SmokeTestResult {
   /** Time from running the command until the node is ready, including any installation that the command performs. */
   readonly readyMs: number
   /** Combined stdout and stderr of `samsa dev`. */
-  readonly greeting: string
+  readonly output: string
 }
 
 /**
  * Starts `samsa dev`, produces and consumes one record, and stops the node. `samsa` is the command line that runs
  * the installed CLI.
  */
-export async function doMainJob(shell: Shell, samsa: readonly string[]): Promise<MainJob> {
+export async function runSmokeTest(
+  shell: Shell,
+  samsa: readonly string[],
+): Promise<SmokeTestResult> {
   const readyFile = join(shell.cwd, 'ready.json')
   const [command = '', ...args] = samsa
   const startedMs = performance.now()
@@ -27,20 +30,21 @@ export async function doMainJob(shell: Shell, samsa: readonly string[]): Promise
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   const ended = once(node, 'close')
-  let said = ''
+  let devOutput = ''
   for (const stream of [node.stdout, node.stderr]) {
-    stream.setEncoding('utf8').on('data', (text: string) => (said += text))
+    stream.setEncoding('utf8').on('data', (text: string) => (devOutput += text))
   }
-  const told = await eventually(
+  const readyText = await eventually(
     'samsa dev is ready',
     () => {
-      if (node.exitCode !== null) throw new Error(`samsa dev exited before it was ready: ${said}`)
+      if (node.exitCode !== null)
+        throw new Error(`samsa dev exited before it was ready: ${devOutput}`)
       return existsSync(readyFile) ? readFileSync(readyFile, 'utf8') : undefined
     },
     readySecondsMax * 1000,
   )
   const readyMs = Math.round(performance.now() - startedMs)
-  const { pid, listeners } = JSON.parse(told) as {
+  const { pid, listeners } = JSON.parse(readyText) as {
     readonly pid: number
     readonly listeners: { readonly PLAINTEXT: string }
   }
@@ -54,5 +58,5 @@ export async function doMainJob(shell: Shell, samsa: readonly string[]): Promise
     process.kill(pid, 'SIGTERM')
     await ended
   }
-  return { readyMs, greeting: said }
+  return { readyMs, output: devOutput }
 }

@@ -7,14 +7,14 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { examples, tryExample } from './examples.ts'
-import { doMainJob } from './main-job.ts'
+import { examples, testExample } from './examples.ts'
+import { runSmokeTest } from './main-job.ts'
 import { run, type Shell, shellIn } from './shell.ts'
-import { complaintsOfTypes, typedProjects } from './types.ts'
-import { type Manager, type Source, type Way, ways } from './ways.ts'
+import { findTypeErrors, typedProjects } from './types.ts'
+import { type PackageManager, type Source, type InstallMethod, installMethods } from './ways.ts'
 
 const nodes: readonly string[] = ['22', '24']
-const managers: readonly Manager[] = ['npm', 'pnpm']
+const managers: readonly PackageManager[] = ['npm', 'pnpm']
 const repository = fileURLToPath(new URL('../..', import.meta.url))
 const wanted = process.argv.slice(2)
 
@@ -25,20 +25,25 @@ async function nodeFolder(below: string, version: string): Promise<string> {
   return join(folder, 'node_modules/.bin')
 }
 
-async function tryOut(way: Way, manager: Manager, shell: Shell, source: Source): Promise<string> {
+async function testInstall(
+  method: InstallMethod,
+  manager: PackageManager,
+  shell: Shell,
+  source: Source,
+): Promise<string> {
   try {
     const startedMs = performance.now()
-    const { shell: there, samsa, isDependency } = await way.install[manager](shell, source)
+    const { shell: there, samsa, isDependency } = await method.install[manager](shell, source)
     const installMs = Math.round(performance.now() - startedMs)
-    const { readyMs } = await doMainJob(there, samsa)
+    const { readyMs } = await runSmokeTest(there, samsa)
     for (const project of isDependency ? typedProjects : []) {
-      const complaints = await complaintsOfTypes(there, project)
-      if (complaints !== '') throw new Error(complaints)
+      const typeErrors = await findTypeErrors(there, project)
+      if (typeErrors !== '') throw new Error(typeErrors)
     }
     return `${installMs} | ${readyMs} | yes | yes | ${isDependency ? 'yes' : '–'}`
   } catch (error) {
     process.exitCode = 1
-    process.stderr.write(`${way.name}, ${manager}: ${(error as Error).message}\n`)
+    process.stderr.write(`${method.name}, ${manager}: ${(error as Error).message}\n`)
     return '| | NO | |'
   }
 }
@@ -62,14 +67,14 @@ try {
   )
   for (const version of nodes) {
     const bin = await nodeFolder(folder, version)
-    for (const way of ways) {
+    for (const method of installMethods) {
       for (const manager of managers) {
-        const labels = [way.name, manager, version]
+        const labels = [method.name, manager, version]
         if (!wanted.every((word) => labels.includes(word))) continue
         const cwd = join(folder, labels.join('-').replaceAll(' ', '-'))
         await mkdir(cwd)
-        const told = await tryOut(way, manager, shellIn(cwd, bin), source)
-        process.stdout.write(`| ${labels.join(' | ')} | ${told} |\n`)
+        const cells = await testInstall(method, manager, shellIn(cwd, bin), source)
+        process.stdout.write(`| ${labels.join(' | ')} | ${cells} |\n`)
       }
     }
     for (const name of examples) {
@@ -77,7 +82,7 @@ try {
       const cwd = join(folder, `examples-${version}`)
       await mkdir(cwd, { recursive: true })
       const startedMs = performance.now()
-      const outcome = await tryExample(shellIn(cwd, bin), name, source.tarball).then(
+      const outcome = await testExample(shellIn(cwd, bin), name, source.tarball).then(
         () => `passed in ${Math.round(performance.now() - startedMs)} ms`,
         failed,
       )

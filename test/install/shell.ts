@@ -7,7 +7,7 @@ const secondsMax = 300
  * Environment variables set by the package manager that runs these tests. They would mislead a nested package
  * manager.
  */
-const foreign =
+const packageManagerVariable =
   /^(INIT_CWD|NODE_COMPILE_CACHE|npm_(lifecycle_.*|package_.*|command|execpath|node_execpath|config_(user_agent|local_prefix|npm_version)))$/
 
 /** Working directory and environment in which a simulated user runs commands. */
@@ -18,7 +18,7 @@ export interface Shell {
 
 /** Creates a shell in `cwd` with `folders` at the front of its PATH. */
 export function shellIn(cwd: string, ...folders: readonly string[]): Shell {
-  const own = Object.entries(process.env).filter(([name]) => !foreign.test(name))
+  const own = Object.entries(process.env).filter(([name]) => !packageManagerVariable.test(name))
   const path = (process.env['PATH'] ?? '')
     .split(delimiter)
     .filter((folder) => !folder.includes('node_modules') && !folders.includes(folder))
@@ -28,7 +28,7 @@ export function shellIn(cwd: string, ...folders: readonly string[]): Shell {
   }
 }
 
-export interface Said {
+export interface ShellOutput {
   readonly stdout: string
   readonly stderr: string
 }
@@ -38,7 +38,7 @@ export function run(
   { cwd, env }: Shell,
   [command = '', ...args]: readonly string[],
   input: string = '',
-): Promise<Said> {
+): Promise<ShellOutput> {
   return new Promise((resolve, reject) => {
     const options = { cwd, env, timeout: secondsMax * 1000, maxBuffer: 2 ** 26 }
     const child = execFile(command, args, options, (error, stdout, stderr) => {

@@ -51,7 +51,7 @@ export const typedProjects: readonly TypedProject[] = (['module', 'commonjs'] as
  * Type-checks a sample program and Samsa's declaration files in strict mode. Returns the compiler's errors, or ''
  * if there are none.
  */
-export async function complaintsOfTypes(
+export async function findTypeErrors(
   shell: Shell,
   { type, module, knowsNode }: TypedProject,
 ): Promise<string> {

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { run, type Shell } from './shell.ts'
 
-export type Manager = 'npm' | 'pnpm'
+export type PackageManager = 'npm' | 'pnpm'
 
 export interface Installed {
   readonly shell: Shell
@@ -19,9 +19,11 @@ export interface Source {
 }
 
 /** One method of installing the package, starting in an empty directory. */
-export interface Way {
+export interface InstallMethod {
   readonly name: string
-  readonly install: Readonly<Record<Manager, (shell: Shell, source: Source) => Promise<Installed>>>
+  readonly install: Readonly<
+    Record<PackageManager, (shell: Shell, source: Source) => Promise<Installed>>
+  >
 }
 
 const pnpm: readonly string[] = ['npx', '-y', 'pnpm@12']
@@ -34,7 +36,7 @@ function project({ cwd }: Shell): void {
   writeFileSync(join(cwd, 'package.json'), '{"name": "project", "private": true}')
 }
 
-export const ways: readonly Way[] = [
+export const installMethods: readonly InstallMethod[] = [
   {
     name: 'tarball',
     install: {

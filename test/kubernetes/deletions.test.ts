@@ -26,15 +26,15 @@ const POLL = { interval: 500, timeout: 90_000 }
 const labels = { 'strimzi.io/cluster': 'shop' }
 
 /** Runs the code block that contains `marker` from a page in docs/operator. */
-function follow(
+function runDocumentedCommands(
   page: string,
-  words: string,
+  marker: string,
   namespace: string,
   ...variables: string[]
 ): Promise<string> {
   const fences = fencesOf(new URL(`../../docs/operator/${page}`, import.meta.url))
   const script = fences
-    .find(({ text }) => text.includes(words))!
+    .find(({ text }) => text.includes(marker))!
     .text.replaceAll('-n kafka', `-n ${namespace}`)
   return runProgram('env', [
     `KUBECONFIG=${cluster().kubeconfig}`,
@@ -125,7 +125,7 @@ test("the documented command unblocks the deletion of the operator's own namespa
   const state = () =>
     cluster().kubectl(['get', 'namespace', namespace, '--ignore-not-found', '-o', 'json'])
   await expect.poll(state, POLL).toContain('strimzi.io/topic-operator in 2 resource instances')
-  await follow('topics-and-users.md', 'finalizers', namespace)
+  await runDocumentedCommands('topics-and-users.md', 'finalizers', namespace)
   await expect.poll(state, POLL).toBe('')
 })
 
@@ -147,8 +147,14 @@ test('a deleted PVC causes a Warning condition and an Event, and the documented 
   ])
   expect(events).toMatch(/Warning .*kafka\/shop .*data-shop-a-0/)
 
-  await follow('outages.md', 'Retain', namespace, `VOLUME=${volume}`)
-  await follow('outages.md', 'claimRef', namespace, `VOLUME=${volume}`, 'POD=shop-a-0')
+  await runDocumentedCommands('outages.md', 'Retain', namespace, `VOLUME=${volume}`)
+  await runDocumentedCommands(
+    'outages.md',
+    'claimRef',
+    namespace,
+    `VOLUME=${volume}`,
+    'POD=shop-a-0',
+  )
   await expect.poll(volumeOf, POLL).toBe(volume)
   await awaitReady(1)
   expect(await conditions()).not.toContain('PvcDeleted')

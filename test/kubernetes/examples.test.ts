@@ -25,7 +25,7 @@ const examples = [
 const POLL = { interval: 1000, timeout: 240_000 }
 
 beforeAll(async () => {
-  if (cluster.isThere()) await cluster().define()
+  if (cluster.isAvailable()) await cluster().installCrds()
 })
 
 function expectedOf(example: string): Map<string, string> {

@@ -61,7 +61,7 @@ async function reconciliations(): Promise<number> {
 }
 
 beforeAll(async () => {
-  if (!cluster.isThere()) return
+  if (!cluster.isAvailable()) return
   namespace = await cluster().newNamespace('figures')
   kube = await openKubeApi({ kubeconfig: cluster().kubeconfig })
   await cluster().install('--namespace', namespace)

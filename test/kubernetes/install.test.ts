@@ -52,10 +52,10 @@ async function specOf(version: string, kind: string): Promise<unknown> {
 }
 
 async function installStrimzi(release: string): Promise<void> {
-  const folder = join(reference!, 'strimzi', release, 'install/cluster-operator')
-  const files = readdirSync(folder)
+  const directory = join(reference!, 'strimzi', release, 'install/cluster-operator')
+  const files = readdirSync(directory)
     .filter((name) => /-Crd-(kafka(nodepool|topic|user)?|strimzipodset)\.yaml$/.test(name))
-    .flatMap((name) => ['-f', join(folder, name)])
+    .flatMap((name) => ['-f', join(directory, name)])
   await cluster().kubectl(['create', ...files])
   await expect.poll(establishedCount).toBe(5)
 }
@@ -67,7 +67,7 @@ async function establishedCount(): Promise<number> {
   return statuses.split(' ').filter((status) => status === 'True').length
 }
 
-function may(request: string): Promise<boolean> {
+function isAllowed(request: string): Promise<boolean> {
   return kubectl(`auth can-i --as ${OPERATOR} ${request}`).then(
     () => true,
     () => false,
@@ -94,12 +94,12 @@ test('a fresh install serves the CRDs, and the operator pod passes the restricte
 
 test('the operator has RBAC permissions only in the namespaces it watches', async () => {
   await cluster().install('--namespace', NAMESPACE, '--watch', 'default')
-  expect(await may('patch kafkas --subresource status')).toBe(true)
-  expect(await may('create secrets')).toBe(true)
-  expect(await may(`-n ${NAMESPACE} patch leases/samsa-cluster-operator`)).toBe(true)
-  expect(await may(`-n ${NAMESPACE} patch leases/strimzi-cluster-operator`)).toBe(false)
-  expect(await may('-n kube-system get secrets')).toBe(false)
-  expect(await may('delete kafkas')).toBe(false)
+  expect(await isAllowed('patch kafkas --subresource status')).toBe(true)
+  expect(await isAllowed('create secrets')).toBe(true)
+  expect(await isAllowed(`-n ${NAMESPACE} patch leases/samsa-cluster-operator`)).toBe(true)
+  expect(await isAllowed(`-n ${NAMESPACE} patch leases/strimzi-cluster-operator`)).toBe(false)
+  expect(await isAllowed('-n kube-system get secrets')).toBe(false)
+  expect(await isAllowed('delete kafkas')).toBe(false)
 })
 
 test('the operator’s RBAC permissions allow it to create every rendered object', async () => {
@@ -113,8 +113,8 @@ test('the operator’s RBAC permissions allow it to create every rendered object
     ...one,
     metadata: { ...one.metadata, ownerReferences: undefined },
   }))
-  const made = await kubectl(`apply --server-side --as ${OPERATOR} -f -`, manifestsText(unowned))
-  expect(made).toContain('role.rbac.authorization.k8s.io/one-entity-operator')
+  const created = await kubectl(`apply --server-side --as ${OPERATOR} -f -`, manifestsText(unowned))
+  expect(created).toContain('role.rbac.authorization.k8s.io/one-entity-operator')
   await kubectl(`delete --wait=false --as ${OPERATOR} -f -`, manifestsText(unowned))
 })
 

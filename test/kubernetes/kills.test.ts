@@ -21,18 +21,18 @@ import { print } from './support/print.ts'
 import { useCluster } from './support/use-cluster.ts'
 import { holdsQuietly, waitUntil } from './support/wait-until.ts'
 
-type Side = ReturnType<typeof simulatedPlayer>
+type OperatorUnderTest = ReturnType<typeof simulatedPlayer>
 
 const cluster = useCluster({ nodes: 'simulated' })
-const sides: Side[] = []
+const operators: OperatorUnderTest[] = []
 let kube: OpenKubeApi | undefined
 
-async function sideOf(name: string, { api }: OpenKubeApi): Promise<Side> {
+async function startOperator(name: string, { api }: OpenKubeApi): Promise<OperatorUnderTest> {
   const { clock, random } = createNodeDoors()
   const context = { api, clock, random, logger: silentLogger, metrics: createMetrics() }
   const namespace = await cluster().newNamespace(name)
   const kafka = new SimulatedKafka(api, clock)
-  const silenceMs = (): number => clock.monotonicMs() - side.operator.lastCallMs
+  const silenceMs = (): number => clock.monotonicMs() - underTest.operator.lastCallMs
   const until: Stage['until'] = async (what, holds) => {
     await waitUntil(what, async () => {
       await supplyVolumes(api, namespace)
@@ -40,36 +40,36 @@ async function sideOf(name: string, { api }: OpenKubeApi): Promise<Side> {
     })
     expect(kafka.harms).toEqual([])
   }
-  const side: Side = simulatedPlayer(context, kafka, { namespace, until })
-  return side
+  const underTest: OperatorUnderTest = simulatedPlayer(context, kafka, { namespace, until })
+  return underTest
 }
 
 beforeAll(async () => {
-  if (!cluster.isThere()) return
-  await cluster().define()
+  if (!cluster.isAvailable()) return
+  await cluster().installCrds()
   kube = await openKubeApi({ kubeconfig: cluster().kubeconfig })
-  sides.push(await sideOf('calm', kube), await sideOf('killed', kube))
+  operators.push(await startOperator('calm', kube), await startOperator('killed', kube))
 })
 
 afterAll(async () => {
-  await Promise.all(sides.map(({ operator }) => operator.stop()))
+  await Promise.all(operators.map(({ operator }) => operator.stop()))
   kube?.close()
 })
 
-test.for(stories.map((story) => [story.name, story] as const))(
+test.for(stories.map((scenario) => [scenario.name, scenario] as const))(
   'an operator killed before every API call reaches the same final state when %s',
-  async ([name, story]) => {
-    const [calm, { player, operator }] = sides as [Side, Side]
+  async ([name, scenario]) => {
+    const [calm, { player, operator }] = operators as [OperatorUnderTest, OperatorUnderTest]
     operator.killPolicy = neverDies
-    await Promise.all([calm.player.prepare(story), player.prepare(story)])
+    await Promise.all([calm.player.prepare(scenario), player.prepare(scenario)])
 
     operator.deaths.length = 0
     operator.killPolicy = diesBeforeEveryCall('once')
-    const [wanted, end] = await Promise.all([calm.player.play(story), player.play(story)])
+    const [expected, end] = await Promise.all([calm.player.play(scenario), player.play(scenario)])
     const writes = operator.deaths.filter(({ isWrite }) => isWrite).length
     print(`${name}: ${operator.deaths.length} kills, ${writes} of them before a write`)
-    expect(withoutEntityOperator(wanted.restarts)).toEqual(expectedRestarts(story))
-    expect(end).toEqual(wanted)
+    expect(withoutEntityOperator(expected.restarts)).toEqual(expectedRestarts(scenario))
+    expect(end).toEqual(expected)
     expect(writes).toBeGreaterThan(0)
   },
 )

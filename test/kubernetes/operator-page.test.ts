@@ -16,9 +16,9 @@ const samsa = fileURLToPath(new URL('../../packages/cli/bin/samsa.mjs', import.m
 const reference = process.env['SAMSA_REFERENCE']
 const cluster = useCluster({ nodes: 'real', count: 2 })
 
-async function type(namespace: string, blocks: readonly string[]): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-operator-page-'))
-  onTestFinished(() => rm(folder, { recursive: true }))
+async function runBlocks(namespace: string, blocks: readonly string[]): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'samsa-operator-page-'))
+  onTestFinished(() => rm(directory, { recursive: true }))
   const script = blocks
     .join('')
     .replaceAll(/(-n|--namespace) kafka/g, `$1 ${namespace}`)
@@ -26,12 +26,12 @@ async function type(namespace: string, blocks: readonly string[]): Promise<strin
   // Delete the topic while the Topic Operator is still running to remove its finalizer.
   const end = `kubectl -n ${namespace} delete kafkatopic orders`
   const variables = [`KUBECONFIG=${cluster().kubeconfig}`, `IMAGE=${image}`]
-  return runProgram('env', [...variables, 'bash', '-ec', `cd "${folder}"\n${script}\n${end}`])
+  return runProgram('env', [...variables, 'bash', '-ec', `cd "${directory}"\n${script}\n${end}`])
 }
 
 test('the documented commands create a cluster with a topic', async () => {
   const namespace = await cluster().newNamespace('page')
-  expect(await type(namespace, [install, ...firstCluster])).toMatch(/^hello$/m)
+  expect(await runBlocks(namespace, [install, ...firstCluster])).toMatch(/^hello$/m)
 })
 
 test('the commands also work with Strimzi’s own roles and Deployment and the Samsa image', async ({
@@ -39,10 +39,10 @@ test('the commands also work with Strimzi’s own roles and Deployment and the S
 }) => {
   skip(reference === undefined, 'SAMSA_REFERENCE is not set')
   const namespace = await cluster().newNamespace('strimzi')
-  await cluster().define()
-  const folder = join(reference!, 'strimzi/1.2.0/install/cluster-operator')
-  const files = (await readdir(folder)).filter((name) => !name.includes('-Crd-'))
-  const texts = await Promise.all(files.map((name) => readFile(join(folder, name), 'utf8')))
+  await cluster().installCrds()
+  const directory = join(reference!, 'strimzi/1.2.0/install/cluster-operator')
+  const files = (await readdir(directory)).filter((name) => !name.includes('-Crd-'))
+  const texts = await Promise.all(files.map((name) => readFile(join(directory, name), 'utf8')))
   const manifests = texts
     .join('\n---\n')
     .replaceAll('namespace: myproject', `namespace: ${namespace}`)
@@ -51,6 +51,6 @@ test('the commands also work with Strimzi’s own roles and Deployment and the S
     cluster().kubectl(['--namespace', namespace, ...line.split(' ')], input)
   await kubectl('apply -f -', manifests)
   await kubectl('rollout status deployment/strimzi-cluster-operator --timeout 2m')
-  expect(await type(namespace, firstCluster)).toMatch(/^hello$/m)
+  expect(await runBlocks(namespace, firstCluster)).toMatch(/^hello$/m)
   expect(await kubectl('logs deployment/strimzi-cluster-operator')).not.toMatch(/forbidden/)
 })

@@ -9,13 +9,13 @@ import {
 } from '@samsa/operator/test-support'
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { askBrokers } from './support/ask-brokers.ts'
+import { readBrokerConfigs } from './support/ask-brokers.ts'
 import { type CallKind, OperatorProcess } from './support/operator-process.ts'
 import { print } from './support/print.ts'
 import { useCluster } from './support/use-cluster.ts'
 import { holdsQuietly, waitUntil } from './support/wait-until.ts'
 
-interface Side {
+interface OperatorUnderTest {
   readonly player: Player
   readonly operator: OperatorProcess
 }
@@ -40,40 +40,42 @@ const KILLS: readonly (readonly CallKind[])[] = [
  */
 const CERTAIN_SHARE = 0.75
 const cluster = useCluster({ nodes: 'real' })
-const sides: Side[] = []
+const operators: OperatorUnderTest[] = []
 let kube: OpenKubeApi | undefined
 
-async function sideOf(name: string, { api }: OpenKubeApi): Promise<Side> {
+async function startOperator(name: string, { api }: OpenKubeApi): Promise<OperatorUnderTest> {
   const namespace = await cluster().newNamespace(name)
   const operator = await OperatorProcess.start(cluster(), namespace)
   const until: Stage['until'] = (what, holds) =>
     waitUntil(what, () => holdsQuietly(holds, () => performance.now() - operator.lastCallMs))
-  return { operator, player: new Player({ api, namespace, until, valuesOf: askBrokers }) }
+  return { operator, player: new Player({ api, namespace, until, valuesOf: readBrokerConfigs }) }
 }
 
 beforeAll(async () => {
-  if (!cluster.isThere()) return
-  await cluster().define()
+  if (!cluster.isAvailable()) return
+  await cluster().installCrds()
   kube = await openKubeApi({ kubeconfig: cluster().kubeconfig })
-  sides.push(await sideOf('calm', kube))
-  sides.push(await sideOf('killed', kube))
-  for (const { player } of sides)
+  operators.push(await startOperator('calm', kube))
+  operators.push(await startOperator('killed', kube))
+  for (const { player } of operators)
     await player.stage.until('the operator is running', async () => true)
 })
 
 afterAll(async () => {
-  await Promise.all(sides.map(({ operator }) => operator.stop()))
+  await Promise.all(operators.map(({ operator }) => operator.stop()))
   kube?.close()
 })
 
-test.for(stories.slice(0, KILLS.length).map((story, at) => [story.name, story, at] as const))(
+test.for(
+  stories.slice(0, KILLS.length).map((scenario, at) => [scenario.name, scenario, at] as const),
+)(
   'after SIGKILL at seeded API calls, the operator reaches the same final state when %s',
-  async ([name, story, at]) => {
-    const [calm, { player, operator }] = sides as [Side, Side]
+  async ([name, scenario, at]) => {
+    const [calm, { player, operator }] = operators as [OperatorUnderTest, OperatorUnderTest]
     operator.fatalCalls.clear()
-    await Promise.all([calm.player.prepare(story), player.prepare(story)])
+    await Promise.all([calm.player.prepare(scenario), player.prepare(scenario)])
     const before = { ...calm.operator.calls }
-    const wanted = await calm.player.play(story)
+    const expected = await calm.player.play(scenario)
 
     const random = new SeededRandom(SEED * stories.length + at)
     for (const kind of KILLS[at]!) {
@@ -82,11 +84,11 @@ test.for(stories.slice(0, KILLS.length).map((story, at) => [story.name, story, a
       const isTaken = operator.fatalCalls.has(`${kind} ${number}`)
       operator.fatalCalls.add(`${kind} ${number + Number(isTaken)}`)
     }
-    const end = await player.play(story)
+    const end = await player.play(scenario)
     const deaths = operator.deaths.splice(0)
     print(`${name}: killed before ${deaths.join(', ')}`)
-    expect(withoutEntityOperator(wanted.restarts)).toEqual(expectedRestarts(story))
-    expect(end).toEqual(wanted)
+    expect(withoutEntityOperator(expected.restarts)).toEqual(expectedRestarts(scenario))
+    expect(end).toEqual(expected)
     expect(deaths).toHaveLength(KILLS[at]!.length)
   },
 )

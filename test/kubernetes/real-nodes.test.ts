@@ -31,7 +31,7 @@ import {
 import { afterAll, beforeEach, expect, test } from 'vitest'
 import { CheckedLoad } from './support/checked-load.ts'
 import { clientPod } from './support/client-pod.ts'
-import { askBrokers } from './support/ask-brokers.ts'
+import { readBrokerConfigs } from './support/ask-brokers.ts'
 import { type OutsideClient, outsideClient } from './support/outside-client.ts'
 import { print, secondsText } from './support/print.ts'
 import { useCluster } from './support/use-cluster.ts'
@@ -40,7 +40,7 @@ import { waitUntil } from './support/wait-until.ts'
 const EXAMPLE = 'strimzi/1.2.0/examples/kafka/kafka-with-dual-role-nodes.yaml'
 const USER = 'shop'
 const PARTITIONS = 6
-const PATIENT = { timeout: 120_000, interval: 200 }
+const LONG_POLL = { timeout: 120_000, interval: 200 }
 const reference = process.env['SAMSA_REFERENCE']
 const cluster = useCluster({ nodes: 'real', count: 2 })
 let kube: OpenKubeApi | undefined
@@ -49,13 +49,13 @@ let outside: OutsideClient | undefined
 let admin: Admin
 let loads = 0
 
-function kubectl(line: string, ...words: readonly string[]): Promise<string> {
-  return cluster().kubectl(['--namespace', stage.namespace, ...line.split(' '), ...words])
+function kubectl(line: string, ...args: readonly string[]): Promise<string> {
+  return cluster().kubectl(['--namespace', stage.namespace, ...line.split(' '), ...args])
 }
 
-function once(make: () => Promise<void>): () => Promise<void> {
-  let made: Promise<void> | undefined
-  return () => (made ??= make())
+function once(create: () => Promise<void>): () => Promise<void> {
+  let created: Promise<void> | undefined
+  return () => (created ??= create())
 }
 
 async function timed(what: string, act: () => Promise<unknown>): Promise<void> {
@@ -73,7 +73,7 @@ async function applyReady(kind: string, name: string, spec: object): Promise<voi
 const example = once(async () => {
   const namespace = await cluster().newNamespace('example')
   kube = await openKubeApi({ kubeconfig: cluster().kubeconfig })
-  stage = { api: kube.api, namespace, until: waitUntil, valuesOf: askBrokers }
+  stage = { api: kube.api, namespace, until: waitUntil, valuesOf: readBrokerConfigs }
   await cluster().install('--namespace', namespace)
   await kubectl('rollout status deployment/samsa-cluster-operator --timeout 2m')
   await timed('from apply to Ready (target: 15 s)', async () => {
@@ -138,10 +138,10 @@ async function underLoad(act: (topic: string) => Promise<unknown>): Promise<obje
   return withoutEntityOperator(outcome.value)
 }
 
-function play(story: Story, aim = ''): Promise<void> {
-  return timed(story.name + aim, async () => {
-    await story.begin(stage)
-    await awaitOrder(stage, story.name, () => story.isOver(stage))
+function runScenario(scenario: Story, target = ''): Promise<void> {
+  return timed(scenario.name + target, async () => {
+    await scenario.begin(stage)
+    await awaitOrder(stage, scenario.name, () => scenario.isOver(stage))
   })
 }
 
@@ -154,26 +154,28 @@ async function topicConfig(name: string, key: string): Promise<string | null | u
 async function spreadOnto(topic: string, brokers: readonly number[]): Promise<void> {
   const served = async (): Promise<number[]> =>
     (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId)
-  await expect.poll(served, PATIENT).toEqual(expect.arrayContaining([...brokers]))
-  const moves = (await admin.describeTopic(topic)).partitions.map(({ partition, replicas }) => ({
-    topic,
-    partition,
-    replicas: replicas.with(0, brokers[partition % brokers.length]!),
-  }))
-  for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
-  await expect.poll(() => admin.listPartitionReassignments(), PATIENT).toEqual([])
+  await expect.poll(served, LONG_POLL).toEqual(expect.arrayContaining([...brokers]))
+  const reassignments = (await admin.describeTopic(topic)).partitions.map(
+    ({ partition, replicas }) => ({
+      topic,
+      partition,
+      replicas: replicas.with(0, brokers[partition % brokers.length]!),
+    }),
+  )
+  for (const outcome of await admin.alterPartitionReassignments(reassignments)) valueOf(outcome)
+  await expect.poll(() => admin.listPartitionReassignments(), LONG_POLL).toEqual([])
 }
 
 /** Waits until the first three brokers are the only registered ones, and have all partitions of the topic in sync. */
 async function awaitFirstThree(topic: string): Promise<void> {
   const registered = async (): Promise<number[]> =>
     (await admin.describeCluster({ includesFenced: true })).brokers.map(({ nodeId }) => nodeId)
-  await expect.poll(registered, PATIENT).toEqual([0, 1, 2])
+  await expect.poll(registered, LONG_POLL).toEqual([0, 1, 2])
   const inSync = async (): Promise<string[]> =>
     (await admin.describeTopic(topic)).partitions.map(({ inSyncReplicas }) =>
       inSyncReplicas.toSorted((one, other) => one - other).join(),
     )
-  await expect.poll(inSync, PATIENT).toEqual(Array.from({ length: PARTITIONS }, () => '0,1,2'))
+  await expect.poll(inSync, LONG_POLL).toEqual(Array.from({ length: PARTITIONS }, () => '0,1,2'))
 }
 
 beforeEach(({ skip }) => skip(reference === undefined, 'SAMSA_REFERENCE is not set'))
@@ -192,8 +194,8 @@ test("Strimzi's example becomes Ready, and all containers are non-root with a re
   expect(items).toHaveLength(5)
   for (const { metadata, spec } of items) {
     for (const { name } of spec.containers) {
-      const look = ['sh', '-c', "grep ^Uid /proc/1/status; grep ' / ' /proc/1/mounts"]
-      const seen = await kubectl(`exec ${metadata.name} --container ${name} --`, ...look)
+      const command = ['sh', '-c', "grep ^Uid /proc/1/status; grep ' / ' /proc/1/mounts"]
+      const seen = await kubectl(`exec ${metadata.name} --container ${name} --`, ...command)
       expect(seen, name).toMatch(/^Uid:(\s+1000){4}\n\S+ \/ \S+ ro,/)
     }
   }
@@ -207,7 +209,7 @@ test('clients inside and outside Kubernetes exchange records as a KafkaUser, lim
     await applyReady('KafkaTopic', `${USER}-copy`, { partitions: 1 })
     await cluster().apply(clientPod(stage.namespace, 'inside', USER, script))
     const phase = (): Promise<string> => kubectl('get pod inside --output jsonpath={.status.phase}')
-    await expect.poll(phase, PATIENT).toMatch(/Succeeded|Failed/)
+    await expect.poll(phase, LONG_POLL).toMatch(/Succeeded|Failed/)
     expect(await kubectl('logs inside')).toBe('0\n6\n12\nrejected')
     expect(await admin.endOffset({ topic: `${USER}-copy`, partition: 0 })).toBe(3)
   })
@@ -221,14 +223,14 @@ test('under load, a topic follows its KafkaTopic, and direct changes in Kafka ar
     await timed('applying a KafkaTopic change', async () => {
       const spec = { partitions: PARTITIONS + 2, config: { [key]: 7_200_000 } }
       await applyReady('KafkaTopic', name, spec)
-      await expect.poll(retention, PATIENT).toBe('7200000')
+      await expect.poll(retention, LONG_POLL).toBe('7200000')
     })
     const partitions = async (): Promise<unknown> => (await admin.describeTopic(name)).partitions
-    await expect.poll(partitions, PATIENT).toHaveLength(PARTITIONS + 2)
+    await expect.poll(partitions, LONG_POLL).toHaveLength(PARTITIONS + 2)
 
     const set = { [key]: '86400000' }
     valueOf((await admin.alterConfigs([{ type: 'topic', name, set }]))[0]!)
-    await expect.poll(retention, PATIENT).toBe(set[key])
+    await expect.poll(retention, LONG_POLL).toBe(set[key])
     await timed('reverting a direct topic change (with a full reconciliation every 10 s)', () =>
       waitUntil('the topic change is reverted', async () => (await retention()) === '7200000'),
     )
@@ -237,19 +239,19 @@ test('under load, a topic follows its KafkaTopic, and direct changes in Kafka ar
 })
 
 test('under load, a dynamic config reaches every broker without a restart', async () => {
-  expect(await underLoad(() => play(dynamicConfig))).toEqual({})
+  expect(await underLoad(() => runScenario(dynamicConfig))).toEqual({})
 })
 
 test('under load, a static config restarts each node once', async () => {
-  const restarts = await underLoad(() => play(staticConfig, ' (target: 30 s)'))
+  const restarts = await underLoad(() => runScenario(staticConfig, ' (target: 30 s)'))
   expect(restarts).toEqual(expectedRestarts(staticConfig))
 })
 
 test('under load, the cluster scales from three brokers to five, and back to three after draining the new ones', async () => {
   const restarts = await underLoad(async (topic) => {
-    await play(scaleUp)
+    await runScenario(scaleUp)
     await spreadOnto(topic, [3, 4])
-    await play(scaleDown)
+    await runScenario(scaleDown)
     await awaitFirstThree(topic)
   })
   expect(restarts).toEqual({})
@@ -258,12 +260,12 @@ test('under load, the cluster scales from three brokers to five, and back to thr
 test('under load, the quorum scales from three controllers to five and back without a restart', async () => {
   const voters = async (): Promise<number> => (await admin.describeQuorum()).voters.length
   const restarts = await underLoad(async (topic) => {
-    await play(moreControllers)
-    await expect.poll(voters, PATIENT).toBe(5)
+    await runScenario(moreControllers)
+    await expect.poll(voters, LONG_POLL).toBe(5)
     await spreadOnto(topic, [3, 4])
     await stage.api.patch(nodePoolKind, named(stage, FIRST_POOL), { spec: { replicas: 3 } })
     await timed('scaling from five controllers to three', () => awaitFirstThree(topic))
-    await expect.poll(voters, PATIENT).toBe(3)
+    await expect.poll(voters, LONG_POLL).toBe(3)
   })
   expect(restarts).toEqual({})
 })
@@ -274,12 +276,12 @@ test('under load, a volume is drained and removed, and then its pool', async () 
     return outcome.ok ? outcome.value.map(({ replicas }) => replicas.length) : []
   }
   const restarts = await underLoad(async (topic) => {
-    await play(diskPool)
+    await runScenario(diskPool)
     await spreadOnto(topic, [DISK_BROKER])
-    await expect.poll(async () => (await counts())[1], PATIENT).toBeGreaterThan(0)
-    await play(volumeRemoval)
-    await expect.poll(counts, PATIENT).toEqual([PARTITIONS])
-    await play(poolRemoval)
+    await expect.poll(async () => (await counts())[1], LONG_POLL).toBeGreaterThan(0)
+    await runScenario(volumeRemoval)
+    await expect.poll(counts, LONG_POLL).toEqual([PARTITIONS])
+    await runScenario(poolRemoval)
     await awaitFirstThree(topic)
   })
   expect(restarts).toEqual(expectedRestarts(volumeRemoval))
@@ -289,7 +291,9 @@ test('under load, the cluster CA key is replaced in three rolling restarts', asy
   await securedExample()
   const trusted = (): unknown => outside!.options.security!.tls!().trusted
   const before = trusted()
-  expect(await underLoad(() => play(keyReplacement))).toEqual(expectedRestarts(keyReplacement))
+  expect(await underLoad(() => runScenario(keyReplacement))).toEqual(
+    expectedRestarts(keyReplacement),
+  )
   expect(trusted()).toHaveLength(1)
   expect(trusted()).not.toEqual(before)
 })

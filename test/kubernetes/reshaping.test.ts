@@ -26,7 +26,7 @@ import { OperatorWorld } from './support/simulation/operator-world.ts'
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
 
 async function votersOf(world: OperatorWorld): Promise<ReadonlyMap<number, string>> {
-  const { voters } = await world.ask((admin) => admin.describeQuorum())
+  const { voters } = await world.withAdmin((admin) => admin.describeQuorum())
   return new Map(voters.map(({ replicaId, directoryId }) => [replicaId, directoryId]))
 }
 
@@ -39,7 +39,7 @@ function awaitVoters(world: OperatorWorld, ...ids: number[]): Promise<void> {
 
 async function awaitDynamic(world: OperatorWorld): Promise<void> {
   await awaitOrder(world.stage, 'the quorum is dynamic', async () => {
-    const features = await world.ask((admin) => admin.describeFeatures())
+    const features = await world.withAdmin((admin) => admin.describeFeatures())
     return features.some(({ name, level }) => name === 'kraft.version' && level === 1)
   })
 }
@@ -61,7 +61,7 @@ test('under load, three nodes scale to five and then drop the first two, without
     })
     expect(anomalies).toEqual([])
     await world.until('the two removed brokers are unregistered', async () => {
-      const { brokers } = await world.ask((admin) =>
+      const { brokers } = await world.withAdmin((admin) =>
         admin.describeCluster({ includesFenced: true }),
       )
       return brokers.length === 3
@@ -75,19 +75,23 @@ test('a volume and then its broker are drained of sole replicas, and get no new 
     await player.play(creation)
     await player.play(diskPool)
     const assignment = Array.from({ length: 24 }, () => [DISK_BROKER])
-    await world.ask((admin) => admin.createTopic({ name: 'alone', assignment }))
+    await world.withAdmin((admin) => admin.createTopic({ name: 'alone', assignment }))
     const leaders = async (name: string): Promise<number[]> =>
-      (await world.ask((admin) => admin.describeTopic(name))).partitions.map((it) => it.leaderId)
+      (await world.withAdmin((admin) => admin.describeTopic(name))).partitions.map(
+        (it) => it.leaderId,
+      )
     const anomalies = await world.anomaliesUnderLoad(async () => {
       await player.play(volumeRemoval)
       expect(await leaders('alone')).toEqual(assignment.flat())
       await poolRemoval.begin(world.stage)
       await world.until('the broker is cordoned', async () => {
         const topic = { name: 'wide', partitions: 1, replicationFactor: 4 }
-        const outcomes = await world.ask((it) => it.createTopics([topic], { validateOnly: true }))
+        const outcomes = await world.withAdmin((it) =>
+          it.createTopics([topic], { validateOnly: true }),
+        )
         return !outcomes.get('wide')!.ok
       })
-      const { brokers } = await world.ask((admin) => admin.describeCluster())
+      const { brokers } = await world.withAdmin((admin) => admin.describeCluster())
       expect(brokers).toHaveLength(4)
       await awaitOrder(world.stage, poolRemoval.name, () => poolRemoval.isOver(world.stage))
     })
@@ -96,7 +100,7 @@ test('a volume and then its broker are drained of sole replicas, and get no new 
     await player.play(diskPool)
     await world.until('the next broker with that ID is not cordoned', async () => {
       const query = { type: 'broker', name: `${DISK_BROKER}`, keys: ['cordoned.log.dirs'] } as const
-      const [outcome] = await world.ask((admin) => admin.describeConfigs([query]))
+      const [outcome] = await world.withAdmin((admin) => admin.describeConfigs([query]))
       return !valueOf(outcome!)[0]?.value
     })
   }))
@@ -154,7 +158,7 @@ test('a broker that was down while all controllers were replaced finds the new o
     })
     world.nodes.pending.clear()
     await awaitVoters(world, 6, 7, 8)
-    expect((await world.ask((admin) => admin.describeCluster())).brokers).toHaveLength(3)
+    expect((await world.withAdmin((admin) => admin.describeCluster())).brokers).toHaveLength(3)
   }))
 
 test('a single-node cluster whose volume is deleted restarts empty and can grow', () =>
@@ -163,7 +167,7 @@ test('a single-node cluster whose volume is deleted restarts empty and can grow'
     await api.create(nodePoolKind, poolOf('a', { replicas: 1 }))
     await api.create(kafkaKind, { ...kafkaOf(), metadata: { name: CLUSTER, namespace } })
     await awaitDynamic(world)
-    await world.ask((admin) => admin.createTopic({ name: 'former' }))
+    await world.withAdmin((admin) => admin.createTopic({ name: 'former' }))
     const pod = named(world.stage, `${CLUSTER}-a-0`)
     const { uid } = (await api.get(podKind, pod))!.metadata
     await emptyVolumes(world, pod.name)
@@ -172,7 +176,7 @@ test('a single-node cluster whose volume is deleted restarts empty and can grow'
     })
     await api.patch(nodePoolKind, named(world.stage, 'a'), { spec: { replicas: 3 } })
     await awaitVoters(world, 0, 1, 2)
-    expect(await world.ask((admin) => admin.listTopics())).toEqual([])
+    expect(await world.withAdmin((admin) => admin.listTopics())).toEqual([])
   }))
 
 const BROKER_POD = `${CLUSTER}-b-1`
@@ -184,13 +188,13 @@ async function createLoneBroker(world: OperatorWorld, broker: Parameters<typeof 
   await api.create(nodePoolKind, poolOf('b', { replicas: 1, roles: ['broker'], ...broker }))
   await api.create(kafkaKind, { ...kafkaOf(), metadata: { name: CLUSTER, namespace } })
   await awaitOrder(world.stage, 'the cluster is created', async () => true)
-  await world.ask((admin) => admin.createTopic({ name: 'alone', assignment: [[1]] }))
+  await world.withAdmin((admin) => admin.createTopic({ name: 'alone', assignment: [[1]] }))
   await awaitLeader(world, 1)
 }
 
 function awaitLeader(world: OperatorWorld, leaderId: number): Promise<void> {
   return awaitOrder(world.stage, `the leader is ${leaderId}`, async () => {
-    const [topic] = await world.ask((admin) => admin.listTopics())
+    const [topic] = await world.withAdmin((admin) => admin.listTopics())
     return topic?.partitions[0]?.leaderId === leaderId
   })
 }
@@ -201,7 +205,7 @@ async function warningOf({ stage }: OperatorWorld, reason: string): Promise<stri
 }
 
 async function isLive(world: OperatorWorld, id: number): Promise<boolean> {
-  const { brokers } = await world.ask((admin) => admin.describeCluster())
+  const { brokers } = await world.withAdmin((admin) => admin.describeCluster())
   return brokers.some(({ nodeId }) => nodeId === id)
 }
 
@@ -249,7 +253,7 @@ test('after an outage of all replicas, a Warning names the broker that a partiti
   OperatorWorld.run(SEED, async (world) => {
     const { stage, nodes } = world
     await createLoneBroker(world, { replicas: 2 })
-    await world.ask((admin) => admin.createTopic({ name: 'pair', assignment: [[2, 1]] }))
+    await world.withAdmin((admin) => admin.createTopic({ name: 'pair', assignment: [[2, 1]] }))
     // Broker 1 stops last, so only it is known to have all records.
     for (const pod of [`${CLUSTER}-b-2`, BROKER_POD]) {
       nodes.pending.add(pod)
@@ -272,6 +276,6 @@ test('after an outage of all replicas, a Warning names the broker that a partiti
       'the Warning is gone',
       async () => !(await warningOf(world, 'OfflinePartitions')),
     )
-    const { partitions } = await world.ask((admin) => admin.describeTopic('pair'))
+    const { partitions } = await world.withAdmin((admin) => admin.describeTopic('pair'))
     expect(partitions[0]?.leaderId).not.toBe(-1)
   }))

@@ -4,13 +4,13 @@
  */
 import { registerHooks } from 'node:module'
 import process from 'node:process'
-import { planted, urlOf } from './mutant.ts'
+import { applyMutant, urlOf } from './mutant.ts'
 import { mutants } from './mutants.ts'
 
 const name = process.env['SAMSA_MUTANT']
 const mutant = mutants.find((one) => one.name === name)
 if (mutant !== undefined) {
-  const source = planted(mutant)
+  const source = applyMutant(mutant)
   const target = urlOf(mutant)
   registerHooks({
     load(url, context, nextLoad) {

@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { controllerMutants } from './controller-mutants.ts'
-import { type Mutant, planted } from './mutant.ts'
+import { type Mutant, applyMutant } from './mutant.ts'
 import { mutants } from './mutants.ts'
 import { operationsMutants, RATES_SUITE } from './operations-mutants.ts'
 import { recoveryMutants } from './recovery-mutants.ts'
@@ -19,7 +19,7 @@ const SUITE_MS_MAX = 300_000
 
 interface Suite {
   readonly name: string
-  readonly words: readonly string[]
+  readonly args: readonly string[]
 }
 
 const vitest = (file: string): readonly string[] => [
@@ -30,7 +30,7 @@ const vitest = (file: string): readonly string[] => [
 ]
 
 /** Captures the line after the first `FAIL` in a suite's output. */
-const COMPLAINT = /FAIL [^\n]*\n\s*([^\n]{1,110})/
+const FAILURE_MESSAGE = /FAIL [^\n]*\n\s*([^\n]{1,110})/
 
 /** Matches the line that test/sim/cluster/main.ts prints for a failed seed. */
 const FAILED_SEED = /FAIL (seed \d+), after [\d.]+ s(: [^\n]{1,110})/
@@ -39,64 +39,64 @@ const FAILED_SEED = /FAIL (seed \d+), after [\d.]+ s(: [^\n]{1,110})/
 const storageSuites: readonly Suite[] = [
   {
     name: 'crash at every disk operation',
-    words: ['test/sim/storage/crash-log.ts', '--stride', '61', '--bail'],
+    args: ['test/sim/storage/crash-log.ts', '--stride', '61', '--bail'],
   },
   {
     name: 'corruption sweep',
-    words: ['test/sim/storage/sweep-corruption.ts', '--cases', '500', '--bail'],
+    args: ['test/sim/storage/sweep-corruption.ts', '--cases', '500', '--bail'],
   },
   {
     name: 'more storage crashes',
-    words: ['test/sim/storage/crash-log.ts', '--stride', '7', '--seed', '2', '--bail'],
+    args: ['test/sim/storage/crash-log.ts', '--stride', '7', '--seed', '2', '--bail'],
   },
-  { name: 'log model', words: vitest('packages/log/test/model.test.ts') },
-  { name: 'transaction model', words: vitest('packages/log/test/transactions.test.ts') },
+  { name: 'log model', args: vitest('packages/log/test/model.test.ts') },
+  { name: 'transaction model', args: vitest('packages/log/test/transactions.test.ts') },
 ]
 
 const quorumSuites: readonly Suite[] = [
   {
     name: 'Raft core under faults',
-    words: ['packages/raft/test/core/campaign.ts', '--seeds', '150', '--bail'],
+    args: ['packages/raft/test/core/campaign.ts', '--seeds', '150', '--bail'],
   },
   {
     name: 'Raft core, more seeds',
-    words: ['packages/raft/test/core/campaign.ts', '--seed', '151', '--seeds', '2000', '--bail'],
+    args: ['packages/raft/test/core/campaign.ts', '--seed', '151', '--seeds', '2000', '--bail'],
   },
 ]
 
 const simulatedQuorum: Suite = {
   name: 'quorum simulation',
-  words: ['test/sim/quorum/main.ts', '--seeds', '8', '--bail'],
+  args: ['test/sim/quorum/main.ts', '--seeds', '8', '--bail'],
 }
 
 const powerCuts: Suite = {
   name: 'quorum simulation, power loss',
-  words: ['test/sim/quorum/main.ts', '--scenario', 'power-cuts', '--seed', '9', '--seeds', '150'],
+  args: ['test/sim/quorum/main.ts', '--scenario', 'power-cuts', '--seed', '9', '--seeds', '150'],
 }
 
 const simulatedCluster: Suite = {
   name: 'cluster simulation',
-  words: ['test/sim/cluster/main.ts', '--nodes', '3', '--seeds', '8', '--bail'],
+  args: ['test/sim/cluster/main.ts', '--nodes', '3', '--seeds', '8', '--bail'],
 }
 
-const movingCluster: Suite = {
+const reassigningCluster: Suite = {
   name: 'simulated reassignments',
-  words: ['test/sim/cluster/main.ts', '--moves', '--seeds', '100', '--bail'],
+  args: ['test/sim/cluster/main.ts', '--moves', '--seeds', '100', '--bail'],
 }
 
 const recoverySuites: readonly Suite[] = [
   {
     name: 'simulated disasters',
-    words: ['test/sim/cluster/main.ts', '--disasters', '--seeds', '99', '--bail'],
+    args: ['test/sim/cluster/main.ts', '--disasters', '--seeds', '99', '--bail'],
   },
   {
     name: 'controller unclean recovery',
-    words: vitest('packages/metadata/test/controller/unclean-recovery.test.ts'),
+    args: vitest('packages/metadata/test/controller/unclean-recovery.test.ts'),
   },
-  { name: 'simulated outages', words: vitest('test/sim/outage.test.ts') },
+  { name: 'simulated outages', args: vitest('test/sim/outage.test.ts') },
 ]
 
-const rates: Suite = { name: RATES_SUITE, words: vitest('test/sim/throttles.test.ts') }
+const rates: Suite = { name: RATES_SUITE, args: vitest('test/sim/throttles.test.ts') }
 
 /**
  * Model-based suites, selected by the path of the mutated file. They reach event orders that the cluster
@@ -118,16 +118,23 @@ const models: readonly (readonly [folder: RegExp, name: string, file: string])[]
   [/fetch/, 'fetch model', 'packages/broker/test/replica/fetch-model.test.ts'],
   [/coordinator/, 'offset histories', 'packages/coordinator/test/offset-history.test.ts'],
 ]
-const modelSuites = models.map(([folder, name, file]) => ({ folder, name, words: vitest(file) }))
+const modelSuites = models.map(([pathPattern, name, file]) => ({
+  pathPattern,
+  name,
+  args: vitest(file),
+}))
 
 /** Returns the general-purpose suites that cover the mutated code, in the order to run them. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (recoveryMutants.includes(mutant)) return recoverySuites
   if (operationsMutants.includes(mutant))
-    return [likeliestSuite === rates.name ? rates : movingCluster]
+    return [likeliestSuite === rates.name ? rates : reassigningCluster]
   if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {
-    const suites = [...modelSuites.filter(({ folder }) => folder.test(file)), simulatedCluster]
+    const suites = [
+      ...modelSuites.filter(({ pathPattern }) => pathPattern.test(file)),
+      simulatedCluster,
+    ]
     const rank = ({ name }: Suite): number => (name === likeliestSuite ? 0 : 1)
     return suites.sort((one, other) => rank(one) - rank(other))
   }
@@ -138,9 +145,9 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
 }
 
 /** Runs a suite with the mutant injected. Returns its failure message, or undefined if it passes. */
-function complaintOf({ words }: Suite, mutant: string): string | undefined {
+function runSuite({ args }: Suite, mutant: string): string | undefined {
   const { NODE_OPTIONS: options = '' } = process.env
-  const { status, stdout, stderr } = spawnSync(process.execPath, words, {
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     cwd: root,
     encoding: 'utf8',
     timeout: SUITE_MS_MAX,
@@ -159,11 +166,12 @@ function complaintOf({ words }: Suite, mutant: string): string | undefined {
   const failedSeed = FAILED_SEED.exec(stdout)
   if (failedSeed !== null) return failedSeed.slice(1).join('')
   return (
-    COMPLAINT.exec(stdout + stderr)?.[1] ?? (status === null ? 'timed out' : `exit code ${status}`)
+    FAILURE_MESSAGE.exec(stdout + stderr)?.[1] ??
+    (status === null ? 'timed out' : `exit code ${status}`)
   )
 }
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -186,44 +194,44 @@ if (chosen.length < new Set(wanted).size) {
 }
 // Check first that every mutation applies. Otherwise a suite would fail on the missing text and seem to catch the
 // mutant.
-for (const mutant of chosen) planted(mutant)
+for (const mutant of chosen) applyMutant(mutant)
 
 /**
  * Whether each suite passes without a mutant; checked only after the suite has failed. A suite that always fails
  * does not count as catching anything.
  */
-const soundness = new Map<string, boolean>()
+const baselineResults = new Map<string, boolean>()
 
 /** Whether the suite passes without a mutant. If the failure names a seed, only that seed is run. */
-function isSound({ name, words }: Suite, failure: string): boolean {
+function passesWithoutMutant({ name, args }: Suite, failure: string): boolean {
   const seed = /^seed (\d+)/.exec(failure)?.[1]
   const suite = {
     name,
-    words: seed === undefined ? words : [...words, '--seed', seed, '--seeds', '1'],
+    args: seed === undefined ? args : [...args, '--seed', seed, '--seeds', '1'],
   }
-  const key = suite.words.join(' ')
-  const known = soundness.get(key)
+  const key = suite.args.join(' ')
+  const known = baselineResults.get(key)
   if (known !== undefined) return known
-  const complaint = complaintOf(suite, '')
-  if (complaint !== undefined) say(`"${name}" fails without a mutant: ${complaint}`)
-  soundness.set(key, complaint === undefined)
-  return complaint === undefined
+  const failureMessage = runSuite(suite, '')
+  if (failureMessage !== undefined) print(`"${name}" fails without a mutant: ${failureMessage}`)
+  baselineResults.set(key, failureMessage === undefined)
+  return failureMessage === undefined
 }
 
-let alive = 0
+let survivors = 0
 for (const mutant of chosen) {
   const { name } = mutant
   const startMs = performance.now()
-  let complaint: string | undefined
+  let failureMessage: string | undefined
   const suite = suitesFor(mutant).find((one) => {
-    complaint = complaintOf(one, name)
-    return complaint !== undefined && isSound(one, complaint)
+    failureMessage = runSuite(one, name)
+    return failureMessage !== undefined && passesWithoutMutant(one, failureMessage)
   })
-  if (suite === undefined) alive += 1
+  if (suite === undefined) survivors += 1
   const seconds = ((performance.now() - startMs) / 1000).toFixed(0)
-  say(
-    `${name.padEnd(40)} ${(suite?.name ?? 'SURVIVED').padEnd(30)} ${seconds.padStart(4)} s  ${complaint ?? ''}`,
+  print(
+    `${name.padEnd(40)} ${(suite?.name ?? 'SURVIVED').padEnd(30)} ${seconds.padStart(4)} s  ${failureMessage ?? ''}`,
   )
 }
-say(`${chosen.length} mutants, ${chosen.length - alive} caught, ${alive} survived`)
-process.exitCode = alive === 0 ? 0 : 1
+print(`${chosen.length} mutants, ${chosen.length - survivors} caught, ${survivors} survived`)
+process.exitCode = survivors === 0 ? 0 : 1

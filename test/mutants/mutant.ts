@@ -20,12 +20,12 @@ export function urlOf({ file }: Mutant): string {
 }
 
 /** Returns the file's source with the mutation applied. Throws unless the `find` text occurs exactly once. */
-export function planted(mutant: Mutant): string {
+export function applyMutant(mutant: Mutant): string {
   const text = readFileSync(fileURLToPath(urlOf(mutant)), 'utf8')
-  const places = text.split(mutant.find).length - 1
-  if (places !== 1) {
+  const occurrences = text.split(mutant.find).length - 1
+  if (occurrences !== 1) {
     throw new Error(
-      `the text that mutant ${mutant.name} replaces occurs ${places} times in ${mutant.file}, expected ` +
+      `the text that mutant ${mutant.name} replaces occurs ${occurrences} times in ${mutant.file}, expected ` +
         'once: update the mutant in test/mutants',
     )
   }

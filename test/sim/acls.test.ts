@@ -27,7 +27,7 @@ import {
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { getPage } from '../support/http-page.ts'
-import { quorumQuestion } from './support/quorum-question.ts'
+import { describeMetadataQuorumRequest } from './support/quorum-question.ts'
 import { CONTROLLERS, inCluster, type RoleCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 import { connectFrom, formatHost, startSimulatedNode } from './support/simulated-node.ts'
 
@@ -168,18 +168,18 @@ test(
     expect(await world.create('b4', 'brokers')).toBe(TOPIC_AUTHORIZATION_FAILED)
     expect(await world.create('b4', 'own')).toBe(NONE)
 
-    await world.ask(
+    await world.send(
       'b4',
       metadataApi,
       metadataRequest({ topics: [metadataRequestTopic({ name: 'own-auto' })] }),
     )
-    await world.pass(1000)
+    await world.sleep(1000)
     expect((await admin.listTopics()).map(({ name }) => name)).toEqual(['own', 'own-auto'])
 
     const resources = ['brokers', 'own'].map((resourceName) =>
       incrementalAlterConfigsRequestResource({ resourceType: 2, resourceName }),
     )
-    const { responses } = await world.ask(
+    const { responses } = await world.send(
       'b4',
       incrementalAlterConfigsApi,
       incrementalAlterConfigsRequest({ resources }),
@@ -195,7 +195,7 @@ test(
     const settings = `${VOTER}\n${AUTHORIZER}`
     const controller = await world.start('c1', settings)
     const starting = world.start('b4', settings)
-    await world.pass(3000)
+    await world.sleep(3000)
     expect(
       world.logged.filter((line) => /^b4: .*denied ClusterAction.*super\.users/.test(line)),
     ).toHaveLength(1)
@@ -221,9 +221,9 @@ test(
     const settings = `controller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:9093,4@c4:9093\n${AUTHORIZER}\nsuper.users=User:ANONYMOUS`
     void world.start('c1', settings)
     void world.start('c2', `${settings}\nearly.start.listeners=`)
-    await world.pass(1000)
+    await world.sleep(1000)
     const errorAt = async (host: string): Promise<number> =>
-      (await world.ask(host, describeQuorumApi, quorumQuestion)).errorCode
+      (await world.send(host, describeQuorumApi, describeMetadataQuorumRequest)).errorCode
     expect([await errorAt('c1'), await errorAt('c2')]).toEqual([
       NONE,
       ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
@@ -265,16 +265,16 @@ test(
     })
     await formatHost(host.doors)
     await startSimulatedNode(host, [AUTHORIZER, 'samsa.http.address=9404'], logger)
-    const askFrom = async (client: string, length: number): Promise<string[]> => {
+    const requestFrom = async (client: string, length: number): Promise<string[]> => {
       const connection = await connectFrom(world.simulation.host(client), host)
       const topics = Array.from({ length }, (_, at) => metadataRequestTopic({ name: `t${at}` }))
       await connection.send(metadataApi, 9, metadataRequest({ topics }))
       return lines.splice(0).filter((line) => line.includes('access denied'))
     }
-    expect((await askFrom('client', 2000)).length).toBe(100)
-    expect(await askFrom('other', 1)).toEqual([expect.stringContaining('omittedBefore=1900')])
-    await world.pass(1000)
-    expect(await askFrom('client', 1)).toEqual([expect.not.stringContaining('omitted')])
+    expect((await requestFrom('client', 2000)).length).toBe(100)
+    expect(await requestFrom('other', 1)).toEqual([expect.stringContaining('omittedBefore=1900')])
+    await world.sleep(1000)
+    expect(await requestFrom('client', 1)).toEqual([expect.not.stringContaining('omitted')])
     const { net } = world.simulation.host('client').doors
     const { text } = await getPage(net, { host: 'node', port: 9404 }, '/metrics')
     expect(text.match(/^samsa_authorizer.*/gm)).toEqual([
@@ -295,7 +295,7 @@ test(
     expect(warnings()).toEqual([])
     const admin = adminOf(world, 'b4')
     for (const resourceName of ['a', 'b']) await admin.createAcls([acl({ resourceName })])
-    await world.pass(1000)
+    await world.sleep(1000)
     expect(warnings()).toEqual([expect.stringMatching(/^b4: /)])
   }),
 )
@@ -318,8 +318,8 @@ test(
       request: { value: { encode } },
     }) as typeof createTopicsApi
     const request = createTopicsRequest({ topics: [createTopicsRequestTopic({ name })] })
-    const ended = world.ask('b4', api, request).catch(() => 'closed')
-    await world.pass(1000)
+    const ended = world.send('b4', api, request).catch(() => 'closed')
+    await world.sleep(1000)
     expect(world.logged.filter((line) => line.includes('failed'))).toEqual([])
     expect(await ended).toBe('closed')
   }),
@@ -333,8 +333,12 @@ test(
     const featureUpdates = [
       updateFeaturesRequestFeatureUpdate({ feature: 'x'.repeat(32_767), maxVersionLevel: 1 }),
     ]
-    const asked = world.ask('b4', updateFeaturesApi, updateFeaturesRequest({ featureUpdates }))
-    expect(await world.timeOf(asked)).toBeLessThan(1000)
-    expect((await asked).errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
+    const responding = world.send(
+      'b4',
+      updateFeaturesApi,
+      updateFeaturesRequest({ featureUpdates }),
+    )
+    expect(await world.timeOf(responding)).toBeLessThan(1000)
+    expect((await responding).errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
   }),
 )

@@ -27,7 +27,7 @@ interface World {
 const overrides = ['advertised.listeners=PLAINTEXT://node:9092']
 
 /** Runs `story` with an admin client and a node that has the topic `orders` with 3 partitions. */
-function told<Value>(story: (world: World) => Promise<Value>): Promise<Value> {
+function withAdmin<Value>(story: (world: World) => Promise<Value>): Promise<Value> {
   const simulation = new Simulation({ seed: 13 })
   const host = simulation.host('node')
   const { net, clock, random } = simulation.host('client').doors
@@ -71,13 +71,13 @@ function namesOf(outcomes: ReadonlyMap<string, Outcome<unknown>>): Record<string
 }
 
 test('one rejected topic does not affect the others in a request to create, grow or delete topics', async () => {
-  await told(async ({ admin }) => {
-    const made = await admin.createTopics([
+  await withAdmin(async ({ admin }) => {
+    const created = await admin.createTopics([
       { name: 'orders' },
       { name: 'placed', assignment: [[1], [1]], configs: { 'retention.ms': '1000' } },
       { name: 'wrong', configs: { 'retention.ms': 'x' } },
     ])
-    expect(namesOf(made)).toEqual({
+    expect(namesOf(created)).toEqual({
       orders: 'TOPIC_ALREADY_EXISTS',
       placed: 'ok',
       wrong: 'INVALID_CONFIG',
@@ -107,10 +107,10 @@ test('one rejected topic does not affect the others in a request to create, grow
 })
 
 test('validateOnly changes nothing', async () => {
-  await told(async ({ admin }) => {
+  await withAdmin(async ({ admin }) => {
     const options = { validateOnly: true }
-    const made = await admin.createTopics([{ name: 'new', partitions: 4 }], options)
-    expect(allOf(made).get('new')).toMatchObject({ partitions: 4, replicationFactor: 1 })
+    const created = await admin.createTopics([{ name: 'new', partitions: 4 }], options)
+    expect(allOf(created).get('new')).toMatchObject({ partitions: 4, replicationFactor: 1 })
     allOf(await admin.createPartitions([{ name: 'orders', partitions: 9 }], options))
     const resource = { type: 'topic', name: 'orders' } as const
     const [altered] = await admin.alterConfigs(
@@ -126,7 +126,7 @@ test('validateOnly changes nothing', async () => {
 })
 
 test('offsets are listed by position and timestamp, and records are deleted up to an offset', async () => {
-  await told(async ({ admin, produce }) => {
+  await withAdmin(async ({ admin, produce }) => {
     const partition = { topic: 'orders', partition: 1 }
     await produce(partition, [1000, 3000, 2000])
     const found = await admin.listOffsets([
@@ -159,7 +159,7 @@ test('offsets are listed by position and timestamp, and records are deleted up t
 })
 
 test('configs of topics, one broker, all brokers and groups can be set, appended to and deleted', async () => {
-  await told(async ({ admin }) => {
+  await withAdmin(async ({ admin }) => {
     const changes = await admin.alterConfigs([
       { type: 'topic', name: 'orders', append: { 'cleanup.policy': 'compact' } },
       { type: 'broker', name: '1', set: { 'log.cleaner.threads': '2' } },
@@ -187,7 +187,7 @@ test('configs of topics, one broker, all brokers and groups can be set, appended
 })
 
 test('a group is described with members, assignment and lag, and can be changed only when empty', async () => {
-  await told(async ({ admin, options, produce }) => {
+  await withAdmin(async ({ admin, options, produce }) => {
     await produce({ topic: 'orders', partition: 0 }, [1000, 2000, 3000])
     const consumer = new Consumer({
       ...options,
@@ -236,7 +236,7 @@ test('a group is described with members, assignment and lag, and can be changed 
 })
 
 test("offsets are reset to either end, an offset, a timestamp or by a shift, within the partition's range", async () => {
-  await told(async ({ admin, produce }) => {
+  await withAdmin(async ({ admin, produce }) => {
     const partition = { topic: 'orders', partition: 0 }
     await produce(partition, [1000, 2000, 3000, 4000])
     valueOf((await admin.deleteRecords([{ ...partition, beforeOffset: 1 }]))[0]!)
@@ -275,14 +275,14 @@ test("offsets are reset to either end, an offset, a timestamp or by a shift, wit
 })
 
 test('a request sent while the node is down succeeds once it is back, or times out', async () => {
-  await told(async ({ admin, options, produce, stop, start }) => {
+  await withAdmin(async ({ admin, options, produce, stop, start }) => {
     await produce({ topic: 'orders', partition: 0 }, [1000])
     await stop()
-    const impatient = new Admin({ ...options, operationMsMax: 2000 })
-    await expect(impatient.connect()).rejects.toMatchObject({ code: 'CLIENT_DISCONNECTED' })
-    const late = await impatient.deleteTopics(['orders'])
+    const shortTimeoutAdmin = new Admin({ ...options, operationMsMax: 2000 })
+    await expect(shortTimeoutAdmin.connect()).rejects.toMatchObject({ code: 'CLIENT_DISCONNECTED' })
+    const late = await shortTimeoutAdmin.deleteTopics(['orders'])
     expect(late.get('orders')).toMatchObject({ ok: false, failure: { code: 'CLIENT_TIMED_OUT' } })
-    impatient.close()
+    shortTimeoutAdmin.close()
     const asked = Promise.all([
       admin.listOffsets([{ topic: 'orders', partition: 0, at: 'latest' }]),
       admin.resetGroupOffsets('new', [{ topic: 'orders', partition: 0, to: 'latest' }]),
@@ -295,7 +295,7 @@ test('a request sent while the node is down succeeds once it is back, or times o
 })
 
 test('the cluster describes its brokers, quorum, features and log directories', async () => {
-  await told(async ({ admin, produce }) => {
+  await withAdmin(async ({ admin, produce }) => {
     await produce({ topic: 'orders', partition: 2 }, [1000])
     expect(await admin.describeCluster()).toMatchObject({
       brokers: [{ nodeId: 1, host: 'node', port: 9092 }],
@@ -311,7 +311,7 @@ test('the cluster describes its brokers, quorum, features and log directories', 
 })
 
 test('updating a feature to its current level succeeds, and an unknown level is rejected with a reason', async () => {
-  await told(async ({ admin }) => {
+  await withAdmin(async ({ admin }) => {
     const name = 'metadata.version'
     const { level } = (await admin.describeFeatures()).find((one) => one.name === name)!
     await admin.updateFeatures([{ name, level }])
@@ -325,7 +325,7 @@ test('updating a feature to its current level succeeds, and an unknown level is 
 })
 
 test('electing a leader that is already preferred and unregistering an unknown broker are not errors', async () => {
-  await told(async ({ admin }) => {
+  await withAdmin(async ({ admin }) => {
     const partitions = ['orders', 'missing'].map((topic) => ({ topic, partition: 0 }))
     const outcomes = await admin.electPreferredLeaders(partitions)
     expect(outcomes.map(({ ok }) => ok)).toEqual([true, false])

@@ -4,9 +4,9 @@ import { ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import {
   type ClientWorld,
-  everythingIn,
+  readAllRecords,
   inClientWorld,
-  pass,
+  sleep,
   textOf,
 } from './support/client-world.ts'
 import { TamperingNet } from './support/tampering-net.ts'
@@ -22,24 +22,24 @@ test.each([
   async (_what, mode, reason) => {
     await inClientWorld(1, async (world) => {
       await world.admin.createTopic(one)
-      const troubles: Stall[] = []
+      const stalls: Stall[] = []
       const producer = new Producer({
         ...world.options(),
         deliveryMsMax: 20_000,
-        onStall: (trouble) => void troubles.push(trouble),
+        onStall: (stall) => void stalls.push(stall),
       })
       await producer.send({ topic: TOPIC, value: 'a' })
-      await pass(world.clock, 5000)
-      expect(troubles).toEqual([])
+      await sleep(world.clock, 5000)
+      expect(stalls).toEqual([])
 
       world.host.kill(mode)
       const goneAtMs = world.clock.monotonicMs()
       const records = ['b', 'c', 'd'].map((value) => ({ topic: TOPIC, value }))
       const sending = producer.sendAll(records).catch((error: unknown) => error)
-      while (troubles.length === 0) await pass(world.clock, 100)
+      while (stalls.length === 0) await sleep(world.clock, 100)
       expect(world.clock.monotonicMs() - goneAtMs).toBeLessThan(2200)
-      expect(troubles[0]).toMatchObject({ operation: 'Produce to story-0', brokers: ['node:9092'] })
-      if (reason !== undefined) expect(troubles[0]!.error?.message).toMatch(reason)
+      expect(stalls[0]).toMatchObject({ operation: 'Produce to story-0', brokers: ['node:9092'] })
+      if (reason !== undefined) expect(stalls[0]!.error?.message).toMatch(reason)
 
       const error = (await sending) as DeliveryError
       expect(error).toBeInstanceOf(DeliveryError)
@@ -49,14 +49,14 @@ test.each([
       expect(error.failed.map(({ index }) => index)).toEqual([0, 1, 2])
       // A dead process closes the connection before the send; after a power cut the request is sent.
       expect(error.failed[0]!.mayBeWritten).toBe(mode !== 'process')
-      expect(troubles.length).toBeGreaterThan(15)
+      expect(stalls.length).toBeGreaterThan(15)
       producer.abort()
     })
   },
 )
 
 test('a record that expires because its topic was deleted reports that cause', async () => {
-  const tellStory = async (world: ClientWorld): Promise<void> => {
+  const scenario = async (world: ClientWorld): Promise<void> => {
     await world.admin.createTopic(one)
     await world.admin.createTopic({ ...one, name: 'other' })
     const times = { lingerMs: 5000, deliveryMsMax: 20_000 }
@@ -72,32 +72,32 @@ test('a record that expires because its topic was deleted reports that cause', a
     )
     await producer.close()
   }
-  await inClientWorld(1, tellStory, ['auto.create.topics.enable=false'])
+  await inClientWorld(1, scenario, ['auto.create.topics.enable=false'])
 })
 
 test('a consumer whose broker is down reports the stall, and resumes when the broker is back', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic(one)
-    const troubles: Stall[] = []
+    const stalls: Stall[] = []
     const consumer = new Consumer({
       ...world.options(),
       offsetReset: 'earliest',
-      onStall: (trouble) => void troubles.push(trouble),
+      onStall: (stall) => void stalls.push(stall),
     })
     await consumer.assign(await consumer.partitionsOf(TOPIC))
     expect(await consumer.poll(10_000)).toEqual([])
-    expect(troubles).toEqual([])
+    expect(stalls).toEqual([])
     world.simulation.network.isolate('node')
     expect(await consumer.poll(40_000)).toEqual([])
-    expect(troubles.length).toBeGreaterThan(30)
-    expect(troubles.at(-1)).toMatchObject({ operation: 'Fetch', brokers: ['node:9092'] })
+    expect(stalls.length).toBeGreaterThan(30)
+    expect(stalls.at(-1)).toMatchObject({ operation: 'Fetch', brokers: ['node:9092'] })
     world.simulation.network.heal()
     const producer = new Producer(world.options())
     await producer.send({ topic: TOPIC, value: 'a' })
     expect((await consumer.poll(40_000)).map(textOf)).toEqual(['a'])
-    troubles.length = 0
+    stalls.length = 0
     await consumer.poll(10_000)
-    expect(troubles).toEqual([])
+    expect(stalls).toEqual([])
     await Promise.all([producer.close(), consumer.close()])
   })
 })
@@ -105,23 +105,23 @@ test('a consumer whose broker is down reports the stall, and resumes when the br
 test('a closed consumer stops retrying, even for a partition that no longer exists', async () => {
   await inClientWorld(1, async (world) => {
     await world.admin.createTopic({ ...one, partitions: 2 })
-    const troubles: Stall[] = []
+    const stalls: Stall[] = []
     const consumer = new Consumer({
       ...world.options(),
       offsetReset: 'earliest',
       // Otherwise the consumer could recreate the topic before the test does.
       allowsTopicCreation: false,
-      onStall: (trouble) => void troubles.push(trouble),
+      onStall: (stall) => void stalls.push(stall),
     })
     await consumer.assign(await consumer.partitionsOf(TOPIC))
     expect(await consumer.poll(1000)).toEqual([])
     await world.admin.deleteTopics([TOPIC])
     await world.admin.createTopic(one)
-    while (troubles.length === 0) await consumer.poll(1000)
+    while (stalls.length === 0) await consumer.poll(1000)
     await consumer.close()
-    troubles.length = 0
-    await pass(world.clock, 30_000)
-    expect(troubles).toEqual([])
+    stalls.length = 0
+    await sleep(world.clock, 30_000)
+    expect(stalls).toEqual([])
   })
 })
 
@@ -177,7 +177,7 @@ test('records within the size limit are written even if their batch was too larg
     const positions = await producer.sendAll([{ topic: TOPIC, value: 'last' }])
     expect(positions).toEqual([{ topic: TOPIC, partition: 0, offset: 499 }])
     await producer.close()
-    const written = (await everythingIn(world.options(), TOPIC)).map(textOf)
+    const written = (await readAllRecords(world.options(), TOPIC)).map(textOf)
     expect(written).toEqual([...values.filter((_, index) => index !== 300), 'last'])
   })
 })
@@ -192,7 +192,7 @@ test('timestamps of any size are written and read unchanged', async () => {
       await producer.send({ topic: TOPIC, value: 'a', timestamp })
     }
     await producer.close()
-    const records = await everythingIn(world.options(), TOPIC)
+    const records = await readAllRecords(world.options(), TOPIC)
     expect(records.map(({ exactTimestamp }) => exactTimestamp)).toEqual(timestamps)
   })
 })

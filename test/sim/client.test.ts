@@ -11,7 +11,7 @@ const RECORDS = 400
 /** A deadline in simulated time, so that a test ends even if the records never arrive. */
 const POLL_DEADLINE_MS = 120_000
 
-interface Story {
+interface ScenarioResult {
   readonly hash: string
   readonly entries: number
   /** The values that the group's members read, sorted. */
@@ -41,14 +41,14 @@ function optionsOf(host: SimHost, node: SimHost): ClusterOptions {
 }
 
 /** Runs a group of two consumers and a producer while the node is restarted. */
-async function tell(seed: number): Promise<Story> {
+async function runScenario(seed: number): Promise<ScenarioResult> {
   const simulation = new Simulation({ seed, keepsTrace: true })
   const host = simulation.host('node')
   const client = simulation.host('client')
   const tools = simulatedTools()
   const options = optionsOf(client, host)
   const { clock } = client.doors
-  const told = await simulation.complete(async () => {
+  const result = await simulation.complete(async () => {
     await formatHost(host.doors)
     const overrides = [`advertised.listeners=PLAINTEXT://${host.name}:9092`]
     let node = await startSimulatedNode(host, overrides)
@@ -89,15 +89,15 @@ async function tell(seed: number): Promise<Story> {
     await node.stop()
     return { values: values.sort((one, other) => one - other), committed, endedAtMs }
   })
-  return { ...told, hash: simulation.trace.hash, entries: simulation.trace.count }
+  return { ...result, hash: simulation.trace.hash, entries: simulation.trace.count }
 }
 
 test('a group reads each record once across a node restart, and the same seed replays the run', async () => {
-  const once = await tell(3)
+  const once = await runScenario(3)
   expect(once.values).toEqual(Array.from({ length: RECORDS }, (_, index) => index))
   expect(once.committed).toEqual([100, 100, 100, 100])
-  expect(await tell(3)).toEqual(once)
-  const other = await tell(4)
+  expect(await runScenario(3)).toEqual(once)
+  const other = await runScenario(4)
   expect(other.values).toEqual(once.values)
   expect(other.hash).not.toBe(once.hash)
 })

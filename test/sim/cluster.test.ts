@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { carryOut, type Order, replayOf } from './cluster/campaign.ts'
+import { runSeed, type SeedRequest, replayCommand } from './cluster/campaign.ts'
 
-const orders: readonly Order[] = [
+const orders: readonly SeedRequest[] = [
   ...[1, 2, 3, 4, 5, 6].map((seed) => ({ nodes: 1, seed })),
   // These seeds cover a rolling restart, a failing disk, and a power loss with a controller that is stopped during
   // startup.
@@ -14,11 +14,11 @@ const orders: readonly Order[] = [
   { nodes: 4, seed: 638, hasMoves: true },
 ]
 
-test.for(orders.map((order): [number, number, Order] => [order.nodes, order.seed, order]))(
+test.for(orders.map((order): [number, number, SeedRequest] => [order.nodes, order.seed, order]))(
   'a cluster of %i keeps its guarantees to clients under node faults, and recovers: seed %i',
   async ([, , order]) => {
-    const { failure } = await carryOut(order)
-    expect(failure, replayOf(order)).toBeUndefined()
+    const { failure } = await runSeed(order)
+    expect(failure, replayCommand(order)).toBeUndefined()
   },
 )
 
@@ -26,13 +26,13 @@ test.for([2, 5, 19])(
   'recovery from an outage keeps every acknowledged record that a replica still has: seed %i',
   async (seed) => {
     const order = { nodes: 3, seed, hasDisasters: true }
-    const { failure } = await carryOut(order)
-    expect(failure, replayOf(order)).toBeUndefined()
+    const { failure } = await runSeed(order)
+    expect(failure, replayCommand(order)).toBeUndefined()
   },
 )
 
 test('the same seed gives an identical cluster run, down to each door call', async () => {
   const [order] = orders
-  const [one, other] = [await carryOut(order!), await carryOut(order!)]
+  const [one, other] = [await runSeed(order!), await runSeed(order!)]
   expect(one.hash).toBe(other.hash)
 })

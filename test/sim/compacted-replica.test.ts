@@ -1,9 +1,9 @@
 import { Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { DATA } from './support/simulated-node.ts'
-import { WHOLE_MS_MAX, WrittenTopic } from './support/written-topic.ts'
+import { HEALTHY_MS_MAX, WrittenTopic } from './support/written-topic.ts'
 
-const FOLDER = `${DATA}/c-0`
+const PARTITION_DIRECTORY = `${DATA}/c-0`
 
 test('a replica that lost cleaned segments is copied again, also after a second restart', () => {
   const it = new WrittenTopic([
@@ -20,14 +20,16 @@ test('a replica that lost cleaned segments is copied again, also after a second 
     const producer = new Producer({ ...operator.options, lingerMs: 0 })
     for (const key of ['a', 'b', 'c', 'd']) {
       await producer.send({ topic: 'c', key, value: key })
-      await operator.pass(1000)
+      await operator.sleep(1000)
     }
     for (const node of nodes) node.kill('process')
     const node = nodes[2]!
     const { disk } = node.host.restart()
-    const segments = (await disk.list(FOLDER)).filter((name) => name.endsWith('.log')).sort()
-    await disk.unlink(`${FOLDER}/${segments.pop()!}`)
-    const file = await disk.open(`${FOLDER}/${segments.pop()!}`, 'write')
+    const segments = (await disk.list(PARTITION_DIRECTORY))
+      .filter((name) => name.endsWith('.log'))
+      .sort()
+    await disk.unlink(`${PARTITION_DIRECTORY}/${segments.pop()!}`)
+    const file = await disk.open(`${PARTITION_DIRECTORY}/${segments.pop()!}`, 'write')
     await disk.truncate(file, (await disk.sizeOf(file)) - 1)
     await disk.close(file)
 
@@ -42,14 +44,14 @@ test('a replica that lost cleaned segments is copied again, also after a second 
     })
     let wasKilled = false
     for (const each of nodes) each.start()
-    await it.world.eventually('node 3 is killed', WHOLE_MS_MAX, () =>
+    await it.world.eventually('node 3 is killed', HEALTHY_MS_MAX, () =>
       wasKilled ? undefined : 'it is still running',
     )
     const copies = () =>
       it.logged.filter((line) => line.includes('copying a compacted partition again'))
     expect(copies()).toEqual([])
     node.start()
-    await it.world.whole('after the restart', WHOLE_MS_MAX)
+    await it.world.awaitHealthy('after the restart', HEALTHY_MS_MAX)
     expect(copies()).toEqual([expect.stringContaining('n3')])
   })
 })

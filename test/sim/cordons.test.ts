@@ -22,10 +22,10 @@ test(
       const broker = { resourceType: 4, resourceName: '4', configs }
       const resources = [incrementalAlterConfigsRequestResource(broker)]
       const request = incrementalAlterConfigsRequest({ resources })
-      return (await cluster.ask(host, incrementalAlterConfigsApi, request)).responses[0]!.errorCode
+      return (await cluster.send(host, incrementalAlterConfigsApi, request)).responses[0]!.errorCode
     }
     const gauges = async (): Promise<string[]> => {
-      await cluster.pass(1000)
+      await cluster.sleep(1000)
       const { net } = cluster.simulation.host('client').doors
       const { text } = await getPage(net, { host: 'b4', port: 9404 }, '/metrics')
       return [...text.matchAll(/^kafka_log_\w*cordoned.* (\d)$/gm)].map(([, value]) => value!)

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { kitSamples, ownSample } from './storage/samples.ts'
 import { Sweep } from './storage/sweep.ts'
-import { runSweep, told } from './storage/sweep-report.ts'
+import { runSweep, describeFinding } from './storage/sweep-report.ts'
 
 /** Number of cases to run here. `pnpm sweep:corruption` runs thousands. */
 const CASES = 1000
@@ -14,7 +14,7 @@ test(
   async () => {
     const samples = [await ownSample(1), ...(await kitSamples())]
     const report = await runSweep(new Sweep(samples, 1), 0, CASES)
-    expect(report.violations.map(told)).toEqual([])
+    expect(report.violations.map(describeFinding)).toEqual([])
     const { detected, harmless, apache } = report.total
     expect(detected + harmless + apache).toBe(CASES)
     expect(Math.min(detected, harmless, apache)).toBeGreaterThan(0)

@@ -88,16 +88,16 @@ test(
       const alice = await as(world, 'alice')
       const { hmac, tokenId, ...times } = await alice.create({ maxLifetimeMs: 99_000n })
       expect(times.expiryTimestampMs - times.issueTimestampMs).toBe(10_000n)
-      await world.pass(8000)
+      await world.sleep(8000)
       expect((await alice.renew(hmac, 2n ** 63n - 1n)).expiryTimestampMs).toBe(
         times.issueTimestampMs + 15_000n,
       )
-      await world.pass(8000)
+      await world.sleep(8000)
       expect((await alice.renew(hmac)).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_EXPIRED)
       expect((await alice.expire(hmac, 5000n)).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_EXPIRED)
       const fresh = await alice.create()
       expect(await alice.ids()).toEqual([tokenId, fresh.tokenId])
-      await world.pass(5000)
+      await world.sleep(5000)
       expect(await alice.ids()).toEqual([fresh.tokenId])
     },
     [

@@ -2,7 +2,7 @@
 import { valueOf } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { DATA } from './support/simulated-node.ts'
-import { T0, WHOLE_MS_MAX, WrittenTopic } from './support/written-topic.ts'
+import { T0, HEALTHY_MS_MAX, WrittenTopic } from './support/written-topic.ts'
 
 const DISKS = ['/first', '/second']
 /** With this throttle, copying 40 records takes five seconds. */
@@ -15,7 +15,7 @@ const PROPERTIES = [
 ]
 
 /** Returns the log directories in which node 1 has the partition and its future replica. */
-async function placesOf({ world }: WrittenTopic): Promise<{ log?: string; copy?: string }> {
+async function directoriesOf({ world }: WrittenTopic): Promise<{ log?: string; copy?: string }> {
   const described = await world.admin.describeLogDirs({ brokerIds: [1], partitions: [T0] })
   const found = valueOf(described.get(1)!).flatMap(({ path, replicas }) =>
     replicas.map(({ isFuture }) => [isFuture ? 'copy' : 'log', path] as const),
@@ -36,14 +36,15 @@ test.for([
     const node = world.nodes[0]!
     return topic.play(async () => {
       await topic.write(40)
-      const source = (await placesOf(topic)).log!
+      const source = (await directoriesOf(topic)).log!
       const target = DISKS.find((path) => path !== source)!
       const [begun] = await world.admin.alterReplicaLogDirs([{ ...T0, brokerId: 1, path: target }])
       valueOf(begun!)
-      if (when === 'during') expect(await placesOf(topic)).toEqual({ log: source, copy: target })
+      if (when === 'during')
+        expect(await directoriesOf(topic)).toEqual({ log: source, copy: target })
       else {
-        await world.eventually('the move ends', WHOLE_MS_MAX, async () =>
-          (await placesOf(topic)).log === target
+        await world.eventually('the move ends', HEALTHY_MS_MAX, async () =>
+          (await directoriesOf(topic)).log === target
             ? undefined
             : 'the replica is still in the source directory',
         )
@@ -57,7 +58,7 @@ test.for([
         await world.admin.createTopic({ name: 'next', assignment: [[2, 1]] })
       }
       await topic.write(5)
-      await world.operator.pass(15_000)
+      await world.operator.sleep(15_000)
       await topic.write(5)
       const directories = valueOf((await world.admin.describeLogDirs({ brokerIds: [1] })).get(1)!)
       expect(directories.filter((it) => it.errorCode !== 0).map((it) => it.path)).toEqual([path])
@@ -68,9 +69,9 @@ test.for([
       await node.stop()
       for (const fault of faults) fault.remove()
       node.start()
-      await world.whole('with the repaired disk', WHOLE_MS_MAX)
+      await world.awaitHealthy('with the repaired disk', HEALTHY_MS_MAX)
       valueOf((await world.admin.electPreferredLeaders([T0]))[0]!)
-      await world.operator.pass(500)
+      await world.operator.sleep(500)
       expect(await topic.read()).toEqual(topic.acknowledged)
     })
   },

@@ -18,7 +18,7 @@ import {
   Writer,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { quorumQuestion } from './support/quorum-question.ts'
+import { describeMetadataQuorumRequest } from './support/quorum-question.ts'
 import { CONTROLLERS, inCluster, type RoleCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 
 const { NONE, INVALID_REQUEST } = ErrorCode
@@ -40,7 +40,7 @@ async function alter(
   ...resources: IncrementalAlterConfigsRequestResource[]
 ): Promise<number[]> {
   const request = incrementalAlterConfigsRequest({ resources })
-  const { responses } = await cluster.ask(host, incrementalAlterConfigsApi, request)
+  const { responses } = await cluster.send(host, incrementalAlterConfigsApi, request)
   return responses.map(({ errorCode }) => errorCode)
 }
 
@@ -48,7 +48,7 @@ async function finalizeVoters(cluster: RoleCluster): Promise<number> {
   const featureUpdates = [
     updateFeaturesRequestFeatureUpdate({ feature: 'kraft.version', maxVersionLevel: 1 }),
   ]
-  return (await cluster.ask('b4', updateFeaturesApi, updateFeaturesRequest({ featureUpdates })))
+  return (await cluster.send('b4', updateFeaturesApi, updateFeaturesRequest({ featureUpdates })))
     .errorCode
 }
 
@@ -74,7 +74,7 @@ test(
     const resources = [defaults, threads(100), unknown]
     const codes = [NONE, INVALID_REQUEST, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]
     expect(await alter(cluster, 'b4', ...resources)).toEqual(codes)
-    const { responses } = await cluster.ask(
+    const { responses } = await cluster.send(
       'b4',
       alterConfigsApi,
       alterConfigsRequest({ resources: resources.slice(1) }),
@@ -90,7 +90,7 @@ async function envelopeError(cluster: RoleCluster, host: string, frame: Buffer):
     requestPrincipal: Buffer.from('\0\0\u0005User\u0002a\0\0'),
     clientHostAddress: Buffer.from([127, 0, 0, 1]),
   })
-  return (await cluster.ask(host, envelopeApi, request)).errorCode
+  return (await cluster.send(host, envelopeApi, request)).errorCode
 }
 
 test(
@@ -110,7 +110,7 @@ test(
     const active = await cluster.activeController('b4')
     const standby = CONTROLLERS.find((name) => name !== active)!
     const body = new Writer()
-    describeQuorumApi.request.encode(body, quorumQuestion, 0)
+    describeQuorumApi.request.encode(body, describeMetadataQuorumRequest, 0)
     const frame = Buffer.concat([Buffer.from('0037000000000001ffff00', 'hex'), body.finishBytes()])
     expect(await envelopeError(cluster, standby, frame)).toBe(ErrorCode.NOT_CONTROLLER)
     expect(await envelopeError(cluster, active, frame)).toBe(NONE)
@@ -123,17 +123,17 @@ test(
     await cluster.startWith('b4')
     const away = await cluster.activeController('b4')
     cluster.simulation.host(away).kill('process')
-    await cluster.pass(5000)
+    await cluster.sleep(5000)
     expect(await finalizeVoters(cluster)).toBe(ErrorCode.INVALID_UPDATE_VERSION)
     await cluster.start(away)
-    await cluster.pass(5000)
+    await cluster.sleep(5000)
     expect(await finalizeVoters(cluster)).toBe(NONE)
   }),
 )
 
-async function listMoves(cluster: RoleCluster, host: string): Promise<number> {
+async function listReassignments(cluster: RoleCluster, host: string): Promise<number> {
   const request = listPartitionReassignmentsRequest()
-  return (await cluster.ask(host, listPartitionReassignmentsApi, request)).errorCode
+  return (await cluster.send(host, listPartitionReassignmentsApi, request)).errorCode
 }
 
 test(
@@ -144,8 +144,10 @@ test(
     const codes = await Promise.all([
       cluster.create('b4', 't'),
       finalizeVoters(cluster),
-      listMoves(cluster, 'b4'),
-      cluster.ask('b4', describeQuorumApi, quorumQuestion).then(({ errorCode }) => errorCode),
+      listReassignments(cluster, 'b4'),
+      cluster
+        .send('b4', describeQuorumApi, describeMetadataQuorumRequest)
+        .then(({ errorCode }) => errorCode),
     ])
     expect(codes).toEqual(codes.map(() => ErrorCode.REQUEST_TIMED_OUT))
   }),
@@ -158,8 +160,8 @@ test(
     const active = await cluster.activeController('b4')
     const standby = CONTROLLERS.find((name) => name !== active)!
     expect(await cluster.create(standby, 't')).toBe(ErrorCode.NOT_CONTROLLER)
-    expect(await listMoves(cluster, standby)).toBe(ErrorCode.NOT_CONTROLLER)
-    const { topics } = await cluster.ask(standby, describeQuorumApi, quorumQuestion)
+    expect(await listReassignments(cluster, standby)).toBe(ErrorCode.NOT_CONTROLLER)
+    const { topics } = await cluster.send(standby, describeQuorumApi, describeMetadataQuorumRequest)
     expect(topics[0]!.partitions[0]!.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   }),
 )
@@ -168,19 +170,19 @@ test(
   'no feature changes until every voter has registered',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
-    await cluster.pass(1000)
+    await cluster.sleep(1000)
     const voters = `${STATIC_VOTERS},5@c5:9093`
     for (const name of CONTROLLERS) cluster.simulation.host(name).kill('process')
     await Promise.all(CONTROLLERS.map((name) => cluster.start(name, voters)))
     const feature = 'eligible.leader.replicas.version'
     const featureUpdates = [updateFeaturesRequestFeatureUpdate({ feature, maxVersionLevel: 1 })]
     const update = () =>
-      cluster.ask('b4', updateFeaturesApi, updateFeaturesRequest({ featureUpdates }))
+      cluster.send('b4', updateFeaturesApi, updateFeaturesRequest({ featureUpdates }))
     const { errorCode, errorMessage } = await update()
     expect(errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION)
     expect(errorMessage).toContain('Controller 5 has not registered')
     await cluster.start('c5', voters)
-    await cluster.pass(1000)
+    await cluster.sleep(1000)
     expect((await update()).errorCode).toBe(NONE)
   }),
 )

@@ -2,7 +2,7 @@ import { silentLogger } from '@samsa/base'
 import { formatNode, startNode, type StaticConfig } from '@samsa/broker'
 import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
-import { configOf, nameOf } from './cluster/cluster-node.ts'
+import { clusterNodeConfig, hostNameOf } from './cluster/cluster-node.ts'
 import { simulatedConfig, simulatedTools } from './support/simulated-node.ts'
 
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
@@ -10,12 +10,12 @@ const STARTS = 60
 
 test.each<[string, StaticConfig, boolean]>([
   ['that is standalone', simulatedConfig(), true],
-  ['that waits for two others', configOf(1, 3), false],
+  ['that waits for two others', clusterNodeConfig(1, 3), false],
 ])(
   'a node %s can be stopped at any moment during startup, and starts again',
   async (_, config, isAlone) => {
     const simulation = new Simulation({ seed: 1 })
-    const { doors } = simulation.host(nameOf(1))
+    const { doors } = simulation.host(hostNameOf(1))
     const tools = simulatedTools()
     const served = await simulation.complete(async () => {
       await formatNode({ config, doors, tools, clusterId: CLUSTER_ID })

@@ -1,16 +1,16 @@
 /** Tests that a group keeps consuming when its members' requests are lost or delayed. */
 import { Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, pass, textOf } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld, sleep, textOf } from './support/client-world.ts'
 import { type Tampering, TamperingNet } from './support/tampering-net.ts'
 
 const TOPIC = 'work'
 const RECORDS = 200
-const HARMS: readonly Tampering[] = ['loseRequest', 'loseResponse', 'delayResponse', 'goSilent']
-const HARMED_MS = 60_000
+const FAULTS: readonly Tampering[] = ['loseRequest', 'loseResponse', 'delayResponse', 'goSilent']
+const FAULTS_MS = 60_000
 
 /** Runs one member: polls, works for a while and commits. Retries after any error. */
-async function take(
+async function runMember(
   world: ClientWorld,
   member: Consumer,
   seen: Map<string, number>,
@@ -22,10 +22,10 @@ async function take(
       for (const record of await member.poll(1000)) {
         seen.set(textOf(record), (seen.get(textOf(record)) ?? 0) + 1)
       }
-      await pass(world.clock, workMs())
+      await sleep(world.clock, workMs())
       await member.commit()
     } catch {
-      await pass(world.clock, 100)
+      await sleep(world.clock, 100)
     }
   }
 }
@@ -36,11 +36,11 @@ test('every record is consumed, and none twice once the faults have ended', asyn
       const random = world.simulation.random(`faults/${seed}`)
       const { clock } = world
       await world.admin.createTopic({ name: TOPIC, partitions: 5, replicationFactor: 1 })
-      const healsAtMs = clock.monotonicMs() + HARMED_MS
+      const healsAtMs = clock.monotonicMs() + FAULTS_MS
       const net = new TamperingNet(world.options(), {
         onRequest: () =>
           clock.monotonicMs() < healsAtMs && random.integer(20) === 0
-            ? HARMS[random.integer(HARMS.length)]!
+            ? FAULTS[random.integer(FAULTS.length)]!
             : 'pass',
       })
       const times = { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000, requestMsMax: 3000 }
@@ -59,7 +59,7 @@ test('every record is consumed, and none twice once the faults have ended', asyn
       let isOver = false
       const working = members.map((member) => {
         member.subscribe([TOPIC], { onRevoked: () => member.commit() })
-        return take(
+        return runMember(
           world,
           member,
           seen,
@@ -71,16 +71,16 @@ test('every record is consumed, and none twice once the faults have ended', asyn
       const send = async (from: number): Promise<void> => {
         for (let number = from; number < from + RECORDS; number++) {
           await producer.send({ topic: TOPIC, value: String(number), partition: number % 5 })
-          await pass(clock, random.integer(500))
+          await sleep(clock, random.integer(500))
         }
       }
       await send(0)
       // By then, members that were removed from the group have rejoined.
-      await pass(clock, Math.max(0, healsAtMs - clock.monotonicMs()) + 60_000)
+      await sleep(clock, Math.max(0, healsAtMs - clock.monotonicMs()) + 60_000)
       expect(seen.size, `seed ${seed}: records while there were faults`).toBe(RECORDS)
       seen.clear()
       await send(RECORDS)
-      await pass(clock, 10_000)
+      await sleep(clock, 10_000)
       expect([...seen.values()], `seed ${seed}`).toEqual(Array.from({ length: RECORDS }, () => 1))
       isOver = true
       await Promise.all(working)

@@ -13,7 +13,7 @@ import {
   syncGroupApi,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { type ClientWorld, inClientWorld, pass, textOf } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld, sleep, textOf } from './support/client-world.ts'
 import { connectFrom } from './support/simulated-node.ts'
 import { TamperingNet } from './support/tampering-net.ts'
 
@@ -49,7 +49,7 @@ test('a member that is busy during a rebalance stays in the group, and its recor
     while (done.length < 4) done.push(...(await first.poll(10_000)).map(textOf))
 
     const joining = second.poll(60_000)
-    await pass(world.clock, 30_000)
+    await sleep(world.clock, 30_000)
     // The consumer is still a member: it can commit during its work, and again when its partitions are revoked.
     await first.commit()
     while (first.assignment.length !== 1) await first.poll(500)
@@ -68,7 +68,7 @@ test('a member that does not rejoin within the rebalance timeout loses its parti
     const lost: number[] = []
     first!.subscribe([TOPIC], { onLost: (partitions) => void lost.push(partitions.length) })
     await first!.poll(10_000)
-    await pass(world.clock, 25_000)
+    await sleep(world.clock, 25_000)
     second!.subscribe([TOPIC])
     const startedAtMs = world.clock.monotonicMs()
     while (second!.assignment.length < 2) await second!.poll(1000)
@@ -138,7 +138,7 @@ test('a member whose heartbeats get no response stops reading when its session e
 })
 
 test('deleting a topic during assignment does not block consumption of the other topics', async () => {
-  const tellStory = async (world: ClientWorld): Promise<void> => {
+  const scenario = async (world: ClientWorld): Promise<void> => {
     const { admin } = world
     await withTopic(world, 2, ['a', 'b'])
     await admin.createTopic({ name: 'gone', partitions: 2, replicationFactor: 1 })
@@ -166,7 +166,7 @@ test('deleting a topic during assignment does not block consumption of the other
     expect([sizes(), seen.sort()]).toEqual(['1,1', ['a', 'b']])
     await Promise.all(members.map((one) => one.close()))
   }
-  await inClientWorld(1, tellStory, ['auto.create.topics.enable=false'])
+  await inClientWorld(1, scenario, ['auto.create.topics.enable=false'])
 })
 
 test('a group consumes added partitions, each record exactly once', async () => {
@@ -227,7 +227,7 @@ test('a running producer sends to partitions that were added', async () => {
     await expect(producer.send({ topic: TOPIC, partition: 2, value: 'b' })).rejects.toThrow(
       'work has only partition 0, not 2.',
     )
-    await pass(world.clock, 10_000)
+    await sleep(world.clock, 10_000)
     const position = await producer.send({ topic: TOPIC, partition: 2, value: 'c' })
     expect(position).toEqual({ topic: TOPIC, partition: 2, offset: 0 })
     await producer.close()
@@ -243,7 +243,7 @@ test('a consumer waits for offsets with a pending transactional commit', async (
     await earlier.close()
     let pending = 3
     const net = new TamperingNet(world.options(), {
-      onAnswer({ api, request }, response) {
+      onResponse({ api, request }, response) {
         if (api.key !== offsetFetchApi.key || !(request as OffsetFetchRequest).requireStable) return
         if (pending-- <= 0) return
         for (const { partitions } of (response as OffsetFetchResponse).topics) {
@@ -265,14 +265,14 @@ test('without a committed offset or a reset policy, poll fails until the consume
     await withTopic(world, 1, ['a'])
     const consumer = member(world, { offsetReset: 'none' })
     consumer.subscribe([TOPIC])
-    const refusal = {
+    const expectedError = {
       code: 'CLIENT_NO_OFFSET',
       message:
         'group readers has no committed offset for work-0, and offsetReset is ' +
         "'none': call seek, or use 'earliest' or 'latest'.",
     }
-    await expect(consumer.poll(10_000)).rejects.toMatchObject(refusal)
-    await expect(consumer.poll(10_000)).rejects.toMatchObject(refusal)
+    await expect(consumer.poll(10_000)).rejects.toMatchObject(expectedError)
+    await expect(consumer.poll(10_000)).rejects.toMatchObject(expectedError)
     consumer.seek({ topic: TOPIC, partition: 0 }, 0)
     expect((await consumer.poll(10_000)).map(textOf)).toEqual(['a'])
     await consumer.close()
@@ -283,7 +283,7 @@ test('a committed offset above 2^53 is treated as out of range', async () => {
   await inClientWorld(1, async (world) => {
     await withTopic(world, 1, ['a'])
     const net = new TamperingNet(world.options(), {
-      onAnswer({ api }, response) {
+      onResponse({ api }, response) {
         if (api.key !== offsetFetchApi.key) return
         for (const { partitions } of (response as OffsetFetchResponse).topics) {
           for (const partition of partitions) {
@@ -304,23 +304,23 @@ test('a member that the coordinator no longer knows gets onLost, and rejoins', a
     await withTopic(world, 1, ['a'])
     let isForgotten = false
     const net = new TamperingNet(world.options(), {
-      onAnswer({ api }, response) {
+      onResponse({ api }, response) {
         if (!isForgotten || api.key !== heartbeatApi.key) return
         isForgotten = false
         Object.assign(response as object, { errorCode: ErrorCode.UNKNOWN_MEMBER_ID })
       },
     })
     const consumer = member(world, { net })
-    const told: string[] = []
+    const events: string[] = []
     consumer.subscribe([TOPIC], {
-      onAssigned: () => void told.push('assigned'),
-      onRevoked: () => void told.push('revoked'),
-      onLost: () => void told.push('lost'),
+      onAssigned: () => void events.push('assigned'),
+      onRevoked: () => void events.push('revoked'),
+      onLost: () => void events.push('lost'),
     })
     await consumer.poll(10_000)
     isForgotten = true
-    while (told.length < 3) await consumer.poll(10_000)
-    expect(told).toEqual(['assigned', 'lost', 'assigned'])
+    while (events.length < 3) await consumer.poll(10_000)
+    expect(events).toEqual(['assigned', 'lost', 'assigned'])
     await consumer.close()
   })
 })

@@ -4,7 +4,7 @@ import { getPage } from '../support/http-page.ts'
 import { type ClusterNode, SECOND_DIRECTORY } from './cluster/cluster-node.ts'
 import { ClusterWorld } from './cluster/cluster-world.ts'
 
-const WHOLE_MS_MAX = 30_000
+const HEALTHY_MS_MAX = 30_000
 const ROLL_MS = 100
 
 const properties = [
@@ -58,7 +58,7 @@ async function write({ operator }: ClusterWorld, word: string): Promise<void> {
       return ['a', 'b', word].map((key) => ({ topic, partition: 0, key, value }))
     })
     await Promise.all(records.map((record) => producer.send(record)))
-    await operator.pass(2 * ROLL_MS)
+    await operator.sleep(2 * ROLL_MS)
   }
   await producer.close()
 }
@@ -87,7 +87,7 @@ test.for(Object.entries(hindrances))(
     await simulation.complete(async () => {
       for (const node of nodes) await node.format()
       for (const node of nodes) node.start()
-      await world.whole('after startup', WHOLE_MS_MAX)
+      await world.awaitHealthy('after startup', HEALTHY_MS_MAX)
       for (const topic of topics) await create(world, topic)
       await write(world, 'old')
       const release = hinder(nodes[1]!)
@@ -96,9 +96,9 @@ test.for(Object.entries(hindrances))(
       await write(world, 'new')
       // Delete up to the middle of a batch. The response waits for any follower that is alive.
       const trimming = admin.deleteRecords([{ topic: 'trimmed', partition: 0, beforeOffset: 16 }])
-      await operator.pass(2000)
+      await operator.sleep(2000)
       release()
-      await world.whole('after the fault', WHOLE_MS_MAX)
+      await world.awaitHealthy('after the fault', HEALTHY_MS_MAX)
       expect(await trimming).toMatchObject([{ ok: true, value: 16 }])
       const before = await read(world)
       expect(before).toMatchObject({ 'compacted old': 'old3 at 11', 'renewed 0': 'new0 at 0' })
@@ -120,16 +120,16 @@ test("a follower's /metrics report its lag and the bytes that it has replicated"
   await simulation.complete(async () => {
     for (const node of nodes) await node.format()
     for (const node of nodes) node.start()
-    await world.whole('after startup', WHOLE_MS_MAX)
+    await world.awaitHealthy('after startup', HEALTHY_MS_MAX)
     await create(world, 'large')
     const producer = new Producer(operator.options)
     await producer.send({ topic: 'large', value: 'first' })
     const release = hindrances['had a full disk']!(nodes[1]!)
     for (const value of ['second', 'third']) await producer.send({ topic: 'large', value })
-    await operator.pass(2000)
+    await operator.sleep(2000)
     expect([await metric('n2', maxLag), await metric('n3', maxLag)]).toEqual([2, 0])
     release()
-    await world.whole('after the fault', WHOLE_MS_MAX)
+    await world.awaitHealthy('after the fault', HEALTHY_MS_MAX)
     const produced = await metric('n1', 'brokertopicmetrics_bytesin_total')
     expect([await metric('n1', replicated), await metric('n2', replicated)]).toEqual([0, produced])
     expect(await metric('n2', maxLag)).toBe(0)

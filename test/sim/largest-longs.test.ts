@@ -62,7 +62,7 @@ test('the largest long means no limit in every config, and a node works with all
       }
     }
     for (let restarts = 0; restarts < 2; restarts++) {
-      await live.pass(3_600_000)
+      await live.sleep(3_600_000)
       for (const topic of [plain, set]) seen.push(await live.keys(topic))
       connection.close()
       await node.stop()

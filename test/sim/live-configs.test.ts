@@ -6,7 +6,7 @@ import { ErrorCode } from '@samsa/protocol'
 import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import type { TopicName } from '../support/plain-client.ts'
-import { type Effect, effects, seenElsewhere } from './support/live-effects.ts'
+import { type ConfigEffect, effects, testedElsewhere } from './support/live-effects.ts'
 import { LiveNode } from './support/live-node.ts'
 import {
   connectFrom,
@@ -27,36 +27,39 @@ const overrides = [
 ]
 
 /** Returns the resources on which an effect's config can be set: resource type, resource name and key. */
-function placesOf(
-  { topic, broker, isPerBroker }: Effect,
+function resourcesOf(
+  { topic, broker, isPerBroker }: ConfigEffect,
   name: string,
 ): [number, string, string][] {
-  const places: [number, string, string][] = []
-  if (topic !== undefined) places.push([TOPIC, name, topic])
-  if (broker !== undefined) places.push([BROKER, '1', broker])
-  if (broker !== undefined && isPerBroker !== true) places.push([BROKER, '', broker])
-  return places
+  const resources: [number, string, string][] = []
+  if (topic !== undefined) resources.push([TOPIC, name, topic])
+  if (broker !== undefined) resources.push([BROKER, '1', broker])
+  if (broker !== undefined && isPerBroker !== true) resources.push([BROKER, '', broker])
+  return resources
 }
 
 /** The observations of one topic with a config set on one resource, and after the config was removed. */
-interface Sight {
+interface Observation {
   readonly where: string
   readonly changed: unknown
-  readonly takenBack: unknown
+  readonly afterRemoval: unknown
 }
 
-async function see(node: LiveNode, effect: Effect): Promise<[first: unknown, ...sights: Sight[]]> {
+async function observeEffect(
+  node: LiveNode,
+  effect: ConfigEffect,
+): Promise<[first: unknown, ...sights: Observation[]]> {
   const topic: TopicName = await node.createTopic(effect.configs ?? {})
-  const first = await effect.look(node, topic)
-  const sights: Sight[] = []
-  for (const [type, name, key] of placesOf(effect, topic.name)) {
+  const first = await effect.observe(node, topic)
+  const observations: Observation[] = []
+  for (const [type, name, key] of resourcesOf(effect, topic.name)) {
     await node.configure(type, name, key, effect.value)
-    const changed = await effect.look(node, topic)
+    const changed = await effect.observe(node, topic)
     await node.configure(type, name, key, null)
-    const takenBack = await effect.look(node, topic)
-    sights.push({ where: `${key} of resource ${type} "${name}"`, changed, takenBack })
+    const afterRemoval = await effect.observe(node, topic)
+    observations.push({ where: `${key} of resource ${type} "${name}"`, changed, afterRemoval })
   }
-  return [first, ...sights]
+  return [first, ...observations]
 }
 
 test('setting and removing a dynamic config takes effect at once, for a topic, a broker and all brokers', async () => {
@@ -69,19 +72,19 @@ test('setting and removing a dynamic config takes effect at once, for a topic, a
     const node = await startNode({ config, doors: host.doors, logger: silentLogger, tools })
     const connection = await connectFrom(client, host)
     const live = new LiveNode(host, client, connection, tools)
-    const sights = []
-    for (const effect of effects) sights.push(await see(live, effect))
+    const observations = []
+    for (const effect of effects) observations.push(await observeEffect(live, effect))
     connection.close()
     await node.stop()
-    return sights
+    return observations
   }, 3_600_000)
-  for (const [index, [first, ...sights]] of seen.entries()) {
+  for (const [index, [first, ...observations]] of seen.entries()) {
     const [without, withIt] = effects[index]!.shows
     expect(first).toEqual(without)
-    for (const { where, changed, takenBack } of sights) {
+    for (const { where, changed, afterRemoval } of observations) {
       expect.soft(changed, where).toEqual(withIt)
       expect.soft(changed, where).not.toEqual(first)
-      expect.soft(takenBack, `${where}, after removal`).toEqual(first)
+      expect.soft(afterRemoval, `${where}, after removal`).toEqual(first)
     }
   }
 })
@@ -93,7 +96,7 @@ test('every supported dynamic config has a test that changes it and observes the
   const used = describedKeys().filter(({ isUsed, update }) => isUsed && update !== 'read-only')
   expect(used.length).toBeGreaterThan(30)
   for (const { scope, name } of used) {
-    const elsewhere = seenElsewhere[name]
+    const elsewhere = testedElsewhere[name]
     if (elsewhere === undefined) expect.soft(seen, name).toContain(`${scope} ${name}`)
     else {
       expect(existsSync(elsewhere), elsewhere).toBe(true)
@@ -115,7 +118,7 @@ test('a restart keeps dynamic configs but resets logger levels, which take effec
     const code = await node.produce(topic, { value: Buffer.alloc(2000) })
     return [code, lines.splice(0).filter((line) => line.includes('completed ')).length]
   }
-  const inOneLife = async <Seen>(work: (node: LiveNode) => Promise<Seen>): Promise<Seen> => {
+  const withRunningNode = async <Seen>(work: (node: LiveNode) => Promise<Seen>): Promise<Seen> => {
     const { doors } = host
     const writeLine = (line: string): void => void lines.push(line)
     const logger = plainLogger({ clock: doors.clock, writeLine, level: 'warn' })
@@ -128,14 +131,14 @@ test('a restart keeps dynamic configs but resets logger levels, which take effec
   }
   const seen = await simulation.complete(async () => {
     await formatHost(host.doors)
-    const [topic, ...first] = await inOneLife(async (node) => {
+    const [topic, ...first] = await withRunningNode(async (node) => {
       const made = await node.createTopic({})
       const before = await produce(node, made)
       await node.configure(BROKER_LOGGER, '1', 'kafka.request.logger', 'DEBUG')
       await node.configure(BROKER, '', 'message.max.bytes', '1000')
       return [made, before, await produce(node, made)] as const
     })
-    return [...first, await inOneLife((node) => produce(node, topic))]
+    return [...first, await withRunningNode((node) => produce(node, topic))]
   })
   expect(seen).toEqual([
     [ErrorCode.NONE, 0],

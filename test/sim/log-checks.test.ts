@@ -55,10 +55,10 @@ function inWorld<Seen>(work: (world: World) => Promise<Seen>): Promise<Seen> {
 
 test('old segments are checked every samsa.log.check.interval.ms', async () => {
   const seen = await inWorld(async ({ node, read, set }) => {
-    await node.pass(2 * PASS_MS)
+    await node.sleep(2 * PASS_MS)
     const young = await read()
     await set('samsa.log.check.interval.ms', '60000')
-    await node.pass(PASS_MS)
+    await node.sleep(PASS_MS)
     return [young, await read()]
   })
   expect(seen).toEqual([0, CORRUPT_MESSAGE])
@@ -68,9 +68,9 @@ test('checks read no more than samsa.log.check.bytes.per.second.max', async () =
   const seen = await inWorld(async ({ node, read, set }) => {
     await set('samsa.log.check.interval.ms', '60000')
     await set('samsa.log.check.bytes.per.second.max', '65536')
-    await node.pass(PASS_MS)
+    await node.sleep(PASS_MS)
     const early = await read()
-    await node.pass(10_000)
+    await node.sleep(10_000)
     return [early, await read()]
   })
   expect(seen).toEqual([0, CORRUPT_MESSAGE])
@@ -79,7 +79,7 @@ test('checks read no more than samsa.log.check.bytes.per.second.max', async () =
 test('samsa.log.check.on.read controls whether a corrupt batch is withheld from consumers', async () => {
   const seen = await inWorld(async ({ node, read, set }) => {
     await set('samsa.log.check.interval.ms', '60000')
-    await node.pass(PASS_MS)
+    await node.sleep(PASS_MS)
     const checked = await read()
     await set('samsa.log.check.on.read', 'false')
     const unchecked = await read()

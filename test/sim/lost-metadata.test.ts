@@ -1,7 +1,7 @@
 import { nodeId, uuid } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { remove } from './cluster/cluster-node.ts'
+import { removeRecursively } from './cluster/cluster-node.ts'
 import { CONTROLLERS, STATIC_VOTERS } from './support/role-cluster.ts'
 import { DATA } from './support/simulated-node.ts'
 import { BOOTSTRAP, inVotingCluster, type VotingCluster } from './support/voting-cluster.ts'
@@ -9,7 +9,10 @@ import { BOOTSTRAP, inVotingCluster, type VotingCluster } from './support/voting
 /** Kills the node and deletes its copy of the metadata log, including `quorum-state`. */
 async function deleteMetadata(cluster: VotingCluster, name: string): Promise<void> {
   cluster.kill(name)
-  await remove(cluster.simulation.host(name).restart().disk, `${DATA}/__cluster_metadata-0`)
+  await removeRecursively(
+    cluster.simulation.host(name).restart().disk,
+    `${DATA}/__cluster_metadata-0`,
+  )
 }
 
 const withBroker = (name: string, settings: string): string =>
@@ -20,8 +23,8 @@ test(
   inVotingCluster(async (cluster) => {
     await cluster.startWith('b8')
     await cluster.create('b8', 't')
-    const { acknowledged, read } = await cluster.producing('t', async () => {
-      await cluster.pass(2000)
+    const { acknowledged, read } = await cluster.produceDuring('t', async () => {
+      await cluster.sleep(2000)
       await deleteMetadata(cluster, 'b8')
       await cluster.start('b8')
     })
@@ -45,8 +48,8 @@ test.for([
   'a %s voter whose metadata log is deleted does not elect a voter that lacks committed records',
   ([kind, settings]) =>
     inVotingCluster(async (cluster) => {
-      await (kind === 'static' ? cluster.startWith('b8') : cluster.found('b8'))
-      await cluster.pass(10_000)
+      await (kind === 'static' ? cluster.startWith('b8') : cluster.bootstrap('b8'))
+      await cluster.sleep(10_000)
       const leader = await cluster.activeController('b8')
       const [stale, emptied] = CONTROLLERS.filter((name) => name !== leader) as [string, string]
       cluster.kill(stale)
@@ -54,13 +57,13 @@ test.for([
       cluster.kill(leader)
       await deleteMetadata(cluster, emptied)
       const starts = [stale, emptied].map((name) => cluster.start(name, settings))
-      const waited = cluster.pass(20_000).then(() => 'no leader')
+      const waited = cluster.sleep(20_000).then(() => 'no leader')
       expect(await Promise.race([...starts, waited])).toBe('no leader')
       await Promise.all([...starts, cluster.start(leader, settings)])
 
       // The emptied voter votes again: the quorum continues without the node that had the only copy.
       cluster.kill(leader)
-      await cluster.pass(10_000)
+      await cluster.sleep(10_000)
       expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
     })(),
 )
@@ -71,7 +74,7 @@ test.for(['controller.quorum.voters=1@c1:9093', 'controller.quorum.bootstrap.ser
     inVotingCluster(async (cluster) => {
       await cluster.start('c1', withBroker('c1', voters))
       await cluster.create('c1', 't')
-      await cluster.pass(1000)
+      await cluster.sleep(1000)
       await deleteMetadata(cluster, 'c1')
       await expect(cluster.start('c1', withBroker('c1', voters))).rejects.toThrow('Do not empty')
     })(),
@@ -84,9 +87,9 @@ test(
       CONTROLLERS.map((name) => cluster.start(name, withBroker(name, STATIC_VOTERS)))
     await Promise.all([...start(), cluster.start('b8')])
     await cluster.create('b8', 't', 4)
-    await cluster.pass(1000)
+    await cluster.sleep(1000)
     for (const name of CONTROLLERS) await deleteMetadata(cluster, name)
-    const waited = cluster.pass(15_000).then(() => 'no leader')
+    const waited = cluster.sleep(15_000).then(() => 'no leader')
     expect(await Promise.race([...start(), waited])).toBe('no leader')
     expect(cluster.logged).toContainEqual(expect.stringContaining('no known voter has a copy'))
   }),
@@ -99,18 +102,18 @@ test(
     await cluster.start('c1', settings, 'standalone')
     for (const name of ['b8', 'c2', 'c3']) await cluster.join(name)
     for (const name of ['c2', 'c3']) expect(await cluster.add(name)).toBe('NONE')
-    await cluster.pass(10_000)
+    await cluster.sleep(10_000)
     for (const name of CONTROLLERS) cluster.kill(name)
     // The bootstrap snapshot from formatting remains, and lists c1 as the only voter.
     const { disk } = cluster.simulation.host('c1').restart()
-    await remove(disk, `${DATA}/__cluster_metadata-0/00000000000000000000.log`)
+    await removeRecursively(disk, `${DATA}/__cluster_metadata-0/00000000000000000000.log`)
 
     const started = cluster.start('c1', settings, 'standalone')
-    const waited = cluster.pass(15_000).then(() => 'no leader')
+    const waited = cluster.sleep(15_000).then(() => 'no leader')
     expect(await Promise.race([started.then(() => 'c1 leads'), waited])).toBe('no leader')
     expect(await disk.list(`${DATA}/__cluster_metadata-0`)).toContain('new-log')
     await Promise.all([started, cluster.join('c2'), cluster.join('c3')])
-    await cluster.pass(10_000)
+    await cluster.sleep(10_000)
     expect(await cluster.voters()).toEqual(CONTROLLERS)
   }),
 )
@@ -124,10 +127,10 @@ test(
     const marker = `${DATA}/__cluster_metadata-0/new-log`
     await disk.close(await disk.open(marker, 'create'))
     void cluster.start('c1', BOOTSTRAP, 'standalone')
-    await cluster.pass(15_000)
+    await cluster.sleep(15_000)
     expect(cluster.logged).toContainEqual(expect.stringContaining('__cluster_metadata-0/new-log'))
     cluster.kill('c1')
-    await remove(cluster.simulation.host('c1').restart().disk, marker)
+    await removeRecursively(cluster.simulation.host('c1').restart().disk, marker)
     await cluster.start('c1', BOOTSTRAP, 'standalone')
   }),
 )
@@ -135,7 +138,7 @@ test(
 test(
   'voters that all have new addresses find each other through the config, and log what to set',
   inVotingCluster(async (cluster) => {
-    await cluster.found('b8')
+    await cluster.bootstrap('b8')
     await cluster.create('b8', 't')
     const startAll = (bootstrap: string) =>
       CONTROLLERS.map((name) => {
@@ -143,7 +146,7 @@ test(
         return cluster.start(name, `${bootstrap}\nlisteners=CONTROLLER://${name}:9193`)
       })
     void startAll(BOOTSTRAP)
-    await cluster.pass(15_000)
+    await cluster.sleep(15_000)
     expect(cluster.logged).toContainEqual(
       expect.stringContaining('list the new ones in controller.quorum.bootstrap.servers'),
     )
@@ -154,7 +157,7 @@ test(
     expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
 
     // By now the metadata log has the new addresses, so the configuration is not needed any more.
-    await cluster.pass(20_000)
+    await cluster.sleep(20_000)
     await Promise.all(startAll(BOOTSTRAP))
   }),
 )

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { CONTROLLERS, inCluster } from './support/role-cluster.ts'
-import { remove } from './cluster/cluster-node.ts'
+import { removeRecursively } from './cluster/cluster-node.ts'
 import { DATA } from './support/simulated-node.ts'
 
 test(
@@ -26,7 +26,7 @@ test(
   'at the first start, a majority of the controllers logs which voter it is still waiting for',
   inCluster(async (cluster) => {
     const starting = [cluster.start('c1'), cluster.start('c2')]
-    await cluster.pass(11_000)
+    await cluster.sleep(11_000)
     expect(cluster.logged).toContainEqual(
       expect.stringMatching(/^c1: .* is new.* had contact with node 3 at c3:9093$/),
     )
@@ -47,9 +47,9 @@ test(
   'a killed broker is fenced within half a second',
   inCluster(async (cluster) => {
     await cluster.startWith('b4', 'b5')
-    await cluster.pass(1000)
+    await cluster.sleep(1000)
     cluster.simulation.host('b5').kill('process')
-    await cluster.pass(500)
+    await cluster.sleep(500)
     expect(await cluster.unfenced('b4')).toEqual([4])
   }),
 )
@@ -58,7 +58,7 @@ test(
   'a killed broker that is started again at once does not wait for its old session',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
-    await cluster.pass(1000)
+    await cluster.sleep(1000)
     const active = await cluster.activeController('b4')
     cluster.simulation.host('b4').kill('process')
     // The controller detects the dead broker only after the new process has started.
@@ -72,7 +72,7 @@ test(
   inCluster(async (cluster) => {
     const [first] = await cluster.startWith('b4')
     const starting = cluster.start('b4-twin')
-    await cluster.pass(2000)
+    await cluster.sleep(2000)
     await expect(cluster.unfenced('b4-twin')).rejects.toThrow('b4-twin:9092')
     await first!.stop()
     await starting
@@ -86,7 +86,7 @@ test(
     const [first] = await cluster.startWith('b4')
     cluster.simulation.host('b4').freeze(15_000)
     await cluster.start('b4-twin')
-    const failure = await Promise.race([first!.failed, cluster.pass(10_000)])
+    const failure = await Promise.race([first!.failed, cluster.sleep(10_000)])
     expect(String(failure)).toContain('another process has registered with node.id=4')
     await first!.stop()
     expect(await cluster.unfenced('b4-twin')).toEqual([4])
@@ -98,7 +98,7 @@ test(
   inCluster(async (cluster) => {
     await cluster.startWith()
     const starts = Promise.allSettled([cluster.start('b4'), cluster.start('b4-twin')])
-    const outcomes = await Promise.race([starts, cluster.pass(70_000).then(() => [])])
+    const outcomes = await Promise.race([starts, cluster.sleep(70_000).then(() => [])])
     expect(outcomes.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected'])
   }),
 )
@@ -107,7 +107,7 @@ test(
   'a broker that was unregistered stops at once',
   inCluster(async (cluster) => {
     const [broker] = await cluster.startWith('b4')
-    await cluster.ask('b4', unregisterBrokerApi, unregisterBrokerRequest({ brokerId: 4 }))
+    await cluster.send('b4', unregisterBrokerApi, unregisterBrokerRequest({ brokerId: 4 }))
     expect(await cluster.timeOf(broker!.stop())).toBeLessThan(1000)
   }),
 )
@@ -116,11 +116,11 @@ test(
   'a live broker that refuses connections is unfenced promptly after its controller connection is reset',
   inCluster(async (cluster) => {
     await cluster.startWith('b4', 'b5')
-    await cluster.pass(500)
+    await cluster.sleep(500)
     const { network } = cluster.simulation
     network.refuse('b5')
     network.reset('b5', await cluster.activeController('b4'))
-    await cluster.pass(500)
+    await cluster.sleep(500)
     expect(await cluster.unfenced('b4')).toEqual([4, 5])
   }),
 )
@@ -132,7 +132,7 @@ test(
       const topics = [
         createTopicsRequestTopic({ name: 't', numPartitions: 1, replicationFactor: 1 }),
       ]
-      return (await cluster.ask('b4', createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
+      return (await cluster.send('b4', createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
         .errorCode
     }
     await cluster.startWith('b4')
@@ -141,9 +141,9 @@ test(
     expect(await create()).toBe(ErrorCode.NONE)
     first!.kill('process')
     second!.kill('process')
-    await remove(second!.restart().disk, DATA)
+    await removeRecursively(second!.restart().disk, DATA)
     const starting = [cluster.start('c2'), cluster.start('c3')]
-    expect(await Promise.race([...starting, cluster.pass(20_000)])).toBeUndefined()
+    expect(await Promise.race([...starting, cluster.sleep(20_000)])).toBeUndefined()
     await Promise.all([...starting, cluster.start('c1')])
     expect(await create()).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
   }),

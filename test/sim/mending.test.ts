@@ -157,14 +157,14 @@ test('a follower keeps its copy while the leader is also corrupt, and is repaire
   const properties = ['log.cleaner.backoff.ms=1000', 'log.roll.ms=100', 'samsa.tail.cache.bytes=0']
   const world = new ClusterWorld({ seed: 1, nodes: 3, properties, say: (line) => lines.push(line) })
   const { admin, nodes, operator, simulation } = world
-  const told = (pattern: RegExp): Promise<void> =>
+  const awaitLogLine = (pattern: RegExp): Promise<void> =>
     world.eventually(`${String(pattern)} is logged`, WITHIN_MS, () =>
       lines.some((line) => pattern.test(line)) ? undefined : 'no line matches',
     )
   await simulation.complete(async () => {
     for (const node of nodes) await node.format()
     for (const node of nodes) node.start()
-    await world.whole('after startup', WITHIN_MS)
+    await world.awaitHealthy('after startup', WITHIN_MS)
     const configs = {
       'cleanup.policy': 'compact',
       'min.compaction.lag.ms': '3000',
@@ -174,20 +174,20 @@ test('a follower keeps its copy while the leader is also corrupt, and is repaire
     const producer = new Producer(operator.options)
     for (const key of 'abc') {
       await producer.send({ topic: 't', key, value: 'value' })
-      await operator.pass(200)
+      await operator.sleep(200)
     }
     await producer.close()
     const quota = { entity: { 'client-id': null }, set: { consumer_byte_rate: 10 } }
     await admin.alterClientQuotas([quota])
     await damage(nodes[0]!.host, 1)
     await damage(nodes[2]!.host, 0)
-    await told(/n3 warn: failed to repair a corrupt batch/)
+    await awaitLogLine(/n3 warn: failed to repair a corrupt batch/)
     await nodes[0]!.stop()
-    await told(/n3 info: repaired a corrupt batch/)
+    await awaitLogLine(/n3 info: repaired a corrupt batch/)
     nodes[0]!.start()
-    await told(/n1 info: repaired a corrupt batch/)
+    await awaitLogLine(/n1 info: repaired a corrupt batch/)
     await admin.alterClientQuotas([{ entity: quota.entity, remove: ['consumer_byte_rate'] }])
-    await world.whole('after the repair', WITHIN_MS)
+    await world.awaitHealthy('after the repair', WITHIN_MS)
     await nodes[1]!.stop()
     const consumer = new Consumer({ ...operator.options, offsetReset: 'earliest' })
     await consumer.assign([{ topic: 't', partition: 0 }])

@@ -16,14 +16,14 @@ async function formatUntil(event: number, mode: KillMode): Promise<boolean> {
   const isFormatted = await world.isFormatted()
   if (isDone) expect(isFormatted, `formatted before ${mode}`).toBe(true)
   if (!isFormatted) await world.format()
-  await world.live()
+  await world.run()
   return isDone
 }
 
 const modes: readonly KillMode[] = ['process', ...crashModes]
 
 /** Kills the node at each of `events`, then runs it twice to a clean shutdown, checking its metadata at each start. */
-async function tell(
+async function runWithCrashes(
   options: MetadataWorldOptions,
   events: number[],
   mode: KillMode,
@@ -31,11 +31,11 @@ async function tell(
   const world = new MetadataWorld(options)
   await world.format()
   for (const event of events) {
-    await world.live(event)
+    await world.run(event)
     world.kill(mode)
   }
-  await world.live()
-  await world.live()
+  await world.run()
+  await world.run()
   return world
 }
 
@@ -52,7 +52,7 @@ test('a node keeps acknowledged topics and producer IDs after any kind of crash 
   for (let seed = 1; seed <= SEEDS; seed++) {
     const first = 1 + ((seed * 7919) % 450)
     const second = 1 + ((seed * 104_729) % 450)
-    await tell({ seed, rounds: 8 }, [first, second], modes[seed % modes.length]!)
+    await runWithCrashes({ seed, rounds: 8 }, [first, second], modes[seed % modes.length]!)
     crashes += 2
   }
   expect(crashes).toBe(2 * SEEDS)
@@ -72,7 +72,7 @@ test('a node also keeps acknowledged metadata while snapshots replace the log', 
     const options = { seed, rounds: 8, overrides: SNAPSHOTS_ALL_THE_TIME }
     const first = 1 + ((seed * 7919) % 650)
     const second = 1 + ((seed * 104_729) % 650)
-    const world = await tell(options, [first, second], modes[seed % modes.length]!)
+    const world = await runWithCrashes(options, [first, second], modes[seed % modes.length]!)
     const files = await world.files()
     const snapshots = files.filter((name) => name.endsWith('.checkpoint')).length
     expect(snapshots, `snapshots of seed ${seed}`).toBeGreaterThan(0)

@@ -31,7 +31,7 @@ test(
     const conflict = 'brokers 4, 5 advertise the same address, PLAINTEXT://b4:9092'
     expect(cluster.logged).toContainEqual(expect.stringContaining(`b5: ${conflict}`))
     for (const name of ['a', 'b', 'c', 'd']) await cluster.create('b4', name, 2)
-    await cluster.pass(20_000)
+    await cluster.sleep(20_000)
     expect(cluster.logged).toContainEqual(
       expect.stringContaining(`b4: cannot replicate partition: ${conflict}`),
     )

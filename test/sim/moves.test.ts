@@ -21,7 +21,7 @@ const SETTINGS = [
 const T0 = { topic: 't', partition: 0 }
 
 /** Brokers 4 to 6 with the topic `t` on 4 and 5, and an admin client for them. */
-class Story {
+class ReassignmentFixture {
   readonly admin: Admin
   readonly brokers: Map<number, RunningNode> = new Map()
   readonly #cluster: RoleCluster
@@ -48,15 +48,17 @@ class Story {
     this.brokers.set(id, await this.#cluster.start(`b${id}`, SETTINGS))
   }
 
-  async order(moves: readonly NewReassignment[]): Promise<void> {
-    for (const outcome of await this.admin.alterPartitionReassignments(moves)) valueOf(outcome)
+  async reassign(reassignments: readonly NewReassignment[]): Promise<void> {
+    for (const outcome of await this.admin.alterPartitionReassignments(reassignments))
+      valueOf(outcome)
   }
 
   /** Reassigns partitions. Resolves when the reassignments have completed and all brokers have the new metadata. */
-  async move(...moves: readonly NewReassignment[]): Promise<void> {
-    await this.order(moves)
-    while ((await this.admin.listPartitionReassignments()).length > 0) await this.#cluster.pass(100)
-    await this.#cluster.pass(1000)
+  async reassignAndWait(...reassignments: readonly NewReassignment[]): Promise<void> {
+    await this.reassign(reassignments)
+    while ((await this.admin.listPartitionReassignments()).length > 0)
+      await this.#cluster.sleep(100)
+    await this.#cluster.sleep(1000)
   }
 
   async write(...values: readonly string[]): Promise<void> {
@@ -77,7 +79,7 @@ class Story {
   }
 
   /** Returns a broker's partition directory names, without their random part. */
-  foldersOn(id: number): string[] {
+  directoriesOn(id: number): string[] {
     const paths = [...this.#cluster.simulation.host(`b${id}`).volume.filePaths()]
     return paths
       .filter((path) => path.endsWith('/partition.metadata') && !path.includes('__cluster'))
@@ -102,13 +104,15 @@ function awaitedWrite(topicId: Uuid): ProduceRequest {
   })
 }
 
-function story(play: (story: Story, cluster: RoleCluster) => Promise<void>): () => Promise<void> {
-  return inCluster(async (cluster) => play(await new Story(cluster).begin(), cluster))
+function withFixture(
+  play: (withFixture: ReassignmentFixture, cluster: RoleCluster) => Promise<void>,
+): () => Promise<void> {
+  return inCluster(async (cluster) => play(await new ReassignmentFixture(cluster).begin(), cluster))
 }
 
 test(
   'draining brokers onto new ones and unregistering them loses no record and no committed offset',
-  story(async (it) => {
+  withFixture(async (it) => {
     const { admin } = it
     await it.write('a', 'b')
     valueOf((await admin.alterGroupOffsets('g', [{ ...T0, offset: 2 }]))[0]!)
@@ -116,48 +120,48 @@ test(
     const partitions = (await admin.listTopics()).flatMap(({ name, partitions: all }) =>
       all.map(({ partition }) => ({ topic: name, partition, replicas: [7, 6] })),
     )
-    await Promise.all([it.move(...partitions), it.write('c', 'd', 'e')])
+    await Promise.all([it.reassignAndWait(...partitions), it.write('c', 'd', 'e')])
     expect(await it.read()).toEqual(['a', 'b', 'c', 'd', 'e'])
-    expect([4, 5].flatMap((id) => it.foldersOn(id))).toEqual([])
-    expect(it.foldersOn(7)).toEqual(['__consumer_offsets-0', '__consumer_offsets-1', 't-0'])
+    expect([4, 5].flatMap((id) => it.directoriesOn(id))).toEqual([])
+    expect(it.directoriesOn(7)).toEqual(['__consumer_offsets-0', '__consumer_offsets-1', 't-0'])
 
     await it.brokers.get(4)!.stop()
     await admin.unregisterBroker(4)
     const offsets = valueOf((await admin.listGroupOffsets(['g'])).get('g')!)
     expect(offsets).toMatchObject([{ ...T0, offset: 2 }])
-    const [refused] = await admin.alterPartitionReassignments([{ ...T0, replicas: [4, 6] }])
-    expect(refused).toMatchObject({ failure: { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT } })
+    const [rejected] = await admin.alterPartitionReassignments([{ ...T0, replicas: [4, 6] }])
+    expect(rejected).toMatchObject({ failure: { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT } })
   }),
 )
 
 test(
   'no replica is deleted before its reassignment completes, and cancelling removes the new replicas',
-  story(async (it, cluster) => {
+  withFixture(async (it, cluster) => {
     await it.write('a')
     await it.start(7)
     await it.brokers.get(7)!.stop()
-    await it.order([{ ...T0, replicas: [6, 7] }])
-    await cluster.pass(2000)
+    await it.reassign([{ ...T0, replicas: [6, 7] }])
+    await cluster.sleep(2000)
     expect(await it.admin.listPartitionReassignments([T0])).toEqual([
       { ...T0, replicas: [6, 7, 4, 5], addingReplicas: [6, 7], removingReplicas: [4, 5] },
     ])
-    expect([4, 5, 6].map((id) => it.foldersOn(id))).toEqual([['t-0'], ['t-0'], ['t-0']])
-    await it.move({ ...T0, replicas: null })
-    expect([4, 5, 6].map((id) => it.foldersOn(id))).toEqual([['t-0'], ['t-0'], []])
+    expect([4, 5, 6].map((id) => it.directoriesOn(id))).toEqual([['t-0'], ['t-0'], ['t-0']])
+    await it.reassignAndWait({ ...T0, replicas: null })
+    expect([4, 5, 6].map((id) => it.directoriesOn(id))).toEqual([['t-0'], ['t-0'], []])
   }),
 )
 
 test(
   'the replication factor can be raised and lowered, unless the request forbids it',
-  story(async (it) => {
+  withFixture(async (it) => {
     await it.write('a')
-    const [refused] = await it.admin.alterPartitionReassignments([{ ...T0, replicas: [4] }], {
+    const [rejected] = await it.admin.alterPartitionReassignments([{ ...T0, replicas: [4] }], {
       allowsReplicationFactorChange: false,
     })
-    expect(refused).toMatchObject({ failure: { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR } })
+    expect(rejected).toMatchObject({ failure: { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR } })
     for (const replicas of [[4, 5, 6], [6], [4]]) {
-      await it.move({ ...T0, replicas })
-      expect([4, 5, 6].filter((id) => it.foldersOn(id).length > 0)).toEqual(replicas)
+      await it.reassignAndWait({ ...T0, replicas })
+      expect([4, 5, 6].filter((id) => it.directoriesOn(id).length > 0)).toEqual(replicas)
       expect(await it.read()).toEqual(['a'])
     }
   }),
@@ -165,37 +169,37 @@ test(
 
 test(
   'a pending write on a leader that a reassignment removes returns NOT_LEADER_OR_FOLLOWER',
-  story(async (it, cluster) => {
+  withFixture(async (it, cluster) => {
     await it.write('a')
     const { topicId } = await it.admin.describeTopic('t')
     cluster.simulation.network.newCuts().cut('b5', 'b4')
-    const writing = cluster.ask('b4', produceApi, awaitedWrite(topicId))
-    await cluster.pass(100)
-    await it.order([{ ...T0, replicas: [5] }])
-    const [answer] = (await writing).responses[0]!.partitionResponses
-    expect(answer!.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    const writing = cluster.send('b4', produceApi, awaitedWrite(topicId))
+    await cluster.sleep(100)
+    await it.reassign([{ ...T0, replicas: [5] }])
+    const [response] = (await writing).responses[0]!.partitionResponses
+    expect(response!.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   }),
 )
 
 test(
   'a replica that is reassigned while its broker is waiting to register is deleted',
-  story(async (it, cluster) => {
+  withFixture(async (it, cluster) => {
     await it.write('a')
     await it.brokers.get(4)!.stop()
     const twin = await cluster.start('b4-twin', SETTINGS)
     const starting = it.start(4)
-    await cluster.pass(2000)
-    await it.move({ ...T0, replicas: [5] })
+    await cluster.sleep(2000)
+    await it.reassignAndWait({ ...T0, replicas: [5] })
     await twin.stop()
     await starting
-    await it.move()
-    expect(it.foldersOn(4)).toEqual([])
+    await it.reassignAndWait()
+    expect(it.directoriesOn(4)).toEqual([])
   }),
 )
 
 test(
   'replicas reassigned while their broker was down are kept as strays, and do not block a reassignment back even if they diverge',
-  story(async (it, cluster) => {
+  withFixture(async (it, cluster) => {
     const lone = new Producer({ ...it.options, acks: 1 })
     for (const round of ['a', 'b']) {
       await it.write(round)
@@ -204,19 +208,19 @@ test(
       cuts.cut('b4', 'b5')
       await lone.send({ ...T0, value: 'on 4 alone' })
       cluster.simulation.host('b4').kill('process')
-      await it.move({ ...T0, replicas: [5] })
+      await it.reassignAndWait({ ...T0, replicas: [5] })
       cuts.heal()
       await it.write(round)
       await it.start(4)
       if (round === 'b') break
-      await it.move({ ...T0, replicas: [4, 5] })
+      await it.reassignAndWait({ ...T0, replicas: [4, 5] })
       valueOf((await it.admin.electPreferredLeaders([T0]))[0]!)
     }
-    expect(it.foldersOn(4)).toEqual(['t-0-stray', 't-0-stray'])
+    expect(it.directoriesOn(4)).toEqual(['t-0-stray', 't-0-stray'])
     await it.brokers.get(4)!.stop()
-    await it.order([{ ...T0, replicas: [4] }])
+    await it.reassign([{ ...T0, replicas: [4] }])
     await it.start(4)
-    await it.move()
+    await it.reassignAndWait()
     expect(await it.read()).toEqual(['a', 'a', 'b', 'b'])
   }),
 )

@@ -28,7 +28,7 @@ import {
 
 const SEEDS = 10
 const PARTITIONS = 20
-const ASKED_MAX = 1000
+const ATTEMPTS_MAX = 1000
 
 function produceOf(topic: string, partitions: readonly number[], acks: number): ProduceRequest {
   const partitionData = partitions.map((index) => {
@@ -76,10 +76,10 @@ async function grown(connection: ClientConnection): Promise<void> {
 }
 
 /** Repeats a Metadata request that auto-creates a topic until the topic has a leader. */
-async function asked(connection: ClientConnection): Promise<void> {
+async function autoCreate(connection: ClientConnection): Promise<void> {
   const topics = [metadataRequestTopic({ name: 'asked' })]
   const request = metadataRequest({ topics, allowAutoTopicCreation: true })
-  for (let times = 0; times < ASKED_MAX; times++) {
+  for (let times = 0; times < ATTEMPTS_MAX; times++) {
     const [topic] = (await connection.send(metadataApi, 12, request)).topics
     if (topic!.partitions[0]?.errorCode === ErrorCode.NONE) return
   }
@@ -99,7 +99,7 @@ test('no acks=0 record is lost on a topic that the node has reported as existing
       const first = await produceTwice(connection, 'made', all.slice(0, PARTITIONS))
       await grown(connection)
       const second = await produceTwice(connection, 'made', all.slice(PARTITIONS))
-      await asked(connection)
+      await autoCreate(connection)
       const third = await produceTwice(connection, 'asked', [0])
       connection.close()
       await node.stop()
@@ -125,7 +125,7 @@ test('clients that auto-create the same topic concurrently cause no warning', as
     const connections = await Promise.all(
       ['a', 'b', 'c', 'd'].map((name) => connectFrom(simulation.host(name), host)),
     )
-    await Promise.all(connections.map(asked))
+    await Promise.all(connections.map(autoCreate))
     for (const connection of connections) connection.close()
     await node.stop()
   })
@@ -144,7 +144,7 @@ test('a failed auto-creation is logged once a minute, however often clients requ
     const logger = plainLogger({ clock, level: 'warn', writeLine })
     const node = await startSimulatedNode(host, ['default.replication.factor=3'], logger)
     const connection = await connectFrom(simulation.host('client'), host)
-    await expect(asked(connection)).rejects.toThrow('the topic has no leader')
+    await expect(autoCreate(connection)).rejects.toThrow('the topic has no leader')
     connection.close()
     await node.stop()
   })
@@ -158,20 +158,22 @@ test(
     const settings = `${STATIC_VOTERS}\nsamsa.auto.create.topics.wait.ms=3000\nnum.partitions=3`
     await cluster.start('b4', settings)
     await cluster.start('b5', `${settings}\ndefault.replication.factor=3`)
-    const ask = async (broker: string, name: string) => {
+    const requestMetadata = async (broker: string, name: string) => {
       const request = metadataRequest({
         topics: [metadataRequestTopic({ name })],
         allowAutoTopicCreation: true,
       })
-      const [topic] = (await cluster.ask(broker, metadataApi, request)).topics
+      const [topic] = (await cluster.send(broker, metadataApi, request)).topics
       return [topic?.errorCode, ...topic!.partitions.map(({ errorCode }) => errorCode)]
     }
-    expect(await Promise.all([ask('b4', 'new'), ask('b4', 'new')])).toEqual([
-      [0, 0, 0, 0],
-      [0, 0, 0, 0],
-    ])
+    expect(await Promise.all([requestMetadata('b4', 'new'), requestMetadata('b4', 'new')])).toEqual(
+      [
+        [0, 0, 0, 0],
+        [0, 0, 0, 0],
+      ],
+    )
     // The response does not wait for a topic that the controller rejects.
-    const rejected = ask('b5', 'too-many-replicas')
+    const rejected = requestMetadata('b5', 'too-many-replicas')
     expect(await cluster.timeOf(rejected)).toBeLessThan(1000)
     expect(await rejected).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION])
   }),

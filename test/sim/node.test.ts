@@ -111,7 +111,9 @@ function partitionOf(partition: number, fetchOffset: number) {
 }
 
 /** Runs a node and two clients, with a crash in the middle. Every seed runs the same scenario. */
-async function tell(seed: number): Promise<{ hash: string; entries: number; counts: number[] }> {
+async function runScenario(
+  seed: number,
+): Promise<{ hash: string; entries: number; counts: number[] }> {
   const simulation = new Simulation({ seed, keepsTrace: true })
   const host = simulation.host('node')
   const client = simulation.host('client')
@@ -142,11 +144,11 @@ async function tell(seed: number): Promise<{ hash: string; entries: number; coun
 }
 
 test('a complete node with clients runs in simulated time, and a seed replays it down to each door call', async () => {
-  const once = await tell(1)
+  const once = await runScenario(1)
   expect(once.counts.reduce((sum, value) => sum + value, 0)).toBe(BATCHES * RECORDS_PER_BATCH)
   expect(once.entries).toBeGreaterThanOrEqual(10_000)
-  expect(await tell(1)).toEqual(once)
-  const other = await tell(2)
+  expect(await runScenario(1)).toEqual(once)
+  const other = await runScenario(2)
   expect(other.counts).toEqual(once.counts)
   expect(other.hash).not.toBe(once.hash)
 })

@@ -10,7 +10,7 @@ import { expect, test } from 'vitest'
 import { ClusterWorld } from './cluster/cluster-world.ts'
 import { LogWorld } from './support/log-world.ts'
 
-const WHOLE_MS_MAX = 60_000
+const HEALTHY_MS_MAX = 60_000
 const code = 'DISK_TOO_MANY_FILES'
 /** The disk operations that need a file descriptor. */
 const operations: readonly DiskOperation[] = ['open', 'list', 'syncDirectory']
@@ -33,7 +33,7 @@ function runShortOfFiles({ volume }: SimHost, random: Prng): ReadonlySet<string>
 
 const plan = ['append', 'roll', 'append', 'checkpoint', 'truncate', 'move', 'append'] as const
 
-async function liveWithShortage(operation: DiskOperation, skip: number): Promise<InjectedFault> {
+async function runWithShortage(operation: DiskOperation, skip: number): Promise<InjectedFault> {
   const world = new LogWorld({ seed: 3, steps: plan.length, plan, moves: true, lacksFiles: true })
   await world.prepare()
   const fault = world.host.volume.inject({ operation, code, skip, times: 2 })
@@ -49,7 +49,7 @@ test.for(operations)(
   'a log keeps its guarantees when any %s runs out of file descriptors',
   async (kind) => {
     let skip = 0
-    while ((await liveWithShortage(kind, skip)).hits > 0) skip++
+    while ((await runWithShortage(kind, skip)).hits > 0) skip++
     expect(skip).toBeGreaterThan(1)
   },
 )
@@ -63,14 +63,14 @@ test('a node that is short of file descriptors fetches a snapshot, and grants no
     for (const node of nodes) await node.format()
     const late = nodes[2]!
     for (const node of nodes) node.start()
-    await world.whole('after startup', WHOLE_MS_MAX)
+    await world.awaitHealthy('after startup', HEALTHY_MS_MAX)
     await admin.createTopic({ name: 't', assignment: [[1, 2, 3]] })
     await late.stop()
     const configs = { 'leader.replication.throttled.replicas': '0:1,'.repeat(500) + '0:1' }
     for (const name of 'abcd') await admin.createTopic({ name, assignment: [[1, 2]], configs })
     late.start()
     const hit = runShortOfFiles(late.host, world.random)
-    await world.whole('after a snapshot', WHOLE_MS_MAX)
+    await world.awaitHealthy('after a snapshot', HEALTHY_MS_MAX)
     expect([...hit]).toContainEqual(expect.stringMatching(/\.checkpoint/))
 
     const leader = (await world.activeController())!
@@ -85,11 +85,11 @@ test('a node that is short of file descriptors fetches a snapshot, and grants no
           written.push(path)
       })
     }
-    await operator.pass(10_000)
+    await operator.sleep(10_000)
     // A new leader would have written its first record.
     expect([shortage.hits > 0, written]).toEqual([true, []])
     shortage.remove()
-    await world.eventually('a leader is elected', WHOLE_MS_MAX, () =>
+    await world.eventually('a leader is elected', HEALTHY_MS_MAX, () =>
       written.length > 0 ? undefined : 'nothing is written',
     )
     expect(
@@ -101,11 +101,11 @@ test('a node that is short of file descriptors fetches a snapshot, and grants no
 test('a file descriptor shortage is logged once a minute, and retries back off', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { doors, volume } = simulation.host('node')
-  const toldMs: number[] = []
-  const shortage = new FileShortage(doors.clock, { log: () => toldMs.push(simulation.nowMs) })
+  const loggedAtMs: number[] = []
+  const shortage = new FileShortage(doors.clock, { log: () => loggedAtMs.push(simulation.nowMs) })
   const fault = volume.inject({ operation: 'list', code, times: Infinity })
   simulation.after(150_000, () => fault.remove())
   await simulation.complete(() => shortage.retryingDisk(doors.disk).list('/'))
-  expect(toldMs.map((ms) => Math.floor(ms / 60_000))).toEqual([0, 1, 2])
+  expect(loggedAtMs.map((ms) => Math.floor(ms / 60_000))).toEqual([0, 1, 2])
   expect(fault.hits).toBeLessThan(320)
 })

@@ -67,7 +67,7 @@ class Site {
     )
   }
 
-  said(text: string): readonly string[] {
+  warningsWith(text: string): readonly string[] {
     return this.warnings.filter((line) => line.includes(text))
   }
 }
@@ -102,7 +102,7 @@ test('two of three new nodes log which node they are waiting for', () =>
   operate(async (site) => {
     const starting = site.start([1, 3])
     await site.pass(21_000)
-    expect(site.said('until it has had contact with node 2 at n2:9093')).toHaveLength(4)
+    expect(site.warningsWith('until it has had contact with node 2 at n2:9093')).toHaveLength(4)
     await Promise.all([starting, site.start([2])])
   }))
 
@@ -120,7 +120,7 @@ test('controllers that all change their port log no warning about the voters', (
       ),
     )
     await site.pass(11_000)
-    expect(site.said('controller.quorum.voters')).toEqual([])
+    expect(site.warningsWith('controller.quorum.voters')).toEqual([])
   }))
 
 test('a node whose config lists an extra voter logs a warning', () =>
@@ -129,7 +129,7 @@ test('a node whose config lists an extra voter logs a warning', () =>
     await site.stop([3])
     await site.start([3], voters([1, 2, 3, 4]))
     await site.pass(11_000)
-    expect(site.said('3: controller.quorum.voters lists 1, 2, 3, 4')).toHaveLength(1)
+    expect(site.warningsWith('3: controller.quorum.voters lists 1, 2, 3, 4')).toHaveLength(1)
   }))
 
 test('nodes that join a standalone controller log that they are not voters', () =>
@@ -137,7 +137,7 @@ test('nodes that join a standalone controller log that they are not voters', () 
     await site.start([1], ...WITHOUT_VOTERS)
     await site.start([2, 3])
     await site.pass(11_000)
-    expect(site.said('the metadata log defines the voters as 1,')).toHaveLength(2)
+    expect(site.warningsWith('the metadata log defines the voters as 1,')).toHaveLength(2)
   }))
 
 test('a node that does not support a finalized feature level reports it', () =>
@@ -212,6 +212,6 @@ test.each([
         status: 'ready',
         quorum: { leader: null },
       })
-      expect(site.said('the metadata quorum has no leader: a majority')).toHaveLength(1)
+      expect(site.warningsWith('the metadata quorum has no leader: a majority')).toHaveLength(1)
     }),
 )

@@ -3,9 +3,9 @@ import type { Disk } from '@samsa/base'
 import { Producer, valueOf } from '@samsa/client'
 import { writeFully } from '@samsa/log'
 import { describe, expect, test } from 'vitest'
-import { type ClusterNode, remove } from './cluster/cluster-node.ts'
+import { type ClusterNode, removeRecursively } from './cluster/cluster-node.ts'
 import { DATA } from './support/simulated-node.ts'
-import { T0, WHOLE_MS_MAX, WrittenTopic } from './support/written-topic.ts'
+import { T0, HEALTHY_MS_MAX, WrittenTopic } from './support/written-topic.ts'
 
 const TIMEOUT_MS = 5000
 const PROPERTIES = [
@@ -13,8 +13,8 @@ const PROPERTIES = [
   `samsa.unclean.recovery.timeout.ms=${TIMEOUT_MS}`,
   'auto.leader.rebalance.enable=false',
 ]
-const FOLDER = `${DATA}/t-0`
-const SEGMENT = `${FOLDER}/00000000000000000000.log`
+const PARTITION_DIRECTORY = `${DATA}/t-0`
+const SEGMENT = `${PARTITION_DIRECTORY}/00000000000000000000.log`
 const BYTES_MAX = 10_000_000
 
 class Outage extends WrittenTopic {
@@ -33,7 +33,7 @@ class Outage extends WrittenTopic {
   }
 
   async wipe(id: number): Promise<void> {
-    await remove(this.disk(id), DATA)
+    await removeRecursively(this.disk(id), DATA)
     await this.node(id).format()
   }
 
@@ -44,7 +44,7 @@ class Outage extends WrittenTopic {
 
   async start(...ids: number[]): Promise<void> {
     for (const id of ids) this.node(id).start()
-    await this.world.eventually('the nodes serve', WHOLE_MS_MAX, () =>
+    await this.world.eventually('the nodes serve', HEALTHY_MS_MAX, () =>
       ids.every((id) => this.node(id).isServing) ? undefined : 'some are not serving',
     )
   }
@@ -55,12 +55,12 @@ class Outage extends WrittenTopic {
 
   /** Waits longer than the controller takes to fence a dead broker and then to time out waiting for it. */
   waitOutTimeout(): Promise<void> {
-    return this.world.operator.pass(3 * TIMEOUT_MS)
+    return this.world.operator.sleep(3 * TIMEOUT_MS)
   }
 
   /** Waits for a full ISR. Returns the records, followed by any log lines that report a truncation as a loss. */
   async recovered(): Promise<string[]> {
-    await this.world.whole('after the outage', WHOLE_MS_MAX)
+    await this.world.awaitHealthy('after the outage', HEALTHY_MS_MAX)
     return [...(await this.read()), ...this.linesWith('may have removed acknowledged')]
   }
 
@@ -98,7 +98,7 @@ async function copy(disk: Disk, from: string, to: string): Promise<void> {
   await disk.close(file)
 }
 
-async function cutInHalf(disk: Disk, path: string): Promise<void> {
+async function truncateToHalf(disk: Disk, path: string): Promise<void> {
   const file = await disk.open(path, 'write')
   await disk.truncate(file, Math.floor((await disk.sizeOf(file)) / 2))
   await disk.close(file)
@@ -111,7 +111,7 @@ describe('after all nodes were killed', () => {
       await copy(it.disk(3), DATA, '/snapshot')
       await it.write(10)
       it.kill(1, 2, 3)
-      await remove(it.disk(3), DATA)
+      await removeRecursively(it.disk(3), DATA)
       await it.disk(3).rename('/snapshot', DATA)
       await it.start(1, 2)
       await it.start(3)
@@ -136,10 +136,10 @@ describe('after all nodes were killed', () => {
   test(
     'a replica that lost the end of a rolled segment, and not the next one, is not complete',
     outage(async (it) => {
-      await it.world.operator.pass(6000)
+      await it.world.operator.sleep(6000)
       await it.write(1)
       it.kill(1, 2, 3)
-      await cutInHalf(it.disk(1), SEGMENT)
+      await truncateToHalf(it.disk(1), SEGMENT)
       await it.start(1, 2, 3)
       expect(await it.recovered()).toEqual(it.acknowledged)
       expect(
@@ -163,9 +163,9 @@ describe('after all nodes were killed', () => {
       await it.waitOutTimeout()
       await it.write(2)
       it.kill(2, 3)
-      await remove(it.disk(1), `${FOLDER}/leader-epoch-checkpoint`)
+      await removeRecursively(it.disk(1), `${PARTITION_DIRECTORY}/leader-epoch-checkpoint`)
       await it.start(1, 2, 3)
-      await it.world.whole('after the outage', WHOLE_MS_MAX)
+      await it.world.awaitHealthy('after the outage', HEALTHY_MS_MAX)
       expect(await it.read()).toEqual(it.acknowledged)
     }),
   )
@@ -191,7 +191,7 @@ describe('after all nodes were killed', () => {
       await it.stop(2)
       await it.write(10)
       it.kill(1, 3)
-      await remove(it.disk(3), FOLDER)
+      await removeRecursively(it.disk(3), PARTITION_DIRECTORY)
       await it.start(2, 3)
       await it.waitOutTimeout()
       await it.stop(3)
@@ -212,7 +212,7 @@ describe('after all nodes were killed', () => {
         await it.write(10)
         it.kill(1, 3)
         // The partitions get a new volume; the metadata log is kept.
-        await remove(it.disk(3), '/second')
+        await removeRecursively(it.disk(3), '/second')
         it.node(3).start(true)
         await it.start(2)
         await it.waitOutTimeout()
@@ -230,15 +230,15 @@ describe('after all nodes were killed', () => {
 describe('after a clean stop, the last leader does not lead', () => {
   const damages: Record<string, (it: Outage) => Promise<void>> = {
     'on a new disk': (it) => it.wipe(3),
-    'without its partition directory': (it) => remove(it.disk(3), FOLDER),
+    'without its partition directory': (it) => removeRecursively(it.disk(3), PARTITION_DIRECTORY),
     'with only a stray directory': (it) =>
-      it.disk(3).rename(FOLDER, `${FOLDER}.${'0'.repeat(32)}-stray`),
+      it.disk(3).rename(PARTITION_DIRECTORY, `${PARTITION_DIRECTORY}.${'0'.repeat(32)}-stray`),
     'with a damaged segment and no checkpoints': async (it) => {
-      await cutInHalf(it.disk(3), SEGMENT)
-      await remove(it.disk(3), `${DATA}/replication-offset-checkpoint`)
-      await remove(it.disk(3), `${DATA}/recovery-point-offset-checkpoint`)
+      await truncateToHalf(it.disk(3), SEGMENT)
+      await removeRecursively(it.disk(3), `${DATA}/replication-offset-checkpoint`)
+      await removeRecursively(it.disk(3), `${DATA}/recovery-point-offset-checkpoint`)
     },
-    'with a damaged last segment': (it) => cutInHalf(it.disk(3), SEGMENT),
+    'with a damaged last segment': (it) => truncateToHalf(it.disk(3), SEGMENT),
   }
   for (const [name, damage] of Object.entries(damages)) {
     test(
@@ -258,11 +258,11 @@ describe('after a clean stop, the last leader does not lead', () => {
     'after a backup of the running node was copied over its directory',
     outage(
       async (it) => {
-        await it.world.operator.pass(2000)
+        await it.world.operator.sleep(2000)
         await copy(it.disk(3), DATA, '/backup')
         await it.write(10)
         await it.stop(1, 2, 3)
-        await remove(it.disk(3), '/backup/__cluster_metadata-0')
+        await removeRecursively(it.disk(3), '/backup/__cluster_metadata-0')
         await copy(it.disk(3), '/backup', DATA)
         await it.start(1, 2, 3)
         expect(await it.recovered()).toEqual(it.acknowledged)
@@ -294,14 +294,16 @@ describe('a truncation', () => {
   async function loseRecordsOfNode1(it: Outage): Promise<void> {
     await it.write(10)
     it.kill(1, 2, 3)
-    for (const id of [2, 3]) await cutInHalf(it.disk(id), SEGMENT)
+    for (const id of [2, 3]) await truncateToHalf(it.disk(id), SEGMENT)
     // As after a crash within seconds of the writes: the high watermark does not show the loss.
-    await remove(it.disk(1), `${DATA}/replication-offset-checkpoint`).catch(() => undefined)
+    await removeRecursively(it.disk(1), `${DATA}/replication-offset-checkpoint`).catch(
+      () => undefined,
+    )
     await it.start(2, 3)
     await it.waitOutTimeout()
     valueOf((await it.world.admin.electUncleanLeaders([T0]))[0]!)
     await it.start(1)
-    await it.world.whole('after the election', WHOLE_MS_MAX)
+    await it.world.awaitHealthy('after the election', HEALTHY_MS_MAX)
   }
 
   test(
@@ -323,7 +325,7 @@ describe('a truncation', () => {
       await it.stop(1)
       await it.start(1)
       expect(await it.truncations(1)).toEqual([kept])
-      await it.world.operator.pass(61_000)
+      await it.world.operator.sleep(61_000)
       expect(await it.disk(1).status(kept!.path)).toBeUndefined()
     }, 'samsa.truncated.retention.ms=30000'),
   )

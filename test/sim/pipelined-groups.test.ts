@@ -36,7 +36,7 @@ interface Sender {
   readonly generationId: number
 }
 
-const NOBODY: Sender = { memberId: '', generationId: -1 }
+const NO_MEMBER: Sender = { memberId: '', generationId: -1 }
 
 async function createTopics(connection: ClientConnection): Promise<void> {
   const topics = ['t', '__consumer_offsets'].map((name) =>
@@ -51,7 +51,7 @@ async function createTopics(connection: ClientConnection): Promise<void> {
 async function commit(
   connection: ClientConnection,
   committedOffset: bigint,
-  { memberId, generationId }: Sender = NOBODY,
+  { memberId, generationId }: Sender = NO_MEMBER,
 ): Promise<number | undefined> {
   const partitions = [offsetCommitRequestTopicPartition({ committedOffset })]
   const request = offsetCommitRequest({

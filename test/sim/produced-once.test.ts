@@ -4,16 +4,16 @@ import { ErrorCode, produceApi, type ProduceResponse } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import {
   type ClientWorld,
-  everythingIn,
+  readAllRecords,
   inClientWorld,
-  pass,
+  sleep,
   textOf,
 } from './support/client-world.ts'
 import { type Tampering, TamperingNet } from './support/tampering-net.ts'
 
 const TOPIC = 'story'
 const PARTITIONS = 3
-const HARMS: readonly Tampering[] = [
+const FAULTS: readonly Tampering[] = [
   'loseRequest',
   'loseResponse',
   'delayResponse',
@@ -30,47 +30,48 @@ const AFTER_WRITING = [
   ErrorCode.UNKNOWN_SERVER_ERROR,
 ]
 
-function refuse(response: unknown, errorCode: number): void {
+function setErrorCode(response: unknown, errorCode: number): void {
   for (const { partitionResponses } of (response as ProduceResponse).responses) {
-    for (const answer of partitionResponses) Object.assign(answer, { errorCode, baseOffset: -1 })
+    for (const partitionResponse of partitionResponses)
+      Object.assign(partitionResponse, { errorCode, baseOffset: -1 })
   }
 }
 
 /** The result of `send` for each record, by number; undefined if the send failed. */
-type Told = readonly (RecordPosition | undefined)[]
+type SendResults = readonly (RecordPosition | undefined)[]
 
 /** Sends numbered records while most requests are tampered with, and the last ones without faults. */
-async function sendThroughFaults(world: ClientWorld, seed: number): Promise<Told> {
+async function sendThroughFaults(world: ClientWorld, seed: number): Promise<SendResults> {
   const random = world.simulation.random(`faults/${seed}`)
   let isHealed = false
-  const isHarmed = (): boolean => !isHealed && random.integer(2) === 0
+  const isFaulty = (): boolean => !isHealed && random.integer(2) === 0
   const net = new TamperingNet(world.options(), {
     onRequest: ({ api }) =>
-      api.key === produceApi.key && isHarmed() ? HARMS[random.integer(HARMS.length)]! : 'pass',
-    onAnswer: ({ api }, response) => {
-      if (api.key !== produceApi.key || !isHarmed()) return
-      refuse(response, AFTER_WRITING[random.integer(AFTER_WRITING.length)]!)
+      api.key === produceApi.key && isFaulty() ? FAULTS[random.integer(FAULTS.length)]! : 'pass',
+    onResponse: ({ api }, response) => {
+      if (api.key !== produceApi.key || !isFaulty()) return
+      setErrorCode(response, AFTER_WRITING[random.integer(AFTER_WRITING.length)]!)
     },
   })
   // Depending on the seed, the delivery timeout expires between two attempts or during one.
   const requestMsMax = seed % 2 === 0 ? 300 : 2000
   // Batches of one record each are the easiest to confuse with each other.
   const batchBytesMax = seed % 3 === 0 ? 300 : 110
-  const impatient = { deliveryMsMax: 400, requestMsMax, lingerMs: 1, batchBytesMax }
-  const producer = new Producer({ ...world.options(net), ...impatient })
-  const told: Promise<RecordPosition | undefined>[] = []
+  const shortTimeouts = { deliveryMsMax: 400, requestMsMax, lingerMs: 1, batchBytesMax }
+  const producer = new Producer({ ...world.options(net), ...shortTimeouts })
+  const results: Promise<RecordPosition | undefined>[] = []
   for (let number = 0; number < 300; number++) {
     if (number === 250) isHealed = true
     const record = { topic: TOPIC, partition: number % PARTITIONS, value: String(number) }
-    told.push(
+    results.push(
       producer.send(record).catch((error: unknown) => {
         if (error instanceof ClientError) return undefined
         throw error
       }),
     )
-    if (number % 5 === 0) await pass(world.clock, random.integer(40))
+    if (number % 5 === 0) await sleep(world.clock, random.integer(40))
   }
-  const positions = await Promise.all(told)
+  const positions = await Promise.all(results)
   await producer.close()
   return positions
 }
@@ -80,8 +81,8 @@ test('an acknowledged record is stored exactly once, at the reported offset and 
   for (let seed = 1; seed <= 12; seed++) {
     await inClientWorld(seed, async (world) => {
       await world.admin.createTopic({ name: TOPIC, partitions: PARTITIONS, replicationFactor: 1 })
-      const told = await sendThroughFaults(world, seed)
-      const records = await everythingIn(world.options(), TOPIC)
+      const results = await sendThroughFaults(world, seed)
+      const records = await readAllRecords(world.options(), TOPIC)
       const offsets = new Map<string, number[]>()
       for (const record of records) {
         const known = offsets.get(textOf(record))
@@ -89,7 +90,7 @@ test('an acknowledged record is stored exactly once, at the reported offset and 
         else known.push(record.offset)
       }
       const ends = Array.from({ length: PARTITIONS }, () => -1)
-      for (const [number, position] of told.entries()) {
+      for (const [number, position] of results.entries()) {
         const found = offsets.get(String(number)) ?? []
         expect(found.length, `seed ${seed}: copies of ${number}`).toBeLessThanOrEqual(1)
         if (position === undefined) {
@@ -115,9 +116,9 @@ test('a batch that a deposed leader wrote and that then timed out does not cause
     await world.admin.createTopic({ name: TOPIC, partitions: 1, replicationFactor: 1 })
     let isDeposed = true
     const net = new TamperingNet(world.options(), {
-      onAnswer: ({ api }, response) => {
+      onResponse: ({ api }, response) => {
         if (isDeposed && api.key === produceApi.key) {
-          refuse(response, ErrorCode.NOT_LEADER_OR_FOLLOWER)
+          setErrorCode(response, ErrorCode.NOT_LEADER_OR_FOLLOWER)
         }
       },
     })
@@ -129,7 +130,7 @@ test('a batch that a deposed leader wrote and that then timed out does not cause
     isDeposed = false
     const { offset } = await producer.send({ topic: TOPIC, value: 'next' })
     await producer.close()
-    const records = await everythingIn(world.options(), TOPIC)
+    const records = await readAllRecords(world.options(), TOPIC)
     expect(records.find((record) => record.offset === offset)).toMatchObject({ offset: 1 })
     expect(records.map(textOf)).toEqual(['lost', 'next'])
   })

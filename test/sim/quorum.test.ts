@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { campaign, replayOf, seedsFrom } from './quorum/campaign.ts'
+import { runQuorumCampaign, replayCommand, seedsFrom } from './quorum/campaign.ts'
 import { playScenario } from './quorum/play.ts'
 import { QuorumWorld } from './quorum/quorum-world.ts'
 import { type Scenario, scenarios } from './quorum/scenarios.ts'
@@ -9,8 +9,8 @@ const SEEDS = 4
 test.for(scenarios.map((scenario): [string, Scenario] => [scenario.name, scenario]))(
   'the quorum keeps committed records and recovers: %s',
   async ([, scenario]) => {
-    const { failures } = await campaign(scenario, seedsFrom(1, SEEDS))
-    expect(failures.map((failure) => `${failure.what}: ${replayOf(failure)}`)).toEqual([])
+    const { failures } = await runQuorumCampaign(scenario, seedsFrom(1, SEEDS))
+    expect(failures.map((failure) => `${failure.what}: ${replayCommand(failure)}`)).toEqual([])
   },
 )
 

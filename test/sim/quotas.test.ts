@@ -41,7 +41,7 @@ import {
 import type { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { getPage } from '../support/http-page.ts'
-import { type ClientWorld, inClientWorld, pass } from './support/client-world.ts'
+import { type ClientWorld, inClientWorld, sleep } from './support/client-world.ts'
 import { inCluster, type RoleCluster } from './support/role-cluster.ts'
 import { simulatedConfig, simulatedTools, startSimulatedNode } from './support/simulated-node.ts'
 
@@ -87,10 +87,10 @@ function produceAhead(connection: ClientConnection, count: number, valueBytes = 
 }
 
 /** Runs a test body on a node with the topic `t`, whose records never expire. */
-function withTopic(tell: (world: ClientWorld) => Promise<void>, ...overrides: string[]) {
+function withTopic(body: (world: ClientWorld) => Promise<void>, ...overrides: string[]) {
   const story = async (world: ClientWorld): Promise<void> => {
     await world.admin.createTopic({ name: 't' })
-    await tell(world)
+    await body(world)
   }
   return inClientWorld(1, story, ['log.retention.ms=-1', ...overrides])
 }
@@ -123,8 +123,8 @@ test("Samsa's producer and consumer keep to their byte rates without timeouts or
   withTopic(async (world) => {
     const { admin, clock } = world
     await limit(admin, ANY_USER, { producer_byte_rate: BYTE_RATE, consumer_byte_rate: BYTE_RATE })
-    const troubles: unknown[] = []
-    const options = { ...world.options(), onStall: (it: unknown) => void troubles.push(it) }
+    const stalls: unknown[] = []
+    const options = { ...world.options(), onStall: (it: unknown) => void stalls.push(it) }
     await using producer = new Producer({ ...options, batchBytesMax: RECORD_BYTES })
     const record = { topic: 't', key: null, value: Buffer.alloc(RECORD_BYTES) }
     await expectRunTime(clock, () =>
@@ -138,7 +138,7 @@ test("Samsa's producer and consumer keep to their byte rates without timeouts or
       for await (const some of consumer.readToEnd()) offsets.push(...some.map((it) => it.offset))
     })
     expect(offsets).toEqual(Array.from({ length: RUN_RECORDS }, (_, offset) => offset))
-    expect(troubles).toEqual([])
+    expect(stalls).toEqual([])
   }))
 
 test.each([0, 1])(
@@ -155,7 +155,7 @@ test.each([0, 1])(
           for (let sent = 0; sent < RUN_RECORDS; sent++)
             void connections[sent % 2]!.sendOnly(produceApi, 9, request)
         }
-        while ((await admin.endOffset(partition)) < RUN_RECORDS) await pass(clock, 2000)
+        while ((await admin.endOffset(partition)) < RUN_RECORDS) await sleep(clock, 2000)
       })
       expect(connections.map(({ isOpen }) => isOpen)).toEqual([true, true])
     }),
@@ -164,14 +164,14 @@ test.each([0, 1])(
 test('a throttled connection outlives the idle timeout, and resumes when its quota is removed', () =>
   withTopic(async ({ admin, clock, simulation }) => {
     await limit(admin, ANY_USER, { producer_byte_rate: 100 })
-    const answers = produceAhead(await connect(simulation), 3)
-    await pass(clock, 50_000)
+    const responses = produceAhead(await connect(simulation), 3)
+    await sleep(clock, 50_000)
     expect(await admin.endOffset(partition)).toBe(1)
     await admin.alterClientQuotas([{ entity: ANY_USER, remove: ['producer_byte_rate'] }])
-    await pass(clock, 100)
+    await sleep(clock, 100)
     expect(await admin.endOffset(partition)).toBe(3)
     // The batch with its headers is 101 seconds' worth of quota, of which the burst allowance covers ten.
-    expect((await answers).map((it) => Math.round(it.throttleTimeMs / 1000))).toEqual([91, 0, 0])
+    expect((await responses).map((it) => Math.round(it.throttleTimeMs / 1000))).toEqual([91, 0, 0])
   }, 'connections.max.idle.ms=10000'))
 
 test('quotas survive a restart, and a throttled connection that closes is freed at once', () =>
@@ -195,7 +195,7 @@ test('quotas survive a restart, and a throttled connection that closes is freed 
       -4,
     )
     connection.close()
-    await pass(clock, 100)
+    await sleep(clock, 100)
     expect(await metric(world, 'kafka_server_produce_queue_size')).toBe(0)
     await restarted.stop()
   }))
@@ -270,18 +270,20 @@ test('a client is limited to its request_percentage, even for requests rejected 
         return admit()
       },
     })
-    const ask = async (clientId: string, count: number): Promise<number> => {
+    const sendAs = async (clientId: string, count: number): Promise<number> => {
       const connection = await connect(simulation, 'node', clientId)
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         Array.from({ length: count }, () => connection.send(listGroupsApi, 3, listGroupsRequest())),
       )
-      return Math.max(...answers.map(({ throttleTimeMs }) => throttleTimeMs))
+      return Math.max(...responses.map(({ throttleTimeMs }) => throttleTimeMs))
     }
-    await expectRunTime(clock, async () => expect(await ask('plain', 5 * RUN_SECONDS)).toBe(1000))
-    expect(await ask('other', 100)).toBe(0)
+    await expectRunTime(clock, async () =>
+      expect(await sendAs('plain', 5 * RUN_SECONDS)).toBe(1000),
+    )
+    expect(await sendAs('other', 100)).toBe(0)
 
     requestMs = 5000
-    await ask('plain', 1)
+    await sendAs('plain', 1)
     const connection = await connect(simulation)
     const topics = Array.from({ length: 20_000 }, () => metadataRequestTopic({ name: '' }))
     const fromMs = clock.monotonicMs()
@@ -314,7 +316,7 @@ test("a connection over its address's connection rate is closed after a delay, a
     expect(await admitted('eager')).toBe(10)
     expect(clock.monotonicMs() - fromMs).toBeGreaterThan(900)
     expect(await admitted('other')).toBe(20)
-    await pass(clock, 11_000)
+    await sleep(clock, 11_000)
     expect(await admitted('eager')).toBe(10)
     expect(await metric(world, 'samsa_quota_connections_rejected_total')).toBe(50)
   }, WITH_METRICS))
@@ -332,16 +334,16 @@ function creationOf(counts: Record<string, number>, validateOnly = false): Creat
  */
 async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: string) {
   const { clock } = simulation.host('client').doors
-  const ask = async <Request, Response>(
+  const sendAs = async <Request, Response>(
     clientId: string,
     api: Api<Request, Response>,
     version: number,
     request: Request,
   ) => (await connect(simulation, host, clientId)).send(api, version, request)
   await limit(admin, { 'client-id': null }, { controller_mutation_rate: 0.5 })
-  await pass(clock, 1000)
+  await sleep(clock, 1000)
 
-  const strict = await ask('a', createTopicsApi, 6, creationOf({ one: 5, two: 5, three: 1 }))
+  const strict = await sendAs('a', createTopicsApi, 6, creationOf({ one: 5, two: 5, three: 1 }))
   expect(strict.topics.map(({ errorCode }) => errorCode)).toEqual([
     NONE,
     NONE,
@@ -353,9 +355,9 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
     topics: [createPartitionsRequestTopic({ name: 'one', count: 6, assignments: null })],
   })
   const deletion = deleteTopicsRequest({ topicNames: ['two'], timeoutMs: 1000 })
-  const refused = [{ errorCode: THROTTLING_QUOTA_EXCEEDED }]
-  expect((await ask('a', createPartitionsApi, 3, growth)).results).toMatchObject(refused)
-  expect((await ask('a', deleteTopicsApi, 5, deletion)).responses).toMatchObject(refused)
+  const rejected = [{ errorCode: THROTTLING_QUOTA_EXCEEDED }]
+  expect((await sendAs('a', createPartitionsApi, 3, growth)).results).toMatchObject(rejected)
+  expect((await sendAs('a', deleteTopicsApi, 5, deletion)).responses).toMatchObject(rejected)
 
   // An older client's request succeeds, and its next request is delayed.
   const old = await connect(simulation, host, 'a')
@@ -369,15 +371,15 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
   expect(clock.monotonicMs() - fromMs).toBeCloseTo(permissive.throttleTimeMs, -3)
 
   // validateOnly is charged, and an auto-created topic is charged to the client that requested it.
-  await ask('b', createTopicsApi, 7, creationOf({ large: 100 }, true))
+  await sendAs('b', createTopicsApi, 7, creationOf({ large: 100 }, true))
   for (const name of ['b', 'c']) {
     const topics = [metadataRequestTopic({ name })]
-    await ask(name, metadataApi, 9, metadataRequest({ topics, allowAutoTopicCreation: true }))
+    await sendAs(name, metadataApi, 9, metadataRequest({ topics, allowAutoTopicCreation: true }))
   }
   // Samsa's admin client waits and retries.
   const created = await admin.createTopics([{ name: 'x', partitions: 8 }, { name: 'y' }])
   expect([...created.values()].map(({ ok }) => ok)).toEqual([true, true])
-  await pass(clock, 1000)
+  await sleep(clock, 1000)
   return (await admin.listTopics()).map(({ name }) => name).sort()
 }
 
@@ -413,7 +415,7 @@ test(
       { name: 'b5', assignment: [[5, 4]] },
     ])
     await limit(admin, ANY_USER, { producer_byte_rate: 1500, consumer_byte_rate: 1 })
-    await cluster.pass(2000)
+    await cluster.sleep(2000)
     const throttled: boolean[] = []
     for (const name of ['b4', 'b5', 'b4', 'b5']) {
       const connection = await connect(cluster.simulation, name)

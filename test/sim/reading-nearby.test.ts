@@ -10,7 +10,7 @@ import {
   type FetchResponseTopicPartition,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { CLIENT_PORT, configOf, nameOf } from './cluster/cluster-node.ts'
+import { CLIENT_PORT, clusterNodeConfig, hostNameOf } from './cluster/cluster-node.ts'
 import { ClusterWorld } from './cluster/cluster-world.ts'
 
 const KEY = 'replica.selector.class'
@@ -18,7 +18,7 @@ const BY_RACK = `${KEY}=org.apache.kafka.common.replica.RackAwareReplicaSelector
 const BY_LEADER = `${KEY}=org.apache.kafka.common.replica.LeaderSelector`
 const topic = 'near'
 
-interface Asked {
+interface FetchOverrides {
   readonly version?: number
   readonly request?: Partial<FetchRequest>
   readonly partition?: Partial<FetchRequestTopicPartition>
@@ -40,10 +40,10 @@ class Racks {
     return simulation.complete(async () => {
       for (const node of nodes) await node.format()
       for (const node of nodes) node.start()
-      await this.world.whole('after startup', 30_000)
+      await this.world.awaitHealthy('after startup', 30_000)
       await admin.createTopic({ name: topic, assignment: [[1, 2, 3]] })
       for (const value of ['a', 'b']) await this.write(value)
-      await operator.pass(600)
+      await operator.sleep(600)
       await story()
     })
   }
@@ -55,16 +55,20 @@ class Racks {
   async fetch(
     node: number,
     fetchOffset: number,
-    { partition, request, version = 12 }: Asked = {},
+    { partition, request, version = 12 }: FetchOverrides = {},
   ): Promise<FetchResponseTopicPartition & { readonly bytes: number; readonly tookMs: number }> {
     const { simulation } = this.world
     const { clock, net } = simulation.host('operator').doors
     const connection = await ClientConnection.open(
-      { host: nameOf(node), port: CLIENT_PORT },
+      { host: hostNameOf(node), port: CLIENT_PORT },
       { net, clock, clientId: 'test', requestMsMax: 60_000, responseBytesMax: 1_000_000 },
     )
-    const asked = fetchRequestTopicPartition({ fetchOffset, partitionMaxBytes: 9999, ...partition })
-    const topics = [fetchRequestTopic({ topic, partitions: [asked] })]
+    const overrides = fetchRequestTopicPartition({
+      fetchOffset,
+      partitionMaxBytes: 9999,
+      ...partition,
+    })
+    const topics = [fetchRequestTopic({ topic, partitions: [overrides] })]
     const fromMs = simulation.nowMs
     const whole = fetchRequest({ replicaId: -1, minBytes: 1, maxBytes: 9999, topics, ...request })
     const { responses } = await connection.send(fetchApi, version, whole)
@@ -73,7 +77,7 @@ class Racks {
     return { ...answer, bytes: answer.records?.sizeBytes ?? 0, tookMs: simulation.nowMs - fromMs }
   }
 
-  async named(rackId: string, at: number = 0): Promise<number> {
+  async preferredReplica(rackId: string, at: number = 0): Promise<number> {
     return (await this.fetch(1, at, { request: { rackId } })).preferredReadReplica
   }
 }
@@ -85,17 +89,19 @@ test("a leader returns the replica in the consumer's rack as preferred, if it is
     const sent = await racks.fetch(1, 2, { request: { rackId: 'r2', maxWaitMs: 5000 } })
     expect(sent).toMatchObject({ preferredReadReplica: 2, bytes: 0, highWatermark: 2 })
     expect(sent.tookMs).toBeLessThan(50)
-    for (const rack of ['r1', 'r9', '']) expect(await racks.named(rack)).toBe(-1)
+    for (const rack of ['r1', 'r9', '']) expect(await racks.preferredReplica(rack)).toBe(-1)
     // Freeze the node: a killed one may leave the ISR at once, because its host refuses connections.
     nodes[2]!.host.freeze(60_000)
     const written = racks.write('c')
-    await operator.pass(100)
-    expect([await racks.named('r3', 2), await racks.named('r3', 3)]).toEqual([3, -1])
+    await operator.sleep(100)
+    expect([await racks.preferredReplica('r3', 2), await racks.preferredReplica('r3', 3)]).toEqual([
+      3, -1,
+    ])
     // Node 2 has the third record, which is not committed.
     expect(await racks.fetch(2, 2)).toMatchObject({ errorCode: 0, bytes: 0, highWatermark: 2 })
     expect(await racks.fetch(2, 3)).toMatchObject({ errorCode: 0, bytes: 0 })
     await written
-    expect(await racks.named('r3')).toBe(-1)
+    expect(await racks.preferredReplica('r3')).toBe(-1)
   })
 })
 
@@ -105,7 +111,7 @@ test('a parked fetch on a follower completes as soon as a record is committed', 
     for (const [round, isolationLevel] of [0, 1, 0].entries()) {
       const request = { maxWaitMs: 5000, isolationLevel }
       const waiting = [2, 3].map((node) => racks.fetch(node, 2 + round, { request }))
-      await racks.world.operator.pass(100)
+      await racks.world.operator.sleep(100)
       await racks.write('new')
       for (const { bytes, lastStableOffset, tookMs } of await Promise.all(waiting)) {
         expect([bytes > 0, lastStableOffset]).toEqual([true, 3 + round])
@@ -118,9 +124,9 @@ test('a parked fetch on a follower completes as soon as a record is committed', 
 test('with LeaderSelector no consumer is redirected; followers still serve fetches and return the same errors as leaders', () => {
   const racks = new Racks([BY_LEADER])
   return racks.play(async () => {
-    const codeOf = async (at: number, asked?: Asked): Promise<number> =>
-      (await racks.fetch(2, at, asked)).errorCode
-    expect(await racks.named('r2')).toBe(-1)
+    const codeOf = async (at: number, overrides?: FetchOverrides): Promise<number> =>
+      (await racks.fetch(2, at, overrides)).errorCode
+    expect(await racks.preferredReplica('r2')).toBe(-1)
     expect((await racks.fetch(2, 0)).records).toEqual((await racks.fetch(1, 0)).records)
     expect(await codeOf(3)).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
     expect(await codeOf(0, { version: 10 })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
@@ -146,9 +152,11 @@ test('a follower is not the preferred replica for records that its own retention
   return racks.play(async () => {
     const set = { 'log.retention.ms': '1' }
     await racks.world.admin.alterConfigs([{ type: 'broker', name: '2', set }])
-    await racks.world.operator.pass(1500)
+    await racks.world.operator.sleep(1500)
     expect((await racks.fetch(2, 0)).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
-    expect([await racks.named('r2', 0), await racks.named('r2', 2)]).toEqual([-1, 2])
+    expect([await racks.preferredReplica('r2', 0), await racks.preferredReplica('r2', 2)]).toEqual([
+      -1, 2,
+    ])
   })
 })
 
@@ -183,7 +191,7 @@ test("Samsa's consumer fetches from its own rack, and from the leader once that 
 })
 
 test('a node with an unknown selector class starts with a warning', () => {
-  const { warnings } = configOf(1, 3, [`${KEY}=com.example.Nearest`])
+  const { warnings } = clusterNodeConfig(1, 3, [`${KEY}=com.example.Nearest`])
   expect(warnings).toMatchObject([
     { key: KEY, message: expect.stringContaining('does not load Java classes') },
   ])

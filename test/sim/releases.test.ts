@@ -1,7 +1,7 @@
 import { METADATA_VERSION, METADATA_VERSION_MAX } from '@samsa/metadata'
 import { expect, test } from 'vitest'
 import { DATA } from './support/simulated-node.ts'
-import { WHOLE_MS_MAX, WrittenTopic } from './support/written-topic.ts'
+import { HEALTHY_MS_MAX, WrittenTopic } from './support/written-topic.ts'
 
 /** The level of metadata.version 3.3-IV3. */
 const METADATA_VERSION_MIN = 7
@@ -21,7 +21,7 @@ async function change(
   } catch (error) {
     return String(error)
   }
-  await world.operator.pass(100)
+  await world.operator.sleep(100)
   return (await world.admin.describeFeatures()).find((it) => it.name === name)?.level
 }
 
@@ -36,7 +36,7 @@ test('a cluster upgrades through every metadata.version under writes and node ki
       node.kill('process')
       await topic.write(1)
       node.start()
-      await world.whole(`at level ${level}`, WHOLE_MS_MAX)
+      await world.awaitHealthy(`at level ${level}`, HEALTHY_MS_MAX)
     }
     expect(await topic.read()).toEqual(topic.acknowledged)
   }, METADATA_VERSION_MIN)
@@ -57,7 +57,7 @@ test('levels can be downgraded if no metadata is lost, and a node that was down 
     expect(await change(topic, METADATA_VERSION, 23, true)).toBe(23)
     await topic.write(3)
     world.nodes[2]!.start()
-    await world.whole('with the node that was down', WHOLE_MS_MAX)
+    await world.awaitHealthy('with the node that was down', HEALTHY_MS_MAX)
     expect(await topic.read()).toEqual(topic.acknowledged)
   }, 15)
 })

@@ -1,10 +1,10 @@
 /** Tests a controller that restarts from an older disk, and so has forgotten its votes and acknowledgements. */
 import { readTextFile, replaceFile } from '@samsa/log'
 import { describe, expect, test } from 'vitest'
-import { type ClusterNode, copy, remove } from './cluster/cluster-node.ts'
+import { type ClusterNode, copy, removeRecursively } from './cluster/cluster-node.ts'
 import { compareReplicas } from './cluster/replicas.ts'
 import { DATA } from './support/simulated-node.ts'
-import { T0, WHOLE_MS_MAX, WrittenTopic } from './support/written-topic.ts'
+import { T0, HEALTHY_MS_MAX, WrittenTopic } from './support/written-topic.ts'
 
 const METADATA = `${DATA}/__cluster_metadata-0`
 const RECOVERY_MS = 20_000
@@ -36,20 +36,20 @@ class Restore extends WrittenTopic {
   }
 
   async restore(id: number): Promise<void> {
-    await remove(this.diskOf(id), DATA)
+    await removeRecursively(this.diskOf(id), DATA)
     await this.diskOf(id).rename('/backup', DATA)
   }
 
   async serve(...ids: number[]): Promise<void> {
     for (const id of ids) this.at(id).start()
-    await this.world.eventually('the nodes serve', WHOLE_MS_MAX, () =>
+    await this.world.eventually('the nodes serve', HEALTHY_MS_MAX, () =>
       ids.every((id) => this.at(id).isServing) ? undefined : `not all do ${this.failures.join()}`,
     )
   }
 
   async failureOfStart(id: number): Promise<string> {
     this.at(id).start()
-    await this.world.eventually('the node stops', WHOLE_MS_MAX, () =>
+    await this.world.eventually('the node stops', HEALTHY_MS_MAX, () =>
       this.failures.length > 0 ? undefined : 'it is still running',
     )
     return this.failures.pop()!
@@ -81,7 +81,7 @@ class Restore extends WrittenTopic {
     for (const id of pair) this.at(id).kill('process')
     const [stale, restored] = staleIs === 'leader' ? [leader, follower] : [follower, leader]
     await this.restore(restored)
-    await remove(this.diskOf(stale), '/backup')
+    await removeRecursively(this.diskOf(stale), '/backup')
     if (quorum === 'skips the epoch') await this.#skipEpochs(first)
     await this.serve(first, restored)
     this.restartProducer()
@@ -100,7 +100,7 @@ class Restore extends WrittenTopic {
 
   /** Waits until all replicas are in sync, and returns the records. Throws if replicas differ after one more write. */
   async settledRecords(): Promise<string[]> {
-    await this.world.whole('after the restore', WHOLE_MS_MAX)
+    await this.world.awaitHealthy('after the restore', HEALTHY_MS_MAX)
     await this.write(1)
     const records = await this.read()
     for (const node of this.world.nodes) node.kill('process')
@@ -144,7 +144,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
     const it = new Restore()
     return it.play(async () => {
       const { stale } = await it.fork('follower')
-      await it.world.operator.pass(2 * RECOVERY_MS)
+      await it.world.operator.sleep(2 * RECOVERY_MS)
       await it.write(20)
       const records = await it.read()
       await it.diskOf(stale).rename(METADATA, '/saved')
@@ -173,7 +173,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
       for (const id of others) await it.at(id).stop()
       await it.diskOf(stale).unlink(`${METADATA}/data-lost`)
       for (const id of others) {
-        await remove(it.diskOf(id), METADATA)
+        await removeRecursively(it.diskOf(id), METADATA)
         await copy(it.diskOf(stale), METADATA, METADATA, it.diskOf(id))
       }
       await it.serve(1, 2, 3)
@@ -192,7 +192,7 @@ test.for(['123', '132', '213', '231', '312', '321'])(
       await it.restore(3)
       for (const id of order) {
         it.at(Number(id)).start()
-        await it.world.operator.pass(4000)
+        await it.world.operator.sleep(4000)
       }
       expect(await it.settledRecords()).toEqual(it.acknowledged)
     })

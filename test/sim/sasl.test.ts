@@ -39,8 +39,8 @@ import { simulatedTools } from './support/simulated-node.ts'
 const SCRAM = 'SCRAM-SHA-256'
 const ALICE = '\0alice\0alice-secret'
 const BROKER = 4
-const PLAIN_WORDS = 'Authentication failed: Invalid username or password'
-const SCRAM_WORDS = `Authentication failed during authentication due to invalid credentials with SASL mechanism ${SCRAM}`
+const PLAIN_ERROR = 'Authentication failed: Invalid username or password'
+const SCRAM_ERROR = `Authentication failed during authentication due to invalid credentials with SASL mechanism ${SCRAM}`
 const noTopics = metadataRequest({ topics: [] })
 
 async function isServed(connection: ClientConnection): Promise<boolean> {
@@ -75,7 +75,7 @@ function altered(login: SaslLogin, change: (message: string) => string): SaslLog
   }
 }
 
-async function expectRefused(world: SaslWorld, login: SaslLogin, words: string): Promise<void> {
+async function expectRejected(world: SaslWorld, login: SaslLogin, words: string): Promise<void> {
   const fromMs = world.simulation.nowMs
   await expect(world.connect(login)).rejects.toMatchObject({
     errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
@@ -110,7 +110,7 @@ async function sendRaw(world: SaslWorld, ...pieces: Uint8Array[]): Promise<(numb
     onEnd: () => (end = 'closed'),
     onClose: () => (end = 'closed'),
   })
-  await world.pass(1000)
+  await world.sleep(1000)
   const frames: (number | string)[] = []
   for (let at = 0; at < received.length; at += 4 + received.readInt32BE(at)) {
     frames.push(received.readInt32BE(at) === 0 ? 'empty' : received.readInt32BE(at + 4))
@@ -204,7 +204,7 @@ describe('before authentication', () => {
     'a connection is closed after 30 seconds',
     withSasl(async (world) => {
       const [silent, loggedIn] = [await world.connect(), await world.connect(world.login('PLAIN'))]
-      await world.pass(30_100)
+      await world.sleep(30_100)
       expect([silent.isOpen, loggedIn.isOpen]).toEqual([false, true])
     }),
   )
@@ -261,24 +261,24 @@ describe('a login', () => {
           errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
           principalName: 'alice',
         })
-        await expectRefused(world, world.login(SCRAM, tokenId, password), SCRAM_WORDS)
-        await expectRefused(
+        await expectRejected(world, world.login(SCRAM, tokenId, password), SCRAM_ERROR)
+        await expectRejected(
           world,
           world.login(SCRAM, tokenId, 'wrong', 'tokenauth=true'),
-          SCRAM_WORDS,
+          SCRAM_ERROR,
         )
-        await expectRefused(
+        await expectRejected(
           world,
           world.login(SCRAM, 'unknown', password, 'tokenauth=true'),
-          SCRAM_WORDS,
+          SCRAM_ERROR,
         )
         expect(world.logged.join()).toContain(
           "delegation.token.secret.key differs from the controller's",
         )
         const connection = await world.connect(login)
-        await world.pass(10_000)
+        await world.sleep(10_000)
         expect(await isServed(connection)).toBe(false)
-        await expectRefused(world, login, SCRAM_WORDS)
+        await expectRejected(world, login, SCRAM_ERROR)
       },
       ['delegation.token.expiry.time.ms=10000'],
     ),
@@ -305,7 +305,7 @@ describe('a login', () => {
       expect(await isServed(await world.connect(login))).toBe(true)
       expect(world.logged.join()).toContain('any client can be any user')
       const expired = 'unsecuredLoginStringClaim_sub=carol unsecuredLoginLifetimeSeconds="-1"'
-      await expectRefused(
+      await expectRejected(
         world,
         world.login('OAUTHBEARER', '', '', expired),
         '{"status":"invalid_token"}',
@@ -364,16 +364,16 @@ test(
       for (const change of [renew, remove]) {
         expect((await change(bob)).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
       }
-      await world.pass(8000)
+      await world.sleep(8000)
       await renew(alice)
-      await world.pass(8000)
+      await world.sleep(8000)
       expect(await isServed(await world.connect(login))).toBe(true)
       const all = describeDelegationTokenRequest({ owners: null })
       expect((await alice.send(describeDelegationTokenApi, 2, all)).tokens).toMatchObject([
         { tokenId },
       ])
       await remove(alice)
-      await expectRefused(world, login, SCRAM_WORDS)
+      await expectRejected(world, login, SCRAM_ERROR)
       expect((await renew(alice)).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_NOT_FOUND)
     },
     ['delegation.token.expiry.time.ms=10000'],
@@ -390,10 +390,10 @@ describe('a failed login gets a delayed response with a uniform message', () => 
     ["another user's authorization id (CVE-2017-12610)", `bob${ALICE}`],
   ] as const)('PLAIN with %s', ([, message]) =>
     withSasl(async (world) => {
-      await expectRefused(
+      await expectRejected(
         world,
         altered(world.login('PLAIN'), () => message),
-        PLAIN_WORDS,
+        PLAIN_ERROR,
       )
       expect(world.logged.join()).not.toContain('-secret')
     })(),
@@ -413,10 +413,10 @@ describe('a failed login gets a delayed response with a uniform message', () => 
     ['a bad escape', /n=alice/, '$&=2X', 'malformed first'],
   ] as const)('SCRAM with %s', ([, part, replacement, reason]) =>
     withSasl(async (world) => {
-      await expectRefused(
+      await expectRejected(
         world,
         altered(world.login(SCRAM), (text) => text.replace(part, replacement)),
-        SCRAM_WORDS,
+        SCRAM_ERROR,
       )
       expect(world.logged.join()).toContain(reason)
     })(),
@@ -425,12 +425,12 @@ describe('a failed login gets a delayed response with a uniform message', () => 
   test(
     'SCRAM with a replayed exchange',
     withSasl(async (world) => {
-      const heard: string[] = []
-      await world.connect(altered(world.login(SCRAM), (text) => heard[heard.push(text) - 1]!))
+      const captured: string[] = []
+      await world.connect(altered(world.login(SCRAM), (text) => captured[captured.push(text) - 1]!))
       const connection = await world.connect()
       await handshake(connection, SCRAM)
-      await authenticate(connection, heard[0]!)
-      expect((await authenticate(connection, heard[1]!)).errorMessage).toBe(SCRAM_WORDS)
+      await authenticate(connection, captured[0]!)
+      expect((await authenticate(connection, captured[1]!)).errorMessage).toBe(SCRAM_ERROR)
     }),
   )
 })
@@ -465,7 +465,7 @@ describe('a session with a limited lifetime', () => {
     withSasl(async (world) => {
       const connection = await begin(world)
       expect(await isServed(connection)).toBe(true)
-      await world.pass(10_001)
+      await world.sleep(10_001)
       expect(await isServed(connection)).toBe(false)
     }, limited),
   )
@@ -495,12 +495,12 @@ describe('a session with a limited lifetime', () => {
         12,
         fetchRequest({ topics, minBytes: 1, maxWaitMs: 50_000 }),
       )
-      await world.pass(9000)
+      await world.sleep(9000)
       expect(connection.inFlight).toBe(1)
       const served: Promise<boolean>[] = []
       for (let second = 0; second < 80; second++) {
         served.push(isServed(connection))
-        await world.pass(1000)
+        await world.sleep(1000)
       }
       expect((await fetched).responses).toHaveLength(1)
       expect(await Promise.all(served)).not.toContain(false)
@@ -567,7 +567,7 @@ test(
         ].join('\n'),
       )
     const names = [...CONTROLLERS, 'b4', 'b5']
-    const refusals = () =>
+    const authenticationFailures = () =>
       cluster.logged.filter((line) => line.includes('authentication with another node'))
     cluster.scramUsers.push(
       scramUser({ name: 'node', mechanism: scramMechanisms[0]!, password: 'first' }, doors.random),
@@ -575,20 +575,20 @@ test(
     await Promise.all(names.map((name) => start(name, 'first')))
     const options = { ...doors, bootstrap: [{ host: 'b4', port: 9092 }], clientId: 'test' }
     expect(await cluster.create('b4', 'orders', 2)).toBe(ErrorCode.NONE)
-    await cluster.pass(12_000)
+    await cluster.sleep(12_000)
     const replicated = new Producer({ ...options, tools: simulatedTools() }).send({
       topic: 'orders',
       value: Buffer.from('x'),
     })
     expect(await cluster.timeOf(replicated)).toBeLessThan(1000)
-    expect(refusals()).toEqual([])
+    expect(authenticationFailures()).toEqual([])
 
     await new Admin(options).alterScramCredentials([
       { user: 'node', mechanism: SCRAM, password: 'second' },
     ])
     for (const name of names) cluster.simulation.host(name).kill('process')
     await Promise.all(names.map((name) => start(name, 'second')))
-    await cluster.pass(5000)
+    await cluster.sleep(5000)
     cluster.logged.length = 0
 
     // The brokers' password is wrong for PLAIN, which the follower logs once.
@@ -602,14 +602,14 @@ test(
       const resources = [
         incrementalAlterConfigsRequestResource({ resourceType: BROKER, resourceName, configs }),
       ]
-      await cluster.ask(
+      await cluster.send(
         `b${resourceName}`,
         incrementalAlterConfigsApi,
         incrementalAlterConfigsRequest({ resources }),
       )
     }
-    await cluster.pass(20_000)
-    expect(refusals()).toHaveLength(1)
+    await cluster.sleep(20_000)
+    expect(authenticationFailures()).toHaveLength(1)
   }),
 )
 
@@ -619,10 +619,10 @@ test(
     async (world) => {
       const idle = await world.connect()
       const fromMs = world.simulation.nowMs
-      await expectRefused(world, world.login(SCRAM, 'alice', 'wrong'), SCRAM_WORDS)
+      await expectRejected(world, world.login(SCRAM, 'alice', 'wrong'), SCRAM_ERROR)
       expect(world.simulation.nowMs - fromMs).toBeCloseTo(2000, -3)
       expect(idle.isOpen).toBe(true)
-      await world.pass(4000)
+      await world.sleep(4000)
       expect(idle.isOpen).toBe(false)
     },
     ['connection.failed.authentication.delay.ms=2000', 'samsa.login.deadline.ms=5000'],

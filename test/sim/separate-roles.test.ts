@@ -26,11 +26,11 @@ async function start(host: SimHost, logger: Logger, properties: string): Promise
 
 test('a broker whose controllers have already stopped shuts down promptly and without warnings', async () => {
   const simulation = new Simulation({ seed: 1 })
-  const troubles: string[] = []
+  const warnings: string[] = []
   const logger: Logger = {
     ...silentLogger,
     log: (level: LogLevel, message) => {
-      if (level !== 'info' && level !== 'debug') troubles.push(message)
+      if (level !== 'info' && level !== 'debug') warnings.push(message)
     },
     child: () => logger,
     atLevel: () => logger,
@@ -53,5 +53,5 @@ test('a broker whose controllers have already stopped shuts down promptly and wi
     await broker.stop()
     expect(simulation.nowMs - fromMs).toBeLessThan(STOP_MS_MAX)
   })
-  expect(troubles).toEqual([])
+  expect(warnings).toEqual([])
 })

@@ -2,10 +2,10 @@ import { Producer, valueOf } from '@samsa/client'
 import { expect, test } from 'vitest'
 import { ClusterWorld } from './cluster/cluster-world.ts'
 
-const WHOLE_MS_MAX = 60_000
+const HEALTHY_MS_MAX = 60_000
 const RATE = 10_000
 /** ID of the lagging node. */
-const LATE = 3
+const LAGGING = 3
 
 const sides = [
   {
@@ -18,7 +18,7 @@ const sides = [
     side: 'follower',
     rateKey: 'follower.replication.throttled.rate',
     listKey: 'follower.replication.throttled.replicas',
-    broker: LATE,
+    broker: LAGGING,
   },
 ] as const
 type Side = (typeof sides)[number]
@@ -27,7 +27,7 @@ type Side = (typeof sides)[number]
  * Node 1 leads the topics `copied` and `other`. The leader or follower side throttles two partitions of `copied`.
  * The lagging node starts out stopped.
  */
-class Copy {
+class ThrottledCopy {
   readonly world = new ClusterWorld({ seed: 1, nodes: 3 })
   readonly #side: Side
   readonly #producer = new Producer({ ...this.world.operator.options, lingerMs: 0 })
@@ -42,8 +42,8 @@ class Copy {
     return simulation.complete(async () => {
       for (const node of nodes) await node.format()
       for (const node of nodes) node.start()
-      await this.world.whole('after startup', WHOLE_MS_MAX)
-      const replicas = [1, 2, LATE]
+      await this.world.awaitHealthy('after startup', HEALTHY_MS_MAX)
+      const replicas = [1, 2, LAGGING]
       const configs = { [listKey]: list ?? `0:${broker},1:${broker},2:2` }
       await admin.createTopic({
         name: 'copied',
@@ -51,10 +51,10 @@ class Copy {
         configs,
       })
       await admin.createTopic({ name: 'other', assignment: [replicas] })
-      if (broker === LATE) await this.setRate(RATE)
-      await nodes[LATE - 1]!.stop()
+      if (broker === LAGGING) await this.setRate(RATE)
+      await nodes[LAGGING - 1]!.stop()
       // Wait until commits no longer wait for the stopped node.
-      await operator.pass(3500)
+      await operator.sleep(3500)
       await story()
     })
   }
@@ -78,12 +78,12 @@ class Copy {
     return longestMs
   }
 
-  async startLate(): Promise<void> {
-    const node = this.world.nodes[LATE - 1]!
+  async startLagging(): Promise<void> {
+    const node = this.world.nodes[LAGGING - 1]!
     // Set the leader's rate only now. Otherwise it would count the bytes already sent to the in-sync follower.
-    if (this.#side.broker !== LATE) await this.setRate(RATE)
+    if (this.#side.broker !== LAGGING) await this.setRate(RATE)
     node.start()
-    while (node.running === undefined) await this.world.operator.pass(5)
+    while (node.running === undefined) await this.world.operator.sleep(5)
   }
 
   get nowMs(): number {
@@ -104,9 +104,9 @@ class Copy {
 
   /** Returns the bytes that the lagging node copies in this many milliseconds, or while `work` runs. */
   async gained(work: number | (() => Promise<unknown>)): Promise<number> {
-    const before = sum(await this.bytesOn(LATE))
-    await (typeof work === 'number' ? this.world.operator.pass(work) : work())
-    return sum(await this.bytesOn(LATE)) - before
+    const before = sum(await this.bytesOn(LAGGING))
+    await (typeof work === 'number' ? this.world.operator.sleep(work) : work())
+    return sum(await this.bytesOn(LAGGING)) - before
   }
 }
 
@@ -120,12 +120,12 @@ function expectNear(value: number, wanted: number): void {
 test.for(sides)(
   "the $side's throttle holds its rate from the first second, and changing or removing the rate applies at once",
   (side) => {
-    const copy = new Copy(side)
+    const copy = new ThrottledCopy(side)
     return copy.play(async () => {
       for (const partition of [0, 1]) await copy.write('copied', partition, 80, 400)
-      await copy.startLate()
+      await copy.startLagging()
       for (let second = 0; second < 2; second++) expectNear(await copy.gained(1000), RATE)
-      const [first, second] = await copy.bytesOn(LATE)
+      const [first, second] = await copy.bytesOn(LAGGING)
       expectNear(first!, second!)
       await copy.setRate(0)
       await copy.gained(150)
@@ -135,7 +135,7 @@ test.for(sides)(
       await copy.setRate(1)
       await copy.setRate(null)
       await copy.gained(200)
-      expect(await copy.bytesOn(LATE)).toEqual(await copy.bytesOn(1))
+      expect(await copy.bytesOn(LAGGING)).toEqual(await copy.bytesOn(1))
     })
   },
 )
@@ -143,42 +143,42 @@ test.for(sides)(
 test.for(sides)(
   "under the $side's throttle, batches worth three seconds each are copied at the rate and do not block other partitions",
   (side) => {
-    const copy = new Copy(side)
+    const copy = new ThrottledCopy(side)
     const { admin, operator } = copy.world
     return copy.play(async () => {
       for (const partition of [0, 1, 2]) await copy.write('copied', partition, 2, 3 * RATE)
-      await copy.startLate()
+      await copy.startLagging()
       const fromMs = copy.nowMs
-      await operator.pass(1000)
-      expect((await copy.bytesOn(LATE))[2]).toBeGreaterThan(6 * RATE)
-      expect((await admin.describeTopic('other')).partitions[0]!.inSyncReplicas).toContain(LATE)
+      await operator.sleep(1000)
+      expect((await copy.bytesOn(LAGGING))[2]).toBeGreaterThan(6 * RATE)
+      expect((await admin.describeTopic('other')).partitions[0]!.inSyncReplicas).toContain(LAGGING)
       for (let round = 0; round < 10; round++) {
         expect(await copy.write('other', 0, 3, 100)).toBeLessThan(40)
-        await operator.pass(430)
+        await operator.sleep(430)
       }
-      await copy.world.whole('after the copy', WHOLE_MS_MAX)
+      await copy.world.awaitHealthy('after the copy', HEALTHY_MS_MAX)
       expectNear(copy.nowMs - fromMs, 12_000)
     })
   },
 )
 
 test.for(sides)("in-sync replicas count toward the $side's rate, but are not throttled", (side) => {
-  const copy = new Copy(side)
+  const copy = new ThrottledCopy(side)
   const { admin, operator } = copy.world
   return copy.play(async () => {
     await copy.write('copied', 0, 10, 2000)
-    await copy.startLate()
-    await operator.pass(1000)
-    expect((await admin.describeTopic('copied')).partitions[1]!.inSyncReplicas).toContain(LATE)
+    await copy.startLagging()
+    await operator.sleep(1000)
+    expect((await admin.describeTopic('copied')).partitions[1]!.inSyncReplicas).toContain(LAGGING)
     expect(await copy.write('copied', 1, 5, RATE)).toBeLessThan(40)
     expect(await copy.gained(3000)).toBe(0)
-    await copy.world.whole('after the copy', WHOLE_MS_MAX)
+    await copy.world.awaitHealthy('after the copy', HEALTHY_MS_MAX)
   }, '*')
 })
 
 test('with both throttles, batches worth three seconds each are copied at the rate', () => {
   const [leader, follower] = sides
-  const copy = new Copy(leader)
+  const copy = new ThrottledCopy(leader)
   return copy.play(async () => {
     const outcomes = await copy.world.admin.alterConfigs([
       { type: 'topic', name: 'copied', set: { [follower.listKey]: '*' } },
@@ -186,25 +186,25 @@ test('with both throttles, batches worth three seconds each are copied at the ra
     ])
     outcomes.forEach(valueOf)
     await copy.write('copied', 0, 12, 3 * RATE)
-    await copy.startLate()
+    await copy.startLagging()
     await copy.gained(4500)
     expect((await copy.gained(15_000)) / (15 * RATE)).toBeCloseTo(1, 1)
   })
 })
 
 test('commits do not wait for a just-restarted broker that is catching up under a throttle', () => {
-  const copy = new Copy(sides[1])
+  const copy = new ThrottledCopy(sides[1])
   const { nodes, operator } = copy.world
   return copy.play(async () => {
-    await copy.startLate()
-    await copy.world.whole('with the lagging node', WHOLE_MS_MAX)
+    await copy.startLagging()
+    await copy.world.awaitHealthy('with the lagging node', HEALTHY_MS_MAX)
     await copy.write('copied', 0, 1, 100)
-    await nodes[LATE - 1]!.stop()
+    await nodes[LAGGING - 1]!.stop()
     await copy.write('copied', 0, 10, RATE)
-    await copy.startLate()
+    await copy.startLagging()
     for (let round = 0; round < 10; round++) {
       expect(await copy.write('copied', 0, 1, 100)).toBeLessThan(40)
-      await operator.pass(100)
+      await operator.sleep(100)
     }
   })
 })

@@ -24,22 +24,22 @@ const SECURED = [
 
 async function grow(cluster: VotingCluster, name: string, settings?: string): Promise<void> {
   await cluster.join(name, settings)
-  await cluster.pass(1000)
+  await cluster.sleep(1000)
   expect(await cluster.add(name)).toBe('NONE')
 }
 
 async function restart(cluster: VotingCluster, name: string): Promise<void> {
   cluster.kill(name)
-  await cluster.pass(SETTLE_MS)
+  await cluster.sleep(SETTLE_MS)
   await cluster.join(name)
 }
 
 test(
   'three voters grow to five, replace a disk and shrink to three, and a producer loses nothing',
   inVotingCluster(async (cluster) => {
-    await cluster.found('b8', 'b9')
+    await cluster.bootstrap('b8', 'b9')
     await cluster.create('b8', 't', 2)
-    const { acknowledged, read } = await cluster.producing('t', async () => {
+    const { acknowledged, read } = await cluster.produceDuring('t', async () => {
       await grow(cluster, 'c4')
       await restart(cluster, await cluster.activeController('b8'))
       await grow(cluster, 'c5')
@@ -51,7 +51,7 @@ test(
       await restart(cluster, 'b9')
       expect(await cluster.create('b8', 'five')).toBe(ErrorCode.NONE)
       await Promise.all([cluster.join('c1'), cluster.join('c2')])
-      await cluster.pass(1000)
+      await cluster.sleep(1000)
       const newDisk = await cluster.directoryOf('c2', 'observers')
       expect(await cluster.add('c2')).toBe('DUPLICATE_VOTER')
       expect(await cluster.remove('c2')).toBe('NONE')
@@ -60,13 +60,13 @@ test(
       for (let left = 2; left > 0; left--) {
         const leader = await cluster.activeController('b8')
         expect(await cluster.remove(leader)).toBe('NONE')
-        await cluster.pass(SETTLE_MS)
+        await cluster.sleep(SETTLE_MS)
         expect(await cluster.voters()).not.toContain(leader)
         cluster.kill(leader)
       }
       expect(await cluster.voters()).toHaveLength(3)
       cluster.kill(await cluster.activeController('b8'))
-      await cluster.pass(SETTLE_MS)
+      await cluster.sleep(SETTLE_MS)
       expect(await cluster.create('b8', 'three')).toBe(ErrorCode.NONE)
     })
     expect(acknowledged.length).toBeGreaterThan(20)
@@ -83,11 +83,11 @@ test(
     expect(await cluster.remove('c1')).toBe('VOTER_NOT_FOUND')
     await grow(cluster, 'c2', first)
     expect(await cluster.remove('c1')).toBe('NONE')
-    await cluster.pass(SETTLE_MS)
+    await cluster.sleep(SETTLE_MS)
     // The former voter redirects a new broker. An existing broker has the voters in its log.
     await cluster.join('b9', first)
     cluster.kill('c2')
-    await cluster.pass(20_000)
+    await cluster.sleep(20_000)
     expect(cluster.logged.join('\n')).toMatch(/c1: the metadata quorum has no leader: .*node 2/)
     for (const name of ['c1', 'b8']) cluster.kill(name)
     await Promise.all([cluster.join('c2', first), cluster.join('b8', first)])
@@ -99,7 +99,7 @@ test(
 test(
   'an impossible voter change is rejected with the right error code',
   inVotingCluster(async (cluster) => {
-    await cluster.found('b8')
+    await cluster.bootstrap('b8')
     const active = await cluster.activeController('b8')
     const standby = CONTROLLERS.find((name) => name !== active)!
     expect(await cluster.add('b8')).toBe('INVALID_REQUEST')
@@ -121,17 +121,17 @@ test(
   inVotingCluster(async (cluster) => {
     await cluster.startWith('b8')
     await cluster.join('c4')
-    await cluster.pass(SETTLE_MS)
+    await cluster.sleep(SETTLE_MS)
     expect(await cluster.add('c4')).toBe('UNSUPPORTED_VERSION')
     const featureUpdates = [
       updateFeaturesRequestFeatureUpdate({ feature: 'kraft.version', maxVersionLevel: 1 }),
     ]
     const request = updateFeaturesRequest({ featureUpdates })
-    expect((await cluster.ask('b8', updateFeaturesApi, request)).errorCode).toBe(ErrorCode.NONE)
+    expect((await cluster.send('b8', updateFeaturesApi, request)).errorCode).toBe(ErrorCode.NONE)
     for (const name of [...CONTROLLERS, 'b8']) await restart(cluster, name)
     expect(await cluster.add('c4')).toBe('NONE')
     expect(await cluster.remove('c1')).toBe('NONE')
-    await cluster.pass(SETTLE_MS)
+    await cluster.sleep(SETTLE_MS)
     expect(await cluster.voters()).toEqual(['c2', 'c3', 'c4'])
   }),
 )
@@ -140,19 +140,19 @@ test(
   'with controller.quorum.auto.join.enable a controller becomes a voter by itself, and again with a new disk',
   inVotingCluster(async (cluster) => {
     const joining = `${BOOTSTRAP}\ncontroller.quorum.auto.join.enable=true`
-    await cluster.found('b8')
+    await cluster.bootstrap('b8')
     await expect(cluster.start('c4', joining.replace(/,.*/, ''))).rejects.toThrow('must specify')
     await Promise.all([
       cluster.join('c4', joining),
       cluster.join('c5', joining),
       cluster.join('c6'),
     ])
-    await cluster.pass(15_000)
+    await cluster.sleep(15_000)
     expect(await cluster.voters()).toEqual(['c1', 'c2', 'c3', 'c4', 'c5'])
     const before = await cluster.directoryOf('c4', 'currentVoters')
     await cluster.wipe('c4')
     await cluster.join('c4', joining)
-    await cluster.pass(15_000)
+    await cluster.sleep(15_000)
     expect(await cluster.voters()).toEqual(['c1', 'c2', 'c3', 'c4', 'c5'])
     expect(await cluster.directoryOf('c4', 'currentVoters')).not.toBe(before)
   }),

@@ -1,7 +1,7 @@
 import { nodeId } from '@samsa/base'
 import { describeQuorumApi, metadataApi, metadataRequest } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { quorumQuestion } from './support/quorum-question.ts'
+import { describeMetadataQuorumRequest } from './support/quorum-question.ts'
 import { CONTROLLERS, inCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 
 test(
@@ -12,9 +12,9 @@ test(
     await cluster.start('b4', `${settings}\nlisteners=PLAINTEXT://:9092`)
     await cluster.start('b5', `${settings}\nlisteners=PLAINTEXT://0.0.0.0:9092`)
     await cluster.create('b4', 't', 2)
-    await cluster.pass(5000)
+    await cluster.sleep(5000)
     for (const asked of ['b4', 'b5']) {
-      const { brokers, topics } = await cluster.ask(
+      const { brokers, topics } = await cluster.send(
         asked,
         metadataApi,
         metadataRequest({ topics: null }),
@@ -47,10 +47,10 @@ test.for([1, 3])(
       )
       await Promise.race([
         Promise.all([...starting, cluster.start('b4', servers)]),
-        cluster.pass(10_000),
+        cluster.sleep(10_000),
       ])
-      await cluster.pass(3000)
-      const { nodes } = await cluster.ask('b4', describeQuorumApi, quorumQuestion)
+      await cluster.sleep(3000)
+      const { nodes } = await cluster.send('b4', describeQuorumApi, describeMetadataQuorumRequest)
       expect(nodes.map(({ listeners }) => listeners[0]?.host)).toEqual(hosts)
     })(),
 )
@@ -60,7 +60,7 @@ test(
   inCluster(async (cluster) => {
     await cluster.startWith()
     await cluster.start('b4', `${STATIC_VOTERS}\nlisteners=PLAINTEXT://:9092`)
-    const { brokers } = await cluster.ask('b4', metadataApi, metadataRequest({ topics: [] }))
+    const { brokers } = await cluster.send('b4', metadataApi, metadataRequest({ topics: [] }))
     expect(brokers[0]!.host).toMatch(/^10\./)
   }),
 )

@@ -12,7 +12,7 @@ test(
     await cluster.wipe(wiped)
     for (let starts = 0; starts < 4; starts++) {
       const node = await cluster.start(wiped, `controller.quorum.voters=${wiped[1]}@${wiped}:9093`)
-      await cluster.pass(3000)
+      await cluster.sleep(3000)
       await node.stop()
     }
     expect(await cluster.create(active, 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
@@ -26,16 +26,16 @@ test(
   'a wiped broker advises declaring its directory lost only for partitions without another replica',
   inCluster(async (cluster) => {
     const startWiped = async (): Promise<string> => {
-      await cluster.pass(1000)
+      await cluster.sleep(1000)
       await cluster.wipe('b4')
       await cluster.start('b4')
       return cluster.logged.splice(0).join('\n')
     }
     const [, other] = await cluster.startWith('b4', 'b5')
     await cluster.create('b4', 'shared', 2)
-    const said = await startWiped()
-    expect(said).not.toContain('samsa.lost.log.dirs')
-    expect(said).toContain('copied from the leader')
+    const logged = await startWiped()
+    expect(logged).not.toContain('samsa.lost.log.dirs')
+    expect(logged).toContain('copied from the leader')
     await other!.stop()
     await cluster.create('b4', 'own')
     expect(await startWiped()).toContain('discard their records by setting samsa.lost.log.dirs=')

@@ -22,7 +22,7 @@ export interface BrokerProcessOptions {
   /** Data directory. Defaults to a new temporary directory. */
   readonly data?: string
   /** Parent of the broker's temporary directory. Defaults to the system's temporary directory. */
-  readonly below?: string
+  readonly parentDirectory?: string
   /** Whether to run the sources or the bundle. Defaults to the bundle, which is rebuilt if it is stale. */
   readonly program?: keyof typeof programs
   /** Limit on open file descriptors (`ulimit -n`). Defaults to the system's limit. */
@@ -32,11 +32,11 @@ export interface BrokerProcessOptions {
 }
 
 /** Command prefix that runs a program in a private mount namespace, without needing root. */
-const OWN_MOUNTS: readonly string[] = ['unshare', '--user', '--map-root-user', '--mount']
+const PRIVATE_MOUNTS: readonly string[] = ['unshare', '--user', '--map-root-user', '--mount']
 
 /** Whether this machine allows private mount namespaces. */
 export function canMount(): boolean {
-  const [command = '', ...args] = OWN_MOUNTS
+  const [command = '', ...args] = PRIVATE_MOUNTS
   return spawnSync(command, [...args, 'true']).status === 0
 }
 
@@ -69,7 +69,7 @@ export class BrokerProcess {
   }
 
   static async start(options: BrokerProcessOptions = {}): Promise<BrokerProcess> {
-    const folder = await mkdtemp(join(options.below ?? tmpdir(), 'samsa-broker-'))
+    const folder = await mkdtemp(join(options.parentDirectory ?? tmpdir(), 'samsa-broker-'))
     const broker = new BrokerProcess(folder, options)
     await broker.#start()
     return broker
@@ -113,7 +113,7 @@ export class BrokerProcess {
   }
 
   /** Kills the broker and keeps its data directory for inspection. Returns the directory's path. */
-  async leave(): Promise<string> {
+  async killAndKeepData(): Promise<string> {
     await this.kill()
     return this.data
   }
@@ -137,7 +137,7 @@ export class BrokerProcess {
       words.unshift('sh', '-c', `ulimit -n ${this.#descriptorsMax} && exec "$@"`, 'sh')
     }
     if (this.mounts !== undefined) {
-      words.unshift(...OWN_MOUNTS, 'sh', '-ec', `${this.mounts}\nexec "$@"`, 'sh')
+      words.unshift(...PRIVATE_MOUNTS, 'sh', '-ec', `${this.mounts}\nexec "$@"`, 'sh')
     }
     const [command = '', ...rest] = words
     const child = spawn(command, rest, { stdio: ['ignore', 'ignore', 'pipe'] })

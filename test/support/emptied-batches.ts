@@ -10,7 +10,7 @@ import { eventually } from './eventually.ts'
 import type { PlainClient, TopicName } from './plain-client.ts'
 
 /** Topic config with small segments that are compacted almost immediately. */
-export const cleanedAtOnce: Readonly<Record<string, string>> = {
+export const eagerCompactionConfigs: Readonly<Record<string, string>> = {
   'cleanup.policy': 'compact',
   'internal.segment.bytes': '16384',
   'min.cleanable.dirty.ratio': '0.01',
@@ -18,7 +18,7 @@ export const cleanedAtOnce: Readonly<Record<string, string>> = {
 }
 
 /** ID of the producer whose records are all superseded by another producer's and then compacted away. */
-export const FORGOTTEN = 7001
+export const SUPERSEDED_PRODUCER_ID = 7001
 const SUCCESSOR = 7002
 /** Number of records in the first batch, which compaction empties. */
 export const EMPTIED = 10
@@ -52,7 +52,7 @@ export async function writeEmptied(
     Array.from({ length: to - from }, (_, index) => {
       return { timestamp: Date.now(), ...recordOf(from + index) }
     })
-  const codes = [await produceAs(client, topic, FORGOTTEN, 0, some(0, EMPTIED))]
+  const codes = [await produceAs(client, topic, SUPERSEDED_PRODUCER_ID, 0, some(0, EMPTIED))]
   for (let from = 0; from < count; from += BATCH_RECORDS) {
     const batch = some(from, Math.min(count, from + BATCH_RECORDS))
     codes.push(await produceAs(client, topic, SUCCESSOR, from, batch))

@@ -5,16 +5,16 @@ const POLL_MS = 20
  * `condition`. An exception from `check` ends the wait immediately.
  */
 export async function eventually<Value>(
-  what: string,
-  look: () => Value | undefined | Promise<Value | undefined>,
+  condition: string,
+  check: () => Value | undefined | Promise<Value | undefined>,
   timeoutMs: number = 30_000,
 ): Promise<Value> {
   const deadline = Date.now() + timeoutMs
   for (;;) {
-    const value = await look()
+    const value = await check()
     if (value !== undefined) return value
     if (Date.now() > deadline)
-      throw new Error(`timed out after ${timeoutMs} ms waiting until: ${what}`)
+      throw new Error(`timed out after ${timeoutMs} ms waiting until: ${condition}`)
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }
 }

@@ -14,9 +14,9 @@ export function getPage(net: Pick<Net, 'connect'>, at: Address, path: string): P
       onData: (bytes) => pieces.push(bytes.slice()),
       onEnd: () => socket.end(),
       onClose: () => {
-        const answer = Buffer.concat(pieces).toString()
-        const status = Number(/^HTTP\/1\.1 (\d+)/.exec(answer)?.[1] ?? -1)
-        resolve({ status, text: answer.slice(answer.indexOf('\r\n\r\n') + 4) })
+        const response = Buffer.concat(pieces).toString()
+        const status = Number(/^HTTP\/1\.1 (\d+)/.exec(response)?.[1] ?? -1)
+        resolve({ status, text: response.slice(response.indexOf('\r\n\r\n') + 4) })
       },
     })
     // HTTP/1.0 avoids chunked encoding: the body ends when the connection closes.

@@ -78,7 +78,7 @@ export class PlainClient {
   }
 
   /** Sends a request in the newest version that both client and broker support. */
-  ask<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> {
+  send<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> {
     return this.connection.send(api, this.connection.versionOf(api), request)
   }
 
@@ -96,7 +96,7 @@ export class PlainClient {
         createTopicsRequestTopicConfig({ name: config, value }),
       ),
     })
-    const response = await this.ask(createTopicsApi, createTopicsRequest({ topics: [topic] }))
+    const response = await this.send(createTopicsApi, createTopicsRequest({ topics: [topic] }))
     const created = response.topics[0]
     if (created?.errorCode !== ErrorCode.NONE) {
       throw new Error(
@@ -104,7 +104,7 @@ export class PlainClient {
       )
     }
     const topicName = { name, topicId: created.topicId }
-    for (let index = 0; index < numPartitions; index++) await this.leading(topicName, index)
+    for (let index = 0; index < numPartitions; index++) await this.waitForLeader(topicName, index)
     return topicName
   }
 
@@ -112,7 +112,7 @@ export class PlainClient {
    * Resolves once the broker leads the partition. Polls with ListOffsets, because a follower would also serve a
    * Fetch.
    */
-  async leading(topic: TopicName, partition: number): Promise<void> {
+  async waitForLeader(topic: TopicName, partition: number): Promise<void> {
     await eventually(`${topic.name}-${partition} has a leader`, async () => {
       const { errorCode } = await this.#listOffsets(topic, partition, -1n)
       return errorCode === ErrorCode.NONE || undefined
@@ -132,7 +132,7 @@ export class PlainClient {
     const partition = deleteRecordsRequestTopicPartition({ partitionIndex, offset })
     const topic = deleteRecordsRequestTopic({ name, partitions: [partition] })
     const request = deleteRecordsRequest({ topics: [topic], timeoutMs: REQUEST_MS_MAX })
-    const { topics } = await this.ask(deleteRecordsApi, request)
+    const { topics } = await this.send(deleteRecordsApi, request)
     const errorCode = topics[0]?.partitions[0]?.errorCode
     if (errorCode !== ErrorCode.NONE)
       throw new Error(`DeleteRecords failed for topic ${name}: error ${errorCode}`)
@@ -153,10 +153,10 @@ export class PlainClient {
     })
     const request = produceRequest({ acks, timeoutMs: REQUEST_MS_MAX, topicData: [topic] })
     const response = await this.connection.send(produceApi, version, request)
-    const answer = response.responses[0]?.partitionResponses[0]
-    if (answer === undefined)
+    const partitionResponse = response.responses[0]?.partitionResponses[0]
+    if (partitionResponse === undefined)
       throw new Error(`the Produce response is missing partition ${name}-${index}`)
-    return answer
+    return partitionResponse
   }
 
   /** Fetches the records currently at `fetchOffset`, without waiting for more. */
@@ -181,8 +181,8 @@ export class PlainClient {
     const found = response.responses[0]?.partitions[0]
     if (found === undefined)
       throw new Error(`the Fetch response is missing partition ${name}-${partition}`)
-    const { records, ...told } = found
-    return { ...told, records: Buffer.concat([...(records?.pieces ?? [])]) }
+    const { records, ...fields } = found
+    return { ...fields, records: Buffer.concat([...(records?.pieces ?? [])]) }
   }
 
   async #listOffsets(
@@ -193,7 +193,7 @@ export class PlainClient {
     const wanted = listOffsetsRequestTopicPartition({ partitionIndex, timestamp })
     const topic = listOffsetsRequestTopic({ name, partitions: [wanted] })
     const request = listOffsetsRequest({ replicaId: -1, topics: [topic] })
-    const { topics } = await this.ask(listOffsetsApi, request)
+    const { topics } = await this.send(listOffsetsApi, request)
     const found = topics[0]?.partitions[0]
     if (found === undefined)
       throw new Error(`the ListOffsets response is missing partition ${name}-${partitionIndex}`)

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import type { Address } from '@samsa/base'
 
-const ANSWER_MS_MAX = 15_000
+const RESPONSE_MS_MAX = 15_000
 
 /** A TCP connection that gives a test full control of the bytes sent and access to the bytes received. */
 export class RawConnection {
@@ -88,8 +88,8 @@ export class RawConnection {
   /** Waits for data or a close. Uses the constructor's listeners, because adding one per wait would leak listeners. */
   #change(what: string): Promise<void> {
     return new Promise((resolve, reject) => {
-      const error = new Error(`timed out after ${ANSWER_MS_MAX} ms waiting for ${what}`)
-      const timer = setTimeout(() => reject(error), ANSWER_MS_MAX)
+      const error = new Error(`timed out after ${RESPONSE_MS_MAX} ms waiting for ${what}`)
+      const timer = setTimeout(() => reject(error), RESPONSE_MS_MAX)
       this.#wake = () => {
         clearTimeout(timer)
         resolve()

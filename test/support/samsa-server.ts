@@ -60,8 +60,8 @@ export class SamsaServer {
       await eventually('Samsa is ready', isReady, START_MS_MAX)
     } catch (error) {
       child.kill('SIGKILL')
-      const said = await readFile(logFile, 'utf8')
-      throw new Error(`${String(error)}\n${said}`, { cause: error })
+      const logText = await readFile(logFile, 'utf8')
+      throw new Error(`${String(error)}\n${logText}`, { cause: error })
     }
     return new SamsaServer(child)
   }

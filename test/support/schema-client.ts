@@ -13,7 +13,7 @@ const CORRELATION_ID = 1
 
 export const CLOSED = 'closed'
 /** A response as JSON, or `CLOSED` if the broker closed the connection instead. */
-export type Answered = JsonObject | typeof CLOSED
+export type ResponseOrClosed = JsonObject | typeof CLOSED
 
 /** Looks up an API by its Kafka name, such as `ListOffsets`. */
 export function apiOf(name: string): AnyApi {
@@ -38,34 +38,34 @@ export function frameOf(name: string, version: number, request: JsonObject): Buf
 }
 
 /** Sends a request on an open connection and decodes the whole response. */
-export async function askOn(
+export async function sendRequestOn(
   connection: RawConnection,
   name: string,
   version: number,
   request: JsonObject,
-): Promise<Answered> {
+): Promise<ResponseOrClosed> {
   connection.send(frameOf(name, version, request))
   const frame = await connection.frameOrEnd()
-  return frame === undefined ? CLOSED : answerOf(frame, name, version)
+  return frame === undefined ? CLOSED : decodeResponse(frame, name, version)
 }
 
 /** Sends a request on a new connection and closes the connection after the response. */
-export async function ask(
+export async function sendRequest(
   address: Address,
   name: string,
   version: number,
   request: JsonObject,
-): Promise<Answered> {
+): Promise<ResponseOrClosed> {
   const connection = await RawConnection.open(address)
   try {
-    return await askOn(connection, name, version, request)
+    return await sendRequestOn(connection, name, version, request)
   } finally {
     connection.close()
   }
 }
 
 /** Decodes a response frame to JSON. Throws if any bytes are left over. */
-export function answerOf(frame: Buffer, name: string, version: number): JsonObject {
+export function decodeResponse(frame: Buffer, name: string, version: number): JsonObject {
   const api = apiOf(name)
   const reader = new Reader(frame)
   const id = reader.int32()

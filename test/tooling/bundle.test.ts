@@ -22,7 +22,7 @@ process.stdout.write(JSON.stringify([greeting, ...process.argv.slice(2)]))
 `
 
 interface Start {
-  readonly said: unknown
+  readonly output: unknown
   /** Whether this start rebuilt the bundle. */
   readonly isBundled: boolean
 }
@@ -37,7 +37,7 @@ function start(...args: readonly string[]): Start {
   const before = bundledMs()
   const { stdout, stderr } = spawnSync('node', [path('packages/cli/bin/start.mjs'), ...args])
   expect(stderr.toString()).toBe('')
-  return { said: JSON.parse(stdout.toString()), isBundled: bundledMs() !== before }
+  return { output: JSON.parse(stdout.toString()), isBundled: bundledMs() !== before }
 }
 
 /** Returns the time when the bundle was renamed into place, or undefined if there is no bundle. */
@@ -76,8 +76,8 @@ beforeEach(() => {
 afterEach(() => planted.remove())
 
 test('the first start builds the bundle, and the next start reuses it', () => {
-  expect(start('dev')).toEqual({ said: ['one', 'dev'], isBundled: true })
-  expect(start('dev')).toEqual({ said: ['one', 'dev'], isBundled: false })
+  expect(start('dev')).toEqual({ output: ['one', 'dev'], isBundled: true })
+  expect(start('dev')).toEqual({ output: ['one', 'dev'], isBundled: false })
 })
 
 test('a changed source triggers a rebuild, but a file outside the bundle does not', () => {
@@ -86,7 +86,7 @@ test('a changed source triggers a rebuild, but a file outside the bundle does no
   expect(start('dev').isBundled).toBe(false)
   writeFileSync(path('packages/cli/src/greeting.ts'), "export const greeting: string = 'three'\n")
   touch('packages/cli/src/greeting.ts')
-  expect(start('dev')).toEqual({ said: ['three', 'dev'], isBundled: true })
+  expect(start('dev')).toEqual({ output: ['three', 'dev'], isBundled: true })
 })
 
 test('the bundle exists at every moment of a rebuild, so concurrent starts always find one', () => {
@@ -117,12 +117,19 @@ test('a changed lockfile or a deleted source triggers a rebuild', () => {
     path('packages/cli/src/main.ts'),
     main.replace('greeting.ts', 'unused.ts').replaceAll('greeting', 'unused'),
   )
-  expect(start('dev')).toEqual({ said: ['two', 'dev'], isBundled: true })
+  expect(start('dev')).toEqual({ output: ['two', 'dev'], isBundled: true })
 })
 
 test("arguments are passed unchanged, except for the package manager's -- separator", () => {
-  expect(start('dev', '--', '--port', '0').said).toEqual(['one', 'dev', '--port', '0'])
-  expect(start('dev', '-o', 'a=b', '--', 'c').said).toEqual(['one', 'dev', '-o', 'a=b', '--', 'c'])
+  expect(start('dev', '--', '--port', '0').output).toEqual(['one', 'dev', '--port', '0'])
+  expect(start('dev', '-o', 'a=b', '--', 'c').output).toEqual([
+    'one',
+    'dev',
+    '-o',
+    'a=b',
+    '--',
+    'c',
+  ])
 })
 
 test('the bundle has a source map that points to the sources', () => {
@@ -147,7 +154,7 @@ test('the bundle runs in strict mode, like its sources', () => {
   const strict = 'function isStrict(this: unknown): boolean { return this === undefined }'
   const say = 'process.stdout.write(String(isStrict()))'
   writeFileSync(path('packages/cli/src/main.ts'), `${strict}\n${say}\n`)
-  expect(start('dev').said).toBe(true)
+  expect(start('dev').output).toBe(true)
 })
 
 test('the code cache of a killed run is kept, and is used only for the same bundle', async () => {
@@ -165,15 +172,15 @@ test('the code cache of a killed run is kept, and is used only for the same bund
     child.kill('SIGKILL')
     await ended
   }
-  expect(start('dev')).toEqual({ said: ['one', 'dev'], isBundled: false })
+  expect(start('dev')).toEqual({ output: ['one', 'dev'], isBundled: false })
   const damaged = readFileSync(code)
   damaged.fill(0, damaged.length / 2)
   writeFileSync(code, damaged)
-  expect(start('dev').said).toEqual(['one', 'dev'])
+  expect(start('dev').output).toEqual(['one', 'dev'])
   // Keep the source length unchanged, because that is all that V8 checks before it accepts cached code.
   writeFileSync(path('packages/cli/src/greeting.ts'), "export const greeting: string = 'two'\n")
   touch('packages/cli/src/greeting.ts')
-  expect(start('dev')).toEqual({ said: ['two', 'dev'], isBundled: true })
+  expect(start('dev')).toEqual({ output: ['two', 'dev'], isBundled: true })
 })
 
 test('a killed run from the sources also keeps its code cache', async () => {
@@ -182,7 +189,7 @@ test('a killed run from the sources also keeps its code cache', async () => {
   const child = spawn('node', [path('packages/cli/bin/samsa.mjs')], { stdio: 'ignore', env })
   const ended = once(child, 'close')
   const cache = path('node_modules/.cache/node-compile')
-  const isKept = (): boolean => existsSync(cache) && compiled(cache) > 0
+  const isKept = (): boolean => existsSync(cache) && countFiles(cache) > 0
   try {
     await vi.waitUntil(isKept, 20_000)
   } finally {
@@ -193,7 +200,7 @@ test('a killed run from the sources also keeps its code cache', async () => {
 })
 
 /** Counts the files in a directory tree. */
-function compiled(folder: string): number {
+function countFiles(folder: string): number {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
   return entries.filter((entry) => entry.isFile()).length
 }

@@ -13,11 +13,11 @@ describe('the lint command', () => {
     expect(run.exitCode).not.toBe(0)
   })
 
-  test.each(violations)('rejects $promise', ({ path, rule, says }) => {
+  test.each(violations)('rejects $promise', ({ path, rule, expectedMessage }) => {
     expect(run.findings.filter((finding) => finding.startsWith(`${path} `))).toEqual([
       `${path} ${rule}`,
     ])
-    expect(run.messages.get(path)).toMatch(says)
+    expect(run.messages.get(path)).toMatch(expectedMessage)
   })
 
   test('reports nothing for files that follow the rules', async () => {

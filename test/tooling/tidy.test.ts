@@ -42,12 +42,12 @@ describe('tidy', () => {
   })
 
   test('fails on a tree with problems, and reports only the planted ones', () => {
-    const expected = violations.reduce((sum, { finds }) => sum + finds.length, 0)
+    const expected = violations.reduce((sum, { expectedLines }) => sum + expectedLines.length, 0)
     expect(run.lines.slice(0, -1)).toHaveLength(expected)
     expect(run.exitCode).toBe(1)
   })
 
-  test.each(violations)('rejects $promise', ({ finds }) => {
-    for (const line of finds) expect(run.lines).toContainEqual(expect.stringMatching(line))
+  test.each(violations)('rejects $promise', ({ expectedLines }) => {
+    for (const line of expectedLines) expect(run.lines).toContainEqual(expect.stringMatching(line))
   })
 })

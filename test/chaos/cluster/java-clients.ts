@@ -6,9 +6,9 @@ import type { Recorder } from './recorder.ts'
 
 const RECORDS_PER_SECOND = 200
 /** Upper bound on the records that were in flight, and never reported, when the producer stopped. */
-const UNTOLD_RECORDS_MAX = 1000
+const UNREPORTED_RECORDS_MAX = 1000
 
-interface Place {
+interface TopicPartition {
   readonly topic: string
   readonly partition: number
 }
@@ -18,17 +18,21 @@ type Event =
       readonly name: 'producer_send_success'
       readonly value: string
       readonly offset: number
-    } & Place)
-  | { readonly name: 'partitions_assigned'; readonly partitions: readonly Place[] }
-  | ({ readonly name: 'record_data'; readonly value: string; readonly offset: number } & Place)
+    } & TopicPartition)
+  | { readonly name: 'partitions_assigned'; readonly partitions: readonly TopicPartition[] }
+  | ({
+      readonly name: 'record_data'
+      readonly value: string
+      readonly offset: number
+    } & TopicPartition)
   | {
       readonly name: 'records_consumed'
-      readonly partitions: readonly (Place & { readonly maxOffset: number })[]
+      readonly partitions: readonly (TopicPartition & { readonly maxOffset: number })[]
     }
   | {
       readonly name: 'offsets_committed'
       readonly success: boolean
-      readonly offsets: readonly (Place & { readonly offset: number })[]
+      readonly offsets: readonly (TopicPartition & { readonly offset: number })[]
     }
   | { readonly name: 'startup_complete' }
 
@@ -37,12 +41,8 @@ class JavaClient {
   readonly #child: ChildProcess
   readonly #ended: Promise<unknown>
 
-  constructor(
-    words: readonly string[],
-    kit: string,
-    onEvent: (event: Event, atMs: number) => void,
-  ) {
-    this.#child = spawn(join(kit, 'kafka'), ['tool', ...words], {
+  constructor(args: readonly string[], kit: string, onEvent: (event: Event, atMs: number) => void) {
+    this.#child = spawn(join(kit, 'kafka'), ['tool', ...args], {
       stdio: ['ignore', 'pipe', 'ignore'],
       env: { ...process.env, KAFKA_HEAP_OPTS: '-Xmx128m' },
     })
@@ -66,22 +66,27 @@ export class JavaProducer {
   readonly #recorder: Recorder
   readonly #topic: string
   readonly #startMs: number
-  readonly #acknowledged: { place: Place; value: string; offset: number; atMs: number }[]
+  readonly #acknowledged: {
+    topicPartition: TopicPartition
+    value: string
+    offset: number
+    atMs: number
+  }[]
 
   constructor(kit: string, recorder: Recorder, bootstrap: string, topic: string) {
     this.#recorder = recorder
     this.#topic = topic
     this.#startMs = Date.now()
     this.#acknowledged = []
-    const words = ['--bootstrap-server', bootstrap, '--topic', topic, '--value-prefix', '1']
+    const args = ['--bootstrap-server', bootstrap, '--topic', topic, '--value-prefix', '1']
     const rate = ['--throughput', String(RECORDS_PER_SECOND)]
     this.#client = new JavaClient(
-      ['kafka-verifiable-producer', ...words, ...rate],
+      ['kafka-verifiable-producer', ...args, ...rate],
       kit,
       (event, atMs) => {
         if (event.name !== 'producer_send_success') return
         const { offset, partition, value } = event
-        this.#acknowledged.push({ place: { topic, partition }, value, offset, atMs })
+        this.#acknowledged.push({ topicPartition: { topic, partition }, value, offset, atMs })
       },
     )
   }
@@ -98,7 +103,7 @@ export class JavaProducer {
     await this.#client.stop()
     const topic = this.#topic
     const numbers = this.#acknowledged.map(({ value }) => Number(value.split('.').at(-1)))
-    const last = numbers.reduce((most, each) => Math.max(most, each), 0) + UNTOLD_RECORDS_MAX
+    const last = numbers.reduce((most, each) => Math.max(most, each), 0) + UNREPORTED_RECORDS_MAX
     for (let number = 0; number <= last; number++) {
       const sent = {
         topic,
@@ -107,10 +112,10 @@ export class JavaProducer {
         acks: -1,
         isIdempotent: true,
       } as const
-      this.#recorder.tell({ kind: 'send', ...sent }, this.#startMs)
+      this.#recorder.record({ kind: 'send', ...sent }, this.#startMs)
     }
-    for (const { atMs, offset, place, value } of this.#acknowledged) {
-      this.#recorder.tell({ kind: 'acknowledged', ...place, value, offset }, atMs)
+    for (const { atMs, offset, topicPartition, value } of this.#acknowledged) {
+      this.#recorder.record({ kind: 'acknowledged', ...topicPartition, value, offset }, atMs)
     }
   }
 }
@@ -120,7 +125,7 @@ export class JavaConsumer {
   readonly #client: JavaClient
 
   constructor(kit: string, recorder: Recorder, bootstrap: string, group: string, topic: string) {
-    const words = [
+    const args = [
       '--bootstrap-server',
       bootstrap,
       '--topic',
@@ -131,24 +136,27 @@ export class JavaConsumer {
     ]
     const start = ['--reset-policy', 'earliest']
     this.#client = new JavaClient(
-      ['kafka-verifiable-consumer', ...words, ...start],
+      ['kafka-verifiable-consumer', ...args, ...start],
       kit,
       (event, atMs) => {
         if (event.name === 'partitions_assigned') {
           const { partitions } = event
-          recorder.tell({ kind: 'assigned', group, partitions }, atMs)
-          for (const place of partitions)
-            recorder.tell({ kind: 'position', ...place, offset: -1 }, atMs)
+          recorder.record({ kind: 'assigned', group, partitions }, atMs)
+          for (const topicPartition of partitions)
+            recorder.record({ kind: 'position', ...topicPartition, offset: -1 }, atMs)
         } else if (event.name === 'record_data') {
           const { offset, partition, value } = event
-          recorder.tell({ kind: 'read', topic, partition, offset, value }, atMs)
+          recorder.record({ kind: 'read', topic, partition, offset, value }, atMs)
         } else if (event.name === 'records_consumed') {
           for (const { maxOffset, partition } of event.partitions) {
-            recorder.tell({ kind: 'commit', group, topic, partition, offset: maxOffset + 1 }, atMs)
+            recorder.record(
+              { kind: 'commit', group, topic, partition, offset: maxOffset + 1 },
+              atMs,
+            )
           }
         } else if (event.name === 'offsets_committed' && event.success) {
           for (const { offset, partition } of event.offsets) {
-            recorder.tell({ kind: 'committed', group, topic, partition, offset }, atMs)
+            recorder.record({ kind: 'committed', group, topic, partition, offset }, atMs)
           }
         }
       },

@@ -1,17 +1,17 @@
 import { describe, HistoryChecker, type HistoryReport } from '@samsa/testkit/history'
-import { mergedHistory } from '../../history/history-files.ts'
+import { mergeHistories } from '../../history/history-files.ts'
 
 /** Checks the history files together, as `pnpm check:history` does, and prints the findings. */
-export async function judge(
+export async function checkHistories(
   histories: readonly string[],
-  say: (line: string) => void,
+  print: (line: string) => void,
 ): Promise<HistoryReport> {
   const checker = new HistoryChecker({ gaps: {} })
-  for await (const operation of mergedHistory(histories)) checker.add(operation)
+  for await (const operation of mergeHistories(histories)) checker.add(operation)
   const report = checker.finish()
-  for (const line of describe(report, () => undefined)) say(line)
+  for (const line of describe(report, () => undefined)) print(line)
   const { keptRecords, operations } = report.figures
   const anomalies = [...report.counts.values()].reduce((sum, each) => sum + each, 0)
-  say(`\n${operations} operations, ${keptRecords} kept records read, ${anomalies} anomalies`)
+  print(`\n${operations} operations, ${keptRecords} kept records read, ${anomalies} anomalies`)
   return report
 }

@@ -61,7 +61,7 @@ export class RecordedProducer {
   async #send(partition: number, values: readonly string[]): Promise<boolean> {
     const topic = this.#topic
     for (const value of values) {
-      this.#recorder.tell({ kind: 'send', topic, partition, value, acks: -1, isIdempotent: true })
+      this.#recorder.record({ kind: 'send', topic, partition, value, acks: -1, isIdempotent: true })
     }
     try {
       const [metadata] = await this.#producer.send({
@@ -72,12 +72,13 @@ export class RecordedProducer {
       const base = Number(metadata!.baseOffset)
       for (const [at, value] of values.entries()) {
         const offset = base < 0 ? -1 : base + at
-        this.#recorder.tell({ kind: 'acknowledged', topic, partition, value, offset })
+        this.#recorder.record({ kind: 'acknowledged', topic, partition, value, offset })
       }
       this.acknowledged += values.length
       return true
     } catch {
-      for (const value of values) this.#recorder.tell({ kind: 'unknown', topic, partition, value })
+      for (const value of values)
+        this.#recorder.record({ kind: 'unknown', topic, partition, value })
       return false
     }
   }
@@ -108,14 +109,15 @@ export class RecordedConsumer {
         topic,
         partition,
       }))
-      recorder.tell({ kind: 'assigned', group, partitions })
-      for (const place of partitions) recorder.tell({ kind: 'position', ...place, offset: -1 })
+      recorder.record({ kind: 'assigned', group, partitions })
+      for (const topicPartition of partitions)
+        recorder.record({ kind: 'position', ...topicPartition, offset: -1 })
     })
     // A commit just before a rejoin resolves without being sent. This event fires only on a response.
     this.#consumer.on(this.#consumer.events.COMMIT_OFFSETS, ({ payload }) => {
       for (const { partitions } of payload.topics) {
         for (const { offset, partition } of partitions) {
-          recorder.tell({ kind: 'committed', group, topic, partition, offset: Number(offset) })
+          recorder.record({ kind: 'committed', group, topic, partition, offset: Number(offset) })
         }
       }
     })
@@ -128,17 +130,17 @@ export class RecordedConsumer {
         if (!given.isRunning() || given.isStale()) return
         for (const { offset, value } of messages) {
           const read = { offset: Number(offset), value: String(value) }
-          recorder.tell({ kind: 'read', topic, partition, ...read })
+          recorder.record({ kind: 'read', topic, partition, ...read })
         }
         const offset = Number(messages.at(-1)!.offset) + 1
         const commit = { group, topic, partition, offset }
-        recorder.tell({ kind: 'commit', ...commit })
+        recorder.record({ kind: 'commit', ...commit })
         try {
           await this.#consumer.commitOffsets([{ topic, partition, offset: String(offset) }])
           await given.heartbeat()
         } catch (error) {
           // The batch will be delivered again.
-          recorder.tell({ kind: 'position', topic, partition, offset: -1 })
+          recorder.record({ kind: 'position', topic, partition, offset: -1 })
           throw error
         }
       },
@@ -160,15 +162,19 @@ export async function recordOffsets(
 ): Promise<void> {
   const admin = kafka.admin()
   await admin.connect()
-  const places = Array.from({ length: partitions }, (_, partition) => ({ topic, partition }))
-  const told = await eventually(`the offsets of group ${group}`, () => {
-    for (const place of places) recorder.tell({ kind: 'offsetAsked', group, ...place })
+  const topicPartitions = Array.from({ length: partitions }, (_, partition) => ({
+    topic,
+    partition,
+  }))
+  const fetched = await eventually(`the offsets of group ${group}`, () => {
+    for (const topicPartition of topicPartitions)
+      recorder.record({ kind: 'offsetAsked', group, ...topicPartition })
     // A new coordinator returns an error while it loads the offsets.
     return admin.fetchOffsets({ groupId: group, topics: [topic] }).catch(() => undefined)
   })
-  for (const { offset, partition } of told[0]!.partitions) {
+  for (const { offset, partition } of fetched[0]!.partitions) {
     const found = { group, topic, partition, offset: Number(offset) }
-    recorder.tell({ kind: 'offsetFetched', ...found })
+    recorder.record({ kind: 'offsetFetched', ...found })
   }
   await admin.disconnect()
 }
@@ -185,20 +191,21 @@ export async function readToEnd(kafka: Kafka, recorder: Recorder, topic: string)
   const consumer = kafka.consumer({ groupId: `reader-${process.pid}-${Date.now()}` })
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })
-  const places = [...ends.keys()].map((partition) => ({ topic, partition }))
-  recorder.tell({ kind: 'assigned', partitions: places })
-  for (const place of places) recorder.tell({ kind: 'position', ...place, offset: 0 })
+  const topicPartitions = [...ends.keys()].map((partition) => ({ topic, partition }))
+  recorder.record({ kind: 'assigned', partitions: topicPartitions })
+  for (const topicPartition of topicPartitions)
+    recorder.record({ kind: 'position', ...topicPartition, offset: 0 })
   const { promise, resolve } = Promise.withResolvers<void>()
   await consumer.run({
     eachMessage: ({ message, partition }) => {
       const offset = Number(message.offset)
-      recorder.tell({ kind: 'read', topic, partition, offset, value: String(message.value) })
+      recorder.record({ kind: 'read', topic, partition, offset, value: String(message.value) })
       if (offset + 1 === ends.get(partition)) missing.delete(partition)
       if (missing.size === 0) resolve()
       return Promise.resolve()
     },
   })
   await promise
-  for (const [partition, offset] of ends) recorder.tell({ kind: 'end', topic, partition, offset })
+  for (const [partition, offset] of ends) recorder.record({ kind: 'end', topic, partition, offset })
   await consumer.disconnect()
 }

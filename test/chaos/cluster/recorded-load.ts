@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { eventually } from '../../support/eventually.ts'
-import { judge } from './judge.ts'
+import { checkHistories } from './judge.ts'
 import { readToEnd, RecordedProducer } from './kafkajs-clients.ts'
 import { Recorder } from './recorder.ts'
 
@@ -9,7 +9,7 @@ const PROGRESS_MS_MAX = 120_000
 
 export interface LoadOptions {
   /** Directory for the history files. */
-  readonly folder: string
+  readonly directory: string
   readonly bootstrap: string
   readonly topic: string
   readonly partitions: number
@@ -44,7 +44,7 @@ export class RecordedLoad {
 
   /** Creates a recorder for another client, whose history is included in the check. */
   recorder(client: string): Recorder {
-    const recorder = new Recorder(join(this.#options.folder, `${client}.history`), client)
+    const recorder = new Recorder(join(this.#options.directory, `${client}.history`), client)
     this.#recorders.push(recorder)
     return recorder
   }
@@ -52,8 +52,8 @@ export class RecordedLoad {
   /** Resolves once every partition has received more records. */
   async progress(): Promise<void> {
     const count = this.#producer.acknowledged + 10 * this.#options.partitions
-    const look = (): true | undefined => this.#producer.acknowledged > count || undefined
-    await eventually('the producer makes progress', look, PROGRESS_MS_MAX)
+    const hasProgressed = (): true | undefined => this.#producer.acknowledged > count || undefined
+    await eventually('the producer makes progress', hasProgressed, PROGRESS_MS_MAX)
   }
 
   stop(): Promise<void> {
@@ -64,11 +64,11 @@ export class RecordedLoad {
    * Checks the histories; call after `stop`. Resolves with the checker's summary line, or rejects with its full
    * output if there is an anomaly.
    */
-  async judge(): Promise<string> {
+  async verify(): Promise<string> {
     await readToEnd(this.kafka, this.recorder('reader'), this.#options.topic)
     const lines: string[] = []
     const paths = this.#recorders.map(({ path }) => path)
-    const { counts } = await judge(paths, (line) => lines.push(line))
+    const { counts } = await checkHistories(paths, (line) => lines.push(line))
     if ([...counts.values()].some((count) => count > 0)) throw new Error(lines.join('\n'))
     return lines.at(-1)!.trim()
   }

@@ -2,7 +2,7 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import { lineOf, type Operation } from '@samsa/testkit/history'
 
 type WithoutClient<Kind> = Kind extends Operation ? Omit<Kind, 'client' | 'atMs'> : never
-type Told = WithoutClient<Operation>
+type RecordedOperation = WithoutClient<Operation>
 
 /**
  * Writes a history file for `pnpm check:history`. An operation belongs to this recorder's client unless it names
@@ -18,7 +18,7 @@ export class Recorder {
     writeFileSync(path, '')
   }
 
-  tell(operation: Told, atMs: number = Date.now()): void {
+  record(operation: RecordedOperation, atMs: number = Date.now()): void {
     appendFileSync(this.path, lineOf({ client: this.#client, ...operation, atMs } as Operation))
   }
 }

@@ -27,11 +27,11 @@ function quantile(sorted: readonly number[], fraction: number): number {
   return sorted[Math.floor(fraction * (sorted.length - 1))] ?? Number.NaN
 }
 
-const rising = (values: readonly number[]): readonly number[] =>
+const ascending = (values: readonly number[]): readonly number[] =>
   values.toSorted((one, other) => one - other)
 
 function median(values: readonly number[]): number {
-  return quantile(rising(values), 0.5)
+  return quantile(ascending(values), 0.5)
 }
 
 /** Takes the median over the windows, so that one window in which the machine stalled does not decide the result. */
@@ -40,7 +40,9 @@ function latencyMs(
   fraction: number,
   valueOf: (latency: Latency) => number,
 ): number {
-  return median(windows.map(({ latencies }) => quantile(rising(latencies.map(valueOf)), fraction)))
+  return median(
+    windows.map(({ latencies }) => quantile(ascending(latencies.map(valueOf)), fraction)),
+  )
 }
 
 /**
@@ -49,13 +51,13 @@ function latencyMs(
  */
 const ownMs = ({ ms, clientWaitedMs, brokerWaitedMs }: Latency): number =>
   Math.max(0, ms - clientWaitedMs - brokerWaitedMs)
-const feltMs = ({ ms }: Latency): number => ms
+const totalMs = ({ ms }: Latency): number => ms
 
-export function judge({ case: which, quiet, loaded }: CaseReport): {
+export function evaluateCase({ case: which, quiet, loaded }: CaseReport): {
   cells: readonly string[]
   isPassed: boolean
 } {
-  const { about, connections } = which
+  const { description, connections } = which
   const quietMs = latencyMs(quiet, 0.99, ownMs)
   const loadedMs = latencyMs(loaded, 0.99, ownMs)
   const ratio = loadedMs / quietMs
@@ -69,21 +71,21 @@ export function judge({ case: which, quiet, loaded }: CaseReport): {
     connections === undefined
       ? undefined
       : (bytesOf(loaded) - bytesOf([quiet[0]!])) / connections.count
-  const complaints = [
+  const violations = [
     ...(ratio <= RATIO_MAX ? [] : ['p99']),
     ...(connections === undefined || cores <= connections.coresMax ? [] : ['CPU']),
     ...(bytesEach === undefined || bytesEach <= connections!.bytesMax ? [] : ['memory']),
   ]
   const cells = [
-    about,
+    description,
     quietMs.toFixed(2),
     loadedMs.toFixed(2),
     ratio.toFixed(2),
-    latencyMs(loaded, 0.99, feltMs).toFixed(2),
+    latencyMs(loaded, 0.99, totalMs).toFixed(2),
     latencyMs(loaded, 1, ownMs).toFixed(1),
     cores.toFixed(3),
     bytesEach === undefined ? '-' : (bytesEach / 1000).toFixed(1),
-    complaints.length === 0 ? 'ok' : `FAIL: ${complaints.join(', ')}`,
+    violations.length === 0 ? 'ok' : `FAIL: ${violations.join(', ')}`,
   ]
-  return { cells, isPassed: complaints.length === 0 }
+  return { cells, isPassed: violations.length === 0 }
 }

@@ -2,7 +2,7 @@ import type { MisbehaviourName } from './misbehaviours.ts'
 
 export interface LoadCase {
   readonly name: MisbehaviourName
-  readonly about: string
+  readonly description: string
   /** For cases with idle connections: the memory limit per connection, and the CPU limit for all `count` of them. */
   readonly connections?: {
     readonly count: number
@@ -12,23 +12,23 @@ export interface LoadCase {
 }
 
 export const cases: readonly LoadCase[] = [
-  { name: 'pipelines', about: '1,000 requests in one write' },
-  { name: 'slowReaders', about: '50 consumers that never read' },
-  { name: 'slowSenders', about: '1,000 senders at 1 byte/s' },
-  { name: 'halfOpenPeers', about: '100 half-open peers' },
+  { name: 'pipelines', description: '1,000 requests in one write' },
+  { name: 'slowReaders', description: '50 consumers that never read' },
+  { name: 'slowSenders', description: '1,000 senders at 1 byte/s' },
+  { name: 'halfOpenPeers', description: '100 half-open peers' },
   {
     name: 'idleConnections',
-    about: '10,000 idle connections',
+    description: '10,000 idle connections',
     connections: { count: 10_000, bytesMax: 20_000, coresMax: 0.05 },
   },
-  { name: 'connectsAndLeaves', about: '1,000 connections per second' },
-  { name: 'largestFrames', about: 'requests of 100 MB, rejected' },
-  { name: 'fullFrames', about: 'requests of 100 MB, valid' },
-  { name: 'greedyConsumers', about: 'consumers that request 2 GB' },
-  { name: 'quitters', about: 'disconnects in mid-request' },
+  { name: 'connectsAndLeaves', description: '1,000 connections per second' },
+  { name: 'largestFrames', description: 'requests of 100 MB, rejected' },
+  { name: 'fullFrames', description: 'requests of 100 MB, valid' },
+  { name: 'greedyConsumers', description: 'consumers that request 2 GB' },
+  { name: 'quitters', description: 'disconnects in mid-request' },
   {
     name: 'waitingConsumers',
-    about: '1,000 long-polling consumers',
+    description: '1,000 long-polling consumers',
     connections: { count: 1_000, bytesMax: 100_000, coresMax: 0.1 },
   },
 ]

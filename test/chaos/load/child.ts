@@ -6,16 +6,16 @@ import { eventually } from '../../support/eventually.ts'
 /** Forks a program in this directory and waits for its first message, which signals that it has started. */
 export async function startChild(program: string, args: readonly string[]): Promise<ChildProcess> {
   const child = fork(fileURLToPath(new URL(program, import.meta.url)), [...args])
-  let isUnderWay = false
-  child.once('message', () => (isUnderWay = true))
+  let hasStarted = false
+  child.once('message', () => (hasStarted = true))
   await eventually(`${program} ${args[0]} has started`, () => {
     if (child.exitCode !== null) throw new Error(`${program} ${args[0]} exited unexpectedly`)
-    return isUnderWay || undefined
+    return hasStarted || undefined
   })
   return child
 }
 
-export async function endChild(child: ChildProcess): Promise<void> {
+export async function killChild(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return
   const exited = once(child, 'exit')
   child.kill('SIGKILL')

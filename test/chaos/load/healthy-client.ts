@@ -22,10 +22,10 @@ export interface Latency {
 
 interface Window {
   readonly latencies: Latency[]
-  underWay: number
+  inFlight: number
 }
 
-const newWindow = (): Window => ({ latencies: [], underWay: 0 })
+const newWindow = (): Window => ({ latencies: [], inFlight: 0 })
 const clientWait = new ProcessorWait(process.pid)
 const brokerWait = new ProcessorWait(Number(process.argv[3]))
 
@@ -38,13 +38,13 @@ const topic = await producer.createTopic(`healthy-${process.pid}`, 1)
 let window = newWindow()
 let lastOffset = 0
 
-async function timed(ask: () => Promise<{ readonly errorCode: number }>): Promise<void> {
+async function timed(send: () => Promise<{ readonly errorCode: number }>): Promise<void> {
   const current = window
   const [clientBeforeMs, brokerBeforeMs] = [clientWait.waitedMs, brokerWait.waitedMs]
   const startedMs = performance.now()
-  current.underWay++
-  const { errorCode } = await ask()
-  current.underWay--
+  current.inFlight++
+  const { errorCode } = await send()
+  current.inFlight--
   if (errorCode !== ErrorCode.NONE)
     throw new Error(`the healthy client received error code ${errorCode}`)
   const ms = performance.now() - startedMs
@@ -56,9 +56,9 @@ async function timed(ask: () => Promise<{ readonly errorCode: number }>): Promis
 }
 
 async function produce(): Promise<{ readonly errorCode: number }> {
-  const answer = await producer.produce(topic, 0, 1, batch)
-  lastOffset = Number(answer.baseOffset)
-  return answer
+  const response = await producer.produce(topic, 0, 1, batch)
+  lastOffset = Number(response.baseOffset)
+  return response
 }
 
 await produce()
@@ -67,14 +67,14 @@ setInterval(() => {
   void timed(ticks++ % 2 === 0 ? produce : () => consumer.fetch(topic, 0, lastOffset))
 }, INTERVAL_MS)
 
-async function tell(): Promise<void> {
+async function reportLatencies(): Promise<void> {
   const ended = window
   window = newWindow()
-  await eventually('all requests have completed', () => (ended.underWay === 0 ? true : undefined))
+  await eventually('all requests have completed', () => (ended.inFlight === 0 ? true : undefined))
   process.send?.(ended.latencies)
 }
 
-process.on('message', () => void tell())
+process.on('message', () => void reportLatencies())
 // Exit when the parent process is gone.
 process.on('disconnect', () => process.exit(0))
 process.send?.('started')

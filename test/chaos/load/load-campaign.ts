@@ -6,10 +6,10 @@ import { buildBatch, createChecksum, createCompression, ErrorCode } from '@samsa
 import { BrokerProcess } from '../../support/broker-process.ts'
 import { eventually } from '../../support/eventually.ts'
 import { PlainClient } from '../../support/plain-client.ts'
-import { endChild, startChild } from './child.ts'
+import { killChild, startChild } from './child.ts'
 import type { Latency } from './healthy-client.ts'
 import { cpuMsOf, descriptorsOf, residentBytesOf } from './process-figures.ts'
-import { SHARED_PARTITIONS, type Target } from './target.ts'
+import { SHARED_PARTITIONS, type LoadTarget } from './target.ts'
 
 /** The measurements of one time window. */
 export interface WindowFigures {
@@ -22,16 +22,16 @@ export interface WindowFigures {
 
 const FULL_BYTES = 256 * 1024 * 1024
 const RECORD_BYTES = 900_000
-const ROOM_BYTES_MIN = 2 ** 31
+const FREE_BYTES_MIN = 2 ** 31
 
 /** Runs a broker, a healthy client and the misbehaving clients. */
 export class LoadCampaign {
   readonly #broker: BrokerProcess
-  readonly #target: Target
+  readonly #target: LoadTarget
   readonly #healthy: ChildProcess
   readonly #descriptorsAtRest: number
 
-  private constructor(broker: BrokerProcess, target: Target, healthy: ChildProcess) {
+  private constructor(broker: BrokerProcess, target: LoadTarget, healthy: ChildProcess) {
     this.#broker = broker
     this.#target = target
     this.#healthy = healthy
@@ -39,10 +39,13 @@ export class LoadCampaign {
   }
 
   static async start(): Promise<LoadCampaign> {
-    const broker = await BrokerProcess.start({ program: 'bundle', below: await memoryFolder() })
+    const broker = await BrokerProcess.start({
+      program: 'bundle',
+      parentDirectory: await chooseDataDirectory(),
+    })
     const target = await prepare(broker)
-    const words = [target.port, broker.pid].map(String)
-    return new LoadCampaign(broker, target, await startChild('healthy-client.ts', words))
+    const args = [target.port, broker.pid].map(String)
+    return new LoadCampaign(broker, target, await startChild('healthy-client.ts', args))
   }
 
   /** Measures for `ms` while the given misbehaviour runs, or without one if it is undefined. */
@@ -54,7 +57,7 @@ export class LoadCampaign {
     try {
       return await this.#measure(ms)
     } finally {
-      if (culprit !== undefined) await endChild(culprit)
+      if (culprit !== undefined) await killChild(culprit)
       await eventually('the broker has closed the connections', () =>
         descriptorsOf(this.#broker.pid) <= this.#descriptorsAtRest + 5 ? true : undefined,
       )
@@ -62,7 +65,7 @@ export class LoadCampaign {
   }
 
   async dispose(): Promise<void> {
-    await endChild(this.#healthy)
+    await killChild(this.#healthy)
     await this.#broker.dispose()
   }
 
@@ -78,7 +81,7 @@ export class LoadCampaign {
 
   async #latencies(): Promise<readonly Latency[]> {
     let latencies: readonly Latency[] | undefined
-    this.#healthy.once('message', (told) => (latencies = told as readonly Latency[]))
+    this.#healthy.once('message', (message) => (latencies = message as readonly Latency[]))
     this.#healthy.send('report')
     return eventually('the healthy client reports its latencies', () => latencies)
   }
@@ -88,17 +91,17 @@ export class LoadCampaign {
  * Prefers Linux's in-memory file system if it has enough space, because a disk that other processes keep busy would
  * distort the latencies.
  */
-async function memoryFolder(): Promise<string> {
-  const folder = '/dev/shm'
-  const room = await statfs(folder).then(
+async function chooseDataDirectory(): Promise<string> {
+  const directory = '/dev/shm'
+  const freeBytes = await statfs(directory).then(
     ({ bavail, bsize }) => bavail * bsize,
     () => 0,
   )
-  return room > ROOM_BYTES_MIN ? folder : tmpdir()
+  return freeBytes > FREE_BYTES_MIN ? directory : tmpdir()
 }
 
 /** Creates the topics that the misbehaving clients use. */
-async function prepare(broker: BrokerProcess): Promise<Target> {
+async function prepare(broker: BrokerProcess): Promise<LoadTarget> {
   const [host = '', port = ''] = broker.bootstrap.split(':')
   const address = { host, port: Number(port) }
   const client = await PlainClient.open(address)

@@ -4,7 +4,7 @@
  */
 import { setPriority } from 'node:os'
 import { misbehaviours, type MisbehaviourName } from './misbehaviours.ts'
-import type { Target } from './target.ts'
+import type { LoadTarget } from './target.ts'
 
 const [name = '', targetText = '{}'] = process.argv.slice(2)
 const misbehaviour = misbehaviours[name as MisbehaviourName]
@@ -12,5 +12,5 @@ const misbehaviour = misbehaviours[name as MisbehaviourName]
 setPriority(19)
 // Exit when the parent process is gone.
 process.on('disconnect', () => process.exit(0))
-await misbehaviour(JSON.parse(targetText) as Target)
+await misbehaviour(JSON.parse(targetText) as LoadTarget)
 process.send?.('started')

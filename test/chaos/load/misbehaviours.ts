@@ -1,10 +1,16 @@
 import { setTimeout as after } from 'node:timers/promises'
-import { fetchFrame, hello, metadataFrame, produceFrame, repeatableBatch } from './requests.ts'
+import {
+  fetchFrame,
+  apiVersionsFrame,
+  metadataFrame,
+  produceFrame,
+  repeatableBatch,
+} from './requests.ts'
 import { RawPeer } from './raw-peer.ts'
-import { SHARED_PARTITIONS, type Target } from './target.ts'
+import { SHARED_PARTITIONS, type LoadTarget } from './target.ts'
 
 /** Resolves once the misbehaviour has started. It continues until its process exits. */
-type Misbehaviour = (target: Target) => Promise<void>
+type Misbehaviour = (target: LoadTarget) => Promise<void>
 
 export type MisbehaviourName =
   | 'pipelines'
@@ -30,14 +36,14 @@ const SIZE_BYTES = 4
 const localAddressOf = (index: number): string => `127.0.0.${2 + (index % 8)}`
 
 /** Runs `count` tasks and restarts each one when it calls `again`. */
-function always(count: number, begin: (index: number, again: () => void) => void): void {
+function keepRunning(count: number, begin: (index: number, again: () => void) => void): void {
   const beginAt = (index: number): void => begin(index, () => setImmediate(beginAt, index))
   for (let index = 0; index < count; index++) beginAt(index)
 }
 
 /** Opens `count` connections, a few at a time, and sends ApiVersions on each. */
 async function connectAll(
-  target: Target,
+  target: LoadTarget,
   count: number,
   onFrame: (peer: RawPeer, frame: Buffer) => void,
 ): Promise<void> {
@@ -53,30 +59,30 @@ async function connectAll(
         onFrame(peer, frame)
       },
     })
-    peer.send(hello())
+    peer.send(apiVersionsFrame())
     if (index - greeted > 20) await after(1)
   }
   while (greeted < count) await after(10)
 }
 
 /** Sends 1,000 requests in one write, and the next 1,000 once all responses have arrived. */
-async function pipelines(target: Target): Promise<void> {
+async function pipelines(target: LoadTarget): Promise<void> {
   const burst = Buffer.concat(Array<Buffer>(PIPELINED).fill(metadataFrame(target.idle)))
-  let answered = 0
+  let responses = 0
   const peer: RawPeer = new RawPeer({
     target,
     onFrame: () => {
-      if (++answered % PIPELINED === 0) peer.send(burst)
+      if (++responses % PIPELINED === 0) peer.send(burst)
     },
   })
   peer.send(burst)
-  while (answered < PIPELINED) await after(10)
+  while (responses < PIPELINED) await after(10)
 }
 
 /** Fetches the whole partition and never reads the responses. */
-async function slowReaders(target: Target): Promise<void> {
+async function slowReaders(target: LoadTarget): Promise<void> {
   const burst = Buffer.concat(Array<Buffer>(20).fill(fetchFrame(target.full, {})))
-  always(50, (_, again) => {
+  keepRunning(50, (_, again) => {
     const peer = new RawPeer({ target, onClose: again })
     peer.socket.pause()
     peer.send(burst)
@@ -85,9 +91,9 @@ async function slowReaders(target: Target): Promise<void> {
 }
 
 /** Sends one byte per second, and reconnects when the broker's frame deadline closes the connection. */
-async function slowSenders(target: Target): Promise<void> {
+async function slowSenders(target: LoadTarget): Promise<void> {
   const frame = metadataFrame(target.idle)
-  always(1_000, (index, again) => {
+  keepRunning(1_000, (index, again) => {
     let sent = 0
     const peer = new RawPeer({ target, localAddress: localAddressOf(index), onClose: again })
     const drip = (): void => peer.send(frame.subarray(sent, ++sent))
@@ -98,9 +104,9 @@ async function slowSenders(target: Target): Promise<void> {
 }
 
 /** Half-closes each connection while its fetch is parked, and keeps the other direction open for a while. */
-async function halfOpenPeers(target: Target): Promise<void> {
+async function halfOpenPeers(target: LoadTarget): Promise<void> {
   const waiting = fetchFrame(target.idle, { waitMs: 600_000, minBytes: 1 })
-  always(100, (index, again) => {
+  keepRunning(100, (index, again) => {
     const peer = new RawPeer({ target, localAddress: localAddressOf(index) })
     peer.send(waiting)
     setTimeout(() => {
@@ -115,12 +121,12 @@ async function halfOpenPeers(target: Target): Promise<void> {
   await after(500)
 }
 
-async function idleConnections(target: Target): Promise<void> {
+async function idleConnections(target: LoadTarget): Promise<void> {
   await connectAll(target, IDLE, () => {})
 }
 
 /** Connects, sends ApiVersions and disconnects, 1,000 times per second, from several addresses. */
-async function connectsAndLeaves(target: Target): Promise<void> {
+async function connectsAndLeaves(target: LoadTarget): Promise<void> {
   const startedMs = performance.now()
   let begun = 0
   setInterval(() => {
@@ -128,20 +134,20 @@ async function connectsAndLeaves(target: Target): Promise<void> {
     for (; begun < due; begun++) {
       const onFrame = (): void => void peer.socket.destroy()
       const peer: RawPeer = new RawPeer({ target, localAddress: localAddressOf(begun), onFrame })
-      peer.send(hello())
+      peer.send(apiVersionsFrame())
     }
   }, 5)
   await after(500)
 }
 
 /** Repeatedly sends requests of the maximum size whose batch is far too large. */
-async function largestFrames(target: Target): Promise<void> {
+async function largestFrames(target: LoadTarget): Promise<void> {
   const overhead = produceFrame(target.idle, [Buffer.alloc(2 ** 21 + 100)]).length - 2 ** 21 - 100
   const batch = Buffer.alloc(FRAME_BYTES_MAX + SIZE_BYTES - overhead)
   batch.writeInt32BE(batch.length - 12, 8)
   batch[16] = 2
   const frame = produceFrame(target.idle, [batch])
-  await sendAgainAndAgain(target, [frame, frame])
+  await sendRepeatedly(target, [frame, frame])
 }
 
 /**
@@ -149,33 +155,33 @@ async function largestFrames(target: Target): Promise<void> {
  * 99 partitions. The batches have a producer ID and sequence, so they are validated every time but appended only
  * once.
  */
-async function fullFrames(target: Target): Promise<void> {
+async function fullFrames(target: LoadTarget): Promise<void> {
   const { shared } = target
   const one = produceFrame(shared, [repeatableBatch(100_000)])
   const few = repeatableBatch(1_000)
   const many = produceFrame(shared, Array<Uint8Array>(SHARED_PARTITIONS - 1).fill(few), 1)
-  await sendAgainAndAgain(target, [one, many])
+  await sendRepeatedly(target, [one, many])
 }
 
 /** Opens one connection per frame and resends the frame after each response. */
-async function sendAgainAndAgain(target: Target, frames: readonly Buffer[]): Promise<void> {
-  let answered = 0
-  always(frames.length, (index, again) => {
+async function sendRepeatedly(target: LoadTarget, frames: readonly Buffer[]): Promise<void> {
+  let responses = 0
+  keepRunning(frames.length, (index, again) => {
     const send = (): void => peer.send(frames[index]!)
     const onFrame = (): void => {
-      answered++
+      responses++
       send()
     }
     const peer: RawPeer = new RawPeer({ target, onFrame, onClose: again })
     send()
   })
-  while (answered < frames.length) await after(10)
+  while (responses < frames.length) await after(10)
 }
 
 /** Repeatedly fetches with a 2 GB limit and reads the responses. */
-async function greedyConsumers(target: Target): Promise<void> {
+async function greedyConsumers(target: LoadTarget): Promise<void> {
   const wanted = fetchFrame(target.full, {})
-  always(2, (_, again) => {
+  keepRunning(2, (_, again) => {
     const onFrame = (): void => peer.send(wanted)
     const peer: RawPeer = new RawPeer({ target, onFrame, onClose: again })
     peer.send(wanted)
@@ -184,9 +190,9 @@ async function greedyConsumers(target: Target): Promise<void> {
 }
 
 /** Repeatedly disconnects in the middle of a request. */
-async function quitters(target: Target): Promise<void> {
+async function quitters(target: LoadTarget): Promise<void> {
   const half = produceFrame(target.idle, [Buffer.alloc(1_000_000)]).subarray(0, 500_000)
-  always(10, (index, again) => {
+  keepRunning(10, (index, again) => {
     const peer = new RawPeer({ target, localAddress: localAddressOf(index), onClose: again })
     peer.socket.write(half, () => peer.socket.resetAndDestroy())
   })
@@ -194,7 +200,7 @@ async function quitters(target: Target): Promise<void> {
 }
 
 /** Well-behaved consumers that long-poll an empty partition for 500 ms at a time. */
-async function waitingConsumers(target: Target): Promise<void> {
+async function waitingConsumers(target: LoadTarget): Promise<void> {
   const first = fetchFrame(target.idle, { waitMs: 500, minBytes: 1, sessionEpoch: 0 })
   const epochs = new Map<RawPeer, number>()
   await connectAll(target, CONSUMERS, (peer, frame) => {

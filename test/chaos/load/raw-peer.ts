@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net'
-import type { Target } from './target.ts'
+import type { LoadTarget } from './target.ts'
 
 export interface PeerOptions {
-  readonly target: Target
+  readonly target: LoadTarget
   readonly localAddress?: string
   /** Called with each response, without its size prefix. The bytes are valid only during the call. */
   readonly onFrame?: (frame: Buffer) => void
@@ -16,12 +16,12 @@ export class RawPeer {
   readonly socket: Socket
   readonly #onFrame: (frame: Buffer) => void
   /** The bytes received so far of an incomplete short response. For a long one, `#missingBytes` counts what remains. */
-  #begun: Buffer
+  #partial: Buffer
   #missingBytes: number
 
   constructor({ target, localAddress, onFrame, onClose }: PeerOptions) {
     this.#onFrame = onFrame ?? (() => {})
-    this.#begun = Buffer.alloc(0)
+    this.#partial = Buffer.alloc(0)
     this.#missingBytes = 0
     this.socket = connect({
       host: target.host,
@@ -48,13 +48,13 @@ export class RawPeer {
       this.#missingBytes -= skipped
       rest = rest.subarray(skipped)
       // End of a long response. No caller inspects its content, so it was not buffered.
-      if (skipped > 0 && this.#missingBytes === 0) this.#onFrame(this.#begun)
+      if (skipped > 0 && this.#missingBytes === 0) this.#onFrame(this.#partial)
       if (rest.length === 0) return
-      const all = this.#begun.length > 0 ? Buffer.concat([this.#begun, rest]) : rest
-      this.#begun = Buffer.alloc(0)
-      if (all.length < PREFIX_BYTES) return void (this.#begun = Buffer.from(all))
+      const all = this.#partial.length > 0 ? Buffer.concat([this.#partial, rest]) : rest
+      this.#partial = Buffer.alloc(0)
+      if (all.length < PREFIX_BYTES) return void (this.#partial = Buffer.from(all))
       const end = PREFIX_BYTES + all.readInt32BE(0)
-      if (all.length < end && end < SHORT_BYTES) return void (this.#begun = Buffer.from(all))
+      if (all.length < end && end < SHORT_BYTES) return void (this.#partial = Buffer.from(all))
       this.#missingBytes = Math.max(0, end - all.length)
       if (this.#missingBytes === 0) this.#onFrame(all.subarray(PREFIX_BYTES, end))
       rest = all.subarray(Math.min(end, all.length))

@@ -30,7 +30,11 @@ const INT32_MAX = 2_147_483_647
 const PRODUCER_ID = 1_000_000_000n
 
 /** Encodes a request for the wire, including size prefix and header. */
-function frameOf<Request>(api: Api<Request, unknown>, version: number, request: Request): Buffer {
+function encodeFrame<Request>(
+  api: Api<Request, unknown>,
+  version: number,
+  request: Request,
+): Buffer {
   const writer = new Writer()
   writer.beginFrame()
   writer.int16(api.key)
@@ -42,17 +46,17 @@ function frameOf<Request>(api: Api<Request, unknown>, version: number, request: 
   return Buffer.from(writer.finishBytes())
 }
 
-export const hello = (): Buffer =>
-  frameOf(
+export const apiVersionsFrame = (): Buffer =>
+  encodeFrame(
     apiVersionsApi,
     3,
     apiVersionsRequest({ clientSoftwareName: 'misbehaving', clientSoftwareVersion: '1' }),
   )
 
 export const metadataFrame = ({ name }: TopicName): Buffer =>
-  frameOf(metadataApi, 9, metadataRequest({ topics: [metadataRequestTopic({ name })] }))
+  encodeFrame(metadataApi, 9, metadataRequest({ topics: [metadataRequestTopic({ name })] }))
 
-export interface FetchTerms {
+export interface FetchParams {
   readonly waitMs: number
   readonly minBytes: number
   /** Size limit of both the response and its only partition. */
@@ -63,7 +67,7 @@ export interface FetchTerms {
   readonly offset: number
 }
 
-export const fetchTerms: FetchTerms = {
+export const defaultFetchParams: FetchParams = {
   waitMs: 0,
   minBytes: 0,
   bytesMax: INT32_MAX,
@@ -73,10 +77,10 @@ export const fetchTerms: FetchTerms = {
 }
 
 /** Encodes a fetch of partition 0. An incremental fetch (`sessionEpoch` above 0) lists no partitions. */
-export function fetchFrame({ name: topic }: TopicName, terms: Partial<FetchTerms>): Buffer {
+export function fetchFrame({ name: topic }: TopicName, params: Partial<FetchParams>): Buffer {
   const { waitMs, minBytes, bytesMax, sessionId, sessionEpoch, offset } = {
-    ...fetchTerms,
-    ...terms,
+    ...defaultFetchParams,
+    ...params,
   }
   const partition = fetchRequestTopicPartition({
     partition: 0,
@@ -92,7 +96,7 @@ export function fetchFrame({ name: topic }: TopicName, terms: Partial<FetchTerms
     sessionEpoch,
     topics: sessionEpoch > 0 ? [] : [fetchRequestTopic({ topic, partitions: [partition] })],
   })
-  return frameOf(fetchApi, FETCH_VERSION, request)
+  return encodeFrame(fetchApi, FETCH_VERSION, request)
 }
 
 /** Encodes a Produce request with one batch per partition, starting at partition `first`. */
@@ -105,7 +109,7 @@ export function produceFrame(
     produceRequestTopicPartition({ index: first + index, records: recordsOf(records) }),
   )
   const topic = produceRequestTopic({ name, partitionData })
-  return frameOf(
+  return encodeFrame(
     produceApi,
     PRODUCE_VERSION,
     produceRequest({ acks: 1, timeoutMs: 10_000, topicData: [topic] }),

@@ -3,7 +3,7 @@ import type { TopicName } from '../../support/plain-client.ts'
 export const SHARED_PARTITIONS = 100
 
 /** The broker and topics that the misbehaving clients use. */
-export interface Target {
+export interface LoadTarget {
   readonly host: string
   readonly port: number
   /** A topic with a few hundred MB in partition 0. */

@@ -1,15 +1,15 @@
 import { Prng } from '@samsa/testkit'
 import { OffsetWatch } from '../../sim/cluster/offset-watch.ts'
-import { Operations, roles } from '../../sim/cluster/operations.ts'
+import { ClusterOperations, faultTargets } from '../../sim/cluster/operations.ts'
 import {
   BATCH_BYTES_MAX,
   bytesPerSecondOf,
   PARTITIONS,
-  producing,
+  producerWorkload,
   TOPIC,
 } from '../../sim/cluster/producing.ts'
-import { auditing, consumeAll, inGroup } from '../../sim/cluster/reading.ts'
-import { compareReplicas, ensurePlaced } from '../../sim/cluster/replicas.ts'
+import { auditWorkload, consumeAll, groupMemberWorkload } from '../../sim/cluster/reading.ts'
+import { compareReplicas, ensureStoredAsAssigned } from '../../sim/cluster/replicas.ts'
 import { type Columns, tableHead, tableRow } from '../support/table-row.ts'
 import { faults } from './faults.ts'
 import type { NodeProcess } from './node-process.ts'
@@ -38,7 +38,7 @@ const columns: Columns = [
 ]
 
 /** Yields all items in random order, then repeats, so that even a short run covers every item. */
-function* dealt<Item>(items: readonly Item[], random: Prng): Generator<Item, never> {
+function* shuffledForever<Item>(items: readonly Item[], random: Prng): Generator<Item, never> {
   for (;;) {
     const left = [...items]
     while (left.length > 0) yield left.splice(random.integer(left.length), 1)[0]!
@@ -51,99 +51,111 @@ function* dealt<Item>(items: readonly Item[], random: Prng): Generator<Item, nev
  */
 export class Campaign {
   /** Number of injected faults, by kind. */
-  readonly struck: Map<string, number>
+  readonly faultCounts: Map<string, number>
   readonly #cluster: ProcessCluster
   readonly #seed: number
-  readonly #say: (line: string) => void
+  readonly #print: (line: string) => void
   readonly #watch: OffsetWatch
   /** Send time of the most recently acknowledged record, by producer. */
   readonly #progress: Map<string, number>
 
-  constructor(cluster: ProcessCluster, seed: number, say: (line: string) => void) {
-    this.struck = new Map(Object.keys(faults).map((kind) => [kind, 0]))
+  constructor(cluster: ProcessCluster, seed: number, print: (line: string) => void) {
+    this.faultCounts = new Map(Object.keys(faults).map((kind) => [kind, 0]))
     this.#cluster = cluster
     this.#seed = seed
-    this.#say = say
+    this.#print = print
     this.#watch = new OffsetWatch(cluster, 1000)
     this.#progress = new Map()
   }
 
   get faults(): number {
-    return [...this.struck.values()].reduce((sum, count) => sum + count, 0)
+    return [...this.faultCounts.values()].reduce((sum, count) => sum + count, 0)
   }
 
   /** Throws on any violation other than history anomalies, which are checked separately. */
   async run(minutes: number): Promise<void> {
     const cluster = this.#cluster
     for (const node of cluster.nodes) node.start()
-    await cluster.whole('after startup', START_MS_MAX)
+    await cluster.awaitHealthy('after startup', START_MS_MAX)
     const configs = { 'max.message.bytes': `${BATCH_BYTES_MAX}`, 'segment.bytes': '1048576' }
     const topic = { name: TOPIC, partitions: PARTITIONS, replicationFactor: 3, configs }
     await cluster.admin.createTopic(topic)
     const pauseMsMax = pauseMsMaxOf(minutes)
     const producers = PRODUCERS.map((name) => {
       const onAcknowledged = (sentAtMs: number): void => void this.#progress.set(name, sentAtMs)
-      return cluster.client(name, producing(-1, onAcknowledged, pauseMsMax))
+      return cluster.client(name, producerWorkload(-1, onAcknowledged, pauseMsMax))
     })
     const readers = [
-      ...['member1', 'member2'].map((name) => cluster.client(name, inGroup)),
-      cluster.client('watcher', (life) => this.#watch.run(life)),
+      ...['member1', 'member2'].map((name) => cluster.client(name, groupMemberWorkload)),
+      cluster.client('watcher', (client) => this.#watch.run(client)),
     ]
-    const operations = new Operations(cluster, (name) => Prng.of(this.#seed, name), {
+    const operations = new ClusterOperations(cluster, (name) => Prng.of(this.#seed, name), {
       replicasMin: 2,
       loadBytesPerSecond: PRODUCERS.length * bytesPerSecondOf(pauseMsMax),
     })
-    await this.#harm(operations, minutes * 60_000)
-    const places = await operations.finish()
+    await this.#injectFaults(operations, minutes * 60_000)
+    const placements = await operations.finish()
     await Promise.all(producers.map((finish) => finish()))
     await consumeAll(cluster)
     await Promise.all(readers.map((finish) => finish()))
-    await cluster.client('auditor', auditing)()
-    await cluster.whole('at the end', START_MS_MAX)
+    await cluster.client('auditor', auditWorkload)()
+    await cluster.awaitHealthy('at the end', START_MS_MAX)
     cluster.close()
     for (const node of cluster.nodes) await node.stop()
-    ensurePlaced(cluster.nodes, places)
+    ensureStoredAsAssigned(cluster.nodes, placements)
     compareReplicas(cluster.nodes)
   }
 
-  async #harm(operations: Operations<NodeProcess>, forMs: number): Promise<void> {
+  async #injectFaults(operations: ClusterOperations<NodeProcess>, forMs: number): Promise<void> {
     const cluster = this.#cluster
     const plan = Prng.of(this.#seed, 'plan')
-    const [kinds, victims] = [dealt(Object.keys(faults), plan), dealt(roles, plan)]
+    const [kinds, victims] = [
+      shuffledForever(Object.keys(faults), plan),
+      shuffledForever(faultTargets, plan),
+    ]
     const startMs = performance.now()
-    const strike = async (): Promise<void> => {
+    const injectFault = async (): Promise<void> => {
       const kind = kinds.next().value
       // Some faults are so short that the node is back before the cluster notices.
       const lastsMs = plan.chance(0.25) ? plan.integer(500) : plan.between(1000, FAULT_MS_MAX)
       const random = new Prng(plan.word())
-      await cluster.operator.pass(plan.integer(REST_MS_MAX))
+      await cluster.operator.sleep(plan.integer(REST_MS_MAX))
       const [node, role] = await operations.find(victims.next().value, this.#watch)
       const seconds = Math.round((performance.now() - startMs) / 1000)
-      cluster.tell(`${node.name}, ${role}: ${kind}`)
-      this.struck.set(kind, this.struck.get(kind)! + 1)
-      const last = (): Promise<void> => cluster.operator.pass(lastsMs)
-      const note = (await faults[kind]!({ cluster, node, random, last })) ?? ''
+      cluster.trace(`${node.name}, ${role}: ${kind}`)
+      this.faultCounts.set(kind, this.faultCounts.get(kind)! + 1)
+      const waitForDuration = (): Promise<void> => cluster.operator.sleep(lastsMs)
+      const note = (await faults[kind]!({ cluster, node, random, waitForDuration })) ?? ''
       const healedMs = performance.now()
-      cluster.tell(`${node.name}: the fault has ended`)
-      await operations.whole(`after fault ${this.faults}, ${kind} on ${node.name}`)
-      const wholeMs = Math.round(performance.now() - healedMs)
-      await this.#proceed(healedMs)
+      cluster.trace(`${node.name}: the fault has ended`)
+      await operations.awaitHealthy(`after fault ${this.faults}, ${kind} on ${node.name}`)
+      const recoveryMs = Math.round(performance.now() - healedMs)
+      await this.#waitForProgress(healedMs)
       node.onFailure = undefined
-      const cells = [seconds, kind, node.name, role, lastsMs, wholeMs, cluster.acknowledged, note]
-      this.#say(tableRow(columns, [this.faults, ...cells]))
+      const cells = [
+        seconds,
+        kind,
+        node.name,
+        role,
+        lastsMs,
+        recoveryMs,
+        cluster.acknowledged,
+        note,
+      ]
+      this.#print(tableRow(columns, [this.faults, ...cells]))
     }
-    this.#say(tableHead(columns))
+    this.#print(tableHead(columns))
     while (performance.now() - startMs < forMs) {
-      if (this.faults % REPLACEMENT_FAULTS !== REPLACEMENT_FAULTS / 2) await strike()
+      if (this.faults % REPLACEMENT_FAULTS !== REPLACEMENT_FAULTS / 2) await injectFault()
       else {
         const node = plan.pick(cluster.nodes)
-        await operations.replace(node, strike)
-        this.#say(`${node.name} was drained, unregistered and replaced by node ${node.id}`)
+        await operations.replace(node, injectFault)
+        this.#print(`${node.name} was drained, unregistered and replaced by node ${node.id}`)
       }
     }
   }
 
-  #proceed(sinceMs: number): Promise<void> {
+  #waitForProgress(sinceMs: number): Promise<void> {
     return this.#cluster.eventually('all producers make progress', PROGRESS_MS_MAX, () =>
       PRODUCERS.find((name) => (this.#progress.get(name) ?? -1) < sinceMs),
     )

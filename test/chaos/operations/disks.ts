@@ -14,7 +14,7 @@ const FILLER = 'filler'
 export const powerCutImages = ['dropped', 'torn', 'zeroed'] as const
 export type PowerCutImage = (typeof powerCutImages)[number]
 
-const mount = (...words: readonly string[]): void => void execFileSync('mount', words)
+const mount = (...args: readonly string[]): void => void execFileSync('mount', args)
 
 /** The volumes of a node: tmpfs mounts that are private to the run. */
 export class Disks implements NodeFiles {
@@ -23,10 +23,10 @@ export class Disks implements NodeFiles {
   readonly journal: string
   readonly #volumes: readonly string[]
 
-  constructor(folder: string) {
-    this.#volumes = ['first', 'second'].map((name) => join(folder, name))
+  constructor(nodeDirectory: string) {
+    this.#volumes = ['first', 'second'].map((name) => join(nodeDirectory, name))
     this.directories = this.#volumes.map((volume) => join(volume, 'data'))
-    this.journal = join(folder, 'syncs')
+    this.journal = join(nodeDirectory, 'syncs')
     for (const volume of this.#volumes) {
       fs.mkdirSync(volume, { recursive: true })
       mount('-t', 'tmpfs', '-o', `size=${VOLUME_BYTES}`, 'none', volume)
@@ -58,17 +58,17 @@ export class Disks implements NodeFiles {
     const filler = join(volume, FILLER)
     const { bfree, blocks, bsize } = fs.statfsSync(volume)
     mount('-o', `remount,size=${(blocks - bfree) * bsize + SLACK_BYTES}`, volume)
-    const takeRoom = (): void => {
-      const roomBytes = fs.statfsSync(volume).bfree * bsize
+    const fillFreeSpace = (): void => {
+      const freeBytes = fs.statfsSync(volume).bfree * bsize
       try {
-        fs.appendFileSync(filler, Buffer.alloc(roomBytes))
+        fs.appendFileSync(filler, Buffer.alloc(freeBytes))
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
       }
     }
-    takeRoom()
+    fillFreeSpace()
     // Keep filling, because replicas that are reassigned to other brokers free up space.
-    const timer = setInterval(takeRoom, 100)
+    const timer = setInterval(fillFreeSpace, 100)
     return () => {
       clearInterval(timer)
       fs.rmSync(filler)

@@ -7,7 +7,7 @@ export const CLIENTS = 0
 const CLIENT_ID_AT = 14
 
 /** Returns the delay in ms between two node IDs, or infinity if the link is blocked. */
-export type Trouble = (from: number, to: number) => number
+export type LinkDelay = (from: number, to: number) => number
 
 /** Identifies the sending node by the client ID in its first request. */
 function senderOf(frame: Buffer): number {
@@ -58,11 +58,11 @@ class Direction {
 /** Loopback proxies at the nodes' advertised addresses. All traffic to the nodes passes through them. */
 export class Links {
   readonly #directions: Set<Direction> = new Set()
-  #trouble: Trouble = () => 0
+  #delay: LinkDelay = () => 0
 
   /** Replaces the current delays. Without an argument, heals all links. */
-  set(trouble: Trouble = () => 0): void {
-    this.#trouble = trouble
+  set(delay: LinkDelay = () => 0): void {
+    this.#delay = delay
     for (const direction of this.#directions) direction.pass()
   }
 
@@ -87,7 +87,7 @@ export class Links {
       from.on('error', () => undefined).on('close', () => direction.take(null))
       to.on('close', () => this.#directions.delete(direction))
     }
-    carry(near, far, () => (sender === id ? 0 : this.#trouble(sender, id)))
-    carry(far, near, () => (sender === id ? 0 : this.#trouble(id, sender)))
+    carry(near, far, () => (sender === id ? 0 : this.#delay(sender, id)))
+    carry(far, near, () => (sender === id ? 0 : this.#delay(id, sender)))
   }
 }

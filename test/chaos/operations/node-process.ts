@@ -26,8 +26,8 @@ const controllerAddressOf = (machine: number): Address => at(9100, machine)
 const behindProxy = ({ host, port }: Address): Address => ({ host, port: port + 1000 })
 const textOf = ({ host, port }: Address): string => `${host}:${port}`
 
-export interface NodePlace {
-  readonly folder: string
+export interface NodeEnvironment {
+  readonly directory: string
   /** Path of the bundle to run. */
   readonly program: string
   readonly links: Links
@@ -44,20 +44,20 @@ export class NodeProcess implements OperatedNode {
   readonly files: Disks
   /** Set while the node is allowed to exit on its own: a node stops when its metadata disk is full. */
   onFailure: (() => void) | undefined
-  readonly #place: NodePlace
-  readonly #folder: string
+  readonly #environment: NodeEnvironment
+  readonly #directory: string
   #child: ChildProcess | undefined
   #isFirstVoter: boolean
   #isRetired: boolean
 
-  constructor(machine: number, place: NodePlace) {
+  constructor(machine: number, environment: NodeEnvironment) {
     this.id = machine
     this.name = `n${machine}`
     this.address = addressOf(machine)
     this.controllerAddress = controllerAddressOf(machine)
-    this.#place = place
-    this.#folder = join(place.folder, this.name)
-    this.files = new Disks(this.#folder)
+    this.#environment = environment
+    this.#directory = join(environment.directory, this.name)
+    this.files = new Disks(this.#directory)
     this.directories = this.files.directories
     this.onFailure = undefined
     this.#child = undefined
@@ -70,21 +70,21 @@ export class NodeProcess implements OperatedNode {
   }
 
   get isServing(): boolean {
-    return this.isRunning && existsSync(join(this.#folder, 'ready.json'))
+    return this.isRunning && existsSync(join(this.#directory, 'ready.json'))
   }
 
   start(): void {
     if (this.#isRetired) return
     const [file, ready] = [
-      join(this.#folder, 'server.properties'),
-      join(this.#folder, 'ready.json'),
+      join(this.#directory, 'server.properties'),
+      join(this.#directory, 'ready.json'),
     ]
     writeFileSync(file, this.#properties().join('\n'))
     rmSync(ready, { force: true })
-    const words = ['broker', 'start', file, '--ready-file', ready, ...this.#formatWords()]
+    const args = ['broker', 'start', file, '--ready-file', ready, ...this.#formatArgs()]
     const hook = fileURLToPath(new URL('sync-journal.ts', import.meta.url))
-    const command = [process.execPath, '--import', hook, this.#place.program, ...words]
-    const log = openSync(join(this.#folder, 'samsa.log'), 'a')
+    const command = [process.execPath, '--import', hook, this.#environment.program, ...args]
+    const log = openSync(join(this.#directory, 'samsa.log'), 'a')
     // The parent-death signal ensures that no node outlives the run.
     const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
       stdio: ['ignore', 'ignore', log],
@@ -94,20 +94,20 @@ export class NodeProcess implements OperatedNode {
     closeSync(log)
     this.#child = child
     const proxies = [this.address, this.controllerAddress].map((address) =>
-      this.#place.links.open(this.id, address, behindProxy(address)),
+      this.#environment.links.open(this.id, address, behindProxy(address)),
     )
     child.once('exit', (code, signal) => {
       for (const proxy of proxies) void proxy.then((server) => server.close())
       if (this.#child !== child) return
       this.#child = undefined
       if (this.onFailure !== undefined) this.onFailure()
-      else this.#place.fail(new Error(`${this.name} exited unexpectedly: ${code ?? signal}`))
+      else this.#environment.fail(new Error(`${this.name} exited unexpectedly: ${code ?? signal}`))
     })
   }
 
   async stop(): Promise<void> {
     const late = new Error(`${this.name} did not stop within ${STOP_MS_MAX} ms`)
-    const timer = setTimeout(() => this.#place.fail(late), STOP_MS_MAX)
+    const timer = setTimeout(() => this.#environment.fail(late), STOP_MS_MAX)
     const code = await this.#end('SIGTERM')
     clearTimeout(timer)
     if (code !== 0) throw new Error(`${this.name} exited with code ${code} after a graceful stop`)
@@ -140,7 +140,7 @@ export class NodeProcess implements OperatedNode {
     return child === undefined ? null : endProcess(child, signal)
   }
 
-  #formatWords(): readonly string[] {
+  #formatArgs(): readonly string[] {
     if (directoryIdOf(this) !== undefined) return []
     const voters = MACHINES.slice(0, VOTERS_MIN).map(
       (id) => `${id}@${textOf(controllerAddressOf(id))}:${firstDirectoryId(id)}`,

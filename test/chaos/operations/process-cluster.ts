@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import type { Doors } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { Prng } from '@samsa/testkit'
-import { ClientLife, type LifePlace } from '../../sim/cluster/cluster-client.ts'
+import { ClientIncarnation, type ClientEnvironment } from '../../sim/cluster/cluster-client.ts'
 import { OperatedCluster } from '../../sim/cluster/operated-cluster.ts'
 import { programs } from '../../support/samsa-server.ts'
 import { Recorder } from '../cluster/recorder.ts'
@@ -16,22 +16,26 @@ import { addressOf, MACHINES, NodeProcess } from './node-process.ts'
 const cli = fileURLToPath(new URL('../../../packages/cli/', import.meta.url))
 
 /** Copies the bundle, because nodes restart many times and the sources may change during the run. */
-function copyProgram(folder: string): string {
+function copyProgram(directory: string): string {
   execFileSync(process.execPath, [programs.bundle, '--version'], { stdio: 'ignore' })
   const filter = (path: string): boolean => !path.endsWith('.map')
-  cpSync(join(cli, 'dist'), join(folder, 'program'), { recursive: true, filter })
-  symlinkSync(join(cli, 'node_modules'), join(folder, 'node_modules'))
-  return join(folder, 'program', 'samsa.cjs')
+  cpSync(join(cli, 'dist'), join(directory, 'program'), { recursive: true, filter })
+  symlinkSync(join(cli, 'node_modules'), join(directory, 'node_modules'))
+  return join(directory, 'program', 'samsa.cjs')
 }
 
-function placeOf(seed: number, name: string, record: LifePlace['record']): LifePlace {
+function createClientContext(
+  seed: number,
+  name: string,
+  record: ClientEnvironment['record'],
+): ClientEnvironment {
   const bootstrap = MACHINES.map(addressOf)
   return { random: Prng.of(seed, name), bootstrap, nowMs: () => performance.now(), record }
 }
 
 /** Node processes, their clients, and a directory with the logs and history of both. */
 export class ProcessCluster extends OperatedCluster<NodeProcess> {
-  readonly folder: string
+  readonly directory: string
   readonly nodes: readonly NodeProcess[]
   readonly links: Links
   /** The operations of all clients, in chronological order. */
@@ -46,43 +50,43 @@ export class ProcessCluster extends OperatedCluster<NodeProcess> {
   constructor(seed: number) {
     const doors = createNodeDoors()
     super(
-      new ClientLife(
+      new ClientIncarnation(
         'operator',
-        placeOf(seed, 'operator', () => undefined),
+        createClientContext(seed, 'operator', () => undefined),
         doors,
       ),
     )
     const { promise, reject } = Promise.withResolvers<never>()
     this.failed = promise
     this.fail = reject
-    this.folder = mkdtempSync(join(tmpdir(), 'samsa-chaos-'))
+    this.directory = mkdtempSync(join(tmpdir(), 'samsa-chaos-'))
     this.links = new Links()
-    this.history = new Recorder(join(this.folder, 'clients.history'), 'clients')
+    this.history = new Recorder(join(this.directory, 'clients.history'), 'clients')
     this.acknowledged = 0
     this.#seed = seed
     this.#doors = doors
-    const { folder, links } = this
-    const place = { folder, links, program: copyProgram(folder), fail: reject }
-    this.nodes = MACHINES.map((machine) => new NodeProcess(machine, place))
+    const { directory, links } = this
+    const context = { directory, links, program: copyProgram(directory), fail: reject }
+    this.nodes = MACHINES.map((machine) => new NodeProcess(machine, context))
   }
 
   /** Appends a line to the run's event log, the file `story`. */
-  tell(what: string): void {
-    appendFileSync(join(this.folder, 'story'), `${new Date().toISOString()} ${what}\n`)
+  trace(what: string): void {
+    appendFileSync(join(this.directory, 'story'), `${new Date().toISOString()} ${what}\n`)
   }
 
   /** Starts a client. The returned function stops it and waits for it to finish. */
-  client(name: string, work: (life: ClientLife) => Promise<void>): () => Promise<void> {
-    const place = placeOf(this.#seed, name, (operation) => {
+  client(name: string, work: (client: ClientIncarnation) => Promise<void>): () => Promise<void> {
+    const context = createClientContext(this.#seed, name, (operation) => {
       if (operation.kind === 'acknowledged') this.acknowledged++
-      this.history.tell(operation)
+      this.history.record(operation)
     })
-    const life = new ClientLife(name, place, this.#doors)
-    const working = work(life).catch((error: unknown) => {
+    const client = new ClientIncarnation(name, context, this.#doors)
+    const working = work(client).catch((error: unknown) => {
       this.fail(new Error(`${name}: ${String(error)}`, { cause: error }))
     })
     return () => {
-      life.isOver = true
+      client.isOver = true
       return working
     }
   }
@@ -99,6 +103,6 @@ export class ProcessCluster extends OperatedCluster<NodeProcess> {
       if (keepsEvidence) files.keep()
       files.unmount()
     }
-    if (!keepsEvidence) rmSync(this.folder, { recursive: true, force: true })
+    if (!keepsEvidence) rmSync(this.directory, { recursive: true, force: true })
   }
 }

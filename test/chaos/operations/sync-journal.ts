@@ -7,7 +7,7 @@ import fs from 'node:fs'
 const journal = fs.openSync(process.env['SAMSA_SYNC_JOURNAL']!, 'a')
 const { fdatasync, ftruncate } = fs
 
-function note({ dev, ino }: fs.Stats, what: 'synced' | 'cut', sizeBytes: number): void {
+function record({ dev, ino }: fs.Stats, what: 'synced' | 'cut', sizeBytes: number): void {
   fs.writeSync(journal, `${dev}:${ino} ${what} ${sizeBytes}\n`)
 }
 
@@ -16,12 +16,12 @@ Object.assign(fs, {
     // Bytes written during the sync are not guaranteed to be synced.
     const before = fs.fstatSync(file)
     fdatasync(file, (error) => {
-      if (error === null) note(before, 'synced', before.size)
+      if (error === null) record(before, 'synced', before.size)
       done(error)
     })
   },
   ftruncate(file: number, sizeBytes: number, done: fs.NoParamCallback): void {
-    note(fs.fstatSync(file), 'cut', sizeBytes)
+    record(fs.fstatSync(file), 'cut', sizeBytes)
     ftruncate(file, sizeBytes, done)
   },
 })

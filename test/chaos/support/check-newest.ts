@@ -31,7 +31,7 @@ export async function checkNewest(
 ): Promise<CompactedLog> {
   const { topic, partition } = stream.shape
   const logEndOffset = await client.offsetAt(topic, partition, LATEST)
-  newest.learn(logEndOffset)
+  newest.advanceTo(logEndOffset)
   const found = await readAll(stream, client, logEndOffset)
   const logStartOffset = await client.offsetAt(topic, partition, EARLIEST)
   const tombstonesGoneMs = Date.now() - (limitOf(stream.shape, 'delete.retention.ms') ?? Infinity)
@@ -60,18 +60,18 @@ async function readAll(
     const fetched = await client.fetch(topic, partition, offset)
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       const startOffset = await client.offsetAt(topic, partition, EARLIEST)
-      if (startOffset <= offset) throw broken(stream, offset, 'offset out of range')
+      if (startOffset <= offset) throw violation(stream, offset, 'offset out of range')
       offset = startOffset
       continue
     }
     if (fetched.errorCode !== 0)
-      throw broken(stream, offset, `Fetch returned error code ${fetched.errorCode}`)
-    if (fetched.records.length === 0) throw broken(stream, offset, 'Fetch returned no records')
+      throw violation(stream, offset, `Fetch returned error code ${fetched.errorCode}`)
+    if (fetched.records.length === 0) throw violation(stream, offset, 'Fetch returned no records')
     for (const { batch, cursor } of openBatches(fetched.records)) {
       while (cursor.next()) {
         const number = keyedNumber(cursor, stream.shape.stream)
         if (cursor.offset <= lastOffset || number <= lastNumber) {
-          throw broken(stream, cursor.offset, `record ${number} comes after ${lastNumber}`)
+          throw violation(stream, cursor.offset, `record ${number} comes after ${lastNumber}`)
         }
         ;[lastOffset, lastNumber] = [cursor.offset, number]
         byKey.set(keyOf(number), { offset: lastOffset, number })
@@ -89,10 +89,10 @@ function wrongRecord(
   { offset, number }: NewestRecord,
   stored: Omit<NewestRecord, 'timestamp'> | undefined,
 ): Error {
-  const there = stored === undefined ? 'nothing' : `record ${stored.number} at ${stored.offset}`
-  const wanted = isTombstone(number) ? 'the tombstone' : 'the value'
-  return broken(stream, offset, `key ${key} has ${there}, expected ${wanted} ${number}`)
+  const actual = stored === undefined ? 'nothing' : `record ${stored.number} at ${stored.offset}`
+  const expected = isTombstone(number) ? 'the tombstone' : 'the value'
+  return violation(stream, offset, `key ${key} has ${actual}, expected ${expected} ${number}`)
 }
 
-const broken = (stream: ProduceStream, offset: number, what: string): Error =>
+const violation = (stream: ProduceStream, offset: number, what: string): Error =>
   new Error(`${stream.name}, offset ${offset}: ${what}`)

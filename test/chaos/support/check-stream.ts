@@ -34,17 +34,17 @@ export async function checkStream(
     const fetched = await client.fetch(shape.topic, shape.partition, offset)
     if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       const startOffset = await client.offsetAt(shape.topic, shape.partition, EARLIEST)
-      if (startOffset <= offset) throw broken(stream, offset, 'the log ends before this offset')
+      if (startOffset <= offset) throw violation(stream, offset, 'the log ends before this offset')
       offset = firstOffset = startOffset
       continue
     }
     if (fetched.errorCode !== 0)
-      throw broken(stream, offset, `Fetch returned error code ${fetched.errorCode}`)
+      throw violation(stream, offset, `Fetch returned error code ${fetched.errorCode}`)
     logStartOffset = fetched.logStartOffset
     if (fetched.records.length === 0) {
       const { highWatermark } = fetched
       if (highWatermark !== offset)
-        throw broken(stream, offset, `no records, but the high watermark is ${highWatermark}`)
+        throw violation(stream, offset, `no records, but the high watermark is ${highWatermark}`)
       break
     }
     readBytes += fetched.records.length
@@ -67,13 +67,14 @@ function checkBatch(
   lastNumber: number,
 ): void {
   const { baseOffset, firstNumber } = batch
-  if (baseOffset !== offset) throw broken(stream, offset, `the next batch is at ${baseOffset}`)
-  if (firstNumber <= lastNumber) throw broken(stream, offset, `record ${firstNumber} is duplicated`)
+  if (baseOffset !== offset) throw violation(stream, offset, `the next batch is at ${baseOffset}`)
+  if (firstNumber <= lastNumber)
+    throw violation(stream, offset, `record ${firstNumber} is duplicated`)
   if (firstNumber + batch.count > stream.recordsNumbered) {
-    throw broken(stream, offset, `record ${firstNumber} was never sent`)
+    throw violation(stream, offset, `record ${firstNumber} was never sent`)
   }
   if (stream.shape.isIdempotent && firstNumber !== baseOffset) {
-    throw broken(
+    throw violation(
       stream,
       offset,
       `found record ${firstNumber}, but an idempotent producer's record number must equal its offset`,
@@ -90,7 +91,7 @@ function checkAcknowledged(
     if (baseOffset < from) continue
     const stored = found.get(baseOffset)
     if (stored?.firstNumber !== firstNumber || stored.count !== count) {
-      throw broken(
+      throw violation(
         stream,
         baseOffset,
         `acknowledged records starting at ${firstNumber} are missing`,
@@ -110,7 +111,7 @@ function checkRetention(stream: ProduceStream, logStartOffset: number, leftBytes
   const isOld = ms !== undefined && Date.now() - (youngest?.timestamp ?? 0) > ms
   const isBeyondSize = bytes !== undefined && leftBytes >= bytes
   if (!isOld && !isBeyondSize) {
-    throw broken(
+    throw violation(
       stream,
       logStartOffset,
       `retention deleted too much: the log starts here and has ${leftBytes} bytes`,
@@ -118,5 +119,5 @@ function checkRetention(stream: ProduceStream, logStartOffset: number, leftBytes
   }
 }
 
-const broken = (stream: ProduceStream, offset: number, what: string): Error =>
+const violation = (stream: ProduceStream, offset: number, what: string): Error =>
   new Error(`${stream.name}, offset ${offset}: ${what}`)

@@ -75,7 +75,7 @@ export class GroupWitness {
     }
     this.#memberId = joined.memberId
     const assignment = Buffer.from(`assignment of generation ${joined.generationId}`)
-    const { errorCode } = await client.ask(
+    const { errorCode } = await client.send(
       syncGroupApi,
       syncGroupRequest({
         groupId: this.#group,
@@ -112,37 +112,37 @@ export class GroupWitness {
   /** Throws unless the generation, member, assignment and committed offset match what was acknowledged. */
   async check(client: PlainClient): Promise<void> {
     const group = await eventually(`${this.#group} is loaded`, async () => {
-      const { groups } = await client.ask(
+      const { groups } = await client.send(
         describeGroupsApi,
         describeGroupsRequest({ groups: [this.#group] }),
       )
       return isLoading(groups[0]?.errorCode) ? undefined : groups[0]
     })
     if (group?.groupState !== 'Stable')
-      throw this.#broken(`is in state ${group?.groupState}, expected Stable`)
+      throw this.#violation(`is in state ${group?.groupState}, expected Stable`)
     const assignment = Buffer.from(group.members[0]?.memberAssignment ?? [])
     if (group.members.length !== 1 || group.members[0]?.memberId !== this.#memberId) {
-      throw this.#broken('has unexpected members')
+      throw this.#violation('has unexpected members')
     }
     if (!assignment.equals(this.#assignment))
-      throw this.#broken(`has the wrong assignment: ${assignment.toString()}`)
+      throw this.#violation(`has the wrong assignment: ${assignment.toString()}`)
     await this.#checkGeneration(client)
     await this.#checkCommitted(client)
   }
 
   async #checkGeneration(client: PlainClient): Promise<void> {
-    const answers: number[] = []
+    const errorCodes: number[] = []
     for (const generationId of [this.#generation, this.#generation + 1]) {
-      const { errorCode } = await client.ask(
+      const { errorCode } = await client.send(
         heartbeatApi,
         heartbeatRequest({ groupId: this.#group, generationId, memberId: this.#memberId }),
       )
-      answers.push(errorCode)
+      errorCodes.push(errorCode)
     }
-    const [current, next] = answers
+    const [current, next] = errorCodes
     if (current !== ErrorCode.NONE || next !== ErrorCode.ILLEGAL_GENERATION) {
-      throw this.#broken(
-        `returned error codes ${answers.join()} to heartbeats for generation ${this.#generation} and the next`,
+      throw this.#violation(
+        `returned error codes ${errorCodes.join()} to heartbeats for generation ${this.#generation} and the next`,
       )
     }
   }
@@ -156,16 +156,18 @@ export class GroupWitness {
       partitionIndexes: [PARTITION],
     })
     const wanted = offsetFetchRequestGroup({ groupId: this.#group, topics: [topic] })
-    const { groups } = await client.ask(offsetFetchApi, offsetFetchRequest({ groups: [wanted] }))
+    const { groups } = await client.send(offsetFetchApi, offsetFetchRequest({ groups: [wanted] }))
     const stored = Number(groups[0]?.topics[0]?.partitions[0]?.committedOffset ?? -2)
     if (stored !== this.#committed && stored !== this.#sent) {
-      throw this.#broken(`has committed offset ${stored}, but ${this.#committed} was acknowledged`)
+      throw this.#violation(
+        `has committed offset ${stored}, but ${this.#committed} was acknowledged`,
+      )
     }
     this.#committed = stored
   }
 
   async #join(client: PlainClient): Promise<JoinGroupResponse | undefined> {
-    const joined = await client.ask(
+    const joined = await client.send(
       joinGroupApi,
       joinGroupRequest({
         groupId: this.#group,
@@ -179,7 +181,7 @@ export class GroupWitness {
     if (joined.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.#memberId = joined.memberId
     else if (joined.errorCode === ErrorCode.NONE) return joined
     else if (!isLoading(joined.errorCode))
-      throw this.#broken(`returned error code ${joined.errorCode} to JoinGroup`)
+      throw this.#violation(`returned error code ${joined.errorCode} to JoinGroup`)
     return undefined
   }
 
@@ -190,7 +192,7 @@ export class GroupWitness {
       partitionIndex: PARTITION,
       committedOffset: BigInt(offset),
     })
-    const { topics } = await client.ask(
+    const { topics } = await client.send(
       offsetCommitApi,
       offsetCommitRequest({
         groupId: this.#group,
@@ -212,7 +214,7 @@ export class GroupWitness {
     this.failures.push(`${this.#group}: ${what}`)
   }
 
-  #broken(what: string): Error {
+  #violation(what: string): Error {
     return new Error(`group ${this.#group} ${what}`)
   }
 }

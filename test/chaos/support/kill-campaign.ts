@@ -10,9 +10,9 @@ import { eventually } from '../../support/eventually.ts'
 import { PlainClient } from '../../support/plain-client.ts'
 import type { CompactedLog } from './check-newest.ts'
 import { GroupWitness } from './group-witness.ts'
-import { type OpenWork, openWorkOf } from './open-work.ts'
+import { type UnfinishedWork, findUnfinishedWork } from './open-work.ts'
 import { ProduceStream } from './produce-stream.ts'
-import { PromiseCheck } from './promise-check.ts'
+import { DurabilityCheck } from './promise-check.ts'
 import { type StorageCounts, type StorageStep, StorageWatch } from './storage-watch.ts'
 import { isCompacted, type TopicPlan } from './stream-shape.ts'
 
@@ -23,7 +23,7 @@ export interface KillMoment {
 }
 
 /** The result of one kill and the recovery from it. */
-export interface KillReport extends OpenWork {
+export interface KillReport extends UnfinishedWork {
   readonly acknowledgedRecords: number
   readonly generation: number
   readonly committed: number
@@ -54,7 +54,7 @@ export class KillCampaign {
   readonly #streams: readonly ProduceStream[]
   readonly #group: GroupWitness
   readonly #storage: StorageWatch
-  readonly #promises: PromiseCheck
+  readonly #durability: DurabilityCheck
 
   private constructor(
     broker: BrokerProcess,
@@ -64,13 +64,13 @@ export class KillCampaign {
     this.#broker = broker
     this.#streams = streams
     this.#group = group
-    const folders = streams.map(({ name, shape }) => ({
+    const directories = streams.map(({ name, shape }) => ({
       path: join(this.#directory, name),
       isCompacted: isCompacted(shape),
     }))
     const offsets = { path: join(this.#directory, OFFSETS_PARTITION), isCompacted: true }
-    this.#storage = new StorageWatch([...folders, offsets])
-    this.#promises = new PromiseCheck(streams)
+    this.#storage = new StorageWatch([...directories, offsets])
+    this.#durability = new DurabilityCheck(streams)
   }
 
   static async start({ overrides, topics }: CampaignPlan): Promise<KillCampaign> {
@@ -85,7 +85,7 @@ export class KillCampaign {
     }
     const [first] = streams
     if (first === undefined) throw new Error('there are no streams')
-    await coordinator(client)
+    await waitForCoordinator(client)
     client.close()
     return new KillCampaign(broker, streams, new GroupWitness(GROUP, first.shape.topic))
   }
@@ -103,9 +103,9 @@ export class KillCampaign {
     const acknowledgedBefore = this.#acknowledgedRecords()
     const committing = this.#group.commitUntilLost(groupClient)
     for (const stream of this.#streams) stream.start()
-    await this.#underWay()
+    await this.#waitForAcknowledgements()
     await new Promise((resolve) => setTimeout(resolve, afterMs))
-    const atKill = await (step === 'roll' ? this.#frozenAtRoll() : this.#frozenAt(step))
+    const atKill = await (step === 'roll' ? this.#freezeAtRoll() : this.#freezeAt(step))
     await this.#broker.kill()
     await Promise.all([committing, ...this.#streams.map((stream) => stream.stop())])
     const startedMs = performance.now()
@@ -126,15 +126,15 @@ export class KillCampaign {
   async sweep(): Promise<number> {
     const clients = await this.#connect()
     for (const client of clients) client.close()
-    this.#promises.fromStart()
+    this.#durability.fromStart()
     await this.#check()
     return this.#acknowledgedRecords()
   }
 
   /** Stops after a failure, keeping the data. Returns the data's path. */
-  leave(): Promise<string> {
+  keepData(): Promise<string> {
     this.#storage.close()
-    return this.#broker.leave()
+    return this.#broker.killAndKeepData()
   }
 
   async dispose(): Promise<void> {
@@ -148,7 +148,7 @@ export class KillCampaign {
     for (const stream of this.#streams) {
       const client = await PlainClient.open(addressOf(this.#broker))
       clients.push(client)
-      await client.leading(stream.shape.topic, stream.shape.partition)
+      await client.waitForLeader(stream.shape.topic, stream.shape.partition)
       await stream.resume(client)
     }
     return clients
@@ -162,7 +162,7 @@ export class KillCampaign {
   }
 
   /** Waits until every stream has had a batch acknowledged on its new connection. */
-  async #underWay(): Promise<void> {
+  async #waitForAcknowledgements(): Promise<void> {
     const ends = this.#streams.map(({ acknowledgedEnd }) => acknowledgedEnd)
     await eventually(
       'every stream has had a batch acknowledged',
@@ -176,23 +176,23 @@ export class KillCampaign {
    * Freezes the broker with SIGSTOP, so that its unfinished work can be inspected before the kill. SIGKILL also
    * ends a stopped process, which runs no code in between.
    */
-  #frozen(): Promise<OpenWork> {
+  #freeze(): Promise<UnfinishedWork> {
     process.kill(this.#broker.ready.pid, 'SIGSTOP')
-    return openWorkOf(this.#streams, this.#directory)
+    return findUnfinishedWork(this.#streams, this.#directory)
   }
 
-  async #frozenAt(step: StorageStep | undefined): Promise<OpenWork> {
+  async #freezeAt(step: StorageStep | undefined): Promise<UnfinishedWork> {
     if (step !== undefined) await this.#storage.next(step)
-    return this.#frozen()
+    return this.#freeze()
   }
 
   /**
    * Freezes the broker during a segment roll. If records in the new segment were acknowledged before this process
    * saw its file, resumes the broker and waits for the next roll.
    */
-  async #frozenAtRoll(): Promise<OpenWork> {
+  async #freezeAtRoll(): Promise<UnfinishedWork> {
     for (let roll = 0; roll < ROLLS_MAX; roll++) {
-      const atKill = await this.#frozenAt('roll')
+      const atKill = await this.#freezeAt('roll')
       if (atKill.straddlingPartitions > 0) return atKill
       process.kill(this.#broker.ready.pid, 'SIGCONT')
     }
@@ -206,7 +206,7 @@ export class KillCampaign {
   async #check(): Promise<CompactedLog> {
     const client = await PlainClient.open(addressOf(this.#broker))
     try {
-      const compacted = await this.#promises.run(client)
+      const compacted = await this.#durability.run(client)
       await this.#group.check(client)
       const failures = [...this.#streams, this.#group].flatMap((part) => part.failures)
       // Check the log too: a partition may have gone offline after it was read successfully.
@@ -225,10 +225,10 @@ function addressOf(broker: BrokerProcess): { host: string; port: number } {
 }
 
 /** Waits for the group coordinator. The first FindCoordinator request creates `__consumer_offsets`. */
-function coordinator(client: PlainClient): Promise<FindCoordinatorResponse> {
+function waitForCoordinator(client: PlainClient): Promise<FindCoordinatorResponse> {
   const request = findCoordinatorRequest({ coordinatorKeys: [GROUP] })
   return eventually('the group coordinator is available', async () => {
-    const found = await client.ask(findCoordinatorApi, request)
+    const found = await client.send(findCoordinatorApi, request)
     return found.coordinators[0]?.errorCode === ErrorCode.NONE ? found : undefined
   })
 }

@@ -14,13 +14,13 @@ export class NewestRecords {
   readonly byKey: Map<number, NewestRecord>
   readonly #stream: ProduceStream
   /** Number of acknowledged batches that have been applied. */
-  #taken: number
+  #appliedBatches: number
   #endOffset: number
 
   constructor(stream: ProduceStream) {
     this.byKey = new Map()
     this.#stream = stream
-    this.#taken = 0
+    this.#appliedBatches = 0
     this.#endOffset = 0
   }
 
@@ -28,28 +28,29 @@ export class NewestRecords {
    * Applies all batches below the end offset of a recovered log: the acknowledged ones, then as many unacknowledged
    * ones as fit, in send order. Throws if they do not add up to the whole log.
    */
-  learn(logEndOffset: number): void {
-    const { acknowledged, unanswered, name } = this.#stream
-    for (; this.#taken < acknowledged.length; this.#taken++) this.#take(acknowledged[this.#taken]!)
-    for (const batch of unanswered) {
-      if (this.#endOffset < logEndOffset) this.#take({ ...batch, baseOffset: this.#endOffset })
+  advanceTo(logEndOffset: number): void {
+    const { acknowledged, unacknowledged, name } = this.#stream
+    for (; this.#appliedBatches < acknowledged.length; this.#appliedBatches++)
+      this.#apply(acknowledged[this.#appliedBatches]!)
+    for (const batch of unacknowledged) {
+      if (this.#endOffset < logEndOffset) this.#apply({ ...batch, baseOffset: this.#endOffset })
     }
     if (this.#endOffset !== logEndOffset) {
       throw new Error(`${name} ends at offset ${logEndOffset}, expected ${this.#endOffset}`)
     }
   }
 
-  #take(batch: StoredBatch): void {
+  #apply(batch: StoredBatch): void {
     // Already applied: an idempotent producer's retry was acknowledged.
     if (batch.baseOffset < this.#endOffset) return
     if (batch.baseOffset > this.#endOffset) {
       throw new Error(`${this.#stream.name}: no known batch accounts for offset ${this.#endOffset}`)
     }
-    this.#note(batch, batch.baseOffset)
+    this.#record(batch, batch.baseOffset)
     this.#endOffset += batch.count
   }
 
-  #note({ firstNumber, count, timestamp }: NumberedBatch, baseOffset: number): void {
+  #record({ firstNumber, count, timestamp }: NumberedBatch, baseOffset: number): void {
     for (let at = 0; at < count; at++) {
       const number = firstNumber + at
       this.byKey.set(keyOf(number), { offset: baseOffset + at, number, timestamp })

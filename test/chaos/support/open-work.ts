@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { ProduceStream } from './produce-stream.ts'
 
 /** The work that a broker had not finished when it was killed. */
-export interface OpenWork {
+export interface UnfinishedWork {
   /** Records that were sent but not acknowledged when the signal was sent. */
   readonly unacknowledgedRecords: number
   /** Partitions whose newest segment begins with records that were not acknowledged at the kill. */
@@ -15,18 +15,18 @@ export interface OpenWork {
 }
 
 /** Determines the unfinished work of a frozen broker from its producers' state and its file names. */
-export async function openWorkOf(
+export async function findUnfinishedWork(
   streams: readonly ProduceStream[],
   directory: string,
-): Promise<OpenWork> {
+): Promise<UnfinishedWork> {
   const ends = streams.map(({ acknowledgedEnd }) => acknowledgedEnd)
   const unacknowledgedRecords = streams.reduce(
     (sum, stream) => sum + stream.unacknowledgedRecords,
     0,
   )
   const names = await Promise.all(streams.map(({ name }) => readdir(join(directory, name))))
-  const partitionsWith = (ending: RegExp): number =>
-    names.filter((files) => files.some((file) => ending.test(file))).length
+  const partitionsWith = (suffix: RegExp): number =>
+    names.filter((files) => files.some((file) => suffix.test(file))).length
   return {
     unacknowledgedRecords,
     straddlingPartitions: names

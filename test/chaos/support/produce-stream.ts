@@ -58,7 +58,7 @@ export class ProduceStream {
   }
 
   /** Batches that were sent but have no response, in order. */
-  get unanswered(): readonly NumberedBatch[] {
+  get unacknowledged(): readonly NumberedBatch[] {
     return this.#inFlight
   }
 
@@ -116,13 +116,13 @@ export class ProduceStream {
     const { topic, partition, acks } = this.shape
     const bytes = numberedBatch(this.shape, batch, this.#identity)
     const sent = client.produce(topic, partition, acks, bytes).then(
-      ({ errorCode, baseOffset }) => this.#onAnswer(batch, errorCode, baseOffset),
+      ({ errorCode, baseOffset }) => this.#onResponse(batch, errorCode, baseOffset),
       (error: unknown) => this.#onLost(error),
     )
     this.#sent.push(sent)
   }
 
-  #onAnswer(batch: NumberedBatch, errorCode: number, baseOffset: number): void {
+  #onResponse(batch: NumberedBatch, errorCode: number, baseOffset: number): void {
     if (errorCode !== ErrorCode.NONE) {
       this.#isRunning = false
       this.failures.push(
@@ -152,7 +152,7 @@ async function newIdentity(client: PlainClient): Promise<ProducerIdentity> {
     producerId: -1,
     producerEpoch: -1,
   })
-  const { errorCode, producerId, producerEpoch } = await client.ask(initProducerIdApi, request)
+  const { errorCode, producerId, producerEpoch } = await client.send(initProducerIdApi, request)
   if (errorCode !== ErrorCode.NONE)
     throw new Error(`InitProducerId returned error code ${errorCode}`)
   return { producerId, producerEpoch }

@@ -6,7 +6,7 @@ import type { ProduceStream } from './produce-stream.ts'
 import { isCompacted } from './stream-shape.ts'
 
 /** Checks that a restarted broker still has what it acknowledged to its producers. */
-export class PromiseCheck {
+export class DurabilityCheck {
   readonly #streams: readonly ProduceStream[]
   /** Check positions of non-compacted topics. */
   readonly #checked: Map<ProduceStream, CheckedTo>
@@ -23,7 +23,7 @@ export class PromiseCheck {
   async run(client: PlainClient): Promise<CompactedLog> {
     let [compactedRecords, forgottenKeys] = [0, 0]
     for (const stream of this.#streams) {
-      await client.leading(stream.shape.topic, stream.shape.partition)
+      await client.waitForLeader(stream.shape.topic, stream.shape.partition)
       if (isCompacted(stream.shape)) {
         const left = await checkNewest(stream, client, this.#newestOf(stream))
         compactedRecords += left.compactedRecords

@@ -5,13 +5,13 @@ const NUMBER_AT = 4
 const NUMBER_HEADER = Buffer.from('number')
 
 /** Most records use a small set of hot keys. The latest records of the other keys survive for a long time. */
-const OFTEN_KEYS = 500
-const SELDOM_KEYS = 20_000
-const SELDOM_EVERY = 8
+const HOT_KEYS = 500
+const COLD_KEYS = 20_000
+const COLD_EVERY = 8
 const TOMBSTONE_EVERY = 10
 
 /** Hashes a record number and a salt to an integer less than `below`. */
-function drawn(number: number, salt: number, below: number): number {
+function hashBelow(number: number, salt: number, below: number): number {
   let hash = Math.imul(number + 1, 0x9e3779b1) ^ Math.imul(salt, 0x27d4eb2f)
   hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
@@ -20,12 +20,12 @@ function drawn(number: number, salt: number, below: number): number {
 
 /** Returns the key of a record in a compacted topic. */
 export function keyOf(number: number): number {
-  return drawn(number, 1, SELDOM_EVERY) === 0
-    ? OFTEN_KEYS + drawn(number, 2, SELDOM_KEYS)
-    : drawn(number, 3, OFTEN_KEYS)
+  return hashBelow(number, 1, COLD_EVERY) === 0
+    ? HOT_KEYS + hashBelow(number, 2, COLD_KEYS)
+    : hashBelow(number, 3, HOT_KEYS)
 }
 
-export const isTombstone = (number: number): boolean => drawn(number, 4, TOMBSTONE_EVERY) === 0
+export const isTombstone = (number: number): boolean => hashBelow(number, 4, TOMBSTONE_EVERY) === 0
 
 /** Builds a value that contains the record's stream and its number in that stream. */
 function valueOf(stream: number, number: number): Buffer {

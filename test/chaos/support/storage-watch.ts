@@ -13,7 +13,7 @@ export interface StorageCounts {
   readonly deletedSegments: number
 }
 
-export interface WatchedFolder {
+export interface WatchedDirectory {
   readonly path: string
   readonly isCompacted: boolean
 }
@@ -32,15 +32,15 @@ export class StorageWatch {
   #swapRenames: number
   #awaited: { readonly step: StorageStep; readonly resolve: () => void } | undefined
 
-  constructor(folders: readonly WatchedFolder[]) {
+  constructor(directories: readonly WatchedDirectory[]) {
     this.#newest = new Map()
     this.#deleted = new Set()
     this.#rolls = 0
     this.#swapRenames = 0
     this.#awaited = undefined
-    this.#watchers = folders.map((folder) =>
-      watch(folder.path, (event, file) => {
-        if (event === 'rename' && file !== null) this.#onName(folder, file)
+    this.#watchers = directories.map((directory) =>
+      watch(directory.path, (event, file) => {
+        if (event === 'rename' && file !== null) this.#onName(directory, file)
       }),
     )
   }
@@ -75,27 +75,27 @@ export class StorageWatch {
     for (const watcher of this.#watchers) watcher.close()
   }
 
-  #onName({ path, isCompacted }: WatchedFolder, file: string): void {
+  #onName({ path, isCompacted }: WatchedDirectory, file: string): void {
     const baseOffset = Number(file.slice(0, DIGITS))
-    const ending = file.slice(DIGITS)
-    if (ending === '.log' && baseOffset > (this.#newest.get(path) ?? 0)) {
+    const suffix = file.slice(DIGITS)
+    if (suffix === '.log' && baseOffset > (this.#newest.get(path) ?? 0)) {
       this.#newest.set(path, baseOffset)
       this.#rolls++
-      this.#tell('roll')
-    } else if (ending === '.log.cleaned') {
-      this.#tell('cleaning')
-    } else if (ending === '.log.swap') {
+      this.#notify('roll')
+    } else if (suffix === '.log.cleaned') {
+      this.#notify('cleaning')
+    } else if (suffix === '.log.swap') {
       this.#swapRenames++
-      this.#tell('swap')
-    } else if (ending === '.log.deleted' && !isCompacted) {
+      this.#notify('swap')
+    } else if (suffix === '.log.deleted' && !isCompacted) {
       const name = `${basename(path)}/${baseOffset}`
       if (this.#deleted.has(name)) return
       this.#deleted.add(name)
-      this.#tell('retention')
+      this.#notify('retention')
     }
   }
 
-  #tell(step: StorageStep): void {
+  #notify(step: StorageStep): void {
     const awaited = this.#awaited
     if (awaited?.step !== step) return
     this.#awaited = undefined

@@ -2,7 +2,7 @@ import { CompressionTypes, Kafka, logLevel } from 'kafkajs'
 import {
   emit,
   headerOf,
-  judgeArguments,
+  parseTestClientArguments,
   keyOf,
   loginOptions,
   onStop,
@@ -11,7 +11,7 @@ import {
 } from './support/line-protocol.ts'
 
 // The kafkajs 2.2.4 test client. kafkajs includes only gzip; other codecs are third-party plugins.
-const { command, bootstrap, topic, codec, from, count, group } = judgeArguments()
+const { command, bootstrap, topic, codec, from, count, group } = parseTestClientArguments()
 const [ssl, login] = [tlsOptions(), loginOptions()]
 const kafka = new Kafka({
   clientId: 'test-client',

@@ -9,7 +9,7 @@ import {
 import {
   emit,
   headerOf,
-  judgeArguments,
+  parseTestClientArguments,
   keyOf,
   loginOptions,
   onStop,
@@ -18,7 +18,7 @@ import {
 } from './support/line-protocol.ts'
 
 // The @platformatic/kafka test client: all codecs, classic groups.
-const { command, bootstrap, topic, codec, from, count, group } = judgeArguments()
+const { command, bootstrap, topic, codec, from, count, group } = parseTestClientArguments()
 const [tls, login] = [tlsOptions(), loginOptions()]
 const connection = {
   clientId: 'test-client',
@@ -60,10 +60,10 @@ if (command === 'create') {
     rebalanceTimeout: 10_000,
     heartbeatInterval: 500,
   })
-  const tell = (): void => {
+  const emitAssignment = (): void => {
     emit({ assigned: consumer.assignments?.flatMap(({ partitions }) => partitions) ?? [] })
   }
-  consumer.on('consumer:group:join', tell)
+  consumer.on('consumer:group:join', emitAssignment)
   const stream = await consumer.consume({
     topics: topic.split(','),
     mode: 'committed',

@@ -9,7 +9,7 @@ import {
 import { eventually } from '../../support/eventually.ts'
 import { PlainClient } from '../../support/plain-client.ts'
 import { logHashes } from '../support/log-hashes.ts'
-import { HOST, type MixedCluster, type Seat } from './mixed-cluster.ts'
+import { HOST, type MixedCluster, type NodeSpec } from './mixed-cluster.ts'
 
 export const WAIT_MS_MAX = 60_000
 
@@ -34,17 +34,17 @@ export async function withClient<Value>(
 }
 
 /** Waits until all the given controllers agree that one of them is the active controller, and returns it. */
-export function activeController(controllers: readonly Seat[]): Promise<Seat> {
+export function waitForActiveController(controllers: readonly NodeSpec[]): Promise<NodeSpec> {
   const request = describeClusterRequest({ endpointType: 2 })
-  const look = async (): Promise<Seat | undefined> => {
-    const told = await Promise.all(
+  const check = async (): Promise<NodeSpec | undefined> => {
+    const reported = await Promise.all(
       controllers.map(({ port }) =>
-        withClient(port + 1, (it) => it.ask(describeClusterApi, request)),
+        withClient(port + 1, (it) => it.send(describeClusterApi, request)),
       ),
     )
-    return controllers.find(({ id }) => told.every(({ controllerId }) => controllerId === id))
+    return controllers.find(({ id }) => reported.every(({ controllerId }) => controllerId === id))
   }
-  return eventually('the controllers agree on a leader', look, WAIT_MS_MAX)
+  return eventually('the controllers agree on a leader', check, WAIT_MS_MAX)
 }
 
 interface PartitionState {
@@ -54,7 +54,7 @@ interface PartitionState {
 }
 
 /** Waits until `holds` is true for every partition in every broker's metadata. */
-async function whenAllPartitions(
+async function waitForAllPartitions(
   { brokers }: MixedCluster,
   what: string,
   holds: (partition: PartitionState, topic: string) => boolean,
@@ -62,35 +62,35 @@ async function whenAllPartitions(
   const request = metadataRequest({ topics: null })
   for (const { id, port } of brokers) {
     await withClient(port, (client) => {
-      const look = async (): Promise<true | undefined> => {
-        const { topics } = await client.ask(metadataApi, request)
+      const check = async (): Promise<true | undefined> => {
+        const { topics } = await client.send(metadataApi, request)
         return (
           topics.every(({ name, partitions }) => partitions.every((it) => holds(it, name!))) ||
           undefined
         )
       }
-      return eventually(`${what} according to broker ${id}`, look, WAIT_MS_MAX)
+      return eventually(`${what} according to broker ${id}`, check, WAIT_MS_MAX)
     })
   }
 }
 
 /** Waits until every running node has replicated the metadata that was committed before the call. */
-export async function whenInformed(cluster: MixedCluster): Promise<void> {
+export async function waitForMetadata(cluster: MixedCluster): Promise<void> {
   await withAdmin(cluster, async (admin) => {
     const { highWatermark } = await admin.describeQuorum()
-    const look = async (): Promise<true | undefined> => {
+    const check = async (): Promise<true | undefined> => {
       const { observers, voters } = await admin.describeQuorum()
       const current = [...voters, ...observers].filter((it) => it.logEndOffset >= highWatermark)
-      return cluster.seats.every(({ id }) => current.some((it) => it.replicaId === id)) || undefined
+      return cluster.nodes.every(({ id }) => current.some((it) => it.replicaId === id)) || undefined
     }
-    await eventually('all nodes have caught up with the metadata log', look, WAIT_MS_MAX)
+    await eventually('all nodes have caught up with the metadata log', check, WAIT_MS_MAX)
   })
 }
 
 /** Waits until all nodes have caught up with the metadata log and all replicas are in sync. */
-export async function whenWhole(cluster: MixedCluster): Promise<void> {
-  await whenInformed(cluster)
-  await whenAllPartitions(
+export async function waitForInSync(cluster: MixedCluster): Promise<void> {
+  await waitForMetadata(cluster)
+  await waitForAllPartitions(
     cluster,
     'all replicas are in sync',
     ({ isrNodes, leaderId, replicaNodes }) =>
@@ -99,7 +99,7 @@ export async function whenWhole(cluster: MixedCluster): Promise<void> {
 }
 
 /** Reassigns all partitions, or those of the given topics, to `replicas`, and elects the first replica as leader. */
-export async function placePartitions(
+export async function reassignPartitions(
   cluster: MixedCluster,
   replicas: readonly number[],
   topics?: readonly string[],
@@ -107,9 +107,9 @@ export async function placePartitions(
   const isLeftOut = (topic: string): boolean => topics?.includes(topic) === false
   await withAdmin(cluster, async (admin) => {
     const partitions = partitionsOf(await admin.listTopics()).filter((it) => !isLeftOut(it.topic))
-    const moves = partitions.map((partition) => ({ ...partition, replicas }))
-    for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
-    await whenAllPartitions(
+    const reassignments = partitions.map((partition) => ({ ...partition, replicas }))
+    for (const outcome of await admin.alterPartitionReassignments(reassignments)) valueOf(outcome)
+    await waitForAllPartitions(
       cluster,
       `partitions are in sync on ${replicas.join()}`,
       ({ isrNodes, replicaNodes }, topic) =>
@@ -118,7 +118,7 @@ export async function placePartitions(
     )
     for (const outcome of await admin.electPreferredLeaders(partitions)) valueOf(outcome)
   })
-  await whenAllPartitions(
+  await waitForAllPartitions(
     cluster,
     `broker ${replicas[0]} is the leader`,
     ({ leaderId }, topic) => isLeftOut(topic) || leaderId === replicas[0],
@@ -126,20 +126,20 @@ export async function placePartitions(
 }
 
 /** Makes `leader` the leader of all partitions, or those of the given topics. Requires a cluster of three brokers. */
-export function leadBy(
+export function moveLeadership(
   cluster: MixedCluster,
   leader: number,
   topics?: readonly string[],
 ): Promise<void> {
   const others = cluster.brokers.map(({ id }) => id).filter((id) => id !== leader)
-  return placePartitions(cluster, [leader, ...others], topics)
+  return reassignPartitions(cluster, [leader, ...others], topics)
 }
 
 /**
  * Waits until each partition is byte-identical on three brokers, and returns the number of partitions. Call after
  * all writes have stopped.
  */
-export async function whenReplicasEqual(cluster: MixedCluster): Promise<number> {
+export async function waitForEqualReplicas(cluster: MixedCluster): Promise<number> {
   const partitions = partitionsOf(await withAdmin(cluster, (admin) => admin.listTopics()))
   const directories = cluster.brokers.map(({ id }) => cluster.dataOf(id))
   for (const { topic, partition } of partitions) {

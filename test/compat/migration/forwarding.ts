@@ -24,7 +24,7 @@ import {
 import { eventually } from '../../support/eventually.ts'
 import type { PlainClient } from '../../support/plain-client.ts'
 import { withClient } from './cluster-admin.ts'
-import type { MixedCluster, Seat } from './mixed-cluster.ts'
+import type { MixedCluster, NodeSpec } from './mixed-cluster.ts'
 
 const TOPIC_RESOURCE = 2
 const timeoutMs = 15_000
@@ -36,7 +36,7 @@ const config = { name: 'retention.ms', value: '86400123' }
  */
 export async function changeTopicThrough(
   cluster: MixedCluster,
-  broker: Seat,
+  broker: NodeSpec,
   name: string,
 ): Promise<void> {
   const everywhere = async (
@@ -59,14 +59,14 @@ export async function changeTopicThrough(
     await everywhere('has two partitions', async (it) => (await partitionCount(it, name)) === 2)
     await everywhere('has the new config', (it) => hasConfig(it, name))
     const topics = [deleteTopicsRequestTopic({ name })]
-    accepted(
-      (await client.ask(deleteTopicsApi, deleteTopicsRequest({ topics, timeoutMs }))).responses,
+    expectAccepted(
+      (await client.send(deleteTopicsApi, deleteTopicsRequest({ topics, timeoutMs }))).responses,
     )
     await everywhere('is deleted', async (it) => (await partitionCount(it, name)) === 0)
     await eventually(`broker ${broker.id} assigns a producer ID`, async () => {
       const request = initProducerIdRequest({ transactionalId: null })
       return (
-        (await client.ask(initProducerIdApi, request)).errorCode === ErrorCode.NONE || undefined
+        (await client.send(initProducerIdApi, request)).errorCode === ErrorCode.NONE || undefined
       )
     })
   })
@@ -74,13 +74,16 @@ export async function changeTopicThrough(
 
 async function create(client: PlainClient, name: string): Promise<void> {
   const topics = [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 3 })]
-  accepted((await client.ask(createTopicsApi, createTopicsRequest({ topics, timeoutMs }))).topics)
+  expectAccepted(
+    (await client.send(createTopicsApi, createTopicsRequest({ topics, timeoutMs }))).topics,
+  )
 }
 
 async function alter(client: PlainClient, name: string): Promise<void> {
   const topics = [createPartitionsRequestTopic({ name, count: 2, assignments: null })]
-  accepted(
-    (await client.ask(createPartitionsApi, createPartitionsRequest({ topics, timeoutMs }))).results,
+  expectAccepted(
+    (await client.send(createPartitionsApi, createPartitionsRequest({ topics, timeoutMs })))
+      .results,
   )
   const resource = incrementalAlterConfigsRequestResource({
     resourceType: TOPIC_RESOURCE,
@@ -88,11 +91,11 @@ async function alter(client: PlainClient, name: string): Promise<void> {
     configs: [incrementalAlterConfigsRequestResourceConfig(config)],
   })
   const request = incrementalAlterConfigsRequest({ resources: [resource] })
-  accepted((await client.ask(incrementalAlterConfigsApi, request)).responses)
+  expectAccepted((await client.send(incrementalAlterConfigsApi, request)).responses)
 }
 
 async function partitionCount(client: PlainClient, name: string): Promise<number> {
-  const { topics } = await client.ask(metadataApi, metadataRequest({ topics: null }))
+  const { topics } = await client.send(metadataApi, metadataRequest({ topics: null }))
   return topics.find((topic) => topic.name === name)?.partitions.length ?? 0
 }
 
@@ -102,14 +105,14 @@ async function hasConfig(client: PlainClient, resourceName: string): Promise<boo
     resourceName,
     configurationKeys: [config.name],
   })
-  const { results } = await client.ask(
+  const { results } = await client.send(
     describeConfigsApi,
     describeConfigsRequest({ resources: [resource] }),
   )
   return results[0]?.configs[0]?.value === config.value
 }
 
-function accepted([answer]: readonly { readonly errorCode: number }[]): void {
-  if (answer?.errorCode !== ErrorCode.NONE)
-    throw new Error(`request rejected: ${JSON.stringify(answer)}`)
+function expectAccepted([response]: readonly { readonly errorCode: number }[]): void {
+  if (response?.errorCode !== ErrorCode.NONE)
+    throw new Error(`request rejected: ${JSON.stringify(response)}`)
 }

@@ -5,7 +5,7 @@ import { RecordedLoad } from '../../chaos/cluster/recorded-load.ts'
 import type { Recorder } from '../../chaos/cluster/recorder.ts'
 import { eventually } from '../../support/eventually.ts'
 import { WAIT_MS_MAX, withAdmin } from './cluster-admin.ts'
-import type { MixedCluster, Program } from './mixed-cluster.ts'
+import type { MixedCluster, Implementation } from './mixed-cluster.ts'
 
 const TOPIC = 'load'
 const GROUP = 'load'
@@ -15,7 +15,7 @@ const PARTITIONS = 3
  * Recorded client load: idempotent Java and kafkajs producers with acks=all, and a Java consumer group that
  * commits.
  */
-export class Load {
+export class MigrationLoad {
   readonly #cluster: MixedCluster
   readonly #recorded: RecordedLoad
   readonly #witness: Recorder
@@ -35,23 +35,26 @@ export class Load {
    * Runs the clients for the duration of `work`. Returns the history checker's summary, or throws if it finds an
    * anomaly.
    */
-  static async during(cluster: MixedCluster, work: (load: Load) => Promise<void>): Promise<string> {
+  static async during(
+    cluster: MixedCluster,
+    work: (load: MigrationLoad) => Promise<void>,
+  ): Promise<string> {
     await withAdmin(cluster, (admin) =>
       admin.createTopic({ name: TOPIC, partitions: PARTITIONS, replicationFactor: 3 }),
     )
-    const { bootstrap, folder } = cluster
-    const options = { folder, bootstrap, topic: TOPIC, partitions: PARTITIONS }
-    const load = new Load(cluster, await RecordedLoad.start(options))
+    const { bootstrap, directory } = cluster
+    const options = { directory, bootstrap, topic: TOPIC, partitions: PARTITIONS }
+    const load = new MigrationLoad(cluster, await RecordedLoad.start(options))
     try {
-      await load.whenProgressed()
+      await load.waitForProgress()
       await work(load)
-      await load.whenProgressed()
+      await load.waitForProgress()
     } catch (error) {
       // Do not wait for kafkajs, which may retry for minutes.
       await Promise.all([load.#java.stop(), load.#consumer.stop()])
       throw error
     }
-    return load.#judge()
+    return load.#verify()
   }
 
   get acknowledged(): number {
@@ -59,24 +62,26 @@ export class Load {
   }
 
   /** Waits until both producers have new acknowledgements and the group has committed past the current end offsets. */
-  async whenProgressed(): Promise<void> {
+  async waitForProgress(): Promise<void> {
     const producers = [this.#java, this.#recorded]
     const before = producers.map(({ acknowledged }) => acknowledged)
     const hasWritten = (): true | undefined =>
       producers.every(({ acknowledged }, at) => acknowledged > before[at]!) || undefined
     await eventually('both producers make progress', hasWritten, WAIT_MS_MAX)
     await withAdmin(this.#cluster, async (admin) => {
-      const places = Array.from({ length: PARTITIONS }, (_, partition) => ({
+      const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({
         topic: TOPIC,
         partition,
       }))
-      const ends = await Promise.all(places.map((place) => admin.endOffset(place)))
-      const look = async (): Promise<true | undefined> => {
+      const ends = await Promise.all(
+        partitions.map((topicPartition) => admin.endOffset(topicPartition)),
+      )
+      const check = async (): Promise<true | undefined> => {
         const offsets = valueOf((await admin.listGroupOffsets([GROUP])).get(GROUP)!)
         const beyond = offsets.filter(({ offset, partition }) => offset > ends[partition]!)
         return beyond.length === PARTITIONS || undefined
       }
-      await eventually('the group makes progress', look, WAIT_MS_MAX)
+      await eventually('the group makes progress', check, WAIT_MS_MAX)
     })
   }
 
@@ -84,9 +89,9 @@ export class Load {
    * Waits for progress after a leader change. A new Apache Kafka coordinator returns stale offsets until its high
    * watermark catches up, so only Samsa's are recorded at once.
    */
-  async whenGoingOnUnder(program: Program): Promise<void> {
+  async waitForProgressUnder(program: Implementation): Promise<void> {
     if (program === 'Samsa') await this.#recordOffsets()
-    await this.whenProgressed()
+    await this.waitForProgress()
     await this.#recordOffsets()
   }
 
@@ -95,9 +100,9 @@ export class Load {
     return recordOffsets(this.#recorded.kafka, this.#witness, GROUP, TOPIC, PARTITIONS)
   }
 
-  async #judge(): Promise<string> {
+  async #verify(): Promise<string> {
     await Promise.all([this.#recorded.stop(), this.#java.stop(), this.#consumer.stop()])
     await this.#recordOffsets()
-    return `${this.acknowledged} records acknowledged, ${await this.#recorded.judge()}`
+    return `${this.acknowledged} records acknowledged, ${await this.#recorded.verify()}`
   }
 }

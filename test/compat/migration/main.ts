@@ -14,10 +14,10 @@ import { ToolShell } from '../support/tool-shell.ts'
 import { join } from './join.ts'
 import { type Layout, MixedCluster } from './mixed-cluster.ts'
 import { roll } from './roll.ts'
-import type { Scene, Step } from './steps.ts'
+import type { Scenario, ScenarioStep } from './steps.ts'
 import { unserved } from './unserved.ts'
 
-const scenes: Readonly<Record<string, Scene>> = { roll, join, unserved }
+const scenarios: Readonly<Record<string, Scenario>> = { roll, join, unserved }
 const options = ['--separate', '--dynamic', '--keep']
 
 const columns: Columns = [
@@ -27,7 +27,7 @@ const columns: Columns = [
   ['outcome', 0],
 ]
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -38,63 +38,68 @@ interface Outcome {
   readonly hasPassed: boolean
 }
 
-async function play(kit: string, name: string, layout: Layout, keeps: boolean): Promise<Outcome> {
+async function runScenario(
+  kit: string,
+  name: string,
+  layout: Layout,
+  keepsData: boolean,
+): Promise<Outcome> {
   const startMs = performance.now()
   const shell = await ToolShell.start(kit)
-  const folder = await mkdtemp(joinPath(tmpdir(), 'samsa-migration-'))
-  const cluster = new MixedCluster(kit, shell, folder, layout)
+  const directory = await mkdtemp(joinPath(tmpdir(), 'samsa-migration-'))
+  const cluster = new MixedCluster(kit, shell, directory, layout)
   let steps = 0
   let failure: string | undefined
-  const step: Step = async (what, work) => {
-    const told = await work().catch((error: unknown) => {
+  const step: ScenarioStep = async (what, work) => {
+    const note = await work().catch((error: unknown) => {
       failure = `failed: ${what.trim()}`
       throw error
     })
     steps++
-    say(`${secondsSince(startMs).padStart(6)} s  ${what.padEnd(46)}  ${told ?? ''}`.trimEnd())
+    print(`${secondsSince(startMs).padStart(6)} s  ${what.padEnd(46)}  ${note ?? ''}`.trimEnd())
   }
   // Kill the nodes on interrupt: one that is frozen or has lost its quorum would outlive this command.
   const abandon = (): void => void cluster.kill().finally(() => process.exit(130))
   for (const signal of ['SIGINT', 'SIGTERM'])
     process.removeAllListeners(signal).once(signal, abandon)
-  say(`\n${name}, in ${folder}`)
+  print(`\n${name}, in ${directory}`)
   try {
-    await step('Apache Kafka starts', () => cluster.found())
-    await scenes[name]!(cluster, step)
+    await step('Apache Kafka starts', () => cluster.create())
+    await scenarios[name]!(cluster, step)
   } catch (error) {
     failure ??= 'failed'
-    say(`${failure}\n${error instanceof Error ? error.stack : String(error)}`)
+    print(`${failure}\n${error instanceof Error ? error.stack : String(error)}`)
   }
   await cluster.kill()
   await shell.close()
-  if (failure === undefined && !keeps) await rm(folder, { recursive: true })
+  if (failure === undefined && !keepsData) await rm(directory, { recursive: true })
   const row = tableRow(columns, [name, steps, secondsSince(startMs), failure ?? 'passed'])
   return { row, hasPassed: failure === undefined }
 }
 
-function refuse(reason: string): never {
-  const usage = [...options, ...Object.keys(scenes)].map((word) => `[${word}]`).join(' ')
+function exitWithUsageError(reason: string): never {
+  const usage = [...options, ...Object.keys(scenarios)].map((word) => `[${word}]`).join(' ')
   process.stderr.write(`${reason}. Usage: pnpm compat:migration ${usage}\n`)
   process.exit(2)
 }
 
-const words = process.argv.slice(2).filter((word) => word !== '--')
-const named = words.filter((word) => !options.includes(word))
-const unknown = named.find((word) => !Object.hasOwn(scenes, word))
-if (unknown !== undefined) refuse(`unknown scenario or option ${unknown}`)
+const args = process.argv.slice(2).filter((word) => word !== '--')
+const named = args.filter((word) => !options.includes(word))
+const unknown = named.find((word) => !Object.hasOwn(scenarios, word))
+if (unknown !== undefined) exitWithUsageError(`unknown scenario or option ${unknown}`)
 const kit =
   process.env['SAMSA_PEERS_KIT'] ??
-  refuse('SAMSA_PEERS_KIT must point to the kit with Apache Kafka')
-const layout = { isSeparate: words.includes('--separate'), isDynamic: words.includes('--dynamic') }
+  exitWithUsageError('SAMSA_PEERS_KIT must point to the kit with Apache Kafka')
+const layout = { isSeparate: args.includes('--separate'), isDynamic: args.includes('--dynamic') }
 
 // Give the verifiable clients the same fast-start JVM options as the servers.
 process.env['KAFKA_JVM_PERFORMANCE_OPTS'] ??= (await ServerClasses.of(kit)).options.join(' ')
 await refreshBundle()
 const outcomes: Outcome[] = []
-for (const name of named.length > 0 ? named : Object.keys(scenes)) {
-  outcomes.push(await play(kit, name, layout, words.includes('--keep')))
+for (const name of named.length > 0 ? named : Object.keys(scenarios)) {
+  outcomes.push(await runScenario(kit, name, layout, args.includes('--keep')))
 }
 const failed = outcomes.filter(({ hasPassed }) => !hasPassed).length
-say(['', tableHead(columns), ...outcomes.map(({ row }) => row)].join('\n'))
-say(`\n${outcomes.length - failed} passed, ${failed} failed`)
+print(['', tableHead(columns), ...outcomes.map(({ row }) => row)].join('\n'))
+print(`\n${outcomes.length - failed} passed, ${failed} failed`)
 process.exit(failed === 0 ? 0 : 1)

@@ -10,7 +10,7 @@ export const CLUSTER_ID = 'bWlncmF0aW9uLXRvLXNhbQ'
 /** The directory IDs of the voters, in voter order. */
 const directoryIds = ['KUtEX-X2MbzE8QS5XQ-Ubg', 'W1q8-9TZQXKwyqCVbQeHtA', 'cvg9ezd6_9bYPfH-GOwyRQ']
 
-export type Program = 'Apache' | 'Samsa'
+export type Implementation = 'Apache' | 'Samsa'
 
 export interface Layout {
   /** Use three controllers and three brokers instead of three combined nodes. */
@@ -20,7 +20,7 @@ export interface Layout {
 }
 
 /** A node's ID, roles and ports, which stay the same whichever program runs it. */
-export interface Seat {
+export interface NodeSpec {
   readonly id: number
   readonly isBroker: boolean
   readonly isController: boolean
@@ -30,7 +30,7 @@ export interface Seat {
 }
 
 interface Running {
-  readonly program: Program
+  readonly program: Implementation
   readonly server: ApacheServer | SamsaServer
 }
 
@@ -40,18 +40,18 @@ interface Running {
  */
 export class MixedCluster {
   readonly kit: string
-  readonly folder: string
+  readonly directory: string
   readonly #shell: ToolShell
   readonly #layout: Layout
-  readonly #seats: Seat[]
+  readonly #nodes: NodeSpec[]
   readonly #running: Map<number, Running>
 
-  constructor(kit: string, shell: ToolShell, folder: string, layout: Layout) {
+  constructor(kit: string, shell: ToolShell, directory: string, layout: Layout) {
     this.kit = kit
-    this.folder = folder
+    this.directory = directory
     this.#shell = shell
     this.#layout = layout
-    this.#seats = []
+    this.#nodes = []
     this.#running = new Map()
   }
 
@@ -59,27 +59,30 @@ export class MixedCluster {
    * Formats all nodes with Apache Kafka and starts them. Uses its default feature levels unless `formatArgs` sets
    * others.
    */
-  async found(program: Program = 'Apache', formatWords: readonly string[] = []): Promise<void> {
+  async create(
+    program: Implementation = 'Apache',
+    formatArgs: readonly string[] = [],
+  ): Promise<void> {
     const { isSeparate } = this.#layout
-    for (let count = 0; count < 3; count++) await this.#addSeat(!isSeparate, true)
-    for (let count = 0; isSeparate && count < 3; count++) await this.#addSeat(true, false)
-    for (const { id } of this.#seats) await this.#format(id, formatWords)
-    const starts = this.#seats.map(({ id }) => this.start(id, program))
+    for (let count = 0; count < 3; count++) await this.#addNode(!isSeparate, true)
+    for (let count = 0; isSeparate && count < 3; count++) await this.#addNode(true, false)
+    for (const { id } of this.#nodes) await this.#format(id, formatArgs)
+    const starts = this.#nodes.map(({ id }) => this.start(id, program))
     await Promise.allSettled(starts)
     await Promise.all(starts)
   }
 
   /** The running nodes, controllers first. */
-  get seats(): readonly Seat[] {
-    return this.#seats.filter(({ id }) => this.#running.has(id))
+  get nodes(): readonly NodeSpec[] {
+    return this.#nodes.filter(({ id }) => this.#running.has(id))
   }
 
-  get brokers(): readonly Seat[] {
-    return this.seats.filter(({ isBroker }) => isBroker)
+  get brokers(): readonly NodeSpec[] {
+    return this.nodes.filter(({ isBroker }) => isBroker)
   }
 
-  get controllers(): readonly Seat[] {
-    return this.seats.filter(({ isController }) => isController)
+  get controllers(): readonly NodeSpec[] {
+    return this.nodes.filter(({ isController }) => isController)
   }
 
   get bootstrap(): string {
@@ -87,28 +90,28 @@ export class MixedCluster {
   }
 
   /** Returns the program of a running node. */
-  programOf(id: number): Program {
+  programOf(id: number): Implementation {
     return this.#running.get(id)!.program
   }
 
   dataOf(id: number): string {
-    return join(this.#folderOf(id), 'data')
+    return join(this.#directoryOf(id), 'data')
   }
 
   /** Adds a broker on an empty directory, which `program` formats. */
-  async addBroker(program: Program, hasTwoDirectories: boolean = false): Promise<Seat> {
-    const seat = await this.#addSeat(true, false, hasTwoDirectories)
-    if (program === 'Apache') await this.#format(seat.id)
-    await this.start(seat.id, program, ['--format', '--cluster-id', CLUSTER_ID])
-    return seat
+  async addBroker(program: Implementation, hasTwoDirectories: boolean = false): Promise<NodeSpec> {
+    const node = await this.#addNode(true, false, hasTwoDirectories)
+    if (program === 'Apache') await this.#format(node.id)
+    await this.start(node.id, program, ['--format', '--cluster-id', CLUSTER_ID])
+    return node
   }
 
   /** Starts a node. For Samsa, `args` are appended to `samsa broker start FILE`. */
-  async start(id: number, program: Program, words: readonly string[] = []): Promise<void> {
-    const [folder, properties] = [this.#folderOf(id), this.#propertiesOf(id)]
+  async start(id: number, program: Implementation, args: readonly string[] = []): Promise<void> {
+    const [directory, properties] = [this.#directoryOf(id), this.#propertiesOf(id)]
     const server = await (program === 'Apache'
-      ? ApacheServer.start(this.kit, folder, properties)
-      : SamsaServer.start({ folder, program: 'bundle', properties, words }))
+      ? ApacheServer.start(this.kit, directory, properties)
+      : SamsaServer.start({ folder: directory, program: 'bundle', properties, words: args }))
     this.#running.set(id, { program, server })
   }
 
@@ -130,15 +133,15 @@ export class MixedCluster {
   }
 
   /** Returns the log output of all runs of `program` on the node. */
-  async logOf(id: number, program: Program): Promise<string> {
+  async logOf(id: number, program: Implementation): Promise<string> {
     const ended = await readFile(this.#logFileOf(id, program), 'utf8').catch(() => '')
     const server = this.#running.get(id)?.server
     return program === 'Apache' && server instanceof ApacheServer ? ended + server.log : ended
   }
 
   /** Runs an Apache Kafka tool and returns its output. Throws if it fails. */
-  tool(tool: string, words: string): Promise<string> {
-    return this.#run(tool, ['--bootstrap-server', this.bootstrap, ...words.split(' ')])
+  tool(tool: string, args: string): Promise<string> {
+    return this.#run(tool, ['--bootstrap-server', this.bootstrap, ...args.split(' ')])
   }
 
   async kill(): Promise<void> {
@@ -152,49 +155,49 @@ export class MixedCluster {
     if (server instanceof ApacheServer) await appendFile(this.#logFileOf(id, 'Apache'), server.log)
   }
 
-  async #run(tool: string, words: readonly string[]): Promise<string> {
-    const side = { bootstrap: '', controller: '', folder: '' }
-    const { exitCode, output } = await this.#shell.run({ tool, arguments: words }, side)
+  async #run(tool: string, args: readonly string[]): Promise<string> {
+    const side = { bootstrap: '', controller: '', directory: '' }
+    const { exitCode, output } = await this.#shell.run({ tool, arguments: args }, side)
     if (exitCode !== 0) throw new Error(`${tool} exited with code ${exitCode}: ${output}`)
     return output
   }
 
-  async #addSeat(
+  async #addNode(
     isBroker: boolean,
     isController: boolean,
     hasTwoDirectories: boolean = false,
-  ): Promise<Seat> {
-    const [id, port] = [this.#seats.length + 1, await freePortPair()]
-    const seat = { id, isBroker, isController, hasTwoDirectories, port }
-    this.#seats.push(seat)
-    await mkdir(this.#folderOf(seat.id))
-    return seat
+  ): Promise<NodeSpec> {
+    const [id, port] = [this.#nodes.length + 1, await freePortPair()]
+    const node = { id, isBroker, isController, hasTwoDirectories, port }
+    this.#nodes.push(node)
+    await mkdir(this.#directoryOf(node.id))
+    return node
   }
 
-  async #format(id: number, words: readonly string[] = []): Promise<void> {
-    const file = join(this.#folderOf(id), 'server.properties')
+  async #format(id: number, args: readonly string[] = []): Promise<void> {
+    const file = join(this.#directoryOf(id), 'server.properties')
     await writeFile(file, this.#propertiesOf(id).join('\n'))
     const voters = this.#voters.map((voter, at) => `${voter}:${directoryIds[at]}`)
-    const isListed = this.#layout.isDynamic && this.#seats[id - 1]!.isController
+    const isListed = this.#layout.isDynamic && this.#nodes[id - 1]!.isController
     const quorum = isListed ? ['--initial-controllers', voters.join(',')] : []
-    await this.#run('kafka-storage', ['format', '-t', CLUSTER_ID, '-c', file, ...quorum, ...words])
+    await this.#run('kafka-storage', ['format', '-t', CLUSTER_ID, '-c', file, ...quorum, ...args])
   }
 
   get #voters(): readonly string[] {
-    const controllers = this.#seats.filter(({ isController }) => isController)
+    const controllers = this.#nodes.filter(({ isController }) => isController)
     return controllers.map(({ id, port }) => `${id}@${HOST}:${port + 1}`)
   }
 
-  #folderOf(id: number): string {
-    return join(this.folder, `node-${id}`)
+  #directoryOf(id: number): string {
+    return join(this.directory, `node-${id}`)
   }
 
-  #logFileOf(id: number, program: Program): string {
-    return join(this.#folderOf(id), `${program.toLowerCase()}.log`)
+  #logFileOf(id: number, program: Implementation): string {
+    return join(this.#directoryOf(id), `${program.toLowerCase()}.log`)
   }
 
   #propertiesOf(id: number): readonly string[] {
-    const { isBroker, isController, hasTwoDirectories, port } = this.#seats[id - 1]!
+    const { isBroker, isController, hasTwoDirectories, port } = this.#nodes[id - 1]!
     const ofRoles = (broker: string, controller: string): string =>
       [...(isBroker ? [broker] : []), ...(isController ? [controller] : [])].join(',')
     const voters = this.#voters.join(',')

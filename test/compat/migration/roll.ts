@@ -1,13 +1,13 @@
-import { activeController, leadBy, whenWhole } from './cluster-admin.ts'
+import { waitForActiveController, moveLeadership, waitForInSync } from './cluster-admin.ts'
 import { changeTopicThrough } from './forwarding.ts'
-import type { Load } from './load.ts'
-import type { MixedCluster, Program, Seat } from './mixed-cluster.ts'
+import type { MigrationLoad } from './load.ts'
+import type { MixedCluster, Implementation, NodeSpec } from './mixed-cluster.ts'
 import {
   lowerFeatures,
   raiseFeatures,
-  type Scene,
-  type Step,
-  turnNode,
+  type Scenario,
+  type ScenarioStep,
+  switchNode,
   underLoad,
 } from './steps.ts'
 
@@ -15,15 +15,15 @@ import {
 const ELECTIONS_MAX = 30
 
 /** Switches every node to Samsa, one at a time, and then back to Apache Kafka. */
-export const roll: Scene = (cluster, step) =>
+export const roll: Scenario = (cluster, step) =>
   underLoad(cluster, step, async (load) => {
     await lowerFeatures(cluster, step)
     for (const program of ['Samsa', 'Apache'] as const) {
       for (;;) {
-        const seat = await nextSeat(cluster, program)
-        if (seat === undefined) break
-        await turnNode(cluster, step, seat.id, program)
-        await tryStage(cluster, step, load, seat)
+        const node = await nextNode(cluster, program)
+        if (node === undefined) break
+        await switchNode(cluster, step, node.id, program)
+        await exerciseCluster(cluster, step, load, node)
       }
     }
     await raiseFeatures(cluster, step)
@@ -33,29 +33,32 @@ export const roll: Scene = (cluster, step) =>
  * Picks the next node to switch: controllers before brokers, and the active controller first, because it has the
  * most state to hand over.
  */
-async function nextSeat(cluster: MixedCluster, program: Program): Promise<Seat | undefined> {
-  const seats = [await activeController(cluster.controllers), ...cluster.seats]
-  return seats.find(({ id }) => cluster.programOf(id) !== program)
+async function nextNode(
+  cluster: MixedCluster,
+  program: Implementation,
+): Promise<NodeSpec | undefined> {
+  const nodes = [await waitForActiveController(cluster.controllers), ...cluster.nodes]
+  return nodes.find(({ id }) => cluster.programOf(id) !== program)
 }
 
-async function tryStage(
+async function exerciseCluster(
   cluster: MixedCluster,
-  step: Step,
-  load: Load,
-  turned: Seat,
+  step: ScenarioStep,
+  load: MigrationLoad,
+  switched: NodeSpec,
 ): Promise<void> {
-  if (turned.isController && oneOfEach(cluster, cluster.controllers).length > 1) {
-    await step('  controller failover and topic changes', () => passQuorum(cluster))
+  if (switched.isController && oneOfEach(cluster, cluster.controllers).length > 1) {
+    await step('  controller failover and topic changes', () => failOverController(cluster))
   } else {
     await step('  topic changes', () => changeTopics(cluster))
   }
-  if (turned.isBroker) await step('  partition leader changes', () => passPartitions(cluster, load))
-  else await load.whenProgressed()
+  if (switched.isBroker) await step('  partition leader changes', () => moveLeaders(cluster, load))
+  else await load.waitForProgress()
 }
 
 /** Returns one of the given nodes for each program that is running on them. */
-function oneOfEach(cluster: MixedCluster, seats: readonly Seat[]): readonly Seat[] {
-  return [...new Map(seats.map((seat) => [cluster.programOf(seat.id), seat])).values()]
+function oneOfEach(cluster: MixedCluster, nodes: readonly NodeSpec[]): readonly NodeSpec[] {
+  return [...new Map(nodes.map((node) => [cluster.programOf(node.id), node])).values()]
 }
 
 async function changeTopics(cluster: MixedCluster): Promise<string> {
@@ -65,20 +68,20 @@ async function changeTopics(cluster: MixedCluster): Promise<string> {
 }
 
 /** Forces elections until each program has taken over from the other, and changes topics under each. */
-async function passQuorum(cluster: MixedCluster): Promise<string> {
-  let leader = await activeController(cluster.controllers)
+async function failOverController(cluster: MixedCluster): Promise<string> {
+  let leader = await waitForActiveController(cluster.controllers)
   const leaders = [cluster.programOf(leader.id)]
-  for (let passes = 0; passes < 2;) {
+  for (let failovers = 0; failovers < 2;) {
     if (leaders.length > ELECTIONS_MAX)
       throw new Error(
         `too many elections without a failover in both directions; the leaders were: ${leaders.join(' ')}`,
       )
-    await depose(cluster, leader)
-    await whenWhole(cluster)
-    leader = await activeController(cluster.controllers)
+    await forceResignation(cluster, leader)
+    await waitForInSync(cluster)
+    leader = await waitForActiveController(cluster.controllers)
     leaders.push(cluster.programOf(leader.id))
     if (leaders.at(-1) === leaders.at(-2)) continue
-    passes++
+    failovers++
     await changeTopics(cluster)
   }
   return leaders.join(' > ')
@@ -88,10 +91,10 @@ async function passQuorum(cluster: MixedCluster): Promise<string> {
  * Forces the active controller to resign. Samsa is restarted. Apache Kafka starts slowly, so it is frozen until
  * another controller is elected.
  */
-async function depose(cluster: MixedCluster, { id }: Seat): Promise<void> {
-  const others = cluster.controllers.filter((seat) => seat.id !== id)
+async function forceResignation(cluster: MixedCluster, { id }: NodeSpec): Promise<void> {
+  const others = cluster.controllers.filter((node) => node.id !== id)
   if (cluster.programOf(id) === 'Apache')
-    return cluster.whileFrozen(id, () => activeController(others))
+    return cluster.whileFrozen(id, () => waitForActiveController(others))
   await cluster.stop(id)
   await cluster.start(id, 'Samsa')
 }
@@ -100,12 +103,12 @@ async function depose(cluster: MixedCluster, { id }: Seat): Promise<void> {
  * Moves the leadership of all partitions, including `__consumer_offsets`, to the other program and back. Clients
  * must make progress under each leader.
  */
-async function passPartitions(cluster: MixedCluster, load: Load): Promise<string> {
+async function moveLeaders(cluster: MixedCluster, load: MigrationLoad): Promise<string> {
   const [one, other] = oneOfEach(cluster, cluster.brokers)
   const leaders = other === undefined ? [one!] : [one!, other, one!]
   for (const { id } of leaders) {
-    await leadBy(cluster, id)
-    await load.whenGoingOnUnder(cluster.programOf(id))
+    await moveLeadership(cluster, id)
+    await load.waitForProgressUnder(cluster.programOf(id))
   }
   return leaders.map(({ id }) => cluster.programOf(id)).join(' > ')
 }

@@ -1,13 +1,13 @@
 import { eventually } from '../../support/eventually.ts'
-import { whenInformed, whenReplicasEqual, whenWhole } from './cluster-admin.ts'
-import { Load } from './load.ts'
-import type { MixedCluster, Program } from './mixed-cluster.ts'
+import { waitForMetadata, waitForEqualReplicas, waitForInSync } from './cluster-admin.ts'
+import { MigrationLoad } from './load.ts'
+import type { MixedCluster, Implementation } from './mixed-cluster.ts'
 
 /** Runs one step of a scenario and prints it with the result of `work`. If `work` throws, the scenario ends. */
-export type Step = (what: string, work: () => Promise<string | void>) => Promise<void>
+export type ScenarioStep = (what: string, work: () => Promise<string | void>) => Promise<void>
 
 /** A migration scenario. It receives a running Apache Kafka cluster. */
-export type Scene = (cluster: MixedCluster, step: Step) => Promise<void>
+export type Scenario = (cluster: MixedCluster, step: ScenarioStep) => Promise<void>
 
 /** Apache Kafka's default levels of the features that Samsa supports only at level 0. */
 const defaultLevels = [
@@ -17,61 +17,64 @@ const defaultLevels = [
   'transaction.version=2',
 ]
 
-export function lowerFeatures(cluster: MixedCluster, step: Step): Promise<void> {
+export function lowerFeatures(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
   const names = defaultLevels.map((level) => level.split('=')[0]!)
   return step('kafka-features disable', async () => {
     await cluster.tool('kafka-features', `disable --feature ${names.join(' --feature ')}`)
-    await whenInformed(cluster)
+    await waitForMetadata(cluster)
     return names.join(', ')
   })
 }
 
-export function raiseFeatures(cluster: MixedCluster, step: Step): Promise<void> {
+export function raiseFeatures(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
   return step('kafka-features upgrade', async () => {
     // The upgrade is rejected until the last restarted controller has registered again.
     const upgrade = `upgrade --feature ${defaultLevels.join(' --feature ')}`
     await eventually('the feature upgrade succeeds', () =>
       cluster.tool('kafka-features', upgrade).catch(() => undefined),
     )
-    await whenInformed(cluster)
+    await waitForMetadata(cluster)
     return defaultLevels.join(', ')
   })
 }
 
 /** Stops a node, restarts it with `program`, and waits until it is safe to stop the next node. */
-export function turnNode(
+export function switchNode(
   cluster: MixedCluster,
-  step: Step,
+  step: ScenarioStep,
   id: number,
-  program: Program,
+  program: Implementation,
 ): Promise<void> {
   return step(`node ${id} switches to ${program}`, async () => {
     await cluster.stop(id)
     await cluster.start(id, program)
-    await whenWhole(cluster)
+    await waitForInSync(cluster)
     await cluster.tool('kafka-metadata-quorum', 'describe --replication')
     await eventually('kafka-topics lists no under-replicated partitions', async () => {
-      const told = await cluster.tool('kafka-topics', '--describe --under-replicated-partitions')
-      return !told.includes('Partition:') || undefined
+      const reported = await cluster.tool(
+        'kafka-topics',
+        '--describe --under-replicated-partitions',
+      )
+      return !reported.includes('Partition:') || undefined
     })
-    return cluster.seats.map((seat) => cluster.programOf(seat.id)).join(' ')
+    return cluster.nodes.map((node) => cluster.programOf(node.id)).join(' ')
   })
 }
 
 /** Runs `work` under client load, then checks the clients' history and compares the replicas. */
 export async function underLoad(
   cluster: MixedCluster,
-  step: Step,
-  work: (load: Load) => Promise<void>,
+  step: ScenarioStep,
+  work: (load: MigrationLoad) => Promise<void>,
 ): Promise<void> {
-  const figures = await Load.during(cluster, work)
-  await step('history and committed offsets', () => Promise.resolve(figures))
+  const summary = await MigrationLoad.during(cluster, work)
+  await step('history and committed offsets', () => Promise.resolve(summary))
   await compareReplicas(cluster, step)
 }
 
-export function compareReplicas(cluster: MixedCluster, step: Step): Promise<void> {
+export function compareReplicas(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
   return step(
     'replicas are byte-identical',
-    async () => `${await whenReplicasEqual(cluster)} partitions`,
+    async () => `${await waitForEqualReplicas(cluster)} partitions`,
   )
 }

@@ -10,16 +10,20 @@ import type { MixedCluster } from './mixed-cluster.ts'
 const source = fileURLToPath(new URL('Unserved.java', import.meta.url))
 
 /** Java clients for transactions and for consumer, share and streams groups. See `Unserved.java` for the commands. */
-export class UnservedClients implements Disposable {
+export class UnsupportedFeatureClients implements Disposable {
   readonly #child: ChildProcessWithoutNullStreams
-  readonly #answers: AsyncIterator<string>
+  readonly #responses: AsyncIterator<string>
 
   private constructor(child: ChildProcessWithoutNullStreams) {
     this.#child = child
-    this.#answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
+    this.#responses = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   }
 
-  static async start({ bootstrap, folder, kit }: MixedCluster): Promise<UnservedClients> {
+  static async start({
+    bootstrap,
+    directory,
+    kit,
+  }: MixedCluster): Promise<UnsupportedFeatureClients> {
     const { options } = await ServerClasses.of(kit)
     const child = spawn(join(kit, 'kafka'), [
       'java',
@@ -27,26 +31,26 @@ export class UnservedClients implements Disposable {
       '-Xmx256m',
       source,
       bootstrap,
-      folder,
+      directory,
     ])
-    child.stderr.pipe(createWriteStream(join(folder, 'clients.log')))
-    return new UnservedClients(child)
+    child.stderr.pipe(createWriteStream(join(directory, 'clients.log')))
+    return new UnsupportedFeatureClients(child)
   }
 
-  async ask(command: string): Promise<string> {
+  async send(command: string): Promise<string> {
     this.#child.stdin.write(`${command}\n`)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), WAIT_MS_MAX)
-    const answer = await this.#answers.next().finally(() => clearTimeout(timer))
-    if (answer.done === true) throw new Error(`no response to "${command}"`)
-    return answer.value
+    const response = await this.#responses.next().finally(() => clearTimeout(timer))
+    if (response.done === true) throw new Error(`no response to "${command}"`)
+    return response.value
   }
 
   /** Sends a command and returns its response. Throws if the response is not `expected`. */
   async expect(command: string, expected: string): Promise<string> {
-    const answer = await this.ask(command)
-    if (answer !== expected)
-      throw new Error(`"${command}" returned "${answer}", expected "${expected}"`)
-    return answer
+    const response = await this.send(command)
+    if (response !== expected)
+      throw new Error(`"${command}" returned "${response}", expected "${expected}"`)
+    return response
   }
 
   async do(...commands: readonly string[]): Promise<void> {

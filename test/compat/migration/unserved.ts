@@ -6,25 +6,25 @@ import {
   initProducerIdRequest,
 } from '@samsa/protocol'
 import { eventually } from '../../support/eventually.ts'
-import { leadBy, whenWhole, withAdmin, withClient } from './cluster-admin.ts'
+import { moveLeadership, waitForInSync, withAdmin, withClient } from './cluster-admin.ts'
 import type { MixedCluster } from './mixed-cluster.ts'
 import {
   compareReplicas,
   lowerFeatures,
   raiseFeatures,
-  type Scene,
-  type Step,
-  turnNode,
+  type Scenario,
+  type ScenarioStep,
+  switchNode,
 } from './steps.ts'
-import { UnservedClients } from './unserved-clients.ts'
+import { UnsupportedFeatureClients } from './unserved-clients.ts'
 
 const TOPIC = 'kept'
 const TOLERANT = ['-o', 'samsa.features.tolerate=true']
 
-interface Play {
+interface ScenarioContext {
   readonly cluster: MixedCluster
-  readonly clients: UnservedClients
-  readonly step: Step
+  readonly clients: UnsupportedFeatureClients
+  readonly step: ScenarioStep
   /** The ID of a broker that runs Apache Kafka while the cluster is mixed. `samsa` is one that runs Samsa. */
   readonly apache: number
   readonly samsa: number
@@ -34,22 +34,22 @@ interface Play {
  * Migrates a cluster that uses features Samsa lacks to Samsa and back, against the documented advice. Checks what
  * fails and that no data is lost.
  */
-export const unserved: Scene = async (cluster, step) => {
-  using clients = await UnservedClients.start(cluster)
+export const unserved: Scenario = async (cluster, step) => {
+  using clients = await UnsupportedFeatureClients.start(cluster)
   const [apache, , samsa] = cluster.brokers.map(({ id }) => id) as [number, number, number]
-  const play = { cluster, clients, step, apache, samsa }
-  await useEverything(play)
-  await startAtDefaultLevels(play)
-  await transactBesideSamsa(play)
-  for (const { id } of cluster.seats) if (id !== samsa) await turnNode(cluster, step, id, 'Samsa')
-  await askSamsaAlone(play)
-  for (const { id } of cluster.seats) await turnNode(cluster, step, id, 'Apache')
+  const context = { cluster, clients, step, apache, samsa }
+  await useEverything(context)
+  await startAtDefaultLevels(context)
+  await transactBesideSamsa(context)
+  for (const { id } of cluster.nodes) if (id !== samsa) await switchNode(cluster, step, id, 'Samsa')
+  await testSamsaOnly(context)
+  for (const { id } of cluster.nodes) await switchNode(cluster, step, id, 'Apache')
   await raiseFeatures(cluster, step)
-  await findEverything(play)
+  await verifyEverything(context)
   await compareReplicas(cluster, step)
 }
 
-async function useEverything({ clients, cluster, step }: Play): Promise<void> {
+async function useEverything({ clients, cluster, step }: ScenarioContext): Promise<void> {
   await step('transactions and groups of every type', async () => {
     await withAdmin(cluster, (admin) =>
       admin.createTopic({ name: TOPIC, partitions: 1, replicationFactor: 3 }),
@@ -73,60 +73,66 @@ async function useEverything({ clients, cluster, step }: Play): Promise<void> {
   await step('the pre-migration checks find them', async () => {
     const groups = await cluster.tool('kafka-groups', '--list')
     const kinds = ['converted +Classic', 'modern +Consumer', 'shared +Share', 'streamed +Streams']
-    for (const kind of kinds) matched(groups, new RegExp(kind))
-    matched(await cluster.tool('kafka-transactions', 'list'), /writer/)
-    matched(
+    for (const kind of kinds) expectMatch(groups, new RegExp(kind))
+    expectMatch(await cluster.tool('kafka-transactions', 'list'), /writer/)
+    expectMatch(
       await cluster.tool('kafka-features', 'describe'),
       /group\.version.*FinalizedVersionLevel: 1/,
     )
   })
 }
 
-async function startAtDefaultLevels({ cluster, samsa, step }: Play): Promise<void> {
-  const refusal = (words: readonly string[]): Promise<string> =>
-    cluster.start(samsa, 'Samsa', words).then(() => 'the node started', String)
+async function startAtDefaultLevels({ cluster, samsa, step }: ScenarioContext): Promise<void> {
+  const startError = (args: readonly string[]): Promise<string> =>
+    cluster.start(samsa, 'Samsa', args).then(() => 'the node started', String)
   await cluster.stop(samsa)
   await step('Samsa rejects the default feature levels', async () =>
-    matched(await refusal([]), /\S+ finalized at level \d/),
+    expectMatch(await startError([]), /\S+ finalized at level \d/),
   )
   await step('Apache rejects a Samsa that tolerates them', async () =>
-    matched(await refusal(TOLERANT), /cannot join the cluster: [^.]+/),
+    expectMatch(await startError(TOLERANT), /cannot join the cluster: [^.]+/),
   )
   await lowerFeatures(cluster, step)
   await step(`node ${samsa} missed that and switches to Samsa`, async () => {
     await cluster.start(samsa, 'Samsa', TOLERANT)
-    await whenWhole(cluster)
+    await waitForInSync(cluster)
     await cluster.stop(samsa)
     await cluster.start(samsa, 'Samsa')
-    await whenWhole(cluster)
+    await waitForInSync(cluster)
     return 'with samsa.features.tolerate for one start'
   })
 }
 
-async function transactBesideSamsa({ apache, clients, cluster, samsa, step }: Play): Promise<void> {
+async function transactBesideSamsa({
+  apache,
+  clients,
+  cluster,
+  samsa,
+  step,
+}: ScenarioContext): Promise<void> {
   const { port } = cluster.brokers.find(({ id }) => id === apache)!
   await step('Apache rejects a pre-downgrade transaction ID', async () => {
-    await leadBy(cluster, apache)
+    await moveLeadership(cluster, apache)
     const request = initProducerIdRequest({
       transactionalId: 'writer',
       transactionTimeoutMs: 60_000,
     })
     await withClient(port, (client) =>
       eventually('the transactional ID is rejected', async () => {
-        const { errorCode } = await client.ask(initProducerIdApi, request)
+        const { errorCode } = await client.send(initProducerIdApi, request)
         return errorCode === ErrorCode.UNSUPPORTED_VERSION || undefined
       }),
     )
     return 'UNSUPPORTED_VERSION'
   })
   await step('Samsa as follower: transactions work', async () => {
-    await whenAnswered(clients, 'init late', 'done')
+    await waitForResponse(clients, 'init late', 'done')
     await clients.do('begin aborted', 'abort', 'begin c', 'commit')
-    await whenAnswered(clients, 'read', 'a b c')
+    await waitForResponse(clients, 'read', 'a b c')
   })
   await step('Samsa as leader: a commit stays pending', async () => {
     await clients.do('begin d')
-    await leadBy(cluster, samsa, [TOPIC])
+    await moveLeadership(cluster, samsa, [TOPIC])
     await clients.do('commit')
     await eventually(
       'the coordinator has tried to write the markers',
@@ -138,17 +144,17 @@ async function transactBesideSamsa({ apache, clients, cluster, samsa, step }: Pl
     await clients.expect('read', 'a b c')
     const request = describeTransactionsRequest({ transactionalIds: ['late'] })
     const { transactionStates } = await withClient(port, (it) =>
-      it.ask(describeTransactionsApi, request),
+      it.send(describeTransactionsApi, request),
     )
-    return matched(transactionStates[0]!.transactionState, /PrepareCommit/)
+    return expectMatch(transactionStates[0]!.transactionState, /PrepareCommit/)
   })
   await step('Samsa as leader: a transaction cannot write', async () => {
-    await whenAnswered(clients, 'init other', 'done')
+    await waitForResponse(clients, 'init other', 'done')
     return clients.expect('begin refused', 'TransactionalIdAuthorizationException')
   })
 }
 
-async function askSamsaAlone({ clients, step }: Play): Promise<void> {
+async function testSamsaOnly({ clients, step }: ScenarioContext): Promise<void> {
   await step('read_committed stops at the open transaction', () => clients.expect('read', 'a b c'))
   await step('a transactional producer fails', () =>
     clients.expect('init other', 'TransactionalIdAuthorizationException'),
@@ -164,10 +170,16 @@ async function askSamsaAlone({ clients, step }: Play): Promise<void> {
   )
 }
 
-async function findEverything({ apache, clients, cluster, samsa, step }: Play): Promise<void> {
+async function verifyEverything({
+  apache,
+  clients,
+  cluster,
+  samsa,
+  step,
+}: ScenarioContext): Promise<void> {
   await step('a new coordinator completes the commit', async () => {
-    for (const id of [apache, samsa]) await leadBy(cluster, id, ['__transaction_state'])
-    return whenAnswered(clients, 'read', 'a b c d')
+    for (const id of [apache, samsa]) await moveLeadership(cluster, id, ['__transaction_state'])
+    return waitForResponse(clients, 'read', 'a b c d')
   })
   await step('transactions and all groups resume', async () => {
     await clients.do('init writer', 'begin e', 'commit')
@@ -183,13 +195,17 @@ async function findEverything({ apache, clients, cluster, samsa, step }: Play): 
  * Repeats a command until it returns `response`. Markers are written after the commit response, and a producer
  * finds its coordinator only if it happens to query an Apache Kafka broker.
  */
-function whenAnswered(clients: UnservedClients, command: string, answer: string): Promise<string> {
-  return eventually(`"${command}" returns "${answer}"`, async () =>
-    (await clients.ask(command)) === answer ? answer : undefined,
+function waitForResponse(
+  clients: UnsupportedFeatureClients,
+  command: string,
+  response: string,
+): Promise<string> {
+  return eventually(`"${command}" returns "${response}"`, async () =>
+    (await clients.send(command)) === response ? response : undefined,
   )
 }
 
-function matched(text: string, pattern: RegExp): string {
+function expectMatch(text: string, pattern: RegExp): string {
   const found = pattern.exec(text)
   if (found === null) throw new Error(`${String(pattern)} not found in: ${text}`)
   return found[0]

@@ -1,32 +1,32 @@
 export interface Difference {
   readonly command: RegExp
   /** A short form of the difference's row in docs/differences.md. */
-  readonly why: string
+  readonly reason: string
   /** The output that each cluster must print, instead of both printing the same. */
   readonly apache: RegExp
   readonly samsa: RegExp
   /** The command succeeds on Apache Kafka and fails on Samsa. */
-  readonly isRefusedBySamsa?: true
+  readonly isRejectedBySamsa?: true
 }
 
 export const differences: readonly Difference[] = [
   {
     command: /upgrade (--release-version 4\.|--feature group\.version=1)/,
-    why: 'Samsa does not support group.version',
+    reason: 'Samsa does not support group.version',
     apache: /group.version can be upgraded to 1/,
     samsa: /for feature \w+\.version\. Local controller \d does not support this feature/,
-    isRefusedBySamsa: true,
+    isRejectedBySamsa: true,
   },
   {
     command: /upgrade --dry-run --feature kraft\.version=1/,
-    why: 'kraft.version 1 needs registered controllers',
+    reason: 'kraft.version 1 needs registered controllers',
     apache: /can be upgraded/,
     samsa: /requires metadata.version 15/,
-    isRefusedBySamsa: true,
+    isRejectedBySamsa: true,
   },
   ...['UnsupportedVersion', 'Timeout', 'DuplicateVoter', 'VoterNotFound'].map((error) => ({
     command: /(add|remove)-controller/,
-    why: 'the same error, with a message that says what to do',
+    reason: 'the same error, with a message that says what to do',
     apache: new RegExp(`errors\\.${error}Exception`),
     samsa: new RegExp(`errors\\.${error}Exception`),
   })),

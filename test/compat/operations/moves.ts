@@ -1,6 +1,6 @@
-import { whenWhole } from '../migration/cluster-admin.ts'
-import type { Stage } from './stage.ts'
-import { type Deed, done, refused, shows, type Step } from './steps.ts'
+import { waitForInSync } from '../migration/cluster-admin.ts'
+import type { OperationsHarness } from './stage.ts'
+import { type SetupAction, succeeds, fails, prints, type OperationStep } from './steps.ts'
 
 /**
  * Enough records to keep a throttled reassignment in progress: Apache Kafka lets 1 MB through every 11 s, however
@@ -11,157 +11,170 @@ const RECORD_BYTES = 500_000
 const [FIRST, SECOND] = ['FOLDER/node-4/data', 'FOLDER/node-4/data-2']
 const FAST = 1_000_000_000
 
-const reassign = (words: string): string => `kafka-reassign-partitions BOOT ${words}`
+const reassign = (args: string): string => `kafka-reassign-partitions BOOT ${args}`
 const withPlan = (verb: string, name: string, more: string = ''): string =>
   reassign(`--${verb} --reassignment-json-file FOLDER/${name}.json ${more}`).trimEnd()
-const ended = (name: string): Step => shows(withPlan('verify', name), /Clearing topic-level/)
-const topic = (until: RegExp): Step => shows('kafka-topics BOOT --describe --topic orders', until)
-const broker = (id: number, words: string): string =>
-  `kafka-configs BOOT --entity-type brokers --entity-name ${id} ${words}`
+const completed = (name: string): OperationStep =>
+  prints(withPlan('verify', name), /Clearing topic-level/)
+const topic = (until: RegExp): OperationStep =>
+  prints('kafka-topics BOOT --describe --topic orders', until)
+const broker = (id: number, args: string): string =>
+  `kafka-configs BOOT --entity-type brokers --entity-name ${id} ${args}`
 const TOPIC_CONFIGS = 'kafka-configs BOOT --entity-type topics --entity-name orders --describe'
 const DIRECTORIES = 'kafka-log-dirs BOOT --describe --topic-list orders'
 const UNTHROTTLED = /^(?![^]*throttled)/
-const whole: Deed = ({ cluster }) => whenWhole(cluster)
+const inSync: SetupAction = ({ cluster }) => waitForInSync(cluster)
 
-function plan(name: string, partition: number, replicas: readonly number[], more = {}): Deed {
+function plan(
+  name: string,
+  partition: number,
+  replicas: readonly number[],
+  more = {},
+): SetupAction {
   const partitions = [{ topic: 'orders', partition, replicas, ...more }]
-  return (stage) => stage.write(`${name}.json`, JSON.stringify({ version: 1, partitions }))
+  return (harness) => harness.write(`${name}.json`, JSON.stringify({ version: 1, partitions }))
 }
 
 /** Produces one batch per record, so that the logs have the same size on both clusters. */
-async function fill(stage: Stage): Promise<void> {
-  const words = `--num-records ${RECORDS} --record-size ${RECORD_BYTES} --throughput -1`
-  const { exitCode, output } = await stage.run(
-    `kafka-producer-perf-test BOOT --topic orders ${words}`,
+async function fill(harness: OperationsHarness): Promise<void> {
+  const args = `--num-records ${RECORDS} --record-size ${RECORD_BYTES} --throughput -1`
+  const { exitCode, output } = await harness.run(
+    `kafka-producer-perf-test BOOT --topic orders ${args}`,
   )
   if (exitCode !== 0) throw new Error(output)
 }
 
-const beginning: readonly Step[] = [
-  (stage) => stage.addBroker(),
-  shows('kafka-cluster list-endpoints BOOT', /BROKER-4/),
-  done('kafka-topics BOOT --create --topic orders --replica-assignment 1:2:3'),
-  whole,
+const setup: readonly OperationStep[] = [
+  (harness) => harness.addBroker(),
+  prints('kafka-cluster list-endpoints BOOT', /BROKER-4/),
+  succeeds('kafka-topics BOOT --create --topic orders --replica-assignment 1:2:3'),
+  inSync,
   fill,
-  done('kafka-topics BOOT --alter --topic orders --partitions 2 --replica-assignment 1:2:3,2:3:1'),
-  done('kafka-topics BOOT --create --topic __consumer_offsets --replica-assignment 3:1:2,1:2:3'),
-  whole,
+  succeeds(
+    'kafka-topics BOOT --alter --topic orders --partitions 2 --replica-assignment 1:2:3,2:3:1',
+  ),
+  succeeds(
+    'kafka-topics BOOT --create --topic __consumer_offsets --replica-assignment 3:1:2,1:2:3',
+  ),
+  inSync,
   // The cordon also determines which directory broker 4 uses for new replicas.
-  refused(broker(4, '--alter --add-config cordoned.log.dirs=FOLDER/elsewhere')),
-  done(broker(4, `--alter --add-config cordoned.log.dirs=${SECOND}`)),
-  shows(broker(4, '--describe'), /cordoned/),
-  done(DIRECTORIES),
+  fails(broker(4, '--alter --add-config cordoned.log.dirs=FOLDER/elsewhere')),
+  succeeds(broker(4, `--alter --add-config cordoned.log.dirs=${SECOND}`)),
+  prints(broker(4, '--describe'), /cordoned/),
+  succeeds(DIRECTORIES),
 ]
 
-const refusals: readonly Step[] = [
+const rejections: readonly OperationStep[] = [
   plan('unknown-broker', 0, [1, 2, 9]),
-  refused(withPlan('execute', 'unknown-broker')),
+  fails(withPlan('execute', 'unknown-broker')),
   plan('twice', 0, [1, 2, 2]),
-  refused(withPlan('execute', 'twice')),
+  fails(withPlan('execute', 'twice')),
   plan('unknown-partition', 7, [1, 2, 4]),
-  refused(withPlan('execute', 'unknown-partition')),
+  fails(withPlan('execute', 'unknown-partition')),
   plan('unknown-topic', 0, [1, 2, 4], { topic: 'none' }),
-  refused(withPlan('execute', 'unknown-topic')),
+  fails(withPlan('execute', 'unknown-topic')),
   plan('wider', 1, [2, 3, 1, 4]),
-  refused(withPlan('execute', 'wider', '--disallow-replication-factor-change')),
+  fails(withPlan('execute', 'wider', '--disallow-replication-factor-change')),
   plan('unknown-directory', 0, [1, 2, 3], { log_dirs: ['FOLDER/elsewhere', 'any', 'any'] }),
-  refused(withPlan('execute', 'unknown-directory')),
+  fails(withPlan('execute', 'unknown-directory')),
 ]
 
-const throttled: readonly Step[] = [
+const throttled: readonly OperationStep[] = [
   plan('move', 0, [4, 2, 3]),
-  done(withPlan('execute', 'move', '--throttle 1000')),
-  shows(TOPIC_CONFIGS, /throttled/),
-  shows(broker(1, '--describe'), /rate=1000 /),
-  shows(broker(4, '--describe'), /rate=1000 /),
-  done(reassign('--list')),
-  done('kafka-reassign-partitions QUORUM --list'),
-  done(withPlan('verify', 'move')),
+  succeeds(withPlan('execute', 'move', '--throttle 1000')),
+  prints(TOPIC_CONFIGS, /throttled/),
+  prints(broker(1, '--describe'), /rate=1000 /),
+  prints(broker(4, '--describe'), /rate=1000 /),
+  succeeds(reassign('--list')),
+  succeeds('kafka-reassign-partitions QUORUM --list'),
+  succeeds(withPlan('verify', 'move')),
   topic(/Adding Replicas: 4/),
-  refused(withPlan('execute', 'wider')),
-  done(withPlan('execute', 'move', '--additional --throttle 2000')),
-  shows(broker(4, '--describe'), /rate=2000 /),
-  done(withPlan('cancel', 'move')),
-  done(reassign('--list')),
+  fails(withPlan('execute', 'wider')),
+  succeeds(withPlan('execute', 'move', '--additional --throttle 2000')),
+  prints(broker(4, '--describe'), /rate=2000 /),
+  succeeds(withPlan('cancel', 'move')),
+  succeeds(reassign('--list')),
   topic(/Replicas: 2,3,1\s[^]*Replicas: 2,3,1\s/),
-  shows(TOPIC_CONFIGS, UNTHROTTLED),
-  shows(`${DIRECTORIES} --broker-list 4`, /^(?![^]*orders-0)/),
-  done(withPlan('cancel', 'move')),
-  done(withPlan('verify', 'move')),
-  done(withPlan('execute', 'move', '--throttle 1000')),
-  done(withPlan('execute', 'move', `--additional --throttle ${FAST}`)),
-  whole,
-  ended('move'),
-  shows(TOPIC_CONFIGS, UNTHROTTLED),
-  shows(broker(4, '--describe'), UNTHROTTLED),
+  prints(TOPIC_CONFIGS, UNTHROTTLED),
+  prints(`${DIRECTORIES} --broker-list 4`, /^(?![^]*orders-0)/),
+  succeeds(withPlan('cancel', 'move')),
+  succeeds(withPlan('verify', 'move')),
+  succeeds(withPlan('execute', 'move', '--throttle 1000')),
+  succeeds(withPlan('execute', 'move', `--additional --throttle ${FAST}`)),
+  inSync,
+  completed('move'),
+  prints(TOPIC_CONFIGS, UNTHROTTLED),
+  prints(broker(4, '--describe'), UNTHROTTLED),
   topic(/Leader: 4\s+Replicas: 4,2,3\s/),
 ]
 
-const replicationFactor: readonly Step[] = [
-  done(withPlan('execute', 'wider')),
+const replicationFactor: readonly OperationStep[] = [
+  succeeds(withPlan('execute', 'wider')),
   topic(/Replicas: 2,3,1,4\s+Isr: \d,\d,\d,\d/),
-  ended('wider'),
+  completed('wider'),
   plan('narrower', 1, [3, 1]),
-  done(withPlan('execute', 'narrower')),
+  succeeds(withPlan('execute', 'narrower')),
   topic(/Replicas: 3,1\s/),
-  ended('narrower'),
+  completed('narrower'),
   plan('back', 1, [3, 1, 2]),
-  done(withPlan('execute', 'back')),
+  succeeds(withPlan('execute', 'back')),
   topic(/Replicas: 3,1,2\s+Isr: \d,\d,\d/),
-  ended('back'),
-  shows(`${DIRECTORIES} --broker-list 4`, /^(?![^]*orders-1)/),
-  done(DIRECTORIES),
+  completed('back'),
+  prints(`${DIRECTORIES} --broker-list 4`, /^(?![^]*orders-1)/),
+  succeeds(DIRECTORIES),
 ]
 
-const directories: readonly Step[] = [
+const directories: readonly OperationStep[] = [
   plan('disk', 0, [4, 2, 3], { log_dirs: [SECOND, 'any', 'any'] }),
-  refused(withPlan('execute', 'disk')),
-  done(broker(4, '--alter --delete-config cordoned.log.dirs')),
-  shows(broker(4, '--describe'), /^(?![^]*cordoned)/),
-  done(withPlan('execute', 'disk', '--replica-alter-log-dirs-throttle 1000')),
-  shows(broker(4, '--describe'), /second=1000 /),
-  done(withPlan('verify', 'disk')),
-  shows(`${DIRECTORIES} --broker-list 4`, /"isFuture":true/),
-  done(withPlan('cancel', 'disk')),
-  shows(`${DIRECTORIES} --broker-list 4`, /^(?![^]*"isFuture":true)/),
-  done(withPlan('execute', 'disk', `--replica-alter-log-dirs-throttle ${FAST}`)),
+  fails(withPlan('execute', 'disk')),
+  succeeds(broker(4, '--alter --delete-config cordoned.log.dirs')),
+  prints(broker(4, '--describe'), /^(?![^]*cordoned)/),
+  succeeds(withPlan('execute', 'disk', '--replica-alter-log-dirs-throttle 1000')),
+  prints(broker(4, '--describe'), /second=1000 /),
+  succeeds(withPlan('verify', 'disk')),
+  prints(`${DIRECTORIES} --broker-list 4`, /"isFuture":true/),
+  succeeds(withPlan('cancel', 'disk')),
+  prints(`${DIRECTORIES} --broker-list 4`, /^(?![^]*"isFuture":true)/),
+  succeeds(withPlan('execute', 'disk', `--replica-alter-log-dirs-throttle ${FAST}`)),
   // Retry, because the tool reports the move as cancelled while Apache Kafka swaps in the future replica.
-  shows(withPlan('verify', 'disk'), /completed successfully/),
-  shows(broker(4, '--describe'), UNTHROTTLED),
-  done(`${DIRECTORIES} --broker-list 4`),
-  done(broker(4, `--alter --add-config cordoned.log.dirs=${FIRST}`)),
-  shows(broker(4, '--describe'), /cordoned/),
-  refused(`${DIRECTORIES} --broker-list 9`),
+  prints(withPlan('verify', 'disk'), /completed successfully/),
+  prints(broker(4, '--describe'), UNTHROTTLED),
+  succeeds(`${DIRECTORIES} --broker-list 4`),
+  succeeds(broker(4, `--alter --add-config cordoned.log.dirs=${FIRST}`)),
+  prints(broker(4, '--describe'), /cordoned/),
+  fails(`${DIRECTORIES} --broker-list 9`),
 ]
 
 /**
  * Drains broker 3 as in docs/operations/moves.md. The generated plan is random, so no later step may print replica
  * placement.
  */
-const emptying: readonly Step[] = [
-  (stage) =>
-    stage.write(
+const draining: readonly OperationStep[] = [
+  (harness) =>
+    harness.write(
       'topics.json',
       '{"version":1,"topics":[{"topic":"orders"},{"topic":"__consumer_offsets"}]}',
     ),
-  refused(reassign('--generate --topics-to-move-json-file FOLDER/topics.json --broker-list 1,2')),
-  done(reassign('--generate --topics-to-move-json-file FOLDER/topics.json --broker-list 1,2,4')),
-  (stage) => stage.write('plan.json', stage.lastOutput.trim().split('\n').at(-1)!),
-  done(withPlan('execute', 'plan')),
-  shows(withPlan('verify', 'plan'), /^(?![^]*rather than)[^]*Clearing topic-level/),
-  shows('kafka-log-dirs BOOT --describe --broker-list 3', /"partitions":\[\]/),
-  whole,
-  done(
+  fails(reassign('--generate --topics-to-move-json-file FOLDER/topics.json --broker-list 1,2')),
+  succeeds(
+    reassign('--generate --topics-to-move-json-file FOLDER/topics.json --broker-list 1,2,4'),
+  ),
+  (harness) => harness.write('plan.json', harness.lastOutput.trim().split('\n').at(-1)!),
+  succeeds(withPlan('execute', 'plan')),
+  prints(withPlan('verify', 'plan'), /^(?![^]*rather than)[^]*Clearing topic-level/),
+  prints('kafka-log-dirs BOOT --describe --broker-list 3', /"partitions":\[\]/),
+  inSync,
+  succeeds(
     'kafka-replica-verification --broker-list BROKERS --topics-include orders --report-interval-ms 100',
   ),
 ]
 
 /** The reassignment steps. They leave broker 3 without replicas. */
-export const moves: readonly Step[] = [
-  ...beginning,
-  ...refusals,
+export const reassignments: readonly OperationStep[] = [
+  ...setup,
+  ...rejections,
   ...throttled,
   ...replicationFactor,
   ...directories,
-  ...emptying,
+  ...draining,
 ]

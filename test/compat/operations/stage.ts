@@ -1,21 +1,21 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { SamsaServer } from '../../support/samsa-server.ts'
-import { CLUSTER_ID, HOST, MixedCluster, type Program } from '../migration/mixed-cluster.ts'
+import { CLUSTER_ID, HOST, MixedCluster, type Implementation } from '../migration/mixed-cluster.ts'
 import { ApacheServer } from '../support/apache-server.ts'
 import { type ToolOutcome, untilToolPrints } from '../support/apache-tools.ts'
 import { freePortPair } from '../../support/free-ports.ts'
 import type { ToolShell } from '../support/tool-shell.ts'
 
 const NEW_CONTROLLER = 5
-const NO_SIDE = { bootstrap: '', controller: '', folder: '' }
+const NO_SIDE = { bootstrap: '', controller: '', directory: '' }
 
 /**
  * A cluster whose nodes all run one program. Nodes 1 to 3 are brokers and form a static quorum. Broker 4 and
  * controller 5 are added later.
  */
-export class Stage {
-  readonly program: Program
+export class OperationsHarness {
+  readonly program: Implementation
   readonly cluster: MixedCluster
   readonly #shell: ToolShell
   readonly #directoryIds: Map<number, string>
@@ -23,9 +23,9 @@ export class Stage {
   #newController: ApacheServer | SamsaServer | undefined
   #lastOutput: string
 
-  constructor(kit: string, shell: ToolShell, folder: string, program: Program) {
+  constructor(kit: string, shell: ToolShell, directory: string, program: Implementation) {
     this.program = program
-    this.cluster = new MixedCluster(kit, shell, folder, { isSeparate: false, isDynamic: false })
+    this.cluster = new MixedCluster(kit, shell, directory, { isSeparate: false, isDynamic: false })
     this.#shell = shell
     this.#directoryIds = new Map()
     this.#portNames = new Map()
@@ -38,20 +38,20 @@ export class Stage {
     return this.#lastOutput
   }
 
-  async found(release: string): Promise<void> {
-    await this.cluster.found(this.program, ['--release-version', release])
-    for (const { id, port } of this.cluster.seats) await this.#learn(id, port)
+  async create(release: string): Promise<void> {
+    await this.cluster.create(this.program, ['--release-version', release])
+    for (const { id, port } of this.cluster.nodes) await this.#rememberNode(id, port)
   }
 
   /** Adds a broker with the log directories `data` and `data-2`. */
   async addBroker(): Promise<void> {
     const { id, port } = await this.cluster.addBroker(this.program, true)
-    await this.#learn(id, port)
+    await this.#rememberNode(id, port)
   }
 
   async formatController(): Promise<void> {
     const [id, port] = [NEW_CONTROLLER, await freePortPair()]
-    const quorum = this.cluster.controllers.map((seat) => `${HOST}:${seat.port + 1}`)
+    const quorum = this.cluster.controllers.map((node) => `${HOST}:${node.port + 1}`)
     const properties = [
       'process.roles=controller',
       `node.id=${id}`,
@@ -61,27 +61,27 @@ export class Stage {
       `log.dirs=${this.cluster.dataOf(id)}`,
       'samsa.http.address=',
     ]
-    await mkdir(join(this.cluster.folder, `node-${id}`))
+    await mkdir(join(this.cluster.directory, `node-${id}`))
     await this.write(`node-${id}/server.properties`, properties.join('\n'))
     // Later releases default to feature levels that Samsa does not support.
     await this.run(
       `kafka-storage format -t ${CLUSTER_ID} -c FOLDER/node-${id}/server.properties --no-initial-controllers --release-version 3.9`,
     )
-    await this.#learn(id, port)
+    await this.#rememberNode(id, port)
   }
 
   async startController(): Promise<void> {
-    const folder = join(this.cluster.folder, `node-${NEW_CONTROLLER}`)
-    const properties = (await readFile(join(folder, 'server.properties'), 'utf8')).split('\n')
+    const directory = join(this.cluster.directory, `node-${NEW_CONTROLLER}`)
+    const properties = (await readFile(join(directory, 'server.properties'), 'utf8')).split('\n')
     this.#newController = await (this.program === 'Apache'
-      ? ApacheServer.start(this.cluster.kit, folder, properties)
-      : SamsaServer.start({ folder, program: 'bundle', properties, words: [] }))
+      ? ApacheServer.start(this.cluster.kit, directory, properties)
+      : SamsaServer.start({ folder: directory, program: 'bundle', properties, words: [] }))
   }
 
   /** Writes a file in the cluster's directory, replacing `FOLDER` in the text with that directory. */
   write(name: string, text: string): Promise<void> {
-    const { folder } = this.cluster
-    return writeFile(join(folder, name), text.replaceAll('FOLDER', folder))
+    const { directory } = this.cluster
+    return writeFile(join(directory, name), text.replaceAll('FOLDER', directory))
   }
 
   /**
@@ -89,8 +89,8 @@ export class Stage {
    * cluster.
    */
   async run(command: string): Promise<ToolOutcome> {
-    const [tool = '', ...words] = this.#filled(command).split(' ')
-    const step = { tool, arguments: words }
+    const [tool = '', ...args] = this.#expandPlaceholders(command).split(' ')
+    const step = { tool, arguments: args }
     // This tool never exits on its own.
     const { exitCode, output } =
       tool === 'kafka-replica-verification'
@@ -100,24 +100,24 @@ export class Stage {
           }
         : await this.#shell.run(step, NO_SIDE)
     this.#lastOutput = output
-    return { exitCode, output: this.#named(output) }
+    return { exitCode, output: this.#maskOutput(output) }
   }
 
   async kill(): Promise<void> {
     await Promise.all([this.cluster.kill(), this.#newController?.kill()])
   }
 
-  #filled(command: string): string {
+  #expandPlaceholders(command: string): string {
     return command
       .replace('BOOT', '--bootstrap-server BROKERS')
       .replace('BROKERS', this.cluster.bootstrap)
       .replace('QUORUM', `--bootstrap-controller ${HOST}:${this.cluster.controllers[0]!.port + 1}`)
       .replace(/DIRECTORY-(\d)/, (_, id: string) => this.#directoryIds.get(Number(id))!)
-      .replaceAll('FOLDER', this.cluster.folder)
+      .replaceAll('FOLDER', this.cluster.directory)
   }
 
-  #named(output: string): string {
-    let text = output.replaceAll(this.cluster.folder, 'FOLDER')
+  #maskOutput(output: string): string {
+    let text = output.replaceAll(this.cluster.directory, 'FOLDER')
     // The replacement has the length of an ID, so that columns stay aligned.
     for (const [id, directoryId] of this.#directoryIds) {
       text = text.replaceAll(directoryId, `directory-of-node-000${id}`)
@@ -129,7 +129,7 @@ export class Stage {
   }
 
   /** Remembers a node's ports and directory ID for `#maskOutput`. */
-  async #learn(id: number, port: number): Promise<void> {
+  async #rememberNode(id: number, port: number): Promise<void> {
     this.#portNames.set(port, `BROKER-${id}`).set(port + 1, `CONTROLLER-${id}`)
     const text = await readFile(join(this.cluster.dataOf(id), 'meta.properties'), 'utf8')
     this.#directoryIds.set(id, /^directory\.id=(\S+)/m.exec(text)![1]!)

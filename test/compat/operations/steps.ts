@@ -1,19 +1,19 @@
-import type { Stage } from './stage.ts'
+import type { OperationsHarness } from './stage.ts'
 
 /**
  * The command line of an Apache Kafka tool. Placeholders: `BOOT` and `QUORUM` are the bootstrap options for the
  * brokers and for a controller, `FOLDER` is the cluster's directory, and `DIRECTORY-N` is the ID of node N's
  * metadata directory.
  */
-export type Command = string
+export type ToolCommand = string
 
-export interface Asking {
-  readonly command: Command
+export interface CommandStep {
+  readonly command: ToolCommand
   /**
    * Whether the command must fail on Apache Kafka. Prevents a broken scenario from passing by failing on both
    * clusters.
    */
-  readonly isRefused: boolean
+  readonly shouldFail: boolean
   /**
    * The command is repeated until its output matches, because nodes learn of a change after the client that
    * requested it.
@@ -22,16 +22,19 @@ export interface Asking {
 }
 
 /** An action on the cluster between two commands. */
-export type Deed = (stage: Stage) => Promise<unknown>
+export type SetupAction = (harness: OperationsHarness) => Promise<unknown>
 
-export type Step = Asking | Deed
+export type OperationStep = CommandStep | SetupAction
 
-export const done = (command: Command): Asking => ({ command, isRefused: false })
+export const succeeds = (command: ToolCommand): CommandStep => ({ command, shouldFail: false })
 
-export const refused = (command: Command, until?: RegExp): Asking => ({
+export const fails = (command: ToolCommand, until?: RegExp): CommandStep => ({
   command,
-  isRefused: true,
+  shouldFail: true,
   ...(until === undefined ? {} : { until }),
 })
 
-export const shows = (command: Command, until: RegExp): Asking => ({ ...done(command), until })
+export const prints = (command: ToolCommand, until: RegExp): CommandStep => ({
+  ...succeeds(command),
+  until,
+})

@@ -1,9 +1,9 @@
 import type { ToolOutcome } from '../support/apache-tools.ts'
-import { linesOf } from '../support/told-lines.ts'
+import { normalizeLines } from '../support/told-lines.ts'
 import { differences } from './differences.table.ts'
-import type { Asking } from './steps.ts'
+import type { CommandStep } from './steps.ts'
 
-export interface Verdict {
+export interface Comparison {
   readonly hasPassed: boolean
   /** The reason for the failure, or the intentional difference between the clusters. */
   readonly remarks: readonly string[]
@@ -14,11 +14,11 @@ export interface Verdict {
  * position.
  */
 function withDirectoriesInOrder(json: string): string {
-  const told = JSON.parse(json) as { brokers: { logDirs: { logDir: string }[] }[] }
-  for (const { logDirs } of told.brokers) {
+  const reported = JSON.parse(json) as { brokers: { logDirs: { logDir: string }[] }[] }
+  for (const { logDirs } of reported.brokers) {
     logDirs.sort((one, other) => one.logDir.localeCompare(other.logDir))
   }
-  return JSON.stringify(told)
+  return JSON.stringify(reported)
 }
 
 /**
@@ -37,34 +37,41 @@ function masked({ exitCode, output }: ToolOutcome): readonly string[] {
       plan.replaceAll(/(?<="replicas":\[)[\d,]+/g, (ids) => ids.split(',').toSorted().join(',')),
     )
     .replace(/(?<=max lag is 0) for partition \S+ at offset \d+/, '')
-  return [`exit code ${exitCode}`, ...linesOf({ exitCode, output: text })]
+  return [`exit code ${exitCode}`, ...normalizeLines({ exitCode, output: text })]
 }
 
 /** Compares the outcomes of one command on the two clusters. */
-export function verdictOf(asking: Asking, apache: ToolOutcome, samsa: ToolOutcome): Verdict {
+export function compareOutcomes(
+  commandStep: CommandStep,
+  apache: ToolOutcome,
+  samsa: ToolOutcome,
+): Comparison {
   const [theirs, ours] = [masked(apache), masked(samsa)]
-  const failed = (why: string, hides: boolean = false): Verdict => {
+  const failed = (reason: string, omitsCommonLines: boolean = false): Comparison => {
     const shown = (lines: readonly string[], others: readonly string[]): readonly string[] =>
-      hides ? lines.filter((line) => !others.includes(line)) : lines
+      omitsCommonLines ? lines.filter((line) => !others.includes(line)) : lines
     const remarks = [
-      why,
+      reason,
       ...shown(theirs, ours).map((line) => `Apache: ${line}`),
       ...shown(ours, theirs).map((line) => `Samsa:  ${line}`),
     ]
     return { hasPassed: false, remarks }
   }
-  if ((apache.exitCode !== 0) !== asking.isRefused || asking.until?.test(apache.output) === false) {
+  if (
+    (apache.exitCode !== 0) !== commandStep.shouldFail ||
+    commandStep.until?.test(apache.output) === false
+  ) {
     return failed('Apache Kafka did not behave as the scenario expects')
   }
   const difference = differences.find(
-    (row) => row.command.test(asking.command) && row.apache.test(apache.output),
+    (row) => row.command.test(commandStep.command) && row.apache.test(apache.output),
   )
   if (difference === undefined) {
     const isSame = theirs.join('\n') === ours.join('\n')
     return isSame ? { hasPassed: true, remarks: [] } : failed('the clusters differ', true)
   }
-  const exitCode = difference.isRefusedBySamsa === true ? 1 : apache.exitCode
+  const exitCode = difference.isRejectedBySamsa === true ? 1 : apache.exitCode
   return samsa.exitCode === exitCode && difference.samsa.test(samsa.output)
-    ? { hasPassed: true, remarks: [`intentional difference: ${difference.why}`] }
-    : failed(`the output does not match the expected difference: ${difference.why}`)
+    ? { hasPassed: true, remarks: [`intentional difference: ${difference.reason}`] }
+    : failed(`the output does not match the expected difference: ${difference.reason}`)
 }

@@ -1,32 +1,32 @@
 import { Admin, type ClusterOptions, type Outcome } from '@samsa/client'
 
-type Told = readonly (readonly [call: string, answer: unknown])[]
+type CallResults = readonly (readonly [call: string, answer: unknown])[]
 
 /** Returns the value, or the error code and the broker's message. */
-function told(outcome: Outcome<unknown>): unknown {
+function summarize(outcome: Outcome<unknown>): unknown {
   if (outcome.ok) return outcome.value
   const { errorCode, message } = outcome.failure
   return { errorCode, message }
 }
 
-function toldEach(outcomes: ReadonlyMap<unknown, Outcome<unknown>>): unknown {
-  return [...outcomes].map(([name, outcome]) => [name, told(outcome)])
+function summarizeEach(outcomes: ReadonlyMap<unknown, Outcome<unknown>>): unknown {
+  return [...outcomes].map(([name, outcome]) => [name, summarize(outcome)])
 }
 
 /**
  * Calls Samsa's admin client with a mix of valid and invalid items and returns the results. Deletes what it
  * creates. Requires topic `t` and group `readers`, which reads it.
  */
-export async function callAdmin(options: ClusterOptions): Promise<Told> {
+export async function callAdmin(options: ClusterOptions): Promise<CallResults> {
   const admin = new Admin(options)
   const reset = { topic: 't', partition: 0, to: 'latest' } as const
   try {
     return [
-      ['createTopics', toldEach(await admin.createTopics([{ name: 't' }, { name: 'a/b' }]))],
+      ['createTopics', summarizeEach(await admin.createTopics([{ name: 't' }, { name: 'a/b' }]))],
       ['createTopic', (await admin.createTopic({ name: 'own', partitions: 2 })).partitions.length],
       [
         'createPartitions',
-        toldEach(
+        summarizeEach(
           await admin.createPartitions([
             { name: 'own', partitions: 3 },
             { name: 't', partitions: 1 },
@@ -53,28 +53,28 @@ export async function callAdmin(options: ClusterOptions): Promise<Told> {
             { type: 'topic', name: 'own', set: { 'retention.ms': 'x' } },
             { type: 'topic', name: 'missing', remove: ['retention.ms'] },
           ])
-        ).map(told),
+        ).map(summarize),
       ],
       [
         'describeConfigs',
         (await admin.describeConfigs([{ type: 'topic', name: 'own', keys: ['retention.ms'] }])).map(
-          told,
+          summarize,
         ),
       ],
       ['listGroups', await admin.listGroups()],
-      ['describeGroups', [...(await admin.describeGroups(['missing'])).values()].map(told)],
-      ['groupLag', toldEach(await admin.groupLag(['kept', 'missing']))],
-      ['resetGroupOffsets', (await admin.resetGroupOffsets('own', [reset])).map(told)],
+      ['describeGroups', [...(await admin.describeGroups(['missing'])).values()].map(summarize)],
+      ['groupLag', summarizeEach(await admin.groupLag(['kept', 'missing']))],
+      ['resetGroupOffsets', (await admin.resetGroupOffsets('own', [reset])).map(summarize)],
       [
         'alterGroupOffsets',
-        (await admin.alterGroupOffsets('readers', [{ ...reset, offset: 0 }])).map(told),
+        (await admin.alterGroupOffsets('readers', [{ ...reset, offset: 0 }])).map(summarize),
       ],
       [
         'deleteGroupOffsets',
-        (await admin.deleteGroupOffsets('readers', [{ topic: 't', partition: 0 }])).map(told),
+        (await admin.deleteGroupOffsets('readers', [{ topic: 't', partition: 0 }])).map(summarize),
       ],
-      ['deleteGroups', toldEach(await admin.deleteGroups(['own', 'readers', 'missing']))],
-      ['deleteTopics', toldEach(await admin.deleteTopics(['own', 'missing']))],
+      ['deleteGroups', summarizeEach(await admin.deleteGroups(['own', 'readers', 'missing']))],
+      ['deleteTopics', summarizeEach(await admin.deleteTopics(['own', 'missing']))],
     ]
   } finally {
     admin.close()

@@ -36,28 +36,28 @@ import {
   updateFeaturesRequest,
   updateFeaturesRequestFeatureUpdate,
 } from '@samsa/protocol'
-import type { Question } from './question.ts'
-import { lifecycleQuestions } from './lifecycle-questions.ts'
-import { quorumQuestions } from './quorum-questions.ts'
+import type { Probe } from './question.ts'
+import { lifecycleProbes } from './lifecycle-questions.ts'
+import { quorumProbes } from './quorum-questions.ts'
 
 function inEveryVersion<Request, Response>(
   api: Api<Request, Response>,
   ...requests: ((directory: string) => Request)[]
-): Question {
+): Probe {
   return async (client, directory) => {
-    const answers: unknown[] = []
+    const responses: unknown[] = []
     for (let version = api.versionMin; version <= api.versionMaxStable; version++) {
       for (const request of requests) {
-        answers.push(await client.connection.send(api, version, request(directory)))
+        responses.push(await client.connection.send(api, version, request(directory)))
       }
     }
-    return answers
+    return responses
   }
 }
 
-type Parts = readonly (readonly [topic: string, partitions: readonly number[]])[]
+type TopicPartitions = readonly (readonly [topic: string, partitions: readonly number[]])[]
 
-const logDirs = (topics: Parts | null) => () =>
+const logDirs = (topics: TopicPartitions | null) => () =>
   describeLogDirsRequest({
     topics:
       topics?.map(([topic, partitions]) =>
@@ -66,24 +66,25 @@ const logDirs = (topics: Parts | null) => () =>
   })
 
 /** `DIRECTORY` in `path` is replaced with the node's log directory. */
-const place = (path: string, name: string, partitions: readonly number[]) => (directory: string) =>
-  alterReplicaLogDirsRequest({
-    dirs: [
-      alterReplicaLogDirsRequestDir({
-        path: path.replace('DIRECTORY', directory),
-        topics: [alterReplicaLogDirsRequestDirTopic({ name, partitions: [...partitions] })],
-      }),
-    ],
-  })
+const alterLogDir =
+  (path: string, name: string, partitions: readonly number[]) => (directory: string) =>
+    alterReplicaLogDirsRequest({
+      dirs: [
+        alterReplicaLogDirsRequestDir({
+          path: path.replace('DIRECTORY', directory),
+          topics: [alterReplicaLogDirsRequestDirTopic({ name, partitions: [...partitions] })],
+        }),
+      ],
+    })
 
-const producers = (topics: Parts) => () =>
+const producers = (topics: TopicPartitions) => () =>
   describeProducersRequest({
     topics: topics.map(([name, partitionIndexes]) =>
       describeProducersRequestTopic({ name, partitionIndexes: [...partitionIndexes] }),
     ),
   })
 
-const forget = (groupId: string, topics: Parts) => () =>
+const deleteOffsets = (groupId: string, topics: TopicPartitions) => () =>
   offsetDeleteRequest({
     groupId,
     topics: topics.map(([name, partitions]) =>
@@ -96,7 +97,7 @@ const forget = (groupId: string, topics: Parts) => () =>
     ),
   })
 
-const quorum = (topics: Parts) => () =>
+const quorum = (topics: TopicPartitions) => () =>
   describeQuorumRequest({
     topics: topics.map(([topicName, partitions]) =>
       describeQuorumRequestTopic({
@@ -109,7 +110,7 @@ const quorum = (topics: Parts) => () =>
   })
 
 const elect =
-  (topics: Parts | null, timeoutMs: number = 10_000) =>
+  (topics: TopicPartitions | null, timeoutMs: number = 10_000) =>
   () =>
     electLeadersRequest({
       timeoutMs,
@@ -119,7 +120,7 @@ const elect =
         ) ?? null,
     })
 
-const move =
+const reassign =
   (
     topics: Readonly<Record<string, readonly (readonly [number, readonly number[] | null])[]>>,
     timeoutMs: number = 10_000,
@@ -140,7 +141,7 @@ const move =
       ),
     })
 
-const moves = (topics: Parts | null) => () =>
+const listReassignments = (topics: TopicPartitions | null) => () =>
   listPartitionReassignmentsRequest({
     topics:
       topics?.map(([name, partitionIndexes]) =>
@@ -161,7 +162,7 @@ const levels =
  * Named probes that are sent to both brokers. They require topic `t` with records in partitions 0 and 1, group
  * `kept` with offsets for both, and group `readers` with a member that reads `t`.
  */
-export const questions: readonly (readonly [what: string, question: Question])[] = [
+export const brokerProbes: readonly (readonly [what: string, question: Probe])[] = [
   [
     'log directories and sizes',
     inEveryVersion(
@@ -178,12 +179,12 @@ export const questions: readonly (readonly [what: string, question: Question])[]
     'moves of replicas between log directories',
     inEveryVersion(
       alterReplicaLogDirsApi,
-      place('DIRECTORY', 't', [0, 1]),
-      place('DIRECTORY', 't', [7]),
-      place('DIRECTORY/', 't', [0]),
-      place('DIRECTORY', 'n'.repeat(220), [0]),
-      place('DIRECTORY', 'none', []),
-      place('elsewhere', 't', [0]),
+      alterLogDir('DIRECTORY', 't', [0, 1]),
+      alterLogDir('DIRECTORY', 't', [7]),
+      alterLogDir('DIRECTORY/', 't', [0]),
+      alterLogDir('DIRECTORY', 'n'.repeat(220), [0]),
+      alterLogDir('DIRECTORY', 'none', []),
+      alterLogDir('elsewhere', 't', [0]),
     ),
   ],
   [
@@ -203,15 +204,15 @@ export const questions: readonly (readonly [what: string, question: Question])[]
     'deletion of group offsets',
     inEveryVersion(
       offsetDeleteApi,
-      forget('readers', [['t', [0, 7]]]),
-      forget('kept', [
+      deleteOffsets('readers', [['t', [0, 7]]]),
+      deleteOffsets('kept', [
         ['none', [0]],
         ['t', [0, 0, 7]],
         ['none', [1]],
       ]),
-      forget('kept', []),
-      forget('nobody', [['t', [0]]]),
-      forget('', [['t', [0]]]),
+      deleteOffsets('kept', []),
+      deleteOffsets('nobody', [['t', [0]]]),
+      deleteOffsets('', [['t', [0]]]),
     ),
   ],
   [
@@ -243,19 +244,19 @@ export const questions: readonly (readonly [what: string, question: Question])[]
   [
     'unclean elections and an unknown election type',
     async ({ connection }) => {
-      const answers: unknown[] = []
+      const responses: unknown[] = []
       for (const electionType of [1, 5]) {
         const request = { ...elect([['t', [0]]])(), electionType }
-        answers.push(await connection.send(electLeadersApi, 2, request))
+        responses.push(await connection.send(electLeadersApi, 2, request))
       }
-      return answers
+      return responses
     },
   ],
   [
     'partition reassignments',
     inEveryVersion(
       alterPartitionReassignmentsApi,
-      move({
+      reassign({
         t: [
           [0, [1]],
           [1, null],
@@ -266,13 +267,18 @@ export const questions: readonly (readonly [what: string, question: Question])[]
         ],
         none: [[0, null]],
       }),
-      move({ t: [[0, [1]]] }, 0),
-      move({}),
+      reassign({ t: [[0, [1]]] }, 0),
+      reassign({}),
     ),
   ],
   [
     'reassignments in progress',
-    inEveryVersion(listPartitionReassignmentsApi, moves(null), moves([]), moves([['t', [0, 7]]])),
+    inEveryVersion(
+      listPartitionReassignmentsApi,
+      listReassignments(null),
+      listReassignments([]),
+      listReassignments([['t', [0, 7]]]),
+    ),
   ],
   [
     'feature levels',
@@ -301,23 +307,23 @@ export const questions: readonly (readonly [what: string, question: Question])[]
 const endpoints = (endpointType: number) => () => describeClusterRequest({ endpointType })
 
 /** Named probes for the controller listener (KIP-919). */
-export const controllerQuestions: readonly (readonly [what: string, question: Question])[] = [
+export const controllerProbes: readonly (readonly [what: string, question: Probe])[] = [
   [
     'controllers of the cluster',
     async ({ connection }) => {
-      const answers: unknown[] = [await connection.send(describeClusterApi, 0, endpoints(1)())]
+      const responses: unknown[] = [await connection.send(describeClusterApi, 0, endpoints(1)())]
       for (const endpointType of [1, 2, 3]) {
-        answers.push(await connection.send(describeClusterApi, 1, endpoints(endpointType)()))
-        answers.push(await connection.send(describeClusterApi, 2, endpoints(endpointType)()))
+        responses.push(await connection.send(describeClusterApi, 1, endpoints(endpointType)()))
+        responses.push(await connection.send(describeClusterApi, 2, endpoints(endpointType)()))
       }
-      return answers
+      return responses
     },
   ],
-  ...questions.filter(([what]) =>
+  ...brokerProbes.filter(([what]) =>
     ['the metadata quorum', 'elections', 'partition reassignments', 'feature levels'].includes(
       what,
     ),
   ),
-  ...quorumQuestions,
-  ...lifecycleQuestions,
+  ...quorumProbes,
+  ...lifecycleProbes,
 ]

@@ -41,21 +41,21 @@ export function combinedNode(
 export class ApacheServer {
   readonly #child: ChildProcess
   readonly #classes: ServerClasses
-  readonly #said: readonly string[]
+  readonly #output: readonly string[]
 
-  private constructor(child: ChildProcess, classes: ServerClasses, said: readonly string[]) {
+  private constructor(child: ChildProcess, classes: ServerClasses, output: readonly string[]) {
     this.#child = child
     this.#classes = classes
-    this.#said = said
+    this.#output = output
   }
 
   /** Writes `properties` to a file in `directory`, starts the server and waits until it has started. */
   static async start(
     kit: string,
-    folder: string,
+    directory: string,
     properties: readonly string[],
   ): Promise<ApacheServer> {
-    const file = join(folder, 'server.properties')
+    const file = join(directory, 'server.properties')
     await writeFile(file, `${properties.join('\n')}\n`)
     const classes = await ServerClasses.of(kit)
     const jvm = {
@@ -67,19 +67,19 @@ export class ApacheServer {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...jvm },
     })
-    const said: string[] = []
-    child.stdout.setEncoding('utf8').on('data', (text: string) => said.push(text))
-    child.stderr.setEncoding('utf8').on('data', (text: string) => said.push(text))
-    const server = new ApacheServer(child, classes, said)
+    const output: string[] = []
+    child.stdout.setEncoding('utf8').on('data', (text: string) => output.push(text))
+    child.stderr.setEncoding('utf8').on('data', (text: string) => output.push(text))
+    const server = new ApacheServer(child, classes, output)
     try {
       const isStarted = (): true | undefined => {
         if (child.exitCode !== null) throw new Error('Apache Kafka exited during startup')
-        return said.join('').includes(STARTED) || undefined
+        return output.join('').includes(STARTED) || undefined
       }
       await eventually('Apache Kafka has started', isStarted, START_MS_MAX)
     } catch (error) {
       child.kill('SIGKILL')
-      throw new Error(`${String(error)}\n${said.join('')}`, { cause: error })
+      throw new Error(`${String(error)}\n${output.join('')}`, { cause: error })
     }
     return server
   }
@@ -90,7 +90,7 @@ export class ApacheServer {
 
   /** The server's warnings and errors so far. */
   get log(): string {
-    return this.#said.join('')
+    return this.#output.join('')
   }
 
   /** Sends SIGTERM and returns the exit code, which is 143 for a graceful JVM shutdown. */

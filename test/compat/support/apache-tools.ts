@@ -26,25 +26,25 @@ export interface ToolOutcome {
 export async function runTool(
   kit: string,
   step: ToolStep,
-  side: { readonly bootstrap: string; readonly folder: string },
+  side: { readonly bootstrap: string; readonly directory: string },
   signal?: AbortSignal,
 ): Promise<ToolOutcome> {
   const argv = step.arguments.map((argument) =>
-    argument.replaceAll('BOOTSTRAP', side.bootstrap).replaceAll('FOLDER', side.folder),
+    argument.replaceAll('BOOTSTRAP', side.bootstrap).replaceAll('FOLDER', side.directory),
   )
   const child = spawn(join(kit, 'kafka'), ['tool', step.tool, ...argv], {
     stdio: ['pipe', 'pipe', 'pipe'],
     ...(signal === undefined ? {} : { signal }),
   })
-  const said: string[] = []
-  child.stdout.setEncoding('utf8').on('data', (text: string) => said.push(text))
-  child.stderr.setEncoding('utf8').on('data', (text: string) => said.push(text))
+  const output: string[] = []
+  child.stdout.setEncoding('utf8').on('data', (text: string) => output.push(text))
+  child.stderr.setEncoding('utf8').on('data', (text: string) => output.push(text))
   child.stdin.on('error', () => {})
   child.stdin.end(step.stdin ?? '')
   const timer = setTimeout(() => child.kill('SIGKILL'), TOOL_MS_MAX)
   const closed = once(child, 'close').finally(() => clearTimeout(timer))
   const [exitCode] = (await closed) as [number | null]
-  return { exitCode: exitCode ?? -1, output: said.join('') }
+  return { exitCode: exitCode ?? -1, output: output.join('') }
 }
 
 /** Runs a tool that never exits until its output matches `pattern`, and returns the match. */
@@ -58,21 +58,21 @@ export async function untilToolPrints(
   })
   const closed = once(child, 'close')
   const timer = setTimeout(() => child.kill('SIGKILL'), TOOL_MS_MAX)
-  let said = ''
+  let output = ''
   for await (const text of child.stdout.setEncoding('utf8')) {
-    said += String(text)
-    if (pattern.test(said)) break
+    output += String(text)
+    if (pattern.test(output)) break
   }
   child.kill('SIGKILL')
   await closed.finally(() => clearTimeout(timer))
-  const found = pattern.exec(said)
-  if (found === null) throw new Error(`${tool} did not print ${pattern.source}: ${said}`)
+  const found = pattern.exec(output)
+  if (found === null) throw new Error(`${tool} did not print ${pattern.source}: ${output}`)
   return found[0]
 }
 
-interface Place {
+interface KitContext {
   readonly kit: string
-  readonly folder: string
+  readonly directory: string
   readonly classes: ServerClasses
 }
 
@@ -86,19 +86,19 @@ export class ApacheKafka {
   readonly #classes: ServerClasses
 
   private constructor(
-    { kit, folder, classes }: Place,
+    { kit, directory, classes }: KitContext,
     { bootstrap, controller }: { readonly bootstrap: string; readonly controller: string },
   ) {
     this.bootstrap = bootstrap
     this.controller = controller
     this.#kit = kit
-    this.#folder = folder
+    this.#folder = directory
     this.#classes = classes
   }
 
   static async start(
     kit: string,
-    folder: string,
+    directory: string,
     basePort: number,
     config: readonly string[],
   ): Promise<ApacheKafka> {
@@ -109,7 +109,7 @@ export class ApacheKafka {
         'server',
         'start',
         '--dir',
-        folder,
+        directory,
         '--base-port',
         String(basePort),
         '--heap',
@@ -132,12 +132,12 @@ export class ApacheKafka {
       nodes: readonly { controller: string }[]
     }
     const controller = nodes[0]?.controller ?? ''
-    return new ApacheKafka({ kit, folder, classes }, { bootstrap, controller })
+    return new ApacheKafka({ kit, directory, classes }, { bootstrap, controller })
   }
 
   /** Stops the server and deletes its data. A graceful stop is needed only to write the JVM class archive. */
   async stop(): Promise<void> {
-    const verb = this.#classes.isBeingMade ? 'stop' : 'kill'
+    const verb = this.#classes.isBeingCreated ? 'stop' : 'kill'
     await run(join(this.#kit, 'kafka'), ['server', verb, '--dir', this.#folder, '--remove'], {
       timeout: 60_000,
     })
@@ -146,7 +146,7 @@ export class ApacheKafka {
 }
 
 /** Masks the parts of a step's output that always differ between two brokers: IDs, times, ports and hosts. */
-export function masked(step: ToolStep, output: string): string {
+export function maskOutput(step: ToolStep, output: string): string {
   const lines = maskedLines(output)
   return (step.isUnordered === true ? lines.sort() : lines).join('\n').trim()
 }

@@ -8,12 +8,12 @@ import { freePortPair } from '../../support/free-ports.ts'
 import { ToolShell } from './tool-shell.ts'
 import { startBundled } from './bundled-node.ts'
 
-export interface Side {
+export interface BrokerEndpoints {
   readonly bootstrap: string
   /** Address of the controller listener. */
   readonly controller: string
   /** The directory with the steps' input files, shared by both brokers. */
-  readonly folder: string
+  readonly directory: string
 }
 
 /** The outcomes of the same action on Apache Kafka (`theirs`) and on Samsa (`ours`). */
@@ -24,20 +24,25 @@ export interface Outcomes<Outcome> {
 
 /** One fresh Apache Kafka node, one fresh Samsa node, and Apache Kafka's tools to run against both. */
 export class BothBrokers {
-  readonly apache: Side
-  readonly samsa: Side
-  readonly folder: string
+  readonly apache: BrokerEndpoints
+  readonly samsa: BrokerEndpoints
+  readonly directory: string
   readonly #apache: ApacheKafka
   readonly #samsa: BrokerProcess
   readonly #tools: ToolShell
 
-  private constructor(folder: string, apache: ApacheKafka, samsa: BrokerProcess, tools: ToolShell) {
-    this.folder = folder
-    this.apache = { bootstrap: apache.bootstrap, controller: apache.controller, folder }
+  private constructor(
+    directory: string,
+    apache: ApacheKafka,
+    samsa: BrokerProcess,
+    tools: ToolShell,
+  ) {
+    this.directory = directory
+    this.apache = { bootstrap: apache.bootstrap, controller: apache.controller, directory }
     this.samsa = {
       bootstrap: samsa.bootstrap,
       controller: samsa.ready.listeners['CONTROLLER'] ?? '',
-      folder,
+      directory,
     }
     this.#apache = apache
     this.#samsa = samsa
@@ -45,16 +50,18 @@ export class BothBrokers {
   }
 
   static async start(kit: string): Promise<BothBrokers> {
-    const folder = await mkdtemp(join(tmpdir(), 'samsa-both-'))
+    const directory = await mkdtemp(join(tmpdir(), 'samsa-both-'))
     const ports = await freePortPair()
-    const apache = await ApacheKafka.start(kit, join(folder, 'apache'), ports, [
+    const apache = await ApacheKafka.start(kit, join(directory, 'apache'), ports, [
       'group.initial.rebalance.delay.ms=0',
     ])
-    return new BothBrokers(folder, apache, await startBundled(), await ToolShell.start(kit))
+    return new BothBrokers(directory, apache, await startBundled(), await ToolShell.start(kit))
   }
 
   /** Runs `work` on Apache Kafka, then on Samsa. */
-  async each<Outcome>(work: (side: Side) => Promise<Outcome>): Promise<Outcomes<Outcome>> {
+  async each<Outcome>(
+    work: (side: BrokerEndpoints) => Promise<Outcome>,
+  ): Promise<Outcomes<Outcome>> {
     const theirs = await work(this.apache)
     return { theirs, ours: await work(this.samsa) }
   }
@@ -65,7 +72,7 @@ export class BothBrokers {
 
   async dispose(): Promise<void> {
     await Promise.all([this.#tools.close(), this.#samsa.dispose(), this.#apache.stop()])
-    await rm(this.folder, { recursive: true, force: true })
+    await rm(this.directory, { recursive: true, force: true })
   }
 }
 

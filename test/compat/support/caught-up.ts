@@ -1,7 +1,7 @@
 import { aclOperations, aclPatternTypes, aclPermissions, aclResourceTypes } from '@samsa/protocol'
 import { eventually } from '../../support/eventually.ts'
 import { valuesOf } from '../../support/rights/secured-server.ts'
-import { ask } from '../../support/schema-client.ts'
+import { sendRequest } from '../../support/schema-client.ts'
 
 const [resourceType, resourcePatternType, resourceName] = [
   aclResourceTypes.group,
@@ -31,17 +31,17 @@ const filter = {
  * Kafka acknowledges a change before its broker applies it. `port` must be a plaintext listener with super user
  * access.
  */
-export async function caughtUp(port: number): Promise<void> {
+export async function waitUntilApplied(port: number): Promise<void> {
   const address = { host: '127.0.0.1', port }
   const lists = (count: number): Promise<true> =>
     eventually(
       `the broker lists ${count} markers`,
       async () =>
-        valuesOf(await ask(address, 'DescribeAcls', 3, filter), /^host$/).length === count ||
-        undefined,
+        valuesOf(await sendRequest(address, 'DescribeAcls', 3, filter), /^host$/).length ===
+          count || undefined,
     )
-  await ask(address, 'CreateAcls', 3, { creations: [marker] })
+  await sendRequest(address, 'CreateAcls', 3, { creations: [marker] })
   await lists(1)
-  await ask(address, 'DeleteAcls', 3, { filters: [filter] })
+  await sendRequest(address, 'DeleteAcls', 3, { filters: [filter] })
   await lists(0)
 }

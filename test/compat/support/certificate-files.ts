@@ -17,10 +17,10 @@ export interface CertificateFiles {
 }
 
 /** Creates a CA, a node certificate and a client certificate, as PEM files in `directory`. */
-export async function writeCertificates(folder: string): Promise<CertificateFiles> {
+export async function writeCertificates(directory: string): Promise<CertificateFiles> {
   const nowMs = Date.now()
   const issuer = createCa({ subject: { CN: 'authority' }, nowMs })
-  const authority = join(folder, 'authority.pem')
+  const authority = join(directory, 'authority.pem')
   await writeFile(authority, issuer.chain.join('\n'))
   const issue = async (name: string): Promise<string> => {
     const { key, chain } = issueCertificate(issuer, {
@@ -28,7 +28,7 @@ export async function writeCertificates(folder: string): Promise<CertificateFile
       hosts: ['localhost', '127.0.0.1'],
       nowMs,
     })
-    const file = join(folder, `${name}.pem`)
+    const file = join(directory, `${name}.pem`)
     await writeFile(file, [key, ...chain].join('\n'))
     return file
   }

@@ -1,4 +1,4 @@
-import type { Access } from '../judges/support/line-protocol.ts'
+import type { TlsAccess } from '../judges/support/line-protocol.ts'
 
 export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
 
@@ -14,7 +14,7 @@ export function librdkafkaSettings({
   identity,
   username,
   password,
-}: Access): readonly string[] {
+}: TlsAccess): readonly string[] {
   return settingsOf({
     'security.protocol': username === undefined ? 'SSL' : 'SASL_SSL',
     'ssl.ca.location': authority,
@@ -31,7 +31,7 @@ export function javaSettings({
   identity,
   username,
   password,
-}: Access): readonly string[] {
+}: TlsAccess): readonly string[] {
   return settingsOf({
     'security.protocol': username === undefined ? 'SSL' : 'SASL_SSL',
     'ssl.truststore.type': 'PEM',

@@ -12,35 +12,38 @@ import { eventually } from '../../support/eventually.ts'
 import { PlainClient } from '../../support/plain-client.ts'
 import type { ToolOutcome } from './apache-tools.ts'
 import { addressOf } from './both-brokers.ts'
-import type { Act } from './cluster-steps.ts'
-import { nodeIds, type Seats, type ThreeServers } from './three-servers.ts'
+import type { ClusterPhase } from './cluster-steps.ts'
+import { nodeIds, type ClusterLayout, type ThreeServers } from './three-servers.ts'
 import type { ToolShell } from './tool-shell.ts'
 
 /** The sample's non-transactional topics and their total number of records. */
 const plain = { topics: ['moving', 'two-replicas'], records: 27 }
 
 /** The cluster that a phase runs on. Tools connect to node 1, which is never stopped. */
-export interface Stage {
+export interface PhaseContext {
   readonly cluster: ThreeServers
-  readonly seats: Seats
+  readonly layout: ClusterLayout
   readonly shell: ToolShell
 }
 
 /** Runs a phase and returns the outcome of each of its commands. */
-export async function play(stage: Stage, act: Act): Promise<ReadonlyMap<string, ToolOutcome>> {
-  const { seats, shell } = stage
-  const bootstrap = `127.0.0.1:${seats.ports[0]}`
-  const controller = `127.0.0.1:${seats.controllerPorts[0]}`
-  await begin(stage.cluster, act)
-  await settled(seats, act)
-  const member = act.hasMember === true ? await Member.join(bootstrap) : undefined
+export async function runPhase(
+  context: PhaseContext,
+  phase: ClusterPhase,
+): Promise<ReadonlyMap<string, ToolOutcome>> {
+  const { layout, shell } = context
+  const bootstrap = `127.0.0.1:${layout.ports[0]}`
+  const controller = `127.0.0.1:${layout.controllerPorts[0]}`
+  await begin(context.cluster, phase)
+  await waitUntilSettled(layout, phase)
+  const member = phase.hasMember === true ? await Member.join(bootstrap) : undefined
   const outcomes = new Map<string, ToolOutcome>()
   try {
-    for (const command of act.commands) {
-      const words = command.replace('BOOT', '--bootstrap-server BOOTSTRAP').split(' ')
-      const step = { tool: words[0]!, arguments: words.slice(1) }
-      const { exitCode, output } = await shell.run(step, { bootstrap, controller, folder: '' })
-      outcomes.set(command, { exitCode, output: output.replaceAll(seats.folder, 'FOLDER') })
+    for (const command of phase.commands) {
+      const args = command.replace('BOOT', '--bootstrap-server BOOTSTRAP').split(' ')
+      const step = { tool: args[0]!, arguments: args.slice(1) }
+      const { exitCode, output } = await shell.run(step, { bootstrap, controller, directory: '' })
+      outcomes.set(command, { exitCode, output: output.replaceAll(layout.directory, 'FOLDER') })
     }
   } finally {
     await member?.leave()
@@ -48,7 +51,7 @@ export async function play(stage: Stage, act: Act): Promise<ReadonlyMap<string, 
   return outcomes
 }
 
-async function begin(cluster: ThreeServers, { first }: Act): Promise<void> {
+async function begin(cluster: ThreeServers, { first }: ClusterPhase): Promise<void> {
   const [what, node] = first ?? []
   if (node === undefined) return
   if (what === 'stop') await cluster.stopNode(node)
@@ -60,9 +63,12 @@ async function begin(cluster: ThreeServers, { first }: Act): Promise<void> {
  * Waits until every running node sees the same brokers and ISRs and, if the phase requires it, the preferred
  * leaders. Tools query any broker, and one that has just started may be the last to learn of an election.
  */
-async function settled({ ports }: Seats, { first, isBalanced }: Act): Promise<void> {
-  const isAway = first !== undefined && first[0] !== 'start'
-  const present = nodeIds.filter((id) => !isAway || id !== first[1])
+async function waitUntilSettled(
+  { ports }: ClusterLayout,
+  { first, isBalanced }: ClusterPhase,
+): Promise<void> {
+  const isNodeDown = first !== undefined && first[0] !== 'start'
+  const present = nodeIds.filter((id) => !isNodeDown || id !== first[1])
   for (const id of present) {
     const client = await PlainClient.open(addressOf(`127.0.0.1:${ports[id - 1]}`))
     try {
@@ -82,15 +88,15 @@ async function isSettled(
   present: readonly number[],
   isBalanced: boolean,
 ): Promise<boolean> {
-  const { brokers, topics } = await client.ask(metadataApi, metadataRequest({ topics: null }))
+  const { brokers, topics } = await client.send(metadataApi, metadataRequest({ topics: null }))
   if (brokers.length !== present.length) return false
   const partitions = topics.flatMap((topic) => topic.partitions)
-  const isWhole = partitions.every(({ isrNodes, replicaNodes }) =>
+  const isInSync = partitions.every(({ isrNodes, replicaNodes }) =>
     replicaNodes.every((id) => isrNodes.includes(id) === present.includes(id)),
   )
-  if (!isWhole || !isBalanced) return isWhole
+  if (!isInSync || !isBalanced) return isInSync
   if (partitions.every(({ leaderId, replicaNodes }) => leaderId === replicaNodes[0])) return true
-  await client.ask(electLeadersApi, electLeadersRequest({ topicPartitions: null }))
+  await client.send(electLeadersApi, electLeadersRequest({ topicPartitions: null }))
   return false
 }
 

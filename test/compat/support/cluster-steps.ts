@@ -1,5 +1,5 @@
 /** One phase of the three-node test: a change to the cluster, followed by Apache Kafka tool commands. */
-export interface Act {
+export interface ClusterPhase {
   /** Stops, kills or starts a node. The commands run after the cluster has settled. */
   readonly first?: readonly ['stop' | 'kill' | 'start', node: number]
   /** Elect the preferred leaders before the commands run. */
@@ -63,7 +63,7 @@ const ALL = '--all-topic-partitions'
 const consume = 'kafka-console-consumer BOOT --topic two-replicas --group readers --from-beginning'
 
 /** The phases by name. They use the topics of the `quorum-clean` sample. */
-export const acts: Readonly<Record<string, Act>> = {
+export const clusterPhases: Readonly<Record<string, ClusterPhase>> = {
   'with all nodes': {
     isBalanced: true,
     hasMember: true,

@@ -20,9 +20,9 @@ export interface ClusterView {
 }
 
 /** The group whose offsets each phase commits through the admin client. */
-export const HAND = 'by-hand'
+export const MANUAL_GROUP = 'by-hand'
 /** The number of records that each phase writes to each non-internal partition. */
-export const RECORDS_PER_TURN = 5
+export const RECORDS_PER_PHASE = 5
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
 
@@ -41,9 +41,9 @@ export async function viewCluster(
   const admin = new Admin(optionsOf(bootstrap))
   try {
     await allInSync(admin)
-    const ask = (tool: string, ...words: string[]): Promise<readonly string[]> =>
-      linesOf(shell, bootstrap, tool, words)
-    const replicas = await ask('kafka-metadata-quorum', 'describe', '--replication')
+    const run = (tool: string, ...args: string[]): Promise<readonly string[]> =>
+      linesOf(shell, bootstrap, tool, args)
+    const replicas = await run('kafka-metadata-quorum', 'describe', '--replication')
     const voters = replicas.slice(1).map((line) => line.split(/\s+/).slice(0, 2).join(' '))
     const groups = await admin.listGroupOffsets(groupIds)
     const offsets = [...groups].map(([groupId, outcome]) => {
@@ -51,8 +51,8 @@ export async function viewCluster(
       return [groupId, lines.toSorted()]
     })
     return {
-      topics: (await ask('kafka-topics', '--describe')).map(comparable).toSorted(),
-      configs: await ask('kafka-configs', ...'--describe --entity-type brokers'.split(' ')),
+      topics: (await run('kafka-topics', '--describe')).map(comparable).toSorted(),
+      configs: await run('kafka-configs', ...'--describe --entity-type brokers'.split(' ')),
       // Sorted, because the tool prints the leader first.
       voters: voters.toSorted(),
       records: await recordsOf(admin, bootstrap),
@@ -64,23 +64,23 @@ export async function viewCluster(
 }
 
 /** Creates a topic, writes to every non-internal partition with acks=all, and commits offsets. */
-export async function writeTurn(bootstrap: string, turn: number): Promise<void> {
+export async function writePhase(bootstrap: string, phase: number): Promise<void> {
   const admin = new Admin(optionsOf(bootstrap))
   const producer = new Producer(optionsOf(bootstrap))
   try {
     await admin.createTopic({
-      ...{ name: `turn-${turn}`, partitions: 2, replicationFactor: 3 },
+      ...{ name: `turn-${phase}`, partitions: 2, replicationFactor: 3 },
       configs: { 'retention.bytes': '1000000000' },
     })
     const partitions = await clientPartitions(admin)
     const sent = partitions.flatMap((to) =>
-      Array.from({ length: RECORDS_PER_TURN }, (_, at) =>
-        producer.send({ ...to, key: `turn ${turn}`, value: `record ${at}` }),
+      Array.from({ length: RECORDS_PER_PHASE }, (_, at) =>
+        producer.send({ ...to, key: `turn ${phase}`, value: `record ${at}` }),
       ),
     )
     await Promise.all(sent)
-    const commits = partitions.map((it) => ({ ...it, offset: turn, metadata: `turn ${turn}` }))
-    for (const outcome of await admin.alterGroupOffsets(HAND, commits)) valueOf(outcome)
+    const commits = partitions.map((it) => ({ ...it, offset: phase, metadata: `turn ${phase}` }))
+    for (const outcome of await admin.alterGroupOffsets(MANUAL_GROUP, commits)) valueOf(outcome)
   } finally {
     await producer.close()
     admin.close()
@@ -97,10 +97,10 @@ async function clientPartitions(admin: Admin) {
 async function allInSync(admin: Admin): Promise<void> {
   await eventually('all replicas are in sync', async () => {
     const partitions = (await admin.listTopics()).flatMap((topic) => topic.partitions)
-    const isWhole = partitions.every(
+    const isInSync = partitions.every(
       (it) => it.leaderId >= 0 && it.inSyncReplicas.length === it.replicas.length,
     )
-    return isWhole || undefined
+    return isInSync || undefined
   })
 }
 
@@ -131,10 +131,10 @@ async function linesOf(
   shell: ToolShell,
   bootstrap: string,
   tool: string,
-  words: readonly string[],
+  args: readonly string[],
 ): Promise<readonly string[]> {
-  const step = { tool, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...words] }
-  const { exitCode, output } = await shell.run(step, { bootstrap, controller: '', folder: '' })
+  const step = { tool, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...args] }
+  const { exitCode, output } = await shell.run(step, { bootstrap, controller: '', directory: '' })
   if (exitCode !== 0) throw new Error(`${tool} exited with code ${exitCode}: ${output}`)
   const lines = output.split('\n').map((line) => line.replaceAll(/\s+/g, ' ').trim())
   return lines.filter((line) => line !== '')

@@ -32,9 +32,9 @@ export async function committedOffsets(
   })
   const offsets = new Map<string, number[]>(transactionalPartitions.map((name) => [name, []]))
   await consumer.assign(transactionalPartitions.map(partitionOf))
-  const isThere = (name: string): boolean =>
+  const hasReachedEnd = (name: string): boolean =>
     consumer.position(partitionOf(name)) >= lastStableOffset(name)
-  while (!transactionalPartitions.every(isThere)) {
+  while (!transactionalPartitions.every(hasReachedEnd)) {
     for (const { topic, partition, offset } of await consumer.poll(100)) {
       offsets.get(`${topic}-${partition}`)?.push(offset)
     }

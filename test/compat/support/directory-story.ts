@@ -26,24 +26,27 @@ const ROLLED_VALUE_BYTES = 10_000
 const IN_FLIGHT_MAX = 8
 
 /** An idempotent producer that continues its sequence on each broker that runs on the directory. */
-export interface Sequence {
+export interface SequencedProducer {
   readonly topic: TopicName
   readonly producerId: number
   readonly producerEpoch: number
 }
 
 /** The test data's topics, their expected contents, and the idempotent producer's state. */
-export interface Story {
+export interface DirectoryData {
   readonly topics: readonly { readonly topic: TopicName; readonly partitions: number }[]
   /** The expected console consumer output for `orders`, `codecs` and `trimmed`, sorted. */
   readonly recordLines: readonly string[]
-  readonly sequence: Sequence
+  readonly sequence: SequencedProducer
 }
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
 
 /** Writes test data to a broker: configs, keys, headers, codecs, segments, sequences, commits and deletions. */
-export async function writeStory(client: PlainClient, bootstrap: string): Promise<Story> {
+export async function writeDirectoryData(
+  client: PlainClient,
+  bootstrap: string,
+): Promise<DirectoryData> {
   const orders = await client.createTopic('orders', 3, { 'retention.ms': '864000000' })
   const byCodec = await client.createTopic('codecs', codecs.length)
   const trimmed = await client.createTopic('trimmed', 1, { 'max.message.bytes': '2000000' })
@@ -59,7 +62,7 @@ export async function writeStory(client: PlainClient, bootstrap: string): Promis
   await commitOrders(bootstrap)
   await alterResources(client)
   const gone = deleteTopicsRequestTopic({ name: 'gone' })
-  await client.ask(deleteTopicsApi, deleteTopicsRequest({ topics: [gone], timeoutMs: 10_000 }))
+  await client.send(deleteTopicsApi, deleteTopicsRequest({ topics: [gone], timeoutMs: 10_000 }))
   return {
     topics: [
       { topic: orders, partitions: 3 },
@@ -75,7 +78,7 @@ export async function writeStory(client: PlainClient, bootstrap: string): Promis
 /** Appends the batch with the given sequence number. Returns the error code and base offset. */
 export async function appendInSequence(
   client: PlainClient,
-  { topic, producerId, producerEpoch }: Sequence,
+  { topic, producerId, producerEpoch }: SequencedProducer,
   baseSequence: number,
 ): Promise<readonly [errorCode: number, baseOffset: number]> {
   const record = { key: null, value: Buffer.from(`number ${baseSequence}`), timestamp: Date.now() }
@@ -84,13 +87,13 @@ export async function appendInSequence(
   return [errorCode, baseOffset]
 }
 
-async function beginSequence(client: PlainClient, topic: TopicName): Promise<Sequence> {
+async function beginSequence(client: PlainClient, topic: TopicName): Promise<SequencedProducer> {
   const request = initProducerIdRequest({
     transactionalId: null,
     producerId: -1,
     producerEpoch: -1,
   })
-  const { producerId, producerEpoch } = await client.ask(initProducerIdApi, request)
+  const { producerId, producerEpoch } = await client.send(initProducerIdApi, request)
   return { topic, producerId, producerEpoch }
 }
 
@@ -196,6 +199,6 @@ async function append(
 
 /** Formats a record as the console consumer prints it. */
 function lineOf(topic: string, partition: number, offset: number): string {
-  const told = [`Partition:${partition}`, `Offset:${offset}`, `h:header ${offset}`]
-  return [...told, `key ${offset}`, `${topic} ${partition} ${offset}`].join('\t')
+  const fields = [`Partition:${partition}`, `Offset:${offset}`, `h:header ${offset}`]
+  return [...fields, `key ${offset}`, `${topic} ${partition} ${offset}`].join('\t')
 }

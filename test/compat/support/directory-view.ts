@@ -1,11 +1,11 @@
 import { PlainClient } from '../../support/plain-client.ts'
-import { appendInSequence, GROUP, type Story } from './directory-story.ts'
+import { appendInSequence, GROUP, type DirectoryData } from './directory-story.ts'
 import { type LogView, viewLogs } from './log-views.ts'
 import { resourceConfigs } from './resource-configs.ts'
 import type { ToolShell } from './tool-shell.ts'
 
 /** The test data as read from a running broker, either Samsa or Apache Kafka. */
-export interface View {
+export interface DirectoryView {
   /** The output of `kafka-topics --describe`, including topic IDs and configs. */
   readonly topics: string
   /** The configs set for brokers, groups and client metrics. */
@@ -19,25 +19,29 @@ export interface View {
   readonly sequence: readonly (readonly [errorCode: number, baseOffset: number])[]
 }
 
-export interface Place {
+export interface ViewTarget {
   readonly shell: ToolShell
-  readonly folder: string
+  readonly directory: string
   readonly port: number
 }
 
 /** Inspects a running broker with Apache Kafka's tools and a client. `run` counts the inspections, from 0. */
-export async function lookAt(place: Place, story: Story, turn: number): Promise<View> {
-  const client = await PlainClient.open({ host: '127.0.0.1', port: place.port })
+export async function viewDirectory(
+  target: ViewTarget,
+  testData: DirectoryData,
+  run: number,
+): Promise<DirectoryView> {
+  const client = await PlainClient.open({ host: '127.0.0.1', port: target.port })
   try {
-    await client.leading(story.sequence.topic, 0)
-    const logs = await viewLogs(client, story.topics)
+    await client.waitForLeader(testData.sequence.topic, 0)
+    const logs = await viewLogs(client, testData.topics)
     return {
       logs,
-      topics: await tool(place, 'kafka-topics', ['--describe', '--exclude-internal']),
+      topics: await tool(target, 'kafka-topics', ['--describe', '--exclude-internal']),
       configs: await resourceConfigs(client),
-      offsets: await tool(place, 'kafka-consumer-groups', ['--describe', '--group', GROUP]),
-      recordLines: await recordLines(place, story.recordLines.length),
-      sequence: await goOn(client, story, turn),
+      offsets: await tool(target, 'kafka-consumer-groups', ['--describe', '--group', GROUP]),
+      recordLines: await recordLines(target, testData.recordLines.length),
+      sequence: await continueSequence(client, testData, run),
     }
   } finally {
     client.close()
@@ -45,32 +49,40 @@ export async function lookAt(place: Place, story: Story, turn: number): Promise<
 }
 
 /** Resends the last batch of the previous run, if any, then writes two new batches. */
-async function goOn(client: PlainClient, story: Story, turn: number): Promise<View['sequence']> {
-  const answers = []
-  for (const sequence of [2 * turn - 1, 2 * turn, 2 * turn + 1].filter((it) => it >= 0)) {
-    answers.push(await appendInSequence(client, story.sequence, sequence))
+async function continueSequence(
+  client: PlainClient,
+  testData: DirectoryData,
+  run: number,
+): Promise<DirectoryView['sequence']> {
+  const responses = []
+  for (const sequence of [2 * run - 1, 2 * run, 2 * run + 1].filter((it) => it >= 0)) {
+    responses.push(await appendInSequence(client, testData.sequence, sequence))
   }
-  return answers
+  return responses
 }
 
-async function recordLines(place: Place, count: number): Promise<readonly string[]> {
+async function recordLines(target: ViewTarget, count: number): Promise<readonly string[]> {
   const shown = ['key', 'headers', 'offset', 'partition'].flatMap((part) => [
     '--formatter-property',
     `print.${part}=true`,
   ])
   const which = ['--include', 'orders|codecs|trimmed', '--from-beginning']
   const end = ['--max-messages', String(count), '--timeout-ms', '30000']
-  const output = await tool(place, 'kafka-console-consumer', [...which, ...end, ...shown])
+  const output = await tool(target, 'kafka-console-consumer', [...which, ...end, ...shown])
   return output
     .split('\n')
     .filter((line) => line.startsWith('Partition:'))
     .toSorted()
 }
 
-async function tool(place: Place, name: string, argv: readonly string[]): Promise<string> {
+async function tool(target: ViewTarget, name: string, argv: readonly string[]): Promise<string> {
   const step = { tool: name, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...argv] }
-  const side = { bootstrap: `127.0.0.1:${place.port}`, controller: '', folder: place.folder }
-  const { exitCode, output } = await place.shell.run(step, side)
+  const side = {
+    bootstrap: `127.0.0.1:${target.port}`,
+    controller: '',
+    directory: target.directory,
+  }
+  const { exitCode, output } = await target.shell.run(step, side)
   if (exitCode !== 0) throw new Error(`${name} exited with code ${exitCode}: ${output}`)
   return output.trim()
 }

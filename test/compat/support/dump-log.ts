@@ -7,7 +7,7 @@ import type { ToolShell } from './tool-shell.ts'
  * Matches the lines in which kafka-dump-log reports a problem; its exit code stays 0. For any segment that does not
  * start at offset 0, it also reports that the first offset follows −1, which is harmless.
  */
-const COMPLAINT =
+const PROBLEM =
   /isvalid: false|mismatch|\d is followed by|exception|error|not found|could not|unknown|invalid/i
 const FIRST_OFFSET = /^ *-1 is followed by \d+$/
 /** Matches the offset gaps that kafka-dump-log reports where the cleaner has removed whole batches. */
@@ -17,7 +17,7 @@ export interface Dump {
   readonly files: readonly string[]
   readonly exitCode: number
   /** The lines that report a problem in a file. */
-  readonly complaints: readonly string[]
+  readonly problems: readonly string[]
   readonly lines: readonly string[]
 }
 
@@ -30,8 +30,8 @@ export async function filesIn(
   const all = await readdir(data, { recursive: true })
   return all
     .filter((path) => {
-      const [folder = '', file = ''] = path.split('/')
-      return partitions.test(folder) && files.test(file)
+      const [partitionDirectory = '', file = ''] = path.split('/')
+      return partitions.test(partitionDirectory) && files.test(file)
     })
     .map((path) => join(data, path))
     .toSorted()
@@ -44,7 +44,7 @@ export async function dump(
   ...flags: readonly string[]
 ): Promise<Dump> {
   const step = { tool: 'kafka-dump-log', arguments: ['--files', files.join(','), ...flags] }
-  return judged(files, await runTool(kit, step, { bootstrap: '', folder: '' }))
+  return parseDump(files, await runTool(kit, step, { bootstrap: '', directory: '' }))
 }
 
 /** Like `dump`, but in an already running tool JVM. */
@@ -54,15 +54,15 @@ export async function dumpBy(
   ...flags: readonly string[]
 ): Promise<Dump> {
   const step = { tool: 'kafka-dump-log', arguments: ['--files', files.join(','), ...flags] }
-  return judged(files, await shell.run(step, { bootstrap: '', controller: '', folder: '' }))
+  return parseDump(files, await shell.run(step, { bootstrap: '', controller: '', directory: '' }))
 }
 
 /** Parses the tool's output and extracts the reported problems. */
-function judged(files: readonly string[], { exitCode, output }: ToolOutcome): Dump {
+function parseDump(files: readonly string[], { exitCode, output }: ToolOutcome): Dump {
   const lines = output.split('\n')
   // Ignore record payloads, which may contain any of these words.
-  const complaints = lines.filter(
-    (line) => COMPLAINT.test(line.replace(/ payload: .*/, '')) && !FIRST_OFFSET.test(line),
+  const problems = lines.filter(
+    (line) => PROBLEM.test(line.replace(/ payload: .*/, '')) && !FIRST_OFFSET.test(line),
   )
-  return { files, exitCode, complaints, lines }
+  return { files, exitCode, problems, lines }
 }

@@ -14,7 +14,7 @@ const COMPILE_MS_MAX = 60_000
 const names = ['Judge', 'ToolShell'] as const
 
 /** Cached per process, so that concurrent callers compile only once. */
-let words: Promise<readonly string[]> | undefined
+let args: Promise<readonly string[]> | undefined
 
 /**
  * Returns the kit arguments that run a Java program from `judges/` with Apache Kafka's jars. The program is
@@ -24,8 +24,8 @@ export async function javaProgram(
   kit: string,
   name: (typeof names)[number],
 ): Promise<readonly string[]> {
-  words ??= compiled(kit)
-  return [...(await words), name]
+  args ??= compiled(kit)
+  return [...(await args), name]
 }
 
 async function compiled(kit: string): Promise<readonly string[]> {
@@ -38,11 +38,18 @@ async function compiled(kit: string): Promise<readonly string[]> {
   const text = [classPath, ...texts].join('\n')
   const classes = join(cache, createHash('sha256').update(text).digest('hex'))
   if (!existsSync(classes)) {
-    const made = `${classes}.${randomUUID()}`
-    const compiler = ['-m', 'jdk.compiler/com.sun.tools.javac.Main', '-cp', classPath, '-d', made]
+    const created = `${classes}.${randomUUID()}`
+    const compiler = [
+      '-m',
+      'jdk.compiler/com.sun.tools.javac.Main',
+      '-cp',
+      classPath,
+      '-d',
+      created,
+    ]
     await run(kafka, ['java', ...compiler, ...sources], { timeout: COMPILE_MS_MAX })
     // Another run may have compiled the same classes first.
-    await rename(made, classes).catch(() => rm(made, { recursive: true }))
+    await rename(created, classes).catch(() => rm(created, { recursive: true }))
   }
   const { options } = await ServerClasses.of(kit)
   // The class archive requires the jars to come first in the class path.

@@ -1,14 +1,14 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import type { Access } from '../judges/support/line-protocol.ts'
+import type { TlsAccess } from '../judges/support/line-protocol.ts'
 import type { ToolOutcome } from './apache-tools.ts'
 
 export type Codec = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 export const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
 /** A record that a group member reported after committing it. */
-export interface ToldRecord {
+export interface ConsumedRecord {
   readonly partition: number
   readonly offset: number
   readonly key: string
@@ -17,34 +17,34 @@ export interface ToldRecord {
 }
 
 /** A third-party client, wrapped in a program that speaks the line protocol in `judges/support`. */
-export interface Judge {
+export interface TestClient {
   /** The client's name in the result matrix. */
   readonly name: string
   /** Returns why the client cannot run on this machine, or undefined if it can. */
-  missing(access?: Access): Promise<string | undefined>
+  missing(access?: TlsAccess): Promise<string | undefined>
   /** The codecs that the client includes. */
   readonly codecs: readonly Codec[]
   /** Returns the command that creates a topic with two partitions through the client's admin API. */
-  createCommand(bootstrap: string, topic: string): Command
+  createCommand(bootstrap: string, topic: string): ClientCommand
   produceCommand(
     bootstrap: string,
     topic: string,
     codec: Codec,
     from: number,
     count: number,
-  ): Command
-  memberCommand(bootstrap: string, topic: string, group: string): Command
+  ): ClientCommand
+  memberCommand(bootstrap: string, topic: string, group: string): ClientCommand
   /** Adds the settings for a TLS listener to a command. */
-  secured(command: Command, access: Access): Command
+  secured(command: ClientCommand, access: TlsAccess): ClientCommand
   /** Runs a command to completion. Provided by clients that have a cheaper way than one process per command. */
-  run?(command: Command): Promise<ToolOutcome>
+  run?(command: ClientCommand): Promise<ToolOutcome>
   /** Converts a member's output to line protocol objects. Provided by clients that do not speak the protocol. */
   readLine?(line: string, stream: 'stdout' | 'stderr'): unknown
   /** How to make a member leave its group: a line on stdin, or SIGTERM. */
   readonly leavesBy?: 'stdin' | 'SIGTERM'
 }
 
-export interface Command {
+export interface ClientCommand {
   readonly file: string
   readonly arguments: readonly string[]
   readonly input?: string
@@ -54,43 +54,48 @@ export interface Command {
 const COMMAND_MS_MAX = 60_000
 
 /** Runs a command to completion. Rejects with its output if it fails. */
-export async function complete(judge: Judge, command: Command): Promise<void> {
-  const { exitCode, output } = await (judge.run?.(command) ?? run(command))
-  if (exitCode !== 0) throw new Error(`${judge.name} exited with code ${exitCode}: ${output}`)
+export async function runToCompletion(
+  testClient: TestClient,
+  command: ClientCommand,
+): Promise<void> {
+  const { exitCode, output } = await (testClient.run?.(command) ?? run(command))
+  if (exitCode !== 0) throw new Error(`${testClient.name} exited with code ${exitCode}: ${output}`)
 }
 
-async function run(command: Command): Promise<ToolOutcome> {
+async function run(command: ClientCommand): Promise<ToolOutcome> {
   const child = start(command)
-  const said: string[] = []
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => said.push(text))
+  const stderr: string[] = []
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => stderr.push(text))
   child.stdout?.resume()
   child.stdin?.end(command.input ?? '')
   const timer = setTimeout(() => child.kill('SIGKILL'), COMMAND_MS_MAX)
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
   clearTimeout(timer)
-  return { exitCode: code ?? -1, output: said.join('') + (signal ?? '') }
+  return { exitCode: code ?? -1, output: stderr.join('') + (signal ?? '') }
 }
 
 /** A running consumer group member. */
-export class Member {
-  readonly records: ToldRecord[] = []
+export class GroupMemberProcess {
+  readonly records: ConsumedRecord[] = []
   /** The partitions of the member's latest assignment. */
   assigned: readonly number[] = []
-  readonly #judge: Judge
+  readonly #testClient: TestClient
   readonly #child: ChildProcess
-  #said: string
+  #stderr: string
 
-  constructor(judge: Judge, command: Command) {
-    this.#judge = judge
-    this.#said = ''
+  constructor(testClient: TestClient, command: ClientCommand) {
+    this.#testClient = testClient
+    this.#stderr = ''
     const child = start(command)
     this.#child = child
     for (const stream of ['stdout', 'stderr'] as const) {
       const input = child[stream]
       if (input === null) continue
       createInterface({ input }).on('line', (line) => {
-        if (stream === 'stderr') this.#said += `${line}\n`
-        this.#take(judge.readLine?.(line, stream) ?? (stream === 'stdout' ? parse(line) : null))
+        if (stream === 'stderr') this.#stderr += `${line}\n`
+        this.#take(
+          testClient.readLine?.(line, stream) ?? (stream === 'stdout' ? parse(line) : null),
+        )
       })
     }
   }
@@ -99,15 +104,15 @@ export class Member {
     return this.#child.exitCode !== null || this.#child.signalCode !== null
   }
 
-  get said(): string {
-    return this.#said
+  get stderr(): string {
+    return this.#stderr
   }
 
   /** Makes the member leave the group and exit. */
   async leave(): Promise<void> {
     if (this.hasExited) return
     const exited = once(this.#child, 'exit')
-    if (this.#judge.leavesBy === 'SIGTERM') this.#child.kill('SIGTERM')
+    if (this.#testClient.leavesBy === 'SIGTERM') this.#child.kill('SIGTERM')
     else this.#child.stdin?.write('stop\n')
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), 20_000)
     await exited
@@ -122,7 +127,7 @@ export class Member {
     if (typeof line !== 'object' || line === null) return
     if ('assigned' in line) {
       this.assigned = [...(line.assigned as number[])].sort((a, b) => a - b)
-    } else if ('offset' in line) this.records.push(line as ToldRecord)
+    } else if ('offset' in line) this.records.push(line as ConsumedRecord)
   }
 }
 
@@ -130,7 +135,7 @@ function parse(line: string): unknown {
   return line.startsWith('{') ? JSON.parse(line) : null
 }
 
-function start(command: Command): ChildProcess {
+function start(command: ClientCommand): ChildProcess {
   const child = spawn(command.file, command.arguments, {
     env: { ...process.env, ...command.environment },
   })

@@ -3,8 +3,8 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { type Access, headerOf, keyOf, valueOf } from '../judges/support/line-protocol.ts'
-import { codecs, type Judge, type ToldRecord } from './judge.ts'
+import { type TlsAccess, headerOf, keyOf, valueOf } from '../judges/support/line-protocol.ts'
+import { codecs, type TestClient, type ConsumedRecord } from './judge.ts'
 import { javaProgram } from './java-program.ts'
 import { javaSettings, librdkafkaSettings, settingsOf } from './client-settings.ts'
 import { ToolShell } from './tool-shell.ts'
@@ -15,7 +15,11 @@ const program = (name: string): string =>
 const kit = process.env['SAMSA_PEERS_KIT']
 
 /** Returns undefined if the command succeeds, or else a message that `what` is unavailable. */
-async function works(what: string, file: string, ...argv: string[]): Promise<string | undefined> {
+async function whyUnavailable(
+  what: string,
+  file: string,
+  ...argv: string[]
+): Promise<string | undefined> {
   try {
     await run(file, argv, { timeout: 240_000 })
     return undefined
@@ -30,7 +34,7 @@ function once<Value>(work: () => Promise<Value>): () => Promise<Value> {
   return () => (done ??= work())
 }
 
-function appending(settings: (access: Access) => readonly string[]): Judge['secured'] {
+function appending(settings: (access: TlsAccess) => readonly string[]): TestClient['secured'] {
   return (command, access) => ({
     ...command,
     arguments: [...command.arguments, ...settings(access)],
@@ -38,13 +42,13 @@ function appending(settings: (access: Access) => readonly string[]): Judge['secu
 }
 
 /** Defines a client that has its own program, run as `file … create|produce|member …`. */
-function judgeOf(
+function defineTestClient(
   name: string,
   file: string,
   argv: readonly string[],
   missing: () => Promise<string | undefined>,
   own: readonly (typeof codecs)[number][] = codecs,
-): Judge {
+): TestClient {
   return {
     name,
     codecs: own,
@@ -65,40 +69,48 @@ function judgeOf(
   }
 }
 
-const here = (): Promise<undefined> => Promise.resolve(undefined)
+const alwaysAvailable = (): Promise<undefined> => Promise.resolve(undefined)
 const python = process.env['SAMSA_COMPAT_PYTHON'] ?? 'python3'
 
-const kafkajs = judgeOf('kafkajs', process.execPath, [program('kafkajs.ts')], here, [
-  'none',
-  'gzip',
-])
-const platformatic = judgeOf('platformatic', process.execPath, [program('platformatic.ts')], here)
+const kafkajs = defineTestClient(
+  'kafkajs',
+  process.execPath,
+  [program('kafkajs.ts')],
+  alwaysAvailable,
+  ['none', 'gzip'],
+)
+const platformatic = defineTestClient(
+  'platformatic',
+  process.execPath,
+  [program('platformatic.ts')],
+  alwaysAvailable,
+)
 
-const confluent: Judge = {
-  ...judgeOf('confluent-kafka', python, [program('confluent.py')], () =>
-    works('Python with confluent-kafka', python, '-c', 'import confluent_kafka'),
+const confluent: TestClient = {
+  ...defineTestClient('confluent-kafka', python, [program('confluent.py')], () =>
+    whyUnavailable('Python with confluent-kafka', python, '-c', 'import confluent_kafka'),
   ),
   secured: appending(librdkafkaSettings),
 }
 /** kafka-python needs extra packages for lz4, snappy and zstd. */
-const kafkaPython = judgeOf(
+const kafkaPython = defineTestClient(
   'kafka-python',
   python,
   [program('kafka_python.py')],
-  () => works('Python with kafka-python', python, '-c', 'import kafka'),
+  () => whyUnavailable('Python with kafka-python', python, '-c', 'import kafka'),
   ['none', 'gzip'],
 )
 
 /** Filled in by `buildJava`. */
-const javaWords: string[] = []
+const javaArgs: string[] = []
 
 /** Compiles Judge.java. Returns undefined on success, or else the reason it cannot run. */
 async function buildJava(): Promise<string | undefined> {
   if (kit === undefined) return 'SAMSA_PEERS_KIT is not set'
-  const missing = await works('Java with the kit', join(kit, 'kafka'), 'install')
+  const missing = await whyUnavailable('Java with the kit', join(kit, 'kafka'), 'install')
   if (missing !== undefined) return missing
   try {
-    javaWords.push(...(await javaProgram(kit, 'Judge')))
+    javaArgs.push(...(await javaProgram(kit, 'Judge')))
     return undefined
   } catch (error) {
     return `a Java compiler is unavailable: ${(error as Error).message.split('\n')[0]}`
@@ -106,13 +118,13 @@ async function buildJava(): Promise<string | undefined> {
 }
 
 let javaShell: Promise<ToolShell> | undefined
-const java: Judge = {
-  ...judgeOf('java', join(kit ?? '', 'kafka'), javaWords, buildJava),
+const java: TestClient = {
+  ...defineTestClient('java', join(kit ?? '', 'kafka'), javaArgs, buildJava),
   secured: appending(javaSettings),
   run: async (command) => {
     javaShell ??= ToolShell.start(kit ?? '')
-    const step = { tool: 'Judge', arguments: command.arguments.slice(javaWords.length) }
-    return (await javaShell).run(step, { bootstrap: '', controller: '', folder: '' })
+    const step = { tool: 'Judge', arguments: command.arguments.slice(javaArgs.length) }
+    return (await javaShell).run(step, { bootstrap: '', controller: '', directory: '' })
   },
 }
 
@@ -131,15 +143,15 @@ async function buildGo(): Promise<string | undefined> {
   }
 }
 
-const franzGo = judgeOf('franz-go', goProgram, [], buildGo)
+const franzGo = defineTestClient('franz-go', goProgram, [], buildGo)
 
 /** Releases the resources that the test clients keep between commands. */
-export async function closeJudges(): Promise<void> {
+export async function closeTestClients(): Promise<void> {
   await (await javaShell)?.close()
   javaShell = undefined
 }
 
-const kcatMissing = once(() => works('kcat', 'kcat', '-V'))
+const kcatMissing = once(() => whyUnavailable('kcat', 'kcat', '-V'))
 /** Filled in by `kcatScramMissing`. */
 const kcatScramEnvironment: Record<string, string> = {}
 
@@ -166,7 +178,7 @@ const kcatScramMissing = once(async () => {
 
 const kcatFormat = '%p|%o|%k|%s|%h\\n'
 
-const kcat: Judge = {
+const kcat: TestClient = {
   name: 'kcat',
   codecs,
   leavesBy: 'SIGTERM',
@@ -221,7 +233,7 @@ function kcatAssigned(line: string): unknown {
   return { assigned: [...line.matchAll(/ \[(\d+)\]/g)].map(([, partition]) => Number(partition)) }
 }
 
-function kcatRecord(line: string): ToldRecord | null {
+function kcatRecord(line: string): ConsumedRecord | null {
   const [partition, offset, key, value, header] = line.split('|')
   if (header === undefined) return null
   return {
@@ -233,7 +245,7 @@ function kcatRecord(line: string): ToldRecord | null {
   }
 }
 
-export const judges: readonly Judge[] = [
+export const testClients: readonly TestClient[] = [
   kafkajs,
   platformatic,
   kcat,

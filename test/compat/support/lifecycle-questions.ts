@@ -24,14 +24,14 @@ import {
   unregisterBrokerRequest,
 } from '@samsa/protocol'
 import type { PlainClient } from '../../support/plain-client.ts'
-import type { Question } from './question.ts'
+import type { Probe } from './question.ts'
 
 /** The ID of a broker that does not exist. */
 const BROKER_ID = 70
 const OTHER_CLUSTER = 'kqOKPINjT-yTfHZBQ4Vb9w'
 const DIRECTORY = uuid('LXhJPt2FVoAU9poXTy9PZw')
-const FIRST_LIFE = uuid('Rg8sBR3YQbyVEHcg1o3s7Q')
-const SECOND_LIFE = uuid('W1q8-9TZQXKwyqCVbQeHtA')
+const FIRST_INCARNATION = uuid('Rg8sBR3YQbyVEHcg1o3s7Q')
+const SECOND_INCARNATION = uuid('W1q8-9TZQXKwyqCVbQeHtA')
 
 const feature = (name: string, minSupportedVersion: number, maxSupportedVersion: number) =>
   brokerRegistrationRequestFeature({ name, minSupportedVersion, maxSupportedVersion })
@@ -47,7 +47,7 @@ const features = [
 const listener = brokerRegistrationRequestListener({ name: 'PLAINTEXT', host: 'h', port: 9092 })
 
 /** Acts as broker 70: registers, sends heartbeats and unregisters. */
-class PretendedBroker {
+class FakeBroker {
   readonly #client: PlainClient
   readonly #clusterId: string
   /** The broker epochs that the controller has assigned, in order. */
@@ -59,10 +59,10 @@ class PretendedBroker {
     this.#epochs = []
   }
 
-  static async of(client: PlainClient): Promise<PretendedBroker> {
+  static async of(client: PlainClient): Promise<FakeBroker> {
     const request = describeClusterRequest({ endpointType: 2 })
     const { clusterId } = await client.connection.send(describeClusterApi, 1, request)
-    return new PretendedBroker(client, clusterId)
+    return new FakeBroker(client, clusterId)
   }
 
   get epoch(): number {
@@ -77,19 +77,22 @@ class PretendedBroker {
     const request = brokerRegistrationRequest({
       brokerId: BROKER_ID,
       clusterId: this.#clusterId,
-      incarnationId: FIRST_LIFE,
+      incarnationId: FIRST_INCARNATION,
       listeners: [listener],
       features,
       logDirs: [DIRECTORY],
       ...fields,
     })
-    const answer = await this.#client.connection.send(brokerRegistrationApi, version, request)
-    const { brokerEpoch, errorCode } = answer
+    const response = await this.#client.connection.send(brokerRegistrationApi, version, request)
+    const { brokerEpoch, errorCode } = response
     if (brokerEpoch >= 0 && !this.#epochs.includes(brokerEpoch)) this.#epochs.push(brokerEpoch)
     return [errorCode, this.#epochs.indexOf(brokerEpoch)]
   }
 
-  async beat(fields: Partial<BrokerHeartbeatRequest> = {}, version: number = 2): Promise<unknown> {
+  async heartbeat(
+    fields: Partial<BrokerHeartbeatRequest> = {},
+    version: number = 2,
+  ): Promise<unknown> {
     const request = brokerHeartbeatRequest({
       brokerId: BROKER_ID,
       brokerEpoch: this.epoch,
@@ -99,15 +102,15 @@ class PretendedBroker {
     return this.#client.connection.send(brokerHeartbeatApi, version, request)
   }
 
-  async forget(): Promise<void> {
+  async unregister(): Promise<void> {
     const request = unregisterBrokerRequest({ brokerId: BROKER_ID })
     await this.#client.connection.send(unregisterBrokerApi, 0, request)
   }
 }
 
-const registrations: Question = async (client) => {
-  const broker = await PretendedBroker.of(client)
-  const asked: Partial<BrokerRegistrationRequest>[] = [
+const registrations: Probe = async (client) => {
+  const broker = await FakeBroker.of(client)
+  const variants: Partial<BrokerRegistrationRequest>[] = [
     { clusterId: OTHER_CLUSTER },
     { isMigratingZkBroker: true },
     { logDirs: [] },
@@ -122,48 +125,48 @@ const registrations: Question = async (client) => {
     { listeners: [] },
     { listeners: [listener, listener] },
     {},
-    { incarnationId: SECOND_LIFE },
+    { incarnationId: SECOND_INCARNATION },
   ]
-  const answers: unknown[] = []
+  const responses: unknown[] = []
   for (let version = 0; version <= brokerRegistrationApi.versionMaxStable; version++) {
-    for (const fields of asked) {
+    for (const fields of variants) {
       // Version 0 has no field for the ZooKeeper migration flag.
       if (version === 0 && fields.isMigratingZkBroker === true) continue
-      answers.push([version, asked.indexOf(fields), await broker.register(fields, version)])
+      responses.push([version, variants.indexOf(fields), await broker.register(fields, version)])
     }
-    await broker.forget()
+    await broker.unregister()
   }
-  return answers
+  return responses
 }
 
 /** Takes a broker through the fenced, unfenced and shut down states, while a second incarnation tries to register. */
-const heartbeats: Question = async (client) => {
-  const broker = await PretendedBroker.of(client)
-  const answers: unknown[] = [await broker.beat({ brokerEpoch: 1 })]
+const heartbeats: Probe = async (client) => {
+  const broker = await FakeBroker.of(client)
+  const responses: unknown[] = [await broker.heartbeat({ brokerEpoch: 1 })]
   for (let version = 0; version <= brokerHeartbeatApi.versionMaxStable; version++) {
-    answers.push(
+    responses.push(
       await broker.register(),
-      await broker.beat({ currentMetadataOffset: 0 }, version),
-      await broker.beat({ wantFence: true }, version),
-      await broker.beat({ brokerEpoch: broker.epoch + 1 }, version),
-      await broker.beat({}, version),
-      await broker.beat({}, version),
-      await broker.register({ incarnationId: SECOND_LIFE }),
+      await broker.heartbeat({ currentMetadataOffset: 0 }, version),
+      await broker.heartbeat({ wantFence: true }, version),
+      await broker.heartbeat({ brokerEpoch: broker.epoch + 1 }, version),
+      await broker.heartbeat({}, version),
+      await broker.heartbeat({}, version),
+      await broker.register({ incarnationId: SECOND_INCARNATION }),
       await broker.register(),
-      await broker.beat({ wantFence: true }, version),
-      await broker.beat({}, version),
-      await broker.beat({ wantShutDown: true }, version),
-      await broker.beat({ wantShutDown: true }, version),
+      await broker.heartbeat({ wantFence: true }, version),
+      await broker.heartbeat({}, version),
+      await broker.heartbeat({ wantShutDown: true }, version),
+      await broker.heartbeat({ wantShutDown: true }, version),
     )
     // Unregister: Samsa would accept a new incarnation now, but Apache Kafka only after the session expires.
-    await broker.forget()
-    answers.push(await broker.beat({}, version))
+    await broker.unregister()
+    responses.push(await broker.heartbeat({}, version))
   }
-  return answers
+  return responses
 }
 
-const directories: Question = async (client) => {
-  const broker = await PretendedBroker.of(client)
+const directories: Probe = async (client) => {
+  const broker = await FakeBroker.of(client)
   const directory = (id: Uuid, topicId: Uuid) =>
     assignReplicasToDirsRequestDirectory({
       id,
@@ -174,7 +177,7 @@ const directories: Question = async (client) => {
         }),
       ],
     })
-  const answers: unknown[] = [await broker.register()]
+  const responses: unknown[] = [await broker.register()]
   for (const fields of [
     { brokerEpoch: broker.epoch },
     { brokerEpoch: broker.epoch, directories: [directory(DIRECTORY, OTHER_TOPIC)] },
@@ -183,36 +186,36 @@ const directories: Question = async (client) => {
     { brokerId: BROKER_ID + 1, brokerEpoch: broker.epoch },
   ]) {
     const request = assignReplicasToDirsRequest({ brokerId: BROKER_ID, ...fields })
-    answers.push(await client.connection.send(assignReplicasToDirsApi, 0, request))
+    responses.push(await client.connection.send(assignReplicasToDirsApi, 0, request))
   }
-  await broker.forget()
-  return answers
+  await broker.unregister()
+  return responses
 }
 
 const OTHER_TOPIC = uuid('kqOKPINjT-yTfHZBQ4Vb9w')
 
-const producerIds: Question = async (client) => {
-  const broker = await PretendedBroker.of(client)
-  const answers: unknown[] = [await broker.register()]
+const producerIds: Probe = async (client) => {
+  const broker = await FakeBroker.of(client)
+  const responses: unknown[] = [await broker.register()]
   for (const fields of [{}, { brokerEpoch: broker.epoch + 1 }, { brokerId: BROKER_ID + 1 }]) {
     const request = allocateProducerIdsRequest({
       brokerId: BROKER_ID,
       brokerEpoch: broker.epoch,
       ...fields,
     })
-    const answer = await client.connection.send(allocateProducerIdsApi, 0, request)
+    const response = await client.connection.send(allocateProducerIdsApi, 0, request)
     // The start of the block differs between clusters.
-    answers.push({ ...answer, producerIdStart: answer.producerIdStart % 1000 })
+    responses.push({ ...response, producerIdStart: response.producerIdStart % 1000 })
   }
-  await broker.forget()
-  return answers
+  await broker.unregister()
+  return responses
 }
 
 /** Registers the existing controller 1, because controllers cannot be unregistered. */
-const controllers: Question = async ({ connection }) => {
+const controllers: Probe = async ({ connection }) => {
   const request = controllerRegistrationRequest({
     controllerId: 1,
-    incarnationId: FIRST_LIFE,
+    incarnationId: FIRST_INCARNATION,
     listeners: [
       controllerRegistrationRequestListener({ name: 'CONTROLLER', host: 'localhost', port: 9093 }),
     ],
@@ -221,7 +224,7 @@ const controllers: Question = async ({ connection }) => {
 }
 
 /** Named probes for the requests that brokers and controllers send about themselves. */
-export const lifecycleQuestions: readonly (readonly [what: string, question: Question])[] = [
+export const lifecycleProbes: readonly (readonly [what: string, question: Probe])[] = [
   ['broker registrations', registrations],
   ['broker heartbeats', heartbeats],
   ['replica directory assignments', directories],

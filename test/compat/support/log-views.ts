@@ -19,7 +19,7 @@ export interface SizedTopic {
 
 /** All topics of a broker, internal ones included. */
 export async function allTopics(client: PlainClient): Promise<readonly SizedTopic[]> {
-  const { topics } = await client.ask(metadataApi, metadataRequest({ topics: null }))
+  const { topics } = await client.send(metadataApi, metadataRequest({ topics: null }))
   return topics.map(({ name, topicId, partitions }) => ({
     topic: { name: name ?? '', topicId },
     partitions: partitions.length,
@@ -41,7 +41,7 @@ export async function viewLogs(
 }
 
 async function viewLog(client: PlainClient, topic: TopicName, index: number): Promise<LogView> {
-  await client.leading(topic, index)
+  await client.waitForLeader(topic, index)
   const logStartOffset = await client.offsetAt(topic, index, -2n)
   const { highWatermark, lastStableOffset } = await client.fetch(topic, index, logStartOffset)
   const sha256 = createHash('sha256')

@@ -18,7 +18,7 @@ import {
   updateRaftVoterRequestListener,
 } from '@samsa/protocol'
 import type { PlainClient } from '../../support/plain-client.ts'
-import type { Question } from './question.ts'
+import type { Probe } from './question.ts'
 
 /** The state of the metadata log, which differs between any two clusters. */
 interface Quorum {
@@ -33,8 +33,8 @@ const OTHER_DIRECTORY = uuid('LXhJPt2FVoAU9poXTy9PZw')
 async function quorumOf({ connection }: PlainClient): Promise<Quorum> {
   const partitions = [describeQuorumRequestTopicPartition()]
   const topics = [describeQuorumRequestTopic({ topicName: CLUSTER_METADATA, partitions })]
-  const answer = await connection.send(describeQuorumApi, 2, describeQuorumRequest({ topics }))
-  const { currentVoters, highWatermark, leaderEpoch } = answer.topics[0]!.partitions[0]!
+  const response = await connection.send(describeQuorumApi, 2, describeQuorumRequest({ topics }))
+  const { currentVoters, highWatermark, leaderEpoch } = response.topics[0]!.partitions[0]!
   const directoryId = currentVoters[0]!.replicaDirectoryId
   return { epoch: leaderEpoch, highWatermark, directoryId }
 }
@@ -49,21 +49,21 @@ function fetch(
 }
 
 /** Log contents differ between clusters, so only the presence of records is compared. */
-const fetches: Question = async (client) => {
+const fetches: Probe = async (client) => {
   const { epoch, highWatermark } = await quorumOf(client)
-  const asked = { currentLeaderEpoch: epoch, fetchOffset: highWatermark, lastFetchedEpoch: epoch }
+  const base = { currentLeaderEpoch: epoch, fetchOffset: highWatermark, lastFetchedEpoch: epoch }
   const requests = [
-    fetch({ ...asked, fetchOffset: 0, lastFetchedEpoch: 0 }),
-    fetch({ ...asked, fetchOffset: highWatermark + 1000 }),
-    fetch({ ...asked, fetchOffset: -1 }),
-    fetch({ ...asked, lastFetchedEpoch: -1 }),
-    fetch({ ...asked, lastFetchedEpoch: epoch + 1 }),
-    fetch({ ...asked, currentLeaderEpoch: epoch - 1, lastFetchedEpoch: 0 }),
-    fetch({ ...asked, currentLeaderEpoch: epoch + 1 }),
-    fetch({ ...asked, partition: 1 }),
-    fetch(asked, { maxWaitMs: -1 }),
-    fetch(asked, { clusterId: OTHER_CLUSTER }),
-    fetch(asked, {}, OTHER_DIRECTORY),
+    fetch({ ...base, fetchOffset: 0, lastFetchedEpoch: 0 }),
+    fetch({ ...base, fetchOffset: highWatermark + 1000 }),
+    fetch({ ...base, fetchOffset: -1 }),
+    fetch({ ...base, lastFetchedEpoch: -1 }),
+    fetch({ ...base, lastFetchedEpoch: epoch + 1 }),
+    fetch({ ...base, currentLeaderEpoch: epoch - 1, lastFetchedEpoch: 0 }),
+    fetch({ ...base, currentLeaderEpoch: epoch + 1 }),
+    fetch({ ...base, partition: 1 }),
+    fetch(base, { maxWaitMs: -1 }),
+    fetch(base, { clusterId: OTHER_CLUSTER }),
+    fetch(base, {}, OTHER_DIRECTORY),
     fetchRequest(),
   ]
   const answers: unknown[] = []
@@ -72,26 +72,26 @@ const fetches: Question = async (client) => {
     const topics = [
       fetchRequestTopic({ topic: CLUSTER_METADATA, partitions: [fetchRequestTopicPartition()] }),
     ]
-    const answer = await client.connection.send(fetchApi, version, fetchRequest({ topics }))
-    answers.push([version, answer])
+    const response = await client.connection.send(fetchApi, version, fetchRequest({ topics }))
+    answers.push([version, response])
   }
   for (let version = 13; version <= fetchApi.versionMaxStable; version++) {
     for (const request of requests) {
-      const { responses, ...answer } = await client.connection.send(fetchApi, version, request)
+      const { responses, ...response } = await client.connection.send(fetchApi, version, request)
       const partitions = responses.flatMap((topic) => topic.partitions)
-      const told = partitions.map(({ records, divergingEpoch, ...partition }) => ({
+      const summaries = partitions.map(({ records, divergingEpoch, ...partition }) => ({
         ...partition,
         hasRecords: (records?.sizeBytes ?? 0) > 0,
         isDiverging: divergingEpoch.epoch >= 0,
       }))
-      answers.push([version, requests.indexOf(request), { ...answer, told }])
+      answers.push([version, requests.indexOf(request), { ...response, summaries }])
     }
   }
   return answers
 }
 
 /** Compares only error codes, because the messages differ. */
-const removals: Question = async (client) => {
+const removals: Probe = async (client) => {
   const { directoryId } = await quorumOf(client)
   const codes: unknown[] = []
   for (const request of [
@@ -109,37 +109,37 @@ const removals: Question = async (client) => {
   return codes
 }
 
-const updates: Question = async (client) => {
+const updates: Probe = async (client) => {
   const { directoryId: voterDirectoryId, epoch } = await quorumOf(client)
   const listener = updateRaftVoterRequestListener({ name: 'CONTROLLER', host: 'h', port: 1 })
   const range = { minSupportedVersion: 0, maxSupportedVersion: 1, unknownTaggedFields: null }
-  const asked = {
+  const base = {
     currentLeaderEpoch: epoch,
     voterId: 9,
     voterDirectoryId,
     listeners: [listener],
     kRaftVersionFeature: range,
   }
-  const answers: unknown[] = []
+  const responses: unknown[] = []
   for (const request of [
-    asked,
-    { ...asked, currentLeaderEpoch: epoch - 1 },
-    { ...asked, currentLeaderEpoch: epoch + 1 },
-    { ...asked, voterId: 1, voterDirectoryId: OTHER_DIRECTORY },
-    { ...asked, voterId: 1, voterDirectoryId: ZERO_UUID },
-    { ...asked, voterId: -1 },
-    { ...asked, listeners: [] },
-    { ...asked, kRaftVersionFeature: { ...range, minSupportedVersion: 2 } },
+    base,
+    { ...base, currentLeaderEpoch: epoch - 1 },
+    { ...base, currentLeaderEpoch: epoch + 1 },
+    { ...base, voterId: 1, voterDirectoryId: OTHER_DIRECTORY },
+    { ...base, voterId: 1, voterDirectoryId: ZERO_UUID },
+    { ...base, voterId: -1 },
+    { ...base, listeners: [] },
+    { ...base, kRaftVersionFeature: { ...range, minSupportedVersion: 2 } },
   ]) {
     const message = updateRaftVoterRequest({ clusterId: null, ...request })
-    const answer = await client.connection.send(updateRaftVoterApi, 0, message)
-    answers.push([answers.length, answer])
+    const response = await client.connection.send(updateRaftVoterApi, 0, message)
+    responses.push([responses.length, response])
   }
-  return answers
+  return responses
 }
 
 /** Named probes for the requests that metadata log replicas send to the leader. None of them changes state. */
-export const quorumQuestions: readonly (readonly [what: string, question: Question])[] = [
+export const quorumProbes: readonly (readonly [what: string, question: Probe])[] = [
   ['the metadata log', fetches],
   ['voter removals', removals],
   ['voter endpoint updates', updates],

@@ -29,9 +29,9 @@ export async function alterResources(client: PlainClient): Promise<void> {
     }),
   )
   const request = incrementalAlterConfigsRequest({ resources })
-  const { responses } = await client.ask(incrementalAlterConfigsApi, request)
-  const refused = responses.find(({ errorCode }) => errorCode !== 0)
-  if (refused !== undefined) throw new Error(refused.errorMessage ?? String(refused.errorCode))
+  const { responses } = await client.send(incrementalAlterConfigsApi, request)
+  const rejected = responses.find(({ errorCode }) => errorCode !== 0)
+  if (rejected !== undefined) throw new Error(rejected.errorMessage ?? String(rejected.errorCode))
 }
 
 /** Returns the dynamic configs of these resources, formatted like `4 "" message.max.bytes=3000000`. */
@@ -39,7 +39,7 @@ export async function resourceConfigs(client: PlainClient): Promise<readonly str
   const resources = changes.map(([resourceType, resourceName]) =>
     describeConfigsRequestResource({ resourceType, resourceName, configurationKeys: null }),
   )
-  const { results } = await client.ask(describeConfigsApi, describeConfigsRequest({ resources }))
+  const { results } = await client.send(describeConfigsApi, describeConfigsRequest({ resources }))
   return results.flatMap(({ resourceType, resourceName, configs }) =>
     configs
       .filter(({ configSource }) => !notSet.includes(configSource))

@@ -21,7 +21,7 @@ import { bootstrapPeers } from '@samsa/raft/core'
 export interface SamsaReplicaOptions {
   readonly id: number
   readonly directoryId: Uuid
-  readonly folder: string
+  readonly directory: string
   readonly clusterId: string
   readonly port: number
   /** The quorum's bootstrap address, as `host:port`. */
@@ -56,18 +56,18 @@ export class SamsaReplica {
   }
 
   static async start(options: SamsaReplicaOptions): Promise<SamsaReplica> {
-    const { bootstrap, clusterId, folder, id, isJoining } = options
+    const { bootstrap, clusterId, directory, id, isJoining } = options
     const doors = createNodeDoors()
     const tools = createBatchTools(loadNodeAccelerators())
     const logger = silentLogger
-    await mkdir(join(folder, `${CLUSTER_METADATA}-0`), { recursive: true })
+    await mkdir(join(directory, `${CLUSTER_METADATA}-0`), { recursive: true })
     const log = await openPartitionLog({
       doors,
       memory: createMemoryPool(),
       ...tools,
       logger,
       metrics: createMetrics(),
-      directory: folder,
+      directory,
       topic: CLUSTER_METADATA,
       partition: 0,
       topicId: METADATA_TOPIC_ID,
@@ -82,7 +82,7 @@ export class SamsaReplica {
       port: options.port,
       clusterId,
       listenerName,
-      raft: { handle: (request, answer) => late.raft?.handle(request, answer) },
+      raft: { handle: (request, response) => late.raft?.handle(request, response) },
     })
     const [host = '', port] = bootstrap.split(':')
     const wheel = new Wheel(doors.clock)

@@ -16,12 +16,12 @@ import { batch } from '../../support/inputs/batches.ts'
 import { PlainClient, type TopicName } from '../../support/plain-client.ts'
 import { addressOf } from './both-brokers.ts'
 import { allTopics, type LogView, viewLogs } from './log-views.ts'
-import { createTenant, type Tenant, type Treatment, treatmentOf } from './tenants.ts'
+import { createTenant, type Tenant, type ProduceResults, produceAsTenant } from './tenants.ts'
 import {
   ADDED,
   addedGroups,
-  type Answers,
-  type Asked,
+  type LinesByKey,
+  type SampleServer,
   offsetsOf,
   securityOf,
 } from './told-state.ts'
@@ -30,10 +30,10 @@ import { startBundled } from './bundled-node.ts'
 export type Ending = 'stop' | 'kill'
 type Logs = Readonly<Record<string, LogView>>
 
-export interface Turn {
+export interface SamsaRun {
   /** The logs as Samsa found them. */
   readonly first: Logs
-  readonly offsets: Answers
+  readonly offsets: LinesByKey
   /** The logs as Samsa left them. */
   readonly last: Logs
   /** The tenant created on Samsa. */
@@ -42,8 +42,8 @@ export interface Turn {
    * The security state that the tools list after a restart. `produceResults` has the results for Apache Kafka's
    * tenant and for Samsa's.
    */
-  readonly security: Answers
-  readonly treatments: readonly Treatment[]
+  readonly security: LinesByKey
+  readonly produceResults: readonly ProduceResults[]
 }
 
 /** The data directory and state that Samsa takes over from Apache Kafka. */
@@ -52,7 +52,7 @@ export interface Handover {
   readonly groupIds: readonly string[]
   readonly tenant: Tenant
   readonly securityProperties: readonly string[]
-  readonly tools: Pick<Asked, 'shell' | 'folder'>
+  readonly tools: Pick<SampleServer, 'shell' | 'directory'>
 }
 
 const BATCHES = 10
@@ -80,12 +80,12 @@ const overrides: readonly string[] = [
  * between, all of Apache Kafka's metadata log segments are deleted after a snapshot, and `__consumer_offsets` is
  * compacted.
  */
-export async function samsaTurn(
+export async function runSamsaOn(
   { data, groupIds, tenant: theirs, securityProperties, tools }: Handover,
   last: Ending,
-): Promise<Turn> {
+): Promise<SamsaRun> {
   const broker = await startBundled({ data, overrides: [...overrides, ...securityProperties] })
-  const asked = (): Asked => ({
+  const target = (): SampleServer => ({
     ...tools,
     port: addressOf(broker.bootstrap).port,
     saslPort: addressOf(broker.ready.listeners['SASL']!).port,
@@ -95,7 +95,7 @@ export async function samsaTurn(
     const topics = await allTopics(client)
     const first = await viewLogs(client, topics)
     const offsets = await offsetsOf(client, groupIds)
-    const tenant = await createTenant(asked(), `${ADDED}-tenant`)
+    const tenant = await createTenant(target(), `${ADDED}-tenant`)
     const metadataEnd = await metadataEndOf(client)
     await write(client, topics.find(({ topic }) => topic.name === 'epochs')!.topic)
     await eventually('retention has deleted all but the active segment', async () => {
@@ -106,14 +106,17 @@ export async function samsaTurn(
 
     await broker.startAgain()
     const again = await PlainClient.open(addressOf(broker.bootstrap))
-    await cutMetadata(again, data, metadataEnd)
-    await cleaned(data)
-    const security = await securityOf(asked())
-    const treatments = [await treatmentOf(asked(), theirs), await treatmentOf(asked(), tenant)]
+    await advanceMetadataLogStart(again, data, metadataEnd)
+    await waitForCompaction(data)
+    const security = await securityOf(target())
+    const produceResults = [
+      await produceAsTenant(target(), theirs),
+      await produceAsTenant(target(), tenant),
+    ]
     const left = await viewLogs(again, await allTopics(again))
     again.close()
     await (last === 'kill' ? broker.kill() : broker.stop())
-    return { first, offsets, last: left, tenant, security, treatments }
+    return { first, offsets, last: left, tenant, security, produceResults }
   } finally {
     await broker.dispose()
   }
@@ -123,7 +126,10 @@ async function metadataEndOf(client: PlainClient): Promise<number> {
   const partition = describeQuorumRequestTopicPartition({ partitionIndex: 0 })
   const topicName = '__cluster_metadata'
   const topic = describeQuorumRequestTopic({ topicName, partitions: [partition] })
-  const { topics } = await client.ask(describeQuorumApi, describeQuorumRequest({ topics: [topic] }))
+  const { topics } = await client.send(
+    describeQuorumApi,
+    describeQuorumRequest({ topics: [topic] }),
+  )
   return topics[0]!.partitions[0]!.highWatermark
 }
 
@@ -150,15 +156,19 @@ async function commit(client: PlainClient, { name, topicId }: TopicName): Promis
   const topics = [offsetCommitRequestTopic({ ...named, partitions: [partition] })]
   for (const groupId of addedGroups) {
     const request = offsetCommitRequest({ groupId, topics })
-    const answer = await client.ask(offsetCommitApi, request)
-    const errorCode = answer.topics[0]?.partitions[0]?.errorCode
+    const response = await client.send(offsetCommitApi, request)
+    const errorCode = response.topics[0]?.partitions[0]?.errorCode
     if (errorCode !== ErrorCode.NONE)
       throw new Error(`offset commit of ${groupId} returned error code ${errorCode}`)
   }
 }
 
 /** Creates topics until the metadata log's start offset is past `end`. */
-async function cutMetadata(client: PlainClient, data: string, end: number): Promise<void> {
+async function advanceMetadataLogStart(
+  client: PlainClient,
+  data: string,
+  end: number,
+): Promise<void> {
   for (let count = 0; count < TOPICS_MAX; count++) {
     await client.createTopic(`${ADDED}-${count}`, 5)
     const starts = await segmentsOf(data, '__cluster_metadata-0')
@@ -173,7 +183,7 @@ async function segmentsOf(data: string, partition: string): Promise<readonly num
 }
 
 /** Waits until `__consumer_offsets` and the added compacted topic are compacted up to their active segments. */
-async function cleaned(data: string): Promise<void> {
+async function waitForCompaction(data: string): Promise<void> {
   const partitions = [0, 1, 2, 3].map((index) => `__consumer_offsets-${index}`)
   for (const partition of [...partitions, `${ADDED}-compacted-0`]) {
     const active = Math.max(...(await segmentsOf(data, partition)))

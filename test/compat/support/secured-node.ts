@@ -6,19 +6,22 @@ import { aclOperations, aclPatternTypes, aclPermissions, aclResourceTypes } from
 import type { Json, JsonObject } from '@samsa/protocol/schema'
 import type { BrokerProcess } from '../../support/broker-process.ts'
 import { errorCodesOf, valuesOf } from '../../support/rights/secured-server.ts'
-import { type Answered, ask } from '../../support/schema-client.ts'
-import type { Access } from '../judges/support/line-protocol.ts'
+import { type ResponseOrClosed, sendRequest } from '../../support/schema-client.ts'
+import type { TlsAccess } from '../judges/support/line-protocol.ts'
 import { addressOf } from './both-brokers.ts'
 import { CERTIFIED_USER, type CertificateFiles, writeCertificates } from './certificate-files.ts'
 import { startBundled } from './bundled-node.ts'
 
-type Way = 'SCRAM' | 'mTLS'
+type AuthMethod = 'SCRAM' | 'mTLS'
 
 /**
  * The user for each authentication method. It may create, write and read topics, and join groups, that are prefixed
  * with its name.
  */
-export const GRANTED: Readonly<Record<Way, string>> = { SCRAM: 'alice', mTLS: CERTIFIED_USER }
+export const GRANTED: Readonly<Record<AuthMethod, string>> = {
+  SCRAM: 'alice',
+  mTLS: CERTIFIED_USER,
+}
 /** A topic that the users may only describe. */
 export const FORBIDDEN_TOPIC = 'forbidden'
 
@@ -68,15 +71,15 @@ export class SecuredNode {
   readonly #files: CertificateFiles
   readonly #broker: BrokerProcess
 
-  private constructor(folder: string, files: CertificateFiles, broker: BrokerProcess) {
-    this.#folder = folder
+  private constructor(directory: string, files: CertificateFiles, broker: BrokerProcess) {
+    this.#folder = directory
     this.#files = files
     this.#broker = broker
   }
 
   static async start(): Promise<SecuredNode> {
-    const folder = await mkdtemp(join(tmpdir(), 'samsa-secured-'))
-    const files = await writeCertificates(folder)
+    const directory = await mkdtemp(join(tmpdir(), 'samsa-secured-'))
+    const files = await writeCertificates(directory)
     const listeners = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_SSL'].map(
       (name) => `${name}://localhost:0`,
     )
@@ -89,11 +92,13 @@ export class SecuredNode {
       'num.partitions=2',
       ...files.serverProperties,
     ]
-    const node = new SecuredNode(folder, files, await startBundled({ overrides }))
+    const node = new SecuredNode(directory, files, await startBundled({ overrides }))
     try {
-      await node.#ask('AlterUserScramCredentials', 0, { upsertions: [credentialOf(GRANTED.SCRAM)] })
-      await node.#ask('CreateAcls', 3, { creations: Object.values(GRANTED).flatMap(aclsOf) })
-      await node.#ask('CreateTopics', 7, {
+      await node.#send('AlterUserScramCredentials', 0, {
+        upsertions: [credentialOf(GRANTED.SCRAM)],
+      })
+      await node.#send('CreateAcls', 3, { creations: Object.values(GRANTED).flatMap(aclsOf) })
+      await node.#send('CreateTopics', 7, {
         topics: [{ name: FORBIDDEN_TOPIC, numPartitions: 1, replicationFactor: 1 }],
       })
     } catch (error) {
@@ -103,10 +108,10 @@ export class SecuredNode {
     return node
   }
 
-  entrance(way: Way): { readonly bootstrap: string; readonly access: Access } {
+  connectionFor(method: AuthMethod): { readonly bootstrap: string; readonly access: TlsAccess } {
     const { authority, identity } = this.#files
     const { listeners } = this.#broker.ready
-    return way === 'mTLS'
+    return method === 'mTLS'
       ? { bootstrap: listeners['SSL']!, access: { authority, identity } }
       : {
           bootstrap: listeners['SASL_SSL']!,
@@ -116,7 +121,7 @@ export class SecuredNode {
 
   async topics(): Promise<readonly Json[]> {
     return valuesOf(
-      await ask(addressOf(this.#broker.bootstrap), 'Metadata', 12, { topics: null }),
+      await sendRequest(addressOf(this.#broker.bootstrap), 'Metadata', 12, { topics: null }),
       /^name$/,
     )
   }
@@ -126,9 +131,9 @@ export class SecuredNode {
     await rm(this.#folder, { recursive: true, force: true })
   }
 
-  async #ask(api: string, version: number, request: JsonObject): Promise<Answered> {
-    const answer = await ask(addressOf(this.#broker.bootstrap), api, version, request)
-    if (errorCodesOf(answer).length > 0) throw new Error(`${api}: ${JSON.stringify(answer)}`)
-    return answer
+  async #send(api: string, version: number, request: JsonObject): Promise<ResponseOrClosed> {
+    const response = await sendRequest(addressOf(this.#broker.bootstrap), api, version, request)
+    if (errorCodesOf(response).length > 0) throw new Error(`${api}: ${JSON.stringify(response)}`)
+    return response
   }
 }

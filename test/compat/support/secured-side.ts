@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { listenerNames, rightsProperties } from '../../support/rights/users.ts'
+import { listenerNames, authorizationProperties } from '../../support/rights/users.ts'
 import type { ToolOutcome } from './apache-tools.ts'
-import { caughtUp } from './caught-up.ts'
+import { waitUntilApplied } from './caught-up.ts'
 import { loginFile, SCRAM_MODULE, type ScramLogin, tokenLogin } from './client-settings.ts'
 import type { ToolShell } from './tool-shell.ts'
 
@@ -11,7 +11,7 @@ const furtherListeners = ['SASL_PLAINTEXT', 'SASL_SSL', 'SSL'] as const
 export const securedListeners: readonly string[] = [...listenerNames, ...furtherListeners]
 export type PortOf = (listener: string) => number
 
-/** Extends `rightsProperties` with listeners for SCRAM and TLS. */
+/** Extends `authorizationProperties` with listeners for SCRAM and TLS. */
 export function securedProperties(portOf: PortOf): readonly string[] {
   const addresses = furtherListeners.map((name) => `${name}://127.0.0.1:${portOf(name)}`)
   const further: Readonly<Record<string, readonly string[]>> = {
@@ -20,7 +20,7 @@ export function securedProperties(portOf: PortOf): readonly string[] {
     'listener.security.protocol.map': furtherListeners.map((name) => `${name}:${name}`),
   }
   return [
-    ...rightsProperties(portOf).map((line) =>
+    ...authorizationProperties(portOf).map((line) =>
       [line, ...(further[line.split('=')[0]!] ?? [])].join(','),
     ),
     'listener.name.sasl_plaintext.sasl.enabled.mechanisms=SCRAM-SHA-256',
@@ -34,33 +34,33 @@ const CHANGES = / --(add|remove|alter|create|renew|expire) /
 const HOUR_MS = 3_600_000
 
 /** Runs Apache Kafka's tools against the PLAINTEXT and SASL_PLAINTEXT listeners of a Samsa or Apache Kafka broker. */
-export class SecuredSide {
+export class SecurityToolRunner {
   readonly portOf: PortOf
   /** The most recently created delegation token. */
   token: ScramLogin | undefined
   readonly #shell: ToolShell
   readonly #folder: string
 
-  constructor(shell: ToolShell, folder: string, portOf: PortOf) {
+  constructor(shell: ToolShell, directory: string, portOf: PortOf) {
     this.portOf = portOf
     this.#shell = shell
-    this.#folder = folder
+    this.#folder = directory
   }
 
   /** Runs the command of a `SecurityStep`, and waits until the broker has applied what it changed. */
   async run(command: string): Promise<ToolOutcome> {
-    const [words = '', user] = command.replace('HMAC', this.token?.password ?? '').split(' as ')
-    const [tool = '', ...argv] = words.split(' ')
+    const [args = '', user] = command.replace('HMAC', this.token?.password ?? '').split(' as ')
+    const [tool = '', ...argv] = args.split(' ')
     if (user !== undefined) argv.push('--command-config', await this.#loginFileOf(user))
     const bootstrap = `127.0.0.1:${this.portOf(user === undefined ? 'PLAINTEXT' : 'SASL_PLAINTEXT')}`
     const step = { tool, arguments: ['--bootstrap-server', bootstrap, ...argv] }
     const { exitCode, output } = await this.#shell.run(step, {
       bootstrap,
       controller: '',
-      folder: '',
+      directory: '',
     })
     if (output.includes('Created delegation token')) this.token = tokenLogin(output)
-    if (exitCode === 0 && CHANGES.test(command)) await caughtUp(this.portOf('PLAINTEXT'))
+    if (exitCode === 0 && CHANGES.test(command)) await waitUntilApplied(this.portOf('PLAINTEXT'))
     return {
       exitCode,
       output: comparable(

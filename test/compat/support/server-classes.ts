@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 
 /** JVM options for the fastest startup. */
-const quickly: readonly string[] = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
+const fastStartOptions: readonly string[] = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
 /** Suppresses the JVM's warning about a missing class archive. */
-const quietly: readonly string[] = ['-Xlog:disable', '-Xlog:all=error:stderr']
+const quietOptions: readonly string[] = ['-Xlog:disable', '-Xlog:all=error:stderr']
 
 /**
  * A JVM class data sharing archive of Apache Kafka's classes, which halves the startup time. The first server that
@@ -17,12 +17,12 @@ const quietly: readonly string[] = ['-Xlog:disable', '-Xlog:all=error:stderr']
 export class ServerClasses {
   readonly #path: string
   /** The temporary path to which this server writes the archive. Undefined if an archive already exists. */
-  readonly #made: string | undefined
+  readonly #pendingPath: string | undefined
 
-  private constructor(folder: string) {
-    this.#path = join(folder, 'server.jsa')
-    const made = join(folder, `server-${randomUUID()}.jsa`)
-    this.#made = existsSync(this.#path) ? undefined : made
+  private constructor(directory: string) {
+    this.#path = join(directory, 'server.jsa')
+    const pendingPath = join(directory, `server-${randomUUID()}.jsa`)
+    this.#pendingPath = existsSync(this.#path) ? undefined : pendingPath
   }
 
   static async of(kit: string): Promise<ServerClasses> {
@@ -31,27 +31,27 @@ export class ServerClasses {
   }
 
   /** Whether the server must stop gracefully in order to write the archive. */
-  get isBeingMade(): boolean {
-    return this.#made !== undefined
+  get isBeingCreated(): boolean {
+    return this.#pendingPath !== undefined
   }
 
   /** JVM options that use the archive if it exists. */
   get options(): readonly string[] {
-    return [...quickly, ...quietly, `-XX:SharedArchiveFile=${this.#path}`]
+    return [...fastStartOptions, ...quietOptions, `-XX:SharedArchiveFile=${this.#path}`]
   }
 
   /** JVM options for a server, which creates the archive if it does not exist. */
   get serverOptions(): readonly string[] {
-    if (this.#made === undefined) return this.options
-    return [...quickly, ...quietly, `-XX:ArchiveClassesAtExit=${this.#made}`]
+    if (this.#pendingPath === undefined) return this.options
+    return [...fastStartOptions, ...quietOptions, `-XX:ArchiveClassesAtExit=${this.#pendingPath}`]
   }
 
   /**
    * Call after the server has exited. Keeps the archive only after a graceful stop, because a killed server may
    * leave a partial one.
    */
-  async keep(hasEndedInOrder: boolean): Promise<void> {
-    if (this.#made === undefined || !existsSync(this.#made)) return
-    await (hasEndedInOrder ? rename(this.#made, this.#path) : rm(this.#made))
+  async keep(hasStoppedGracefully: boolean): Promise<void> {
+    if (this.#pendingPath === undefined || !existsSync(this.#pendingPath)) return
+    await (hasStoppedGracefully ? rename(this.#pendingPath, this.#path) : rm(this.#pendingPath))
   }
 }

@@ -12,8 +12,8 @@ import { clientProperties, readSaslLogin } from '@samsa/security'
 import { batch } from '../../support/inputs/batches.ts'
 import { PlainClient } from '../../support/plain-client.ts'
 import { loginProperties, type ScramLogin } from './client-settings.ts'
-import { SecuredSide } from './secured-side.ts'
-import type { Asked } from './told-state.ts'
+import { SecurityToolRunner } from './secured-side.ts'
+import type { SampleServer } from './told-state.ts'
 
 /** A SCRAM user with a token and a tiny quota. It may write to `NAME-open`, and is denied `NAME-closed`. */
 export interface Tenant {
@@ -22,18 +22,18 @@ export interface Tenant {
 }
 
 /** The result of producing to both of a tenant's topics, for each login method. */
-export type Treatment = Readonly<Record<'password' | 'token' | 'wrongPassword', string>>
+export type ProduceResults = Readonly<Record<'password' | 'token' | 'wrongPassword', string>>
 
 /** The last version that identifies topics by name. */
 const PRODUCE_VERSION = 12
 
 export async function createTenant(
-  { shell, folder, port, saslPort }: Asked,
+  { shell, directory, port, saslPort }: SampleServer,
   name: string,
 ): Promise<Tenant> {
   const client = await PlainClient.open({ host: '127.0.0.1', port })
   await client.createTopic(`${name}-open`, 1).finally(() => client.close())
-  const side = new SecuredSide(shell, folder, (listener) =>
+  const side = new SecurityToolRunner(shell, directory, (listener) =>
     listener === 'PLAINTEXT' ? port : saslPort,
   )
   await side.runAll(
@@ -46,10 +46,10 @@ export async function createTenant(
   return { name, token: side.token! }
 }
 
-export async function treatmentOf(
-  { saslPort }: Asked,
+export async function produceAsTenant(
+  { saslPort }: SampleServer,
   { name, token }: Tenant,
-): Promise<Treatment> {
+): Promise<ProduceResults> {
   const attempt = (login: ScramLogin): Promise<string> =>
     produceAs(saslPort, name, login).catch(String)
   return {

@@ -5,9 +5,9 @@ import { ApacheServer } from './apache-server.ts'
 import { refreshBundle } from './bundled-node.ts'
 
 /** The directories, ports and properties of combined nodes 1, 2 and 3, for either Samsa or Apache Kafka. */
-export interface Seats {
+export interface ClusterLayout {
   /** Contains a directory `node<id>` for each node, with its data inside. */
-  readonly folder: string
+  readonly directory: string
   /** Client ports, starting with node 1. */
   readonly ports: readonly number[]
   readonly controllerPorts: readonly number[]
@@ -17,11 +17,11 @@ export interface Seats {
 
 export const nodeIds: readonly number[] = [1, 2, 3]
 
-export function dataOf({ folder }: Seats, id: number): string {
-  return join(folder, `node${id}`, 'data')
+export function dataOf({ directory }: ClusterLayout, id: number): string {
+  return join(directory, `node${id}`, 'data')
 }
 
-export function bootstrapOf({ ports }: Seats): string {
+export function bootstrapOf({ ports }: ClusterLayout): string {
   return ports.map((port) => `127.0.0.1:${port}`).join(',')
 }
 
@@ -29,28 +29,28 @@ export function bootstrapOf({ ports }: Seats): string {
  * Copies a sample's data directories. The nodes must use the sample's original ports, because its metadata log
  * records them as the voters' endpoints.
  */
-export async function sampleSeats(
+export async function copySampleLayout(
   kit: string,
   sample: string,
-  folder: string,
+  directory: string,
   properties: readonly string[],
-): Promise<Seats> {
+): Promise<ClusterLayout> {
   const [ports, controllerPorts] = [
     [29192, 29193, 29194],
     [29195, 29196, 29197],
   ] as const
   const voters = controllerPorts.map((port) => `127.0.0.1:${port}`)
   const quorum = `controller.quorum.bootstrap.servers=${voters.join(',')}`
-  const seats = { folder, ports, controllerPorts, properties: [...properties, quorum] }
+  const layout = { directory, ports, controllerPorts, properties: [...properties, quorum] }
   for (const id of nodeIds) {
     const data = join(kit, 'data-samples', sample, 'data', `node${id}`)
-    await cp(data, dataOf(seats, id), { recursive: true })
+    await cp(data, dataOf(layout, id), { recursive: true })
   }
-  return seats
+  return layout
 }
 
-function propertiesOf(seats: Seats, id: number): readonly string[] {
-  const { ports, controllerPorts, properties } = seats
+function propertiesOf(layout: ClusterLayout, id: number): readonly string[] {
+  const { ports, controllerPorts, properties } = layout
   const listeners = [`PLAINTEXT://127.0.0.1:${ports[id - 1]}`]
   listeners.push(`CONTROLLER://127.0.0.1:${controllerPorts[id - 1]}`)
   return [
@@ -58,7 +58,7 @@ function propertiesOf(seats: Seats, id: number): readonly string[] {
     `node.id=${id}`,
     `listeners=${listeners.join(',')}`,
     'controller.listener.names=CONTROLLER',
-    `log.dirs=${dataOf(seats, id)}`,
+    `log.dirs=${dataOf(layout, id)}`,
     'group.initial.rebalance.delay.ms=0',
     ...properties,
   ]
@@ -81,21 +81,21 @@ export class ThreeServers {
     this.#running = new Map()
   }
 
-  static apache(kit: string, seats: Seats): Promise<ThreeServers> {
+  static apache(kit: string, layout: ClusterLayout): Promise<ThreeServers> {
     return ThreeServers.#startAll(async (id) =>
-      ApacheServer.start(kit, await folderOf(seats, id), propertiesOf(seats, id)),
+      ApacheServer.start(kit, await createNodeDirectory(layout, id), propertiesOf(layout, id)),
     )
   }
 
   /** `args` are appended to `samsa broker start`. */
-  static async samsa(seats: Seats, words: readonly string[] = []): Promise<ThreeServers> {
+  static async samsa(layout: ClusterLayout, args: readonly string[] = []): Promise<ThreeServers> {
     await refreshBundle()
     return ThreeServers.#startAll(async (id) =>
       SamsaServer.start({
-        folder: await folderOf(seats, id),
+        folder: await createNodeDirectory(layout, id),
         program: 'bundle',
-        properties: propertiesOf(seats, id),
-        words,
+        properties: propertiesOf(layout, id),
+        words: args,
       }),
     )
   }
@@ -139,8 +139,8 @@ export class ThreeServers {
   }
 }
 
-async function folderOf({ folder }: Seats, id: number): Promise<string> {
-  const own = join(folder, `node${id}`)
+async function createNodeDirectory({ directory }: ClusterLayout, id: number): Promise<string> {
+  const own = join(directory, `node${id}`)
   await mkdir(own, { recursive: true })
   return own
 }

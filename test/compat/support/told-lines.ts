@@ -7,7 +7,7 @@ const STACK_FRAME = /^\s*at \S+\(/
 /** The size of `__consumer_offsets` depends on when the cleaner last ran. */
 const CLEANED = /("__consumer_offsets-\d+","size":)\d+/
 
-interface ToldDirectories {
+interface LogDirsOutput {
   readonly brokers: readonly {
     readonly broker: number
     readonly logDirs: readonly { readonly partitions: readonly object[] }[]
@@ -18,7 +18,7 @@ interface ToldDirectories {
  * Returns a tool's output lines, sorted because many are in hash order. Masks what differs between runs: new IDs,
  * times, temporary directories, and the length and leader of the metadata log.
  */
-export function linesOf({ output }: ToolOutcome): readonly string[] {
+export function normalizeLines({ output }: ToolOutcome): readonly string[] {
   return output
     .split('\n')
     .filter((line) => line.trim() !== '' && !PLANNED.test(line) && !STACK_FRAME.test(line))
@@ -41,7 +41,7 @@ function masked(line: string): string {
 
 /** Converts kafka-log-dirs output to one line per directory and per partition. */
 function partitionsOf(json: string): readonly string[] {
-  const { brokers } = JSON.parse(json) as ToldDirectories
+  const { brokers } = JSON.parse(json) as LogDirsOutput
   return brokers.flatMap(({ broker, logDirs }) =>
     logDirs.flatMap(({ partitions, ...directory }, at) => [
       `${broker} ${at} ${Object.keys(directory).join(' ')}`,

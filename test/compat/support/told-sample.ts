@@ -16,7 +16,7 @@ interface Group {
 }
 
 /** The state that Apache Kafka's clients recorded for a sample cluster, in the format of `ClusterView`. */
-export interface ToldSample {
+export interface RecordedSample {
   /** The name and ID of each topic, with its configs. */
   readonly topics: readonly (readonly [topic: string, configs: readonly string[]])[]
   readonly partitions: readonly string[]
@@ -26,9 +26,9 @@ export interface ToldSample {
 }
 
 /** Reads the expectation files stored next to a sample's data. */
-export async function toldOf(folder: string): Promise<ToldSample> {
+export async function readRecordedSample(directory: string): Promise<RecordedSample> {
   const read = async (file: string): Promise<unknown> =>
-    JSON.parse(await readFile(join(folder, file), 'utf8'))
+    JSON.parse(await readFile(join(directory, file), 'utf8'))
   const { topics, quorum } = (await read('metadata.json')) as {
     readonly topics: Readonly<Record<string, Topic>>
     readonly quorum: { readonly voters: readonly string[] }
@@ -41,7 +41,7 @@ export async function toldOf(folder: string): Promise<ToldSample> {
     ]),
     partitions: Object.entries(topics).flatMap(partitionLines).toSorted(),
     voters: quorum.voters.map((voter) => voter.replace(':', ' ')),
-    records: await recordsIn(folder),
+    records: await recordsIn(directory),
     offsets: Object.fromEntries(
       Object.entries(groups).map(([groupId, { offsets }]) => [groupId, offsetLines(offsets)]),
     ),
@@ -63,16 +63,16 @@ function offsetLines(offsets: Group['offsets']): readonly string[] {
   )
 }
 
-async function recordsIn(folder: string): Promise<ToldSample['records']> {
+async function recordsIn(directory: string): Promise<RecordedSample['records']> {
   const suffix = '.jsonl'
-  const files = (await readdir(folder)).filter((name) => name.endsWith(suffix))
+  const files = (await readdir(directory)).filter((name) => name.endsWith(suffix))
   const records = files.map(async (name) => {
-    const lines = (await readFile(join(folder, name), 'utf8')).trim().split('\n')
-    const told = lines.map((line) => {
+    const lines = (await readFile(join(directory, name), 'utf8')).trim().split('\n')
+    const formatted = lines.map((line) => {
       const { offset, timestamp, key, value } = JSON.parse(line) as Record<string, string | number>
       return [offset, timestamp, key, value].join(' ')
     })
-    return [name.slice(0, -suffix.length), told] as const
+    return [name.slice(0, -suffix.length), formatted] as const
   })
   return Object.fromEntries(await Promise.all(records))
 }

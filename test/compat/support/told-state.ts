@@ -16,26 +16,26 @@ import { allTopics, type LogView, viewLogs } from './log-views.ts'
 import type { ToolShell } from './tool-shell.ts'
 
 /** A server running on one of the Apache Kafka data samples, and the tools to query it. */
-export interface Asked {
+export interface SampleServer {
   readonly shell: ToolShell
   /** The directory with the tools' input files. */
-  readonly folder: string
+  readonly directory: string
   readonly port: number
   /** The port of the listener that requires SCRAM. */
   readonly saslPort: number
 }
 
-export type Answers = Readonly<Record<string, readonly string[]>>
+export type LinesByKey = Readonly<Record<string, readonly string[]>>
 
 /** Everything that Apache Kafka reports about a data directory, except resources prefixed with `ADDED`. */
-export interface ToldState {
+export interface ReportedState {
   /** The output lines of each command. */
-  readonly security: Answers
-  readonly topics: Answers
-  readonly transactions: Answers
-  readonly groups: Answers
+  readonly security: LinesByKey
+  readonly topics: LinesByKey
+  readonly transactions: LinesByKey
+  readonly groups: LinesByKey
   /** Committed offsets of each group, with epochs and metadata. */
-  readonly offsets: Answers
+  readonly offsets: LinesByKey
   readonly logs: Readonly<Record<string, LogView>>
   /** The offsets that a read_committed consumer receives. */
   readonly committed: ReadonlyMap<string, readonly number[]>
@@ -82,37 +82,40 @@ const groups: readonly string[] = [
 ]
 
 /** Creates a delegation token for alice that bob may renew. The samples' own tokens have expired. */
-export async function createToken(asked: Asked): Promise<void> {
+export async function createToken(server: SampleServer): Promise<void> {
   for (const [user, mechanism] of Object.entries(users)) {
     const login = { username: user, password: `${user}-secret`, mechanism }
-    await writeFile(join(asked.folder, user), loginFile(login))
+    await writeFile(join(server.directory, user), loginFile(login))
   }
   const options = '--max-life-time-period -1 --renewer-principal User:bob'
-  await ask(asked, `kafka-delegation-tokens --create ${options} --command-config FOLDER/alice`)
+  await runCommand(
+    server,
+    `kafka-delegation-tokens --create ${options} --command-config FOLDER/alice`,
+  )
   await eventually('bob can see the token', async () => {
-    const lines = await ask(asked, tokensAs('bob'))
+    const lines = await runCommand(server, tokensAs('bob'))
     return lines.some((line) => line.includes('[User:bob]')) || undefined
   })
 }
 
-export async function toldState(asked: Asked): Promise<ToldState> {
-  const client = await PlainClient.open({ host: '127.0.0.1', port: asked.port })
+export async function readReportedState(server: SampleServer): Promise<ReportedState> {
+  const client = await PlainClient.open({ host: '127.0.0.1', port: server.port })
   try {
-    await coordinatorsReady(client)
+    await waitForCoordinators(client)
     const logs = await viewLogs(client, await allTopics(client))
-    const found = await askAll(asked, groups)
+    const found = await runCommands(server, groups)
     const groupIds = found['kafka-groups --list']!.map((line) => line.split(' ')[0]!)
     return {
       logs,
       groups: found,
       offsets: await offsetsOf(client, groupIds),
       committed: await committedOffsets(
-        `127.0.0.1:${asked.port}`,
+        `127.0.0.1:${server.port}`,
         (partition) => logs[partition]!.lastStableOffset,
       ),
-      security: await securityOf(asked),
-      topics: await askAll(asked, topics),
-      transactions: await askAll(asked, transactions),
+      security: await securityOf(server),
+      topics: await runCommands(server, topics),
+      transactions: await runCommands(server, transactions),
     }
   } finally {
     client.close()
@@ -120,14 +123,17 @@ export async function toldState(asked: Asked): Promise<ToldState> {
 }
 
 /** Lists ACLs, credentials, quotas and tokens with the tools. */
-export function securityOf(asked: Asked): Promise<Answers> {
-  return askAll(asked, security)
+export function securityOf(server: SampleServer): Promise<LinesByKey> {
+  return runCommands(server, security)
 }
 
 /** Aborts the sample's open transaction and waits until its partitions have no open transaction. */
-export async function endTransaction(asked: Asked): Promise<void> {
-  await ask(asked, 'kafka-transactions forceTerminateTransaction --transactionalId txn-open')
-  const client = await PlainClient.open({ host: '127.0.0.1', port: asked.port })
+export async function endTransaction(server: SampleServer): Promise<void> {
+  await runCommand(
+    server,
+    'kafka-transactions forceTerminateTransaction --transactionalId txn-open',
+  )
+  const client = await PlainClient.open({ host: '127.0.0.1', port: server.port })
   const { topic } = (await allTopics(client)).find((it) => it.topic.name === 'transactional')!
   for (const partition of [0, 1]) {
     await eventually(`transactional-${partition} has no open transaction`, async () => {
@@ -139,30 +145,30 @@ export async function endTransaction(asked: Asked): Promise<void> {
 }
 
 /** Waits for the coordinators to load. Until then, the tools list only the groups and transactions loaded so far. */
-async function coordinatorsReady(client: PlainClient): Promise<void> {
+async function waitForCoordinators(client: PlainClient): Promise<void> {
   const wanted = addedGroups.map((groupId) => offsetFetchRequestGroup({ groupId, topics: null }))
   const ids = describeTransactionsRequest({ transactionalIds: [...transactionalIds] })
   await eventually('the coordinators are ready', async () => {
-    const offsets = await client.ask(offsetFetchApi, offsetFetchRequest({ groups: wanted }))
-    const { transactionStates } = await client.ask(describeTransactionsApi, ids)
-    const answers = [...offsets.groups, ...transactionStates]
-    return answers.every(({ errorCode }) => errorCode === ErrorCode.NONE) || undefined
+    const offsets = await client.send(offsetFetchApi, offsetFetchRequest({ groups: wanted }))
+    const { transactionStates } = await client.send(describeTransactionsApi, ids)
+    const outputs = [...offsets.groups, ...transactionStates]
+    return outputs.every(({ errorCode }) => errorCode === ErrorCode.NONE) || undefined
   })
 }
 
-async function askAll(asked: Asked, commands: readonly string[]): Promise<Answers> {
-  const answers: Record<string, readonly string[]> = {}
-  for (const command of commands) answers[command] = await ask(asked, command)
-  return answers
+async function runCommands(server: SampleServer, commands: readonly string[]): Promise<LinesByKey> {
+  const outputs: Record<string, readonly string[]> = {}
+  for (const command of commands) outputs[command] = await runCommand(server, command)
+  return outputs
 }
 
 /** Runs a command and returns its distinct lines, sorted because many are in hash order. */
-async function ask(asked: Asked, command: string): Promise<readonly string[]> {
+async function runCommand(server: SampleServer, command: string): Promise<readonly string[]> {
   const [tool = '', ...rest] = command.split(' ')
-  const port = command.includes('--command-config') ? asked.saslPort : asked.port
-  const side = { bootstrap: `127.0.0.1:${port}`, controller: '', folder: asked.folder }
+  const port = command.includes('--command-config') ? server.saslPort : server.port
+  const side = { bootstrap: `127.0.0.1:${port}`, controller: '', directory: server.directory }
   const step = { tool, arguments: ['--bootstrap-server', 'BOOTSTRAP', ...rest] }
-  const { exitCode, output } = await asked.shell.run(step, side)
+  const { exitCode, output } = await server.shell.run(step, side)
   if (exitCode !== 0) throw new Error(`${command} exited with code ${exitCode}: ${output}`)
   const lines = output.split('\n').map(comparable)
   return [...new Set(lines)].filter((line) => line !== '' && !line.includes(ADDED)).toSorted()
@@ -182,11 +188,11 @@ function comparable(line: string): string {
 export async function offsetsOf(
   client: PlainClient,
   groupIds: readonly string[],
-): Promise<Answers> {
+): Promise<LinesByKey> {
   const wanted = groupIds.map((groupId) => offsetFetchRequestGroup({ groupId, topics: null }))
-  const answer = await client.ask(offsetFetchApi, offsetFetchRequest({ groups: wanted }))
-  const offsets = answer.groups.map(({ groupId, topics: told }) => {
-    const lines = told.flatMap(({ name, topicId, partitions }) =>
+  const response = await client.send(offsetFetchApi, offsetFetchRequest({ groups: wanted }))
+  const offsets = response.groups.map(({ groupId, topics: reported }) => {
+    const lines = reported.flatMap(({ name, topicId, partitions }) =>
       partitions.map((partition) => [name, topicId, ...Object.values(partition)].join(' ')),
     )
     return [groupId, lines.toSorted()] as const

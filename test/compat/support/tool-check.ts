@@ -15,7 +15,7 @@ export interface ToolCheck {
   run(): Promise<string>
 }
 
-export interface Place {
+export interface ToolCheckContext {
   readonly kit: string
   readonly bootstrap: string
   /** Data directory of the node. */
@@ -24,7 +24,7 @@ export interface Place {
 }
 
 /** Throws unless the two values are identical. */
-export function expectSame(what: string, found: unknown, wanted: unknown): void {
-  if (found !== wanted)
-    throw new Error(`${what}: expected ${String(wanted)}, found ${String(found)}`)
+export function expectSame(what: string, found: unknown, expected: unknown): void {
+  if (found !== expected)
+    throw new Error(`${what}: expected ${String(expected)}, found ${String(found)}`)
 }

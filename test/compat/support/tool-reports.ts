@@ -16,9 +16,9 @@ export function producerReport(output: string): Rate & { readonly averageMs: num
 /** Parses the row that kafka-consumer-perf-test prints below its header. */
 export function consumerReport(output: string): Rate {
   const lines = output.split('\n').map((line) => line.split(', '))
-  const at = lines.findIndex(([head]) => head === 'start.time')
-  const heads = lines[at] ?? []
-  const cell = (head: string): number => Number(lines[at + 1]?.[heads.indexOf(head)])
+  const at = lines.findIndex(([header]) => header === 'start.time')
+  const headers = lines[at] ?? []
+  const cell = (header: string): number => Number(lines[at + 1]?.[headers.indexOf(header)])
   const report = { records: cell('data.consumed.in.nMsg'), recordsPerSecond: cell('nMsg.sec') }
   if (at < 0 || !Object.values(report).every(Number.isFinite)) throw unreadable(output)
   return report
@@ -50,7 +50,7 @@ export function eventsIn(output: string): readonly ToolEvent[] {
 /** Parses the output of kafka-broker-api-versions into each API's version text, keyed by `Name(key)`. */
 export function apisIn(output: string): ReadonlyMap<string, string> {
   const lines = output.matchAll(/^\s+(\w+\(\d+\)): (.*?),?$/gm)
-  return new Map(Array.from(lines, ([, api = '', said = '']) => [api, said]))
+  return new Map(Array.from(lines, ([, api = '', versions = '']) => [api, versions]))
 }
 
 /** Counts the records in the batches that kafka-dump-log reports as valid. */
@@ -65,7 +65,7 @@ export function recordsInBatches(lines: readonly string[]): number {
  * Returns a client's warning, error and exception lines. The JVM's own warnings have another format and do not
  * match.
  */
-export function alarmsIn(output: string): readonly string[] {
+export function warningsIn(output: string): readonly string[] {
   return output.split('\n').filter((line) => /\b(WARN|ERROR|FATAL)\b|Exception\b/.test(line))
 }
 

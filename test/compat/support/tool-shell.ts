@@ -9,10 +9,10 @@ import { javaProgram } from './java-program.ts'
 const STEP_MS_MAX = 90_000
 
 /** The values for the `BOOTSTRAP`, `CONTROLLER` and `FOLDER` placeholders in a step. */
-export interface ToolSide {
+export interface ToolPlaceholders {
   readonly bootstrap: string
   readonly controller: string
-  readonly folder: string
+  readonly directory: string
 }
 
 /**
@@ -25,13 +25,13 @@ export class ToolShell {
   readonly #child: ChildProcessWithoutNullStreams
   /** Main class of each tool. */
   readonly #classes: ReadonlyMap<string, string>
-  readonly #answers: AsyncIterator<string>
+  readonly #responses: AsyncIterator<string>
   #last: Promise<unknown>
 
   private constructor(child: ChildProcessWithoutNullStreams, classes: ReadonlyMap<string, string>) {
     this.#child = child
     this.#classes = classes
-    this.#answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
+    this.#responses = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
     this.#last = Promise.resolve()
   }
 
@@ -55,28 +55,28 @@ export class ToolShell {
   }
 
   /** Runs a tool or main class after the earlier ones have finished. Rejects if the JVM has exited. */
-  run(step: ToolStep, side: ToolSide): Promise<ToolOutcome> {
+  run(step: ToolStep, side: ToolPlaceholders): Promise<ToolOutcome> {
     const outcome = this.#last.then(() => this.#run(step, side))
     this.#last = outcome.catch(() => undefined)
     return outcome
   }
 
   async #run(
-    { tool, arguments: words, stdin }: ToolStep,
-    { bootstrap, controller, folder }: ToolSide,
+    { tool, arguments: args, stdin }: ToolStep,
+    { bootstrap, controller, directory }: ToolPlaceholders,
   ): Promise<ToolOutcome> {
-    const argv = words.map((word) =>
+    const argv = args.map((word) =>
       word
         .replaceAll('BOOTSTRAP', bootstrap)
         .replaceAll('CONTROLLER', controller)
-        .replaceAll('FOLDER', folder),
+        .replaceAll('FOLDER', directory),
     )
     const command = { main: this.#classes.get(tool) ?? tool, arguments: argv, stdin }
     this.#child.stdin.write(`${JSON.stringify(command)}\n`)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), STEP_MS_MAX)
-    const answer = await this.#answers.next().finally(() => clearTimeout(timer))
-    if (answer.done === true) throw new Error(`the tool JVM exited while running ${tool}`)
-    return JSON.parse(answer.value) as ToolOutcome
+    const response = await this.#responses.next().finally(() => clearTimeout(timer))
+    if (response.done === true) throw new Error(`the tool JVM exited while running ${tool}`)
+    return JSON.parse(response.value) as ToolOutcome
   }
 
   /** Releases the JVM for reuse by the next `start`. */

@@ -29,8 +29,8 @@ import type { PlainClient } from '../../support/plain-client.ts'
 
 const OTHER_CLUSTER = 'kqOKPINjT-yTfHZBQ4Vb9w'
 const OTHER_DIRECTORY = uuid('kqOKPINjT-yTfHZBQ4Vb9w')
-const STRANGER = 7
-const ELSEWHERE = 'greetings'
+const NON_VOTER = 7
+const OTHER_TOPIC = 'greetings'
 
 function vote(
   partition: Partial<VoteRequestTopicPartition>,
@@ -71,61 +71,58 @@ async function epochOf({ connection }: PlainClient): Promise<number> {
  * Sends competing election requests, in every version, to node `id`, the leader and only voter, and returns its
  * responses. Checks that its epoch is unchanged afterwards.
  */
-export async function answersToRivals(
-  client: PlainClient,
-  id: number,
-): Promise<readonly unknown[]> {
+export async function probeElections(client: PlainClient, id: number): Promise<readonly unknown[]> {
   const epoch = await epochOf(client)
-  const answers: unknown[] = []
-  const ask = async <Request, Response>(
+  const responses: unknown[] = []
+  const send = async <Request, Response>(
     api: Api<Request, Response>,
     ...requests: readonly Request[]
   ): Promise<void> => {
     for (let version = api.versionMin; version <= api.versionMaxStable; version++) {
       for (const [index, request] of requests.entries()) {
-        const answer = await client.connection.send(api, version, request)
-        answers.push([api.name, version, index, ownMasked(answer, id)])
+        const response = await client.connection.send(api, version, request)
+        responses.push([api.name, version, index, maskLeader(response, id)])
       }
     }
   }
-  const standing = { replicaEpoch: epoch, replicaId: STRANGER, lastOffset: 1_000_000 }
-  await ask(
+  const candidacy = { replicaEpoch: epoch, replicaId: NON_VOTER, lastOffset: 1_000_000 }
+  await send(
     voteApi,
-    vote({ ...standing, lastOffsetEpoch: epoch - 1 }),
-    vote({ ...standing, lastOffsetEpoch: epoch }),
-    vote({ ...standing, lastOffset: -1 }),
-    vote({ ...standing, replicaId: -1 }),
-    vote(standing, { clusterId: OTHER_CLUSTER }),
-    vote(standing, {}, ELSEWHERE),
-    vote({ ...standing, partitionIndex: 1 }),
-    vote({ ...standing, voterDirectoryId: OTHER_DIRECTORY }, { voterId: id }),
-    vote(standing, { voterId: STRANGER }),
+    vote({ ...candidacy, lastOffsetEpoch: epoch - 1 }),
+    vote({ ...candidacy, lastOffsetEpoch: epoch }),
+    vote({ ...candidacy, lastOffset: -1 }),
+    vote({ ...candidacy, replicaId: -1 }),
+    vote(candidacy, { clusterId: OTHER_CLUSTER }),
+    vote(candidacy, {}, OTHER_TOPIC),
+    vote({ ...candidacy, partitionIndex: 1 }),
+    vote({ ...candidacy, voterDirectoryId: OTHER_DIRECTORY }, { voterId: id }),
+    vote(candidacy, { voterId: NON_VOTER }),
   )
-  await ask(
+  await send(
     beginQuorumEpochApi,
-    begin({ leaderEpoch: epoch - 1, leaderId: STRANGER }),
+    begin({ leaderEpoch: epoch - 1, leaderId: NON_VOTER }),
     begin({ leaderEpoch: epoch, leaderId: -1 }),
-    begin({ leaderEpoch: epoch, leaderId: STRANGER }, { clusterId: OTHER_CLUSTER }),
-    begin({ leaderEpoch: epoch, leaderId: STRANGER, partitionIndex: 1 }),
+    begin({ leaderEpoch: epoch, leaderId: NON_VOTER }, { clusterId: OTHER_CLUSTER }),
+    begin({ leaderEpoch: epoch, leaderId: NON_VOTER, partitionIndex: 1 }),
   )
-  await ask(
+  await send(
     endQuorumEpochApi,
-    end({ leaderEpoch: epoch - 1, leaderId: STRANGER }),
+    end({ leaderEpoch: epoch - 1, leaderId: NON_VOTER }),
     end({ leaderEpoch: epoch, leaderId: -1 }),
-    end({ leaderEpoch: epoch, leaderId: STRANGER }, { clusterId: OTHER_CLUSTER }),
-    end({ leaderEpoch: epoch, leaderId: STRANGER, partitionIndex: 1 }),
+    end({ leaderEpoch: epoch, leaderId: NON_VOTER }, { clusterId: OTHER_CLUSTER }),
+    end({ leaderEpoch: epoch, leaderId: NON_VOTER, partitionIndex: 1 }),
   )
   // A pre-vote.
   const last = voteApi.versionMaxStable
-  const asking = vote({ ...standing, lastOffsetEpoch: epoch, preVote: true })
-  answers.push(ownMasked(await client.connection.send(voteApi, last, asking), id))
+  const preVoteRequest = vote({ ...candidacy, lastOffsetEpoch: epoch, preVote: true })
+  responses.push(maskLeader(await client.connection.send(voteApi, last, preVoteRequest), id))
   if ((await epochOf(client)) !== epoch) throw new Error('the leader epoch has changed')
-  return answers
+  return responses
 }
 
 /** Masks the ID, epoch and address, which differ between two leaders. */
-function ownMasked(answer: unknown, id: number): unknown {
-  const text = JSON.stringify(answer, (key, value: unknown) => {
+function maskLeader(response: unknown, id: number): unknown {
+  const text = JSON.stringify(response, (key, value: unknown) => {
     if (key === 'leaderEpoch' || key === 'port' || key === 'host') return 'OWN'
     return (key === 'leaderId' || key === 'nodeId') && value === id ? 'SELF' : value
   })

@@ -16,16 +16,16 @@ export interface EarlierRelease {
 }
 
 /** Installs and bundles the revision in `directory`. Needs the Git history and an npm registry. */
-export async function buildRelease(revision: string, folder: string): Promise<EarlierRelease> {
-  const archive = `${folder}.tar`
-  await mkdir(folder, { recursive: true })
+export async function buildRelease(revision: string, directory: string): Promise<EarlierRelease> {
+  const archive = `${directory}.tar`
+  await mkdir(directory, { recursive: true })
   await run('git', ['archive', '--output', archive, '--end-of-options', revision], { cwd: root })
-  await run('tar', ['-xf', archive], { cwd: folder })
+  await run('tar', ['-xf', archive], { cwd: directory })
   const install = ['install', '--frozen-lockfile', '--ignore-scripts']
-  await run('npx', ['-y', 'pnpm@12', ...install], { cwd: folder })
-  await run(process.execPath, ['scripts/bundle.ts'], { cwd: folder })
+  await run('npx', ['-y', 'pnpm@12', ...install], { cwd: directory })
+  await run(process.execPath, ['scripts/bundle.ts'], { cwd: directory })
   return {
-    path: join(folder, 'packages/cli/bin/start.mjs'),
-    servesClusters: existsSync(join(folder, 'docs/clusters.md')),
+    path: join(directory, 'packages/cli/bin/start.mjs'),
+    servesClusters: existsSync(join(directory, 'docs/clusters.md')),
   }
 }

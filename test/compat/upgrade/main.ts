@@ -8,34 +8,34 @@ import { join } from 'node:path'
 import { refreshBundle } from '../support/bundled-node.ts'
 import { buildRelease } from './earlier-release.ts'
 import { MixedReleases } from './mixed-releases.ts'
-import { growAlone, rollThree } from './scenes.ts'
+import { upgradeAndGrow, rollingUpgrade } from './scenes.ts'
 
 /** The first commit whose data directories all later ones can open, and an early commit that supports clusters. */
 const REVISIONS = ['f1d8d11f', '3679a6c2']
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-const asked = process.argv.slice(2).filter((word) => word !== '--')
-const folder = await mkdtemp(join(tmpdir(), 'samsa-upgrade-'))
+const requested = process.argv.slice(2).filter((word) => word !== '--')
+const directory = await mkdtemp(join(tmpdir(), 'samsa-upgrade-'))
 let passed = 0
 try {
   await refreshBundle()
-  for (const [index, revision] of (asked.length === 0 ? REVISIONS : asked).entries()) {
-    say(`building ${revision}`)
-    const earlier = await buildRelease(revision, join(folder, `release-${index}`))
-    await using nodes = await MixedReleases.in(join(folder, `nodes-${index}`))
-    const scene = earlier.servesClusters ? rollThree : growAlone
-    await scene(nodes, earlier, (line) => say(`  ${line}`))
+  for (const [index, revision] of (requested.length === 0 ? REVISIONS : requested).entries()) {
+    print(`building ${revision}`)
+    const earlier = await buildRelease(revision, join(directory, `release-${index}`))
+    await using nodes = await MixedReleases.in(join(directory, `nodes-${index}`))
+    const scenario = earlier.servesClusters ? rollingUpgrade : upgradeAndGrow
+    await scenario(nodes, earlier, (line) => print(`  ${line}`))
     passed++
   }
 } catch (error) {
-  say(
-    `${String(error)}\nHistories, logs and data are kept in ${folder}\n\n${passed} passed, 1 failed`,
+  print(
+    `${String(error)}\nHistories, logs and data are kept in ${directory}\n\n${passed} passed, 1 failed`,
   )
   // Exit explicitly, because the clients of a failed scenario keep retrying.
   process.exit(1)
 }
-await rm(folder, { recursive: true })
-say(`\n${passed} passed, 0 failed`)
+await rm(directory, { recursive: true })
+print(`\n${passed} passed, 0 failed`)

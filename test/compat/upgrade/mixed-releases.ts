@@ -9,26 +9,26 @@ import { freePorts } from '../../support/free-ports.ts'
 
 export const nodeIds: readonly number[] = [1, 2, 3]
 const HOST = 'localhost'
-const WHOLE_MS_MAX = 120_000
+const IN_SYNC_MS_MAX = 120_000
 
 /** Up to three nodes on fixed ports, each of which can run a different release. */
 export class MixedReleases {
-  readonly folder: string
+  readonly directory: string
   readonly admin: Admin
   readonly #ports: readonly number[]
   readonly #running: Map<number, SamsaServer>
 
-  private constructor(folder: string, ports: readonly number[]) {
-    this.folder = folder
+  private constructor(directory: string, ports: readonly number[]) {
+    this.directory = directory
     this.#ports = ports
     this.#running = new Map()
     const bootstrap = nodeIds.map((id) => ({ host: HOST, port: ports[id - 1]! }))
     this.admin = new Admin({ ...createNodeDoors(), bootstrap, clientId: 'upgrade' })
   }
 
-  static async in(folder: string): Promise<MixedReleases> {
-    await mkdir(folder, { recursive: true })
-    return new MixedReleases(folder, await freePorts(2 * nodeIds.length))
+  static async in(directory: string): Promise<MixedReleases> {
+    await mkdir(directory, { recursive: true })
+    return new MixedReleases(directory, await freePorts(2 * nodeIds.length))
   }
 
   get bootstrap(): string {
@@ -42,49 +42,54 @@ export class MixedReleases {
   /** Starts a node, stopping it first if it is running. */
   async start(
     id: number,
-    { program, properties, words }: Omit<SamsaServerOptions, 'folder'>,
+    { program, properties, words: args }: Omit<SamsaServerOptions, 'folder'>,
   ): Promise<void> {
     await this.#running.get(id)?.stop()
-    const folder = join(this.folder, `node-${id}`)
-    await mkdir(folder, { recursive: true })
+    const directory = join(this.directory, `node-${id}`)
+    await mkdir(directory, { recursive: true })
     const own = [
       'process.roles=broker,controller',
       `node.id=${id}`,
       `listeners=PLAINTEXT://${HOST}:${this.#ports[id - 1]},CONTROLLER://${HOST}:${this.controllerOf(id).port}`,
       'controller.listener.names=CONTROLLER',
-      `log.dirs=${join(folder, 'data')}`,
+      `log.dirs=${join(directory, 'data')}`,
       'offsets.topic.num.partitions=3',
       'group.initial.rebalance.delay.ms=0',
       ...properties,
     ]
-    this.#running.set(id, await SamsaServer.start({ folder, program, properties: own, words }))
+    this.#running.set(
+      id,
+      await SamsaServer.start({ folder: directory, program, properties: own, words: args }),
+    )
   }
 
   /** Waits until all started nodes are active brokers and all replicas are in sync. */
-  async whole(): Promise<void> {
-    const look = async (): Promise<true | undefined> => {
+  async waitForInSync(): Promise<void> {
+    const check = async (): Promise<true | undefined> => {
       const { brokers } = await this.admin.describeCluster()
       const partitions = (await this.admin.listTopics()).flatMap((topic) => topic.partitions)
       const isInSync = partitions.every((it) => it.inSyncReplicas.length === it.replicas.length)
       return (brokers.length === this.#running.size && isInSync) || undefined
     }
-    await eventually('all replicas are in sync', look, WHOLE_MS_MAX)
+    await eventually('all replicas are in sync', check, IN_SYNC_MS_MAX)
   }
 
   /** Waits until each partition is byte-identical on all three nodes, and returns the number of partitions. */
-  equalReplicas(): Promise<number> {
-    const look = async (): Promise<number | undefined> => {
-      const logs = await logHashes(nodeIds.map((id) => join(this.folder, `node-${id}`, 'data')))
+  waitForEqualReplicas(): Promise<number> {
+    const check = async (): Promise<number | undefined> => {
+      const logs = await logHashes(nodeIds.map((id) => join(this.directory, `node-${id}`, 'data')))
       const isEqual = (hashes: readonly string[]): boolean =>
         hashes.length === nodeIds.length && new Set(hashes).size === 1
       return [...logs.values()].every(isEqual) ? logs.size : undefined
     }
-    return eventually('all replicas are byte-identical', look)
+    return eventually('all replicas are byte-identical', check)
   }
 
   /** Returns the error and fatal log lines of all nodes. */
   async errors(): Promise<readonly string[]> {
-    const paths = [...this.#running.keys()].map((id) => join(this.folder, `node-${id}/samsa.log`))
+    const paths = [...this.#running.keys()].map((id) =>
+      join(this.directory, `node-${id}/samsa.log`),
+    )
     const logs = await Promise.all(paths.map((path) => readFile(path, 'utf8')))
     return logs.flatMap((log) => log.split('\n')).filter((it) => /"level":"(error|fatal)"/.test(it))
   }

@@ -8,16 +8,16 @@ const OUTPUT_BYTES_MAX = 16 * 1024 * 1024
 
 /** Returns why Docker cannot be used on this machine, or undefined if it can. */
 export function whyNoDocker(): string | undefined {
-  for (const words of [['version'], ['compose', 'version'], ['buildx', 'version']]) {
-    const { status, error } = spawnSync('docker', words)
+  for (const args of [['version'], ['compose', 'version'], ['buildx', 'version']]) {
+    const { status, error } = spawnSync('docker', args)
     if (error !== undefined) return 'docker is not installed'
     if (status !== 0)
-      return `docker ${words.join(' ')} failed: the daemon is not running or a plugin is missing`
+      return `docker ${args.join(' ')} failed: the daemon is not running or a plugin is missing`
   }
   return undefined
 }
 
-export interface ComposedOptions {
+export interface ComposeProjectOptions {
   /** The Compose file, relative to `docker/`. */
   readonly file: string
   /** The project name, which isolates its containers, network and volumes. */
@@ -31,11 +31,11 @@ export interface ComposedOptions {
 }
 
 /** A Compose project started from one of the files in `docker/`. */
-export class Composed {
-  readonly #options: ComposedOptions
+export class ComposeProject {
+  readonly #options: ComposeProjectOptions
   readonly #env: NodeJS.ProcessEnv
 
-  constructor(options: ComposedOptions) {
+  constructor(options: ComposeProjectOptions) {
     this.#options = options
     const variables = Object.entries(options.variables).map(([key, value]) => [key, String(value)])
     this.#env = { ...process.env, ...Object.fromEntries(variables) }
@@ -49,43 +49,43 @@ export class Composed {
     return `${this.#options.name}_${name}`
   }
 
-  compose(...words: readonly string[]): Promise<string> {
+  compose(...args: readonly string[]): Promise<string> {
     const { file, name } = this.#options
-    return this.docker('compose', '-f', `docker/${file}`, '-p', name, ...words)
+    return this.docker('compose', '-f', `docker/${file}`, '-p', name, ...args)
   }
 
-  docker(...words: readonly string[]): Promise<string> {
-    return this.#run('docker', words)
+  docker(...args: readonly string[]): Promise<string> {
+    return this.#run('docker', args)
   }
 
   /** Runs the test client on the host. `onSpawn` receives the process, so that the caller can stop it. */
-  onHost(words: readonly string[], begun?: (process: ChildProcess) => void): Promise<string> {
-    return this.#run(process.execPath, [client, this.#options.onHost, ...words], begun)
+  onHost(args: readonly string[], onSpawn?: (process: ChildProcess) => void): Promise<string> {
+    return this.#run(process.execPath, [client, this.#options.onHost, ...args], onSpawn)
   }
 
   /** Runs the test client in a container on the nodes' network. */
-  inNetwork(words: readonly string[]): Promise<string> {
+  inNetwork(args: readonly string[]): Promise<string> {
     const kafkajs = realpathSync(`${root}node_modules/kafkajs`)
     const mounts = [`${client}:/client/client.ts:ro`, `${kafkajs}:/client/node_modules/kafkajs:ro`]
     return this.docker(
       ...['run', '--rm', '--network', `${this.#options.name}_default`],
       ...mounts.flatMap((mount) => ['--volume', mount]),
-      ...['--entrypoint', 'node', 'samsa', '/client/client.ts', this.#options.inNetwork, ...words],
+      ...['--entrypoint', 'node', 'samsa', '/client/client.ts', this.#options.inNetwork, ...args],
     )
   }
 
   #run(
     file: string,
-    words: readonly string[],
-    begun?: (process: ChildProcess) => void,
+    args: readonly string[],
+    onSpawn?: (process: ChildProcess) => void,
   ): Promise<string> {
     return new Promise((resolve, reject) => {
       const options = { cwd: root, env: this.#env, maxBuffer: OUTPUT_BYTES_MAX }
-      const child = execFile(file, words, options, (error, stdout, stderr) => {
+      const child = execFile(file, args, options, (error, stdout, stderr) => {
         if (error === null) resolve(stdout.trim())
-        else reject(new Error(`${file} ${words.join(' ')}: ${stderr}${stdout}`, { cause: error }))
+        else reject(new Error(`${file} ${args.join(' ')}: ${stderr}${stdout}`, { cause: error }))
       })
-      begun?.(child)
+      onSpawn?.(child)
     })
   }
 }

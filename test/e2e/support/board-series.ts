@@ -1,19 +1,19 @@
 /** A Prometheus series that a published Grafana dashboard or alert rule queries, with the labels that it uses. */
-export interface BoardSeries {
+export interface DashboardSeries {
   readonly name: string
   readonly labels?: readonly string[]
 }
 
-const named = (...names: readonly string[]): readonly BoardSeries[] =>
+const named = (...names: readonly string[]): readonly DashboardSeries[] =>
   names.map((name) => ({ name }))
 
-const ofTopics = (...names: readonly string[]): readonly BoardSeries[] =>
+const topicSeries = (...names: readonly string[]): readonly DashboardSeries[] =>
   names.map((name) => ({
     name: `kafka_server_brokertopicmetrics_${name}_total`,
     labels: ['topic'],
   }))
 
-const ofProcesses = named(
+const processSeries = named(
   'container_cpu_usage_seconds_total',
   'container_memory_usage_bytes',
   'jvm_gc_collection_seconds_count',
@@ -24,11 +24,17 @@ const ofProcesses = named(
   'process_open_fds',
 )
 
-export const boards: Readonly<Record<string, readonly BoardSeries[]>> = {
+export const dashboards: Readonly<Record<string, readonly DashboardSeries[]>> = {
   "Strimzi's Kafka dashboard": [
-    ...ofProcesses,
-    ...ofTopics('bytesin', 'bytesout', 'messagesin', 'totalproducerequests', 'totalfetchrequests'),
-    ...ofTopics('failedproducerequests', 'failedfetchrequests'),
+    ...processSeries,
+    ...topicSeries(
+      'bytesin',
+      'bytesout',
+      'messagesin',
+      'totalproducerequests',
+      'totalfetchrequests',
+    ),
+    ...topicSeries('failedproducerequests', 'failedfetchrequests'),
     { name: 'kafka_log_log_size', labels: ['topic', 'partition'] },
     { name: 'kafka_cluster_partition_replicascount', labels: ['topic', 'partition'] },
     { name: 'kafka_server_socket_server_metrics_connection_count', labels: ['listener'] },
@@ -48,7 +54,7 @@ export const boards: Readonly<Record<string, readonly BoardSeries[]>> = {
     ),
   ],
   "Strimzi's KRaft dashboard": [
-    ...ofProcesses,
+    ...processSeries,
     { name: 'kafka_server_raftmetrics_current_state', labels: ['current_state'] },
     ...named(
       'kafka_server_raftchannelmetrics_incoming_byte_total',

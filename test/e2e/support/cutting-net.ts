@@ -1,7 +1,7 @@
 import type { Address, Listener, Net, Socket, TlsSettings } from '@samsa/base'
 
 /** A real network whose connections a test can drop without warning, as a failing router would. */
-export class CuttingNet implements Net {
+export class DisconnectingNet implements Net {
   readonly #net: Net
   readonly #sockets: Set<Socket>
   /** Number of connections opened so far. */
@@ -24,7 +24,7 @@ export class CuttingNet implements Net {
     return socket
   }
 
-  cutAll(): void {
+  disconnectAll(): void {
     for (const socket of this.#sockets) socket.destroy()
     this.#sockets.clear()
   }

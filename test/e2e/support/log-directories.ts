@@ -9,10 +9,13 @@ import {
 import type { PlainClient } from '../../support/plain-client.ts'
 
 /** DescribeLogDirs result per log directory: its error code, or its partitions, with future replicas marked by `*`. */
-export type Told = Readonly<Record<string, number | readonly string[]>>
+export type LogDirsSummary = Readonly<Record<string, number | readonly string[]>>
 
-export async function describeDirectories(client: PlainClient): Promise<Told> {
-  const { results } = await client.ask(describeLogDirsApi, describeLogDirsRequest({ topics: null }))
+export async function describeDirectories(client: PlainClient): Promise<LogDirsSummary> {
+  const { results } = await client.send(
+    describeLogDirsApi,
+    describeLogDirsRequest({ topics: null }),
+  )
   return Object.fromEntries(
     results.map(({ logDir, errorCode, topics }) => {
       const partitions = topics.flatMap(({ name, partitions: list }) =>
@@ -24,7 +27,7 @@ export async function describeDirectories(client: PlainClient): Promise<Told> {
 }
 
 /** Sends AlterReplicaLogDirs to move partitions to a log directory. Returns the error code of each partition. */
-export async function orderInto(
+export async function moveToLogDir(
   client: PlainClient,
   path: string,
   name: string,
@@ -33,6 +36,6 @@ export async function orderInto(
   const topics = [alterReplicaLogDirsRequestDirTopic({ name, partitions })]
   const dirs = [alterReplicaLogDirsRequestDir({ path, topics })]
   const request = alterReplicaLogDirsRequest({ dirs })
-  const { results } = await client.ask(alterReplicaLogDirsApi, request)
+  const { results } = await client.send(alterReplicaLogDirsApi, request)
   return results.flatMap((it) => it.partitions.map(({ errorCode }) => errorCode))
 }

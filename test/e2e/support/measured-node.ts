@@ -2,12 +2,12 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import type { Address } from '@samsa/base'
 import { eventually } from '../../support/eventually.ts'
-import { ask, CLOSED } from '../../support/schema-client.ts'
-import type { Holdings, Plant, Question } from './measured-questions.ts'
+import { sendRequest, CLOSED } from '../../support/schema-client.ts'
+import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-questions.ts'
 
 const MIB = 1_048_576
 /** How far each resource may exceed its baseline after the node has handled an input. */
-const allowed: Holdings = {
+const allowed: ResourceUsage = {
   heapBytes: 8 * MIB,
   residentBytes: 64 * MIB,
   leasedBytes: 0,
@@ -27,13 +27,13 @@ export class MeasuredNode {
   readonly address: Address
   readonly controllerAddress: Address
   readonly #process: ChildProcess
-  #before: Holdings | undefined
+  #baseline: ResourceUsage | undefined
 
   private constructor(child: ChildProcess, { address, controllerAddress }: Addresses) {
     this.address = address
     this.controllerAddress = controllerAddress
     this.#process = child
-    this.#before = undefined
+    this.#baseline = undefined
   }
 
   /** Starts the node. Each override is a `key=value` config. */
@@ -46,30 +46,30 @@ export class MeasuredNode {
   }
 
   /** Records the current resource usage as the baseline for `expectHealthyWithoutLeaks`. */
-  async remember(): Promise<void> {
-    this.#before = await this.#holdings('collected')
+  async recordBaseline(): Promise<void> {
+    this.#baseline = await this.#measure('collected')
   }
 
   /** Growth of the process's resident memory since the baseline, including uncollected garbage. */
   async grownBytes(): Promise<number> {
-    const { residentBytes } = await this.#holdings('holdings')
-    return residentBytes - (this.#before?.residentBytes ?? 0)
+    const { residentBytes } = await this.#measure('holdings')
+    return residentBytes - (this.#baseline?.residentBytes ?? 0)
   }
 
   /**
    * Asserts that the node still serves requests and has not leaked memory, sockets, timers or files. Waits for
    * resources that are released asynchronously, such as a closing socket.
    */
-  async expectUnharmed(settledMsMax: number = SETTLED_MS_MAX): Promise<void> {
+  async expectHealthyWithoutLeaks(settledMsMax: number = SETTLED_MS_MAX): Promise<void> {
     const request = { clientSoftwareName: 'samsa-test', clientSoftwareVersion: '1' }
-    const answer = await ask(this.address, 'ApiVersions', 3, request)
-    if (answer === CLOSED || answer['errorCode'] !== 0)
+    const response = await sendRequest(this.address, 'ApiVersions', 3, request)
+    if (response === CLOSED || response['errorCode'] !== 0)
       throw new Error('the node no longer serves ApiVersions requests')
     // Garbage collection is slow and can only lower the usage, so force it only if the usage is over the limit.
-    let excess = this.#excess(await this.#holdings('holdings'))
+    let excess = this.#excess(await this.#measure('holdings'))
     if (excess === '') return
     const isSettled = async (): Promise<true | undefined> => {
-      excess = this.#excess(await this.#holdings('collected'))
+      excess = this.#excess(await this.#measure('collected'))
       return excess === '' ? true : undefined
     }
     try {
@@ -80,35 +80,35 @@ export class MeasuredNode {
   }
 
   /** Causes a leak in the node's process, to test the leak check itself. */
-  async plant(plant: Plant): Promise<void> {
-    await this.#ask({ plant })
+  async plant(plant: LeakKind): Promise<void> {
+    await this.#send({ plant })
   }
 
   async stop(): Promise<void> {
     const exited = once(this.#process, 'exit')
-    this.#process.send({ ask: 'stop' } satisfies Question)
+    this.#process.send({ ask: 'stop' } satisfies MeasuredMessage)
     await exited
   }
 
-  #excess(now: Holdings): string {
-    const before = this.#before
+  #excess(now: ResourceUsage): string {
+    const before = this.#baseline
     if (before === undefined)
       throw new Error('no baseline to compare with: call recordBaseline() first')
-    const names = Object.keys(allowed) as (keyof Holdings)[]
+    const names = Object.keys(allowed) as (keyof ResourceUsage)[]
     return names
       .filter((name) => now[name] > before[name] + allowed[name])
       .map((name) => `${name} ${now[name]}, was ${before[name]}`)
       .join('; ')
   }
 
-  async #holdings(ask: 'holdings' | 'collected'): Promise<Holdings> {
-    return (await this.#ask({ ask })) as Holdings
+  async #measure(ask: 'holdings' | 'collected'): Promise<ResourceUsage> {
+    return (await this.#send({ ask })) as ResourceUsage
   }
 
-  async #ask(question: Question): Promise<unknown> {
-    const answer = once(this.#process, 'message')
-    this.#process.send(question)
-    const [told] = (await answer) as [unknown]
-    return told
+  async #send(message: MeasuredMessage): Promise<unknown> {
+    const response = once(this.#process, 'message')
+    this.#process.send(message)
+    const [result] = (await response) as [unknown]
+    return result
   }
 }

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers'
 import { createMemoryPool } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { startInProcessNode } from './in-process-node.ts'
-import type { Holdings, Plant, Question } from './measured-questions.ts'
+import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-questions.ts'
 
 /**
  * Child process of `MeasuredNode`, controlled by IPC messages. It runs only a node, so the process's resource usage
@@ -18,7 +18,7 @@ const HEAP_LEAK_BYTES = 12 * 1024 * 1024
 const samsa = await startInProcessNode(process.argv.slice(2), createNodeDoors(), createMemoryPool())
 const planted: unknown[] = []
 
-function holdings(): Holdings {
+function measureUsage(): ResourceUsage {
   const { heapUsed, external, rss } = process.memoryUsage()
   const resources = process.getActiveResourcesInfo()
   const count = (kind: string): number => resources.filter((name) => name === kind).length
@@ -54,11 +54,11 @@ function linkOf(descriptor: string): string | undefined {
   }
 }
 
-function plant(kind: Plant): void {
-  planted.push(leakOf(kind))
+function plant(kind: LeakKind): void {
+  planted.push(createLeak(kind))
 }
 
-function leakOf(kind: Plant): unknown {
+function createLeak(kind: LeakKind): unknown {
   switch (kind) {
     case 'heap':
       return Array.from({ length: HEAP_LEAK_BYTES / 8 }, (_, index) => index / 2)
@@ -71,14 +71,14 @@ function leakOf(kind: Plant): unknown {
   }
 }
 
-process.on('message', (question: Question) => {
-  if ('plant' in question) {
-    plant(question.plant)
+process.on('message', (message: MeasuredMessage) => {
+  if ('plant' in message) {
+    plant(message.plant)
     process.send?.('planted')
-  } else if (question.ask === 'stop') void samsa.dispose().then(() => process.exit(0))
+  } else if (message.ask === 'stop') void samsa.dispose().then(() => process.exit(0))
   else {
-    if (question.ask === 'collected') globalThis.gc?.()
-    process.send?.(holdings())
+    if (message.ask === 'collected') globalThis.gc?.()
+    process.send?.(measureUsage())
   }
 })
 process.send?.({ address: samsa.address, controllerAddress: samsa.controllerAddress })

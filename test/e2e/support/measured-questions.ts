@@ -1,5 +1,5 @@
 /** Resource usage of the measured node's process. */
-export interface Holdings {
+export interface ResourceUsage {
   /** Heap and external memory, excluding the free blocks that the memory pool keeps for reuse. */
   readonly heapBytes: number
   readonly residentBytes: number
@@ -12,10 +12,10 @@ export interface Holdings {
 }
 
 /** Kinds of leak that a test can inject to verify the leak check. */
-export const plants = ['heap', 'socket', 'timer', 'file'] as const
-export type Plant = (typeof plants)[number]
+export const leakKinds = ['heap', 'socket', 'timer', 'file'] as const
+export type LeakKind = (typeof leakKinds)[number]
 
 /** IPC message to the measured process. `collected` measures resource usage after a garbage collection. */
-export type Question =
+export type MeasuredMessage =
   | { readonly ask: 'holdings' | 'collected' | 'stop' }
-  | { readonly plant: Plant }
+  | { readonly plant: LeakKind }

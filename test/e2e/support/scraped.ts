@@ -37,7 +37,9 @@ export function parseMetrics(text: string): readonly Sample[] {
     seen.add(id)
     samples.push({
       name,
-      labels: Object.fromEntries(labels.map(([, label = '', said = '']) => [label, said])),
+      labels: Object.fromEntries(
+        labels.map(([, label = '', labelValue = '']) => [label, labelValue]),
+      ),
       value: Number(value),
     })
   }

@@ -16,12 +16,12 @@ import { freePorts } from '../../support/free-ports.ts'
 
 const HOST = '127.0.0.1'
 const nowMs = Date.now()
-export const authority: TlsIdentity = createCa({ subject: { CN: 'authority' }, nowMs })
-export const foreignAuthority: TlsIdentity = createCa({ subject: { CN: 'foreign' }, nowMs })
+export const trustedCa: TlsIdentity = createCa({ subject: { CN: 'authority' }, nowMs })
+export const untrustedCa: TlsIdentity = createCa({ subject: { CN: 'foreign' }, nowMs })
 
-export function issued(
+export function issueNodeCertificate(
   options: Partial<CertificateOptions> = {},
-  issuer: TlsIdentity = authority,
+  issuer: TlsIdentity = trustedCa,
 ): TlsIdentity {
   return issueCertificate(issuer, { subject: { CN: 'node' }, hosts: [HOST], nowMs, ...options })
 }
@@ -33,8 +33,8 @@ export function pemOf({ chain, key }: TlsIdentity): string {
 /** Client options with a valid certificate, unless `changes` overrides it. */
 export function tlsOptions(changes: Partial<TlsSettings> = {}): Doors & ClientConnectionOptions {
   const settings: TlsSettings = {
-    identity: issued(),
-    trusted: authority.chain,
+    identity: issueNodeCertificate(),
+    trusted: trustedCa.chain,
     versions: ['TLSv1.2', 'TLSv1.3'],
     cipherSuites: [],
     clientAuth: 'none',

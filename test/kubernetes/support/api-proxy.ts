@@ -28,8 +28,8 @@ export async function startApiProxy(
 ): Promise<() => void> {
   const { server: target, agent } = await upstreamOf(cluster)
   const nowMs = Date.now()
-  const authority = createCa({ subject: { CN: 'authority' }, nowMs })
-  const own = issueCertificate(authority, { subject: { CN: 'proxy' }, hosts: [HOST], nowMs })
+  const ca = createCa({ subject: { CN: 'authority' }, nowMs })
+  const own = issueCertificate(ca, { subject: { CN: 'proxy' }, hosts: [HOST], nowMs })
   const token = randomUUID()
   const server = createServer({ key: own.key, cert: own.chain[0] }, (call, response) => {
     const { authorization, host: _, ...headers } = call.headers
@@ -37,22 +37,22 @@ export async function startApiProxy(
     if (!admits(call)) return
     const sent = request(target, { path: call.url, method: call.method, headers, agent })
     sent.on('error', () => response.destroy())
-    sent.on('response', (answer) => {
+    sent.on('response', (upstreamResponse) => {
       // The caller was killed in the meantime.
-      if (response.destroyed) return void answer.destroy()
-      response.writeHead(answer.statusCode!, answer.headers).flushHeaders()
-      pipeline(answer, response, () => {})
+      if (response.destroyed) return void upstreamResponse.destroy()
+      response.writeHead(upstreamResponse.statusCode!, upstreamResponse.headers).flushHeaders()
+      pipeline(upstreamResponse, response, () => {})
     })
     pipeline(call, sent, () => {})
   })
   await once(server.listen(0, HOST), 'listening')
-  const reach = {
+  const clusterEntry = {
     server: `https://${HOST}:${(server.address() as AddressInfo).port}`,
-    'certificate-authority-data': btoa(authority.chain[0]!),
+    'certificate-authority-data': btoa(ca.chain[0]!),
   }
   const name = 'proxy'
   const config = {
-    clusters: [{ name, cluster: reach }],
+    clusters: [{ name, cluster: clusterEntry }],
     users: [{ name, user: { token } }],
     contexts: [{ name, context: { cluster: name, user: name } }],
     'current-context': name,

@@ -9,12 +9,12 @@ const PLAIN_PORT = 9092
  * Reads a config from each broker over the `plain` listener. This process can route to pods but cannot resolve
  * their names.
  */
-export const askBrokers: Stage['valuesOf'] = async (brokers, key) => {
+export const readBrokerConfigs: Stage['valuesOf'] = async (brokers, key) => {
   const doors = createNodeDoors()
   const addressOf = ({ status }: Pod): string => (status as { podIP: string }).podIP
   const addresses = new Map(brokers.map((pod) => [pod.metadata.name, addressOf(pod)]))
   const net: Net = {
-    listen: (...words) => doors.net.listen(...words),
+    listen: (...args) => doors.net.listen(...args),
     connect: ({ host, port }) =>
       doors.net.connect({ host: addresses.get(host.split('.')[0]!) ?? host, port }),
   }

@@ -80,13 +80,13 @@ export class CheckedLoad {
 
   async #send(number: number): Promise<void> {
     const record = { topic: this.#topic, partition: number % this.#partitions, value: `${number}` }
-    const told = { ...record, client: 'producer' }
+    const operation = { ...record, client: 'producer' }
     const startMs = performance.now()
     this.#unread.add(record.value)
-    this.#history.push({ ...told, kind: 'send', acks: -1, isIdempotent: true })
+    this.#history.push({ ...operation, kind: 'send', acks: -1, isIdempotent: true })
     try {
       const { offset } = await this.#producer.send(record)
-      this.#history.push({ ...told, kind: 'acknowledged', offset })
+      this.#history.push({ ...operation, kind: 'acknowledged', offset })
       this.#longestWaitMs = Math.max(this.#longestWaitMs, performance.now() - startMs)
     } catch (error) {
       this.#errors.push(String(error))
@@ -115,8 +115,8 @@ export class CheckedLoad {
     const records = await this.#consumer.poll(POLL_MS_MAX)
     for (const { topic, partition, offset, leaderEpoch, highWatermark, ...record } of records) {
       const value = Buffer.from(record.value!).toString()
-      const place = { topic, partition, offset, epoch: leaderEpoch, highWatermark }
-      this.#history.push({ ...place, client, kind: 'read', value })
+      const position = { topic, partition, offset, epoch: leaderEpoch, highWatermark }
+      this.#history.push({ ...position, client, kind: 'read', value })
       this.#unread.delete(value)
       this.#reads++
     }

@@ -44,12 +44,12 @@ export async function whyNoCluster({ nodes }: ClusterNeeds): Promise<string | un
   return parts.includes('node') ? undefined : 'the cluster in SAMSA_KUBE_DIR has no real nodes'
 }
 
-function kube(command: string, directory: string, ...words: readonly string[]): Promise<string> {
-  return runProgram(join(kit!, 'kube'), [command, '--dir', directory, ...words])
+function kube(command: string, directory: string, ...args: readonly string[]): Promise<string> {
+  return runProgram(join(kit!, 'kube'), [command, '--dir', directory, ...args])
 }
 
-async function reportOf(...words: Parameters<typeof kube>): Promise<Report> {
-  return JSON.parse(await kube(...words)) as Report
+async function reportOf(...args: Parameters<typeof kube>): Promise<Report> {
+  return JSON.parse(await kube(...args)) as Report
 }
 
 /** A Kubernetes cluster from the kit: a new one or, for real nodes, the one in SAMSA_KUBE_DIR. */
@@ -92,14 +92,14 @@ export class KubeCluster {
     }
   }
 
-  kubectl(words: readonly string[], input?: string): Promise<string> {
+  kubectl(args: readonly string[], input?: string): Promise<string> {
     const cache = ['--cache-dir', join(this.#directory, 'kubectl-cache')]
-    return runProgram('kubectl', ['--kubeconfig', this.kubeconfig, ...cache, ...words], input)
+    return runProgram('kubectl', ['--kubeconfig', this.kubeconfig, ...cache, ...args], input)
   }
 
   /** Runs `kubectl get` with `args` and parses its JSON output. */
-  async get<Of>(...words: readonly string[]): Promise<Of> {
-    return JSON.parse(await this.kubectl(['get', ...words, '--output', 'json'])) as Of
+  async get<Of>(...args: readonly string[]): Promise<Of> {
+    return JSON.parse(await this.kubectl(['get', ...args, '--output', 'json'])) as Of
   }
 
   /** Runs `samsa operator install --apply` with these additional options. */
@@ -109,7 +109,7 @@ export class KubeCluster {
   }
 
   /** Installs only the CRDs, for an operator that runs outside the cluster. */
-  async define(): Promise<void> {
+  async installCrds(): Promise<void> {
     const chosen = ['--selector', 'strimzi.io/crd-install=true']
     const all = await runSamsa(['operator', 'install'])
     await this.kubectl(['apply', '--server-side', '--force-conflicts', ...chosen, '-f', '-'], all)
@@ -138,8 +138,8 @@ export class KubeCluster {
    * of the program itself.
    */
   spawn(...command: readonly string[]): ChildProcess {
-    const words = ['run', '--dir', this.#directory, '--', ...command]
-    return spawn(join(kit!, 'kube'), words, { stdio: ['ignore', 'inherit', 'inherit'] })
+    const args = ['run', '--dir', this.#directory, '--', ...command]
+    return spawn(join(kit!, 'kube'), args, { stdio: ['ignore', 'inherit', 'inherit'] })
   }
 
   async stop(): Promise<void> {

@@ -28,17 +28,17 @@ export class OperatorProcess {
 
   static async start(cluster: KubeCluster, namespace: string): Promise<OperatorProcess> {
     const operator = new OperatorProcess()
-    const folder = await mkdtemp(join(tmpdir(), 'samsa-operator-'))
-    const kubeconfig = join(folder, 'kubeconfig')
+    const directory = await mkdtemp(join(tmpdir(), 'samsa-operator-'))
+    const kubeconfig = join(directory, 'kubeconfig')
     const closeProxy = await startApiProxy(cluster, kubeconfig, (call) => operator.#admits(call))
     operator.#cleanUp = () => {
       closeProxy()
-      return rm(folder, { recursive: true })
+      return rm(directory, { recursive: true })
     }
     const options = { namespace, image, kubeconfig, 'http-address': '127.0.0.1:0' }
-    const words = Object.entries(options).map(([name, value]) => `--${name}=${value}`)
-    operator.#live(() =>
-      cluster.spawn(process.execPath, samsa, 'operator', 'run', '--log-level=warn', ...words),
+    const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`)
+    operator.#keepRunning(() =>
+      cluster.spawn(process.execPath, samsa, 'operator', 'run', '--log-level=warn', ...args),
     )
     return operator
   }
@@ -49,9 +49,9 @@ export class OperatorProcess {
     await this.#cleanUp()
   }
 
-  #live(spawn: () => ChildProcess): void {
+  #keepRunning(spawn: () => ChildProcess): void {
     const child = spawn().once('exit', () => {
-      if (child.killed && !this.#isStopping) this.#live(spawn)
+      if (child.killed && !this.#isStopping) this.#keepRunning(spawn)
     })
     this.#child = child
   }

@@ -40,10 +40,10 @@ export async function outsideClient(
       keep: (secret) => secret,
       onChange(secret) {
         if (secret?.metadata.name !== `${CLUSTER}-cluster-ca-cert`) return
-        const authorities = Object.entries(secret.data ?? {})
+        const caFiles = Object.entries(secret.data ?? {})
         tls = {
           identity,
-          trusted: authorities.flatMap(([file, text]) => (file.endsWith('.crt') ? atob(text) : [])),
+          trusted: caFiles.flatMap(([file, text]) => (file.endsWith('.crt') ? atob(text) : [])),
           versions: ['TLSv1.3'],
           cipherSuites: [],
           clientAuth: 'none',

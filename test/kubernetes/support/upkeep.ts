@@ -25,7 +25,7 @@ export function openVolumes(parent: string): () => void {
 
 /** Renews the leases of simulated nodes. Without them, the nodes and their pods become NotReady after 50 seconds. */
 export function renewLeases(
-  kubectl: (words: readonly string[], input?: string) => Promise<string>,
+  kubectl: (args: readonly string[], input?: string) => Promise<string>,
 ): () => void {
   const renew = async (): Promise<void> => {
     const nodes = await kubectl(['get', 'nodes', '--output', 'jsonpath={.items[*].metadata.name}'])

@@ -4,7 +4,7 @@ import { type ClusterNeeds, KubeCluster, whyNoCluster } from './kube-cluster.ts'
 export interface UsedCluster {
   (): KubeCluster
   /** Whether the cluster was started. A later `beforeAll` needs this, because it runs even if the tests are skipped. */
-  isThere(): boolean
+  isAvailable(): boolean
 }
 
 /** Starts one cluster for all tests of a file. If none is available, the tests are skipped with the reason. */
@@ -17,5 +17,5 @@ export function useCluster(needs: ClusterNeeds): UsedCluster {
   })
   afterAll(() => cluster?.stop())
   beforeEach(({ skip }) => skip(reason !== undefined, reason))
-  return Object.assign(() => cluster!, { isThere: () => cluster !== undefined })
+  return Object.assign(() => cluster!, { isAvailable: () => cluster !== undefined })
 }

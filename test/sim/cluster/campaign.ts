@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { DisasterWorld } from './disasters/disaster-world.ts'
 import { surviveDisasters } from './disasters/survive-disasters.ts'
-import { survive, worldOf } from './survive.ts'
+import { survive, createClusterWorld } from './survive.ts'
 
 /** The result of one seed, as a worker process sends it to the parent. */
-export interface Outcome {
+export interface SeedResult {
   readonly seed: number
   /** The failure message; undefined if the seed passed. */
   readonly failure: string | undefined
@@ -17,7 +17,7 @@ export interface Outcome {
 }
 
 /** Parameters of one simulation run. */
-export interface Order {
+export interface SeedRequest {
   readonly seed: number
   readonly nodes: number
   /** Reassign partitions and change voters throughout the run. */
@@ -26,13 +26,13 @@ export interface Order {
   readonly hasDisasters?: boolean
 }
 
-export async function carryOut(
-  { hasDisasters = false, hasMoves, nodes, seed }: Order,
+export async function runSeed(
+  { hasDisasters = false, hasMoves, nodes, seed }: SeedRequest,
   say?: (line: string) => void,
-): Promise<Outcome> {
+): Promise<SeedResult> {
   const world = hasDisasters
     ? new DisasterWorld(seed, nodes, say)
-    : worldOf(seed, { nodes, hasMoves, ...(say && { say }) })
+    : createClusterWorld(seed, { nodes, hasMoves, ...(say && { say }) })
   let failure: string | undefined
   try {
     if (world instanceof DisasterWorld) await surviveDisasters(world)
@@ -44,7 +44,7 @@ export async function carryOut(
   return { seed, failure, simulatedMs, hash: trace.hash, seen: [...world.seen] }
 }
 
-export function replayOf({ hasDisasters, hasMoves, nodes, seed }: Order): string {
+export function replayCommand({ hasDisasters, hasMoves, nodes, seed }: SeedRequest): string {
   const kind = hasDisasters === true ? ' --disasters' : hasMoves === true ? ' --moves' : ''
   return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${kind} --trace`
 }
@@ -56,30 +56,32 @@ export function replayOf({ hasDisasters, hasMoves, nodes, seed }: Order): string
 const execArgv: readonly string[] = ['--max-semi-space-size=64', '--stack-trace-limit=0']
 
 /** Runs seeds in parallel in `processes` workers, and reports each result as it arrives. */
-export async function campaign(
-  orders: readonly Order[],
+export async function runClusterCampaign(
+  orders: readonly SeedRequest[],
   processes: number,
-  onOutcome: (outcome: Outcome) => void,
+  onResult: (outcome: SeedResult) => void,
 ): Promise<void> {
   const file = fileURLToPath(new URL('member.ts', import.meta.url))
   const left = orders.values()
   const work = async (): Promise<void> => {
-    const member = fork(file, { execArgv: [...process.execArgv, ...execArgv] })
-    for (const order of left) onOutcome(await ask(member, order))
-    member.disconnect()
+    const worker = fork(file, { execArgv: [...process.execArgv, ...execArgv] })
+    for (const order of left) onResult(await runInWorker(worker, order))
+    worker.disconnect()
   }
   await Promise.all(Array.from({ length: Math.min(processes, orders.length) }, work))
 }
 
-async function ask(member: ChildProcess, order: Order): Promise<Outcome> {
+async function runInWorker(worker: ChildProcess, order: SeedRequest): Promise<SeedResult> {
   const gone = new AbortController()
   const { signal } = gone
-  const exit = once(member, 'exit', { signal }).then(([code]) => {
+  const exit = once(worker, 'exit', { signal }).then(([code]) => {
     throw new Error(`worker process exited with code ${code} while running seed ${order.seed}`)
   })
-  member.send(order)
+  worker.send(order)
   try {
-    const [outcome] = (await Promise.race([once(member, 'message', { signal }), exit])) as [Outcome]
+    const [outcome] = (await Promise.race([once(worker, 'message', { signal }), exit])) as [
+      SeedResult,
+    ]
     return outcome
   } finally {
     exit.catch(() => undefined)

@@ -5,7 +5,7 @@ import type { Prng, SimHost } from '@samsa/testkit'
 import { simulatedTools } from '../support/simulated-node.ts'
 
 /** What a test client needs from the cluster and from the test run. */
-export interface LifePlace {
+export interface ClientEnvironment {
   readonly random: Prng
   /** Bootstrap servers. */
   readonly bootstrap: readonly Address[]
@@ -15,14 +15,14 @@ export interface LifePlace {
 }
 
 /** The environment of a test client in a simulation. */
-export interface ClientPlace extends LifePlace {
+export interface SimClientEnvironment extends ClientEnvironment {
   readonly host: SimHost
   /** Ends the run with an error that no client should ever get. */
   fail(error: Error): void
 }
 
 /** One incarnation of a test client. It ends when its host is killed. */
-export class ClientLife {
+export class ClientIncarnation {
   readonly name: string
   readonly random: Prng
   readonly options: ProducerOptions
@@ -30,7 +30,7 @@ export class ClientLife {
   readonly record: (operation: Operation) => void
   isOver: boolean
 
-  constructor(name: string, { bootstrap, nowMs, random, record }: LifePlace, doors: Doors) {
+  constructor(name: string, { bootstrap, nowMs, random, record }: ClientEnvironment, doors: Doors) {
     const { clock, net, random: chance } = doors
     this.name = name
     this.random = random
@@ -47,48 +47,48 @@ export class ClientLife {
     }
   }
 
-  pass(ms: number): Promise<void> {
+  sleep(ms: number): Promise<void> {
     return new Promise((resolve) => void this.options.clock.setTimer(ms, resolve))
   }
 }
 
 /** A client's workload: runs until `isOver` is set, then closes its resources. */
-export type Work = (life: ClientLife) => Promise<void>
+export type ClientWorkload = (incarnation: ClientIncarnation) => Promise<void>
 
 /** A test client that can crash and restart as a new incarnation. */
 export class ClusterClient {
-  readonly #place: ClientPlace
-  readonly #work: Work
-  #life: ClientLife
-  #lives: number
+  readonly #environment: SimClientEnvironment
+  readonly #work: ClientWorkload
+  #incarnation: ClientIncarnation
+  #incarnations: number
   #working: Promise<void>
   /** Resolves when the crashed client has restarted; undefined while it is running. */
-  #returning: Promise<void> | undefined
+  #restarting: Promise<void> | undefined
 
-  constructor(place: ClientPlace, work: Work) {
-    this.#place = place
+  constructor(environment: SimClientEnvironment, work: ClientWorkload) {
+    this.#environment = environment
     this.#work = work
-    this.#lives = 0
-    this.#returning = undefined
-    this.#life = this.#newLife()
+    this.#incarnations = 0
+    this.#restarting = undefined
+    this.#incarnation = this.#newIncarnation()
     this.#working = this.#begin()
   }
 
   get name(): string {
-    return this.#place.host.name
+    return this.#environment.host.name
   }
 
   /** Kills the client and restarts it after `downMs`. */
   crash(downMs: number, later: (ms: number, run: () => void) => void): void {
-    const { host } = this.#place
+    const { host } = this.#environment
     if (host.state !== 'running') return
     host.kill('process')
-    this.#returning = new Promise((resolve) => {
+    this.#restarting = new Promise((resolve) => {
       later(downMs, () => {
         host.restart()
-        this.#life = this.#newLife()
+        this.#incarnation = this.#newIncarnation()
         this.#working = this.#begin()
-        this.#returning = undefined
+        this.#restarting = undefined
         resolve()
       })
     })
@@ -96,19 +96,23 @@ export class ClusterClient {
 
   /** Stops the workload and resolves when it has finished. The client must not be crashed after this call. */
   async finish(): Promise<void> {
-    await this.#returning
-    this.#life.isOver = true
+    await this.#restarting
+    this.#incarnation.isOver = true
     await this.#working
   }
 
-  #newLife(): ClientLife {
-    return new ClientLife(`${this.name}.${this.#lives++}`, this.#place, this.#place.host.doors)
+  #newIncarnation(): ClientIncarnation {
+    return new ClientIncarnation(
+      `${this.name}.${this.#incarnations++}`,
+      this.#environment,
+      this.#environment.host.doors,
+    )
   }
 
   #begin(): Promise<void> {
-    const { process } = this.#place.host
-    return this.#work(this.#life).catch((error: unknown) => {
-      if (process.isAlive) this.#place.fail(error as Error)
+    const { process } = this.#environment.host
+    return this.#work(this.#incarnation).catch((error: unknown) => {
+      if (process.isAlive) this.#environment.fail(error as Error)
     })
   }
 }

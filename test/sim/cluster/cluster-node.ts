@@ -23,34 +23,34 @@ export const SECOND_DIRECTORY = '/more'
 const COPY_BYTES_MAX = 10_000_000
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 
-export const nameOf = (id: number): string => `n${id}`
+export const hostNameOf = (id: number): string => `n${id}`
 
 /**
  * Builds the config of a combined broker and controller in a cluster of `count` nodes. `properties` override the
  * defaults.
  */
-export function configOf(
+export function clusterNodeConfig(
   id: number,
   count: number,
   properties: readonly string[] = [],
   quorum: 'static' | 'dynamic' = 'static',
 ): StaticConfig {
   const ids = Array.from({ length: count }, (_, index) => index + 1)
-  const voters = ids.map((voter) => `${voter}@${nameOf(voter)}:${CONTROLLER_PORT}`)
-  const servers = ids.map((server) => `${nameOf(server)}:${CONTROLLER_PORT}`)
+  const voters = ids.map((voter) => `${voter}@${hostNameOf(voter)}:${CONTROLLER_PORT}`)
+  const servers = ids.map((server) => `${hostNameOf(server)}:${CONTROLLER_PORT}`)
   const inSyncMin = Math.min(count, 2)
   const loaded = loadStaticConfig({
     propertiesText: [
       'process.roles=broker,controller',
       `node.id=${id}`,
       `listeners=PLAINTEXT://:${CLIENT_PORT},CONTROLLER://:${CONTROLLER_PORT}`,
-      `advertised.listeners=PLAINTEXT://${nameOf(id)}:${CLIENT_PORT}`,
+      `advertised.listeners=PLAINTEXT://${hostNameOf(id)}:${CLIENT_PORT}`,
       'controller.listener.names=CONTROLLER',
       ...(quorum === 'static'
         ? [`controller.quorum.voters=${voters.join()}`]
         : [
             `controller.quorum.bootstrap.servers=${servers.join()}`,
-            `advertised.listeners=PLAINTEXT://${nameOf(id)}:${CLIENT_PORT},CONTROLLER://${servers[id - 1]}`,
+            `advertised.listeners=PLAINTEXT://${hostNameOf(id)}:${CLIENT_PORT},CONTROLLER://${servers[id - 1]}`,
           ]),
       `log.dirs=${DATA},${SECOND_DIRECTORY}`,
       `default.replication.factor=${count}`,
@@ -79,7 +79,7 @@ export class ClusterNode implements OperatedNode {
   readonly #logger: Logger
   readonly #onFailure: (node: ClusterNode, error: Error) => void
   /** The startup in progress, and a function that aborts it. */
-  #starting: { readonly done: Promise<void>; giveUp(): void } | undefined
+  #starting: { readonly done: Promise<void>; abort(): void } | undefined
   /** The running node; undefined while it is down or starting. */
   running: RunningNode | undefined
 
@@ -147,7 +147,7 @@ export class ClusterNode implements OperatedNode {
   start(formats = false): void {
     if (this.host.state !== 'running') this.host.restart()
     const { doors, process } = this.host
-    const tell = (error: Error): void => {
+    const reportFailure = (error: Error): void => {
       if (!process.isAlive) return
       if (this.mayFail) this.kill('process')
       else this.#onFailure(this, error)
@@ -165,13 +165,13 @@ export class ClusterNode implements OperatedNode {
         // The process was killed just as startup completed.
         if (!process.isAlive) return
         this.running = running
-        void running.failed.then(tell)
+        void running.failed.then(reportFailure)
       },
       (error: unknown) => {
-        if (!signal.aborted) tell(error as Error)
+        if (!signal.aborted) reportFailure(error as Error)
       },
     )
-    this.#starting = { done, giveUp: () => abort.abort() }
+    this.#starting = { done, abort: () => abort.abort() }
   }
 
   /** Replaces the second disk with an empty, formatted one. The node must be down. */
@@ -193,7 +193,7 @@ export class ClusterNode implements OperatedNode {
 
   /** Shuts the node down cleanly, even during startup. Resolves when it has fully stopped. */
   async stop(): Promise<void> {
-    if (this.running === undefined) this.#starting?.giveUp()
+    if (this.running === undefined) this.#starting?.abort()
     await this.#starting?.done
     const { running } = this
     this.running = undefined
@@ -202,7 +202,7 @@ export class ClusterNode implements OperatedNode {
 }
 
 /** Removes a file, or a directory with all its contents. */
-export async function remove(disk: Disk, path: string): Promise<void> {
+export async function removeRecursively(disk: Disk, path: string): Promise<void> {
   const status = await disk.status(path)
   if (status?.isDirectory !== true) return disk.unlink(path)
   await empty(disk, path)
@@ -228,6 +228,7 @@ export async function copy(
   await target.close(file)
 }
 
-async function empty(disk: Disk, folder: string): Promise<void> {
-  for (const name of await disk.list(folder)) await remove(disk, `${folder}/${name}`)
+async function empty(disk: Disk, directory: string): Promise<void> {
+  for (const name of await disk.list(directory))
+    await removeRecursively(disk, `${directory}/${name}`)
 }

@@ -11,17 +11,17 @@ import {
   metadataRequest,
   type MetadataResponse,
 } from '@samsa/protocol'
-import { quorumQuestion } from '../support/quorum-question.ts'
+import { describeMetadataQuorumRequest } from '../support/quorum-question.ts'
 import type { OperatedNode } from './operated-node.ts'
 
 /** The leader of a partition in one epoch, and the node that reported it. */
-interface Claim {
+interface LeaderClaim {
   readonly leaderId: number
   readonly by: string
 }
 
 /** A reassignment in progress. */
-export interface Move {
+export interface OngoingReassignment {
   /** The partition's name, such as `topic-0`. */
   readonly partition: string
   readonly addingReplicas: readonly number[]
@@ -31,7 +31,7 @@ export interface Move {
 export class ClusterView {
   readonly #doors: Pick<Doors, 'clock' | 'net'>
   readonly #requestMsMax: number
-  readonly #leaders: Map<string, Claim>
+  readonly #leaders: Map<string, LeaderClaim>
   readonly #connections: Map<Address, ClientConnection>
   /** The controller that responded most recently. */
   #active: OperatedNode | undefined
@@ -53,10 +53,7 @@ export class ClusterView {
    * Checks that, according to this node, every partition has a leader and a full ISR, apart from the replicas in
    * `adding`. Returns the first problem, or undefined. Throws if a partition has two leaders in one epoch.
    */
-  async whatIsMissing(
-    node: OperatedNode,
-    adding?: ReadonlySet<string>,
-  ): Promise<string | undefined> {
+  async findProblem(node: OperatedNode, adding?: ReadonlySet<string>): Promise<string | undefined> {
     const metadata = await this.metadataOf(node)
     if (metadata === undefined) return `${node.name} does not respond`
     for (const { errorCode, name, partitions } of metadata.topics) {
@@ -65,14 +62,14 @@ export class ClusterView {
       for (const { isrNodes, leaderEpoch, leaderId, partitionIndex, replicaNodes } of partitions) {
         const partition = `${name}-${partitionIndex}`
         if (leaderId < 0) return `${node.name}: ${partition} has no leader`
-        this.#see(`${partition} in epoch ${leaderEpoch}`, { leaderId, by: node.name })
+        this.#recordLeader(`${partition} in epoch ${leaderEpoch}`, { leaderId, by: node.name })
         if (!isrNodes.every((id) => replicaNodes.includes(id))) {
           throw new Error(
             `the ISR of ${partition} is not a subset of its replicas: replicas ${replicaNodes.join()}, ISR ${isrNodes.join()}`,
           )
         }
-        const behind = replicaNodes.filter((id) => !isrNodes.includes(id))
-        if (behind.some((id) => adding?.has(`${partition}:${id}`) !== true)) {
+        const outOfSync = replicaNodes.filter((id) => !isrNodes.includes(id))
+        if (outOfSync.some((id) => adding?.has(`${partition}:${id}`) !== true)) {
           return `${node.name}: ${partition} is under-replicated: replicas ${replicaNodes.join()}, ISR ${isrNodes.join()}`
         }
       }
@@ -81,7 +78,7 @@ export class ClusterView {
   }
 
   /** Whether `node` lists `other` as an unfenced broker; undefined if `node` does not respond. */
-  async hasServing(node: OperatedNode, other: OperatedNode): Promise<boolean | undefined> {
+  async listsBroker(node: OperatedNode, other: OperatedNode): Promise<boolean | undefined> {
     const metadata = await this.metadataOf(node)
     return metadata?.brokers.some(({ nodeId }) => nodeId === other.id)
   }
@@ -89,25 +86,27 @@ export class ClusterView {
   /** Requests Metadata for all topics from the node; undefined if it does not respond. */
   metadataOf({ address }: OperatedNode): Promise<MetadataResponse | undefined> {
     const request = metadataRequest({ topics: null, allowAutoTopicCreation: false })
-    return this.ask(address, metadataApi, request, 12)
+    return this.send(address, metadataApi, request, 12)
   }
 
   /** Returns the quorum leader's DescribeQuorum result; undefined if none of `nodes` is the leader. */
   quorum(
     nodes: readonly OperatedNode[],
   ): Promise<DescribeQuorumResponseTopicPartition | undefined> {
-    return this.#askActive(nodes, async (address) => {
-      const response = await this.ask(address, describeQuorumApi, quorumQuestion)
-      const told = response?.topics[0]?.partitions[0]
-      return told?.errorCode === ErrorCode.NONE ? told : undefined
+    return this.#queryActiveController(nodes, async (address) => {
+      const response = await this.send(address, describeQuorumApi, describeMetadataQuorumRequest)
+      const described = response?.topics[0]?.partitions[0]
+      return described?.errorCode === ErrorCode.NONE ? described : undefined
     })
   }
 
   /** Lists the reassignments in progress; undefined if none of `nodes` is the active controller. */
-  moves(nodes: readonly OperatedNode[]): Promise<readonly Move[] | undefined> {
-    return this.#askActive(nodes, async (address) => {
+  reassignments(
+    nodes: readonly OperatedNode[],
+  ): Promise<readonly OngoingReassignment[] | undefined> {
+    return this.#queryActiveController(nodes, async (address) => {
       const request = listPartitionReassignmentsRequest({ topics: null })
-      const response = await this.ask(address, listPartitionReassignmentsApi, request)
+      const response = await this.send(address, listPartitionReassignmentsApi, request)
       if (response?.errorCode !== ErrorCode.NONE) return undefined
       return response.topics.flatMap(({ name, partitions }) =>
         partitions.map(({ addingReplicas, partitionIndex }) => ({
@@ -119,7 +118,7 @@ export class ClusterView {
   }
 
   /** Sends a request without retries; undefined if no response arrives. */
-  async ask<Request, Response>(
+  async send<Request, Response>(
     address: Address,
     api: Api<Request, Response>,
     request: Request,
@@ -140,20 +139,20 @@ export class ClusterView {
     for (const connection of this.#connections.values()) connection.close()
   }
 
-  async #askActive<Answer>(
+  async #queryActiveController<Result>(
     nodes: readonly OperatedNode[],
-    ask: (address: Address) => Promise<Answer | undefined>,
-  ): Promise<Answer | undefined> {
+    send: (address: Address) => Promise<Result | undefined>,
+  ): Promise<Result | undefined> {
     for (const node of new Set([this.#active ?? nodes[0]!, ...nodes])) {
-      const answer = await ask(node.controllerAddress)
-      if (answer === undefined) continue
+      const result = await send(node.controllerAddress)
+      if (result === undefined) continue
       this.#active = node
-      return answer
+      return result
     }
     return undefined
   }
 
-  #see(what: string, claim: Claim): void {
+  #recordLeader(what: string, claim: LeaderClaim): void {
     const known = this.#leaders.get(what)
     if (known === undefined) this.#leaders.set(what, claim)
     else if (known.leaderId !== claim.leaderId) {
@@ -167,8 +166,8 @@ export class ClusterView {
     if (known !== undefined) return known
     const { clock, net } = this.#doors
     const limits = { requestMsMax: this.#requestMsMax, responseBytesMax: 16 * 1024 * 1024 }
-    const made = await ClientConnection.open(address, { net, clock, clientId: 'view', ...limits })
-    this.#connections.set(address, made)
-    return made
+    const opened = await ClientConnection.open(address, { net, clock, clientId: 'view', ...limits })
+    this.#connections.set(address, opened)
+    return opened
   }
 }

@@ -1,8 +1,13 @@
 import { type LogFields, type Logger, type LogLevel } from '@samsa/base'
 import { type Prng, Simulation, type SimulationSettings } from '@samsa/testkit'
 import type { Operation } from '@samsa/testkit/history'
-import { ClientLife, type ClientPlace, ClusterClient, type Work } from './cluster-client.ts'
-import { CLIENT_PORT, ClusterNode, configOf, nameOf } from './cluster-node.ts'
+import {
+  ClientIncarnation,
+  type SimClientEnvironment,
+  ClusterClient,
+  type ClientWorkload,
+} from './cluster-client.ts'
+import { CLIENT_PORT, ClusterNode, clusterNodeConfig, hostNameOf } from './cluster-node.ts'
 import { OperatedCluster } from './operated-cluster.ts'
 
 export interface ClusterWorldOptions {
@@ -48,14 +53,16 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
     settings = {},
   }: ClusterWorldOptions) {
     const simulation = new Simulation({ seed, settings })
-    const hosts = Array.from({ length: nodes }, (_, index) => simulation.host(nameOf(index + 1)))
-    const place = {
+    const hosts = Array.from({ length: nodes }, (_, index) =>
+      simulation.host(hostNameOf(index + 1)),
+    )
+    const environment = {
       random: simulation.random('client/operator'),
       bootstrap: hosts.map(({ name }) => ({ host: name, port: CLIENT_PORT })),
       nowMs: () => simulation.nowMs,
       record: () => undefined,
     }
-    super(new ClientLife('operator', place, simulation.host('operator').doors))
+    super(new ClientIncarnation('operator', environment, simulation.host('operator').doors))
     this.simulation = simulation
     this.random = this.simulation.random('faults')
     this.history = []
@@ -69,15 +76,20 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
     this.nodes = hosts.map((host, index) => {
       const own = () => [...properties, ...ownProperties(index + 1)]
       const config = (id: number) =>
-        configOf(index + 1, nodes, [...own(), `node.id=${id}`], hasMoves ? 'dynamic' : 'static')
+        clusterNodeConfig(
+          index + 1,
+          nodes,
+          [...own(), `node.id=${id}`],
+          hasMoves ? 'dynamic' : 'static',
+        )
       return new ClusterNode(index + 1, host, config, this.#loggerOf(index), (node, error) =>
         this.onNodeFailure(node, error),
       )
     })
   }
 
-  client(name: string, work: Work): ClusterClient {
-    return new ClusterClient(this.#placeOf(name), work)
+  client(name: string, work: ClientWorkload): ClusterClient {
+    return new ClusterClient(this.#environmentOf(name), work)
   }
 
   after(ms: number, run: () => void): void {
@@ -88,11 +100,11 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
     this.simulation.fail(error)
   }
 
-  tell(what: string): void {
+  trace(what: string): void {
     this.#say?.(`${(this.simulation.nowMs / 1000).toFixed(3).padStart(8)} ${what}`)
   }
 
-  #placeOf(name: string): ClientPlace {
+  #environmentOf(name: string): SimClientEnvironment {
     return {
       host: this.simulation.host(name),
       random: this.simulation.random(`client/${name}`),
@@ -107,16 +119,18 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
   }
 
   #loggerOf(index: number): Logger {
-    return toldBy((level, message, fields) => {
+    return loggerFromCallback((level, message, fields) => {
       const node = this.nodes[index]!
       if (level !== 'info') this.onWarning?.(node, message)
       if (this.#say === undefined) return
-      this.tell(`${node.name} ${level}: ${message} ${JSON.stringify(fields ?? {})}`)
+      this.trace(`${node.name} ${level}: ${message} ${JSON.stringify(fields ?? {})}`)
     })
   }
 }
 
-function toldBy(log: (level: LogLevel, message: string, fields?: LogFields) => void): Logger {
+function loggerFromCallback(
+  log: (level: LogLevel, message: string, fields?: LogFields) => void,
+): Logger {
   const logger: Logger = {
     isEnabled: (level) => level !== 'debug' && level !== 'trace',
     log(level, message, fields) {

@@ -3,47 +3,47 @@ import type { ClusterClient } from './cluster-client.ts'
 import { type ClusterNode, SECOND_DIRECTORY } from './cluster-node.ts'
 import type { ClusterWorld } from './cluster-world.ts'
 import type { OffsetWatch } from './offset-watch.ts'
-import { type Operations, roles } from './operations.ts'
+import { type ClusterOperations, faultTargets } from './operations.ts'
 
 /** Time within which the cluster must be healthy again after a fault. */
-export const WHOLE_MS_MAX = 60_000
+export const HEALTHY_MS_MAX = 60_000
 const DOWN_MS_MAX = 8000
 const REST_MS_MAX = 3000
 
 /** Injects a fault into one node and removes it again. Resolves when the node is able to work again. */
-type Fault = (world: ClusterWorld, node: ClusterNode) => Promise<void>
+type NodeFault = (world: ClusterWorld, node: ClusterNode) => Promise<void>
 
 /** Resolves when the cluster is healthy enough for the next fault. */
-type Whole = (when: string) => Promise<void>
+type AwaitHealthy = (when: string) => Promise<void>
 
 /**
  * Waits for a random downtime. Half of the downtimes are so short that the node returns before its absence is
  * noticed, or while the controller is probing it.
  */
-function down({ operator, random }: ClusterWorld): Promise<void> {
-  return operator.pass(random.integer(random.chance(0.5) ? 250 : DOWN_MS_MAX))
+function waitDowntime({ operator, random }: ClusterWorld): Promise<void> {
+  return operator.sleep(random.integer(random.chance(0.5) ? 250 : DOWN_MS_MAX))
 }
 
 async function restart(world: ClusterWorld, node: ClusterNode): Promise<void> {
   await node.stop()
-  await down(world)
+  await waitDowntime(world)
   node.start()
 }
 
-const AMONG_NODES = 'loses its link to another node'
+const BROKEN_LINK = 'loses its link to another node'
 /** Data that a failed sync did not write is lost at the next power loss, so this fault needs other replicas. */
 const BAD_DISK = 'has a failing disk'
 const NEW_DISK = 'gets a new disk'
 
-const faults: Readonly<Record<string, Fault>> = {
+const faults: Readonly<Record<string, NodeFault>> = {
   async 'is killed'(world, node) {
     node.kill('process')
-    await down(world)
+    await waitDowntime(world)
     node.start()
   },
   async 'loses power'(world, node) {
     node.kill(world.random.pick(crashModes))
-    await down(world)
+    await waitDowntime(world)
     node.start()
   },
   async 'is shut down cleanly'(world, node) {
@@ -51,7 +51,7 @@ const faults: Readonly<Record<string, Fault>> = {
   },
   async 'is restarted twice'(world, node) {
     await restart(world, node)
-    await world.operator.pass(world.random.integer(1000))
+    await world.operator.sleep(world.random.integer(1000))
     await restart(world, node)
   },
   async [BAD_DISK](world, node) {
@@ -62,7 +62,7 @@ const faults: Readonly<Record<string, Fault>> = {
       .map((operation) =>
         volume.inject({ operation, code, path: SECOND_DIRECTORY, times: Number.POSITIVE_INFINITY }),
       )
-    await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
+    await world.operator.sleep(500 + world.random.integer(DOWN_MS_MAX))
     // The log directory is used again once the disk is repaired and the node has restarted.
     if (world.random.chance(0.5)) await node.stop()
     else node.kill('process')
@@ -71,36 +71,36 @@ const faults: Readonly<Record<string, Fault>> = {
   },
   async [NEW_DISK](world, node) {
     node.kill('process')
-    await down(world)
+    await waitDowntime(world)
     await node.replaceDisk()
     node.start()
   },
   async 'refuses connections'(world, node) {
-    const letIn = world.simulation.network.refuse(node.name)
-    await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
-    letIn()
+    const acceptAgain = world.simulation.network.refuse(node.name)
+    await world.operator.sleep(500 + world.random.integer(DOWN_MS_MAX))
+    acceptAgain()
   },
   async 'is frozen'(world, node) {
     const ms = 500 + world.random.integer(DOWN_MS_MAX)
     node.host.freeze(ms)
-    await world.operator.pass(ms)
+    await world.operator.sleep(ms)
   },
   async 'is isolated'(world, node) {
-    await cutting(world, (cuts) => cuts.isolate(node.name))
+    await withNetworkCuts(world, (cuts) => cuts.isolate(node.name))
   },
   async 'cannot send'(world, node) {
-    await cutting(world, (cuts) => {
+    await withNetworkCuts(world, (cuts) => {
       for (const { name } of world.simulation.hosts) cuts.cut(node.name, name)
     })
   },
   async 'cannot receive'(world, node) {
-    await cutting(world, (cuts) => {
+    await withNetworkCuts(world, (cuts) => {
       for (const { name } of world.simulation.hosts) cuts.cut(name, node.name)
     })
   },
-  async [AMONG_NODES](world, node) {
+  async [BROKEN_LINK](world, node) {
     const other = world.random.pick(world.nodes.filter((one) => one !== node))
-    await cutting(world, (cuts) => {
+    await withNetworkCuts(world, (cuts) => {
       cuts.cut(node.name, other.name)
       if (world.random.chance(0.5)) cuts.cut(other.name, node.name)
     })
@@ -108,17 +108,17 @@ const faults: Readonly<Record<string, Fault>> = {
 }
 
 /** The faults for runs with reassignments and voter changes: all of the above, and a few more. */
-const operatedFaults: Readonly<Record<string, Fault>> = {
+const operatedFaults: Readonly<Record<string, NodeFault>> = {
   ...faults,
   async 'has slow links'(world, node) {
-    const mend = world.simulation.network.delay(node.name, world.random.between(20, 1500))
-    await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
-    mend()
+    const removeDelay = world.simulation.network.delay(node.name, world.random.between(20, 1500))
+    await world.operator.sleep(500 + world.random.integer(DOWN_MS_MAX))
+    removeDelay()
   },
   async 'has a full partition disk'(world, node) {
     const where = { path: SECOND_DIRECTORY, times: Number.POSITIVE_INFINITY }
     const fault = node.host.volume.inject({ operation: 'write', code: 'DISK_FULL', ...where })
-    await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
+    await world.operator.sleep(500 + world.random.integer(DOWN_MS_MAX))
     fault.remove()
   },
   async 'has no disk space at all'(world, node) {
@@ -126,35 +126,35 @@ const operatedFaults: Readonly<Record<string, Fault>> = {
     const { sizeBytesMax } = volume
     volume.sizeBytesMax = volume.usedBytes + world.random.integer(2000)
     node.mayFail = true
-    await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
+    await world.operator.sleep(500 + world.random.integer(DOWN_MS_MAX))
     volume.sizeBytesMax = sizeBytesMax
     // A node that has just run out of disk space takes a moment to stop.
-    await world.operator.pass(1000)
+    await world.operator.sleep(1000)
     node.mayFail = false
     if (!node.isServing) node.start()
   },
   async 'loses all its disks'(world, node) {
     node.kill('process')
-    await down(world)
+    await waitDowntime(world)
     await node.wipe(node.id)
     node.start()
   },
   async 'is killed along with all other nodes'(world) {
     for (const node of world.nodes) node.kill('process')
-    await down(world)
+    await waitDowntime(world)
     for (const node of world.nodes) node.start()
   },
 }
 
-async function cutting(world: ClusterWorld, cut: (cuts: SimCuts) => void): Promise<void> {
+async function withNetworkCuts(world: ClusterWorld, cut: (cuts: SimCuts) => void): Promise<void> {
   const cuts = world.simulation.network.newCuts()
   cut(cuts)
-  await world.operator.pass(500 + world.random.integer(2 * DOWN_MS_MAX))
+  await world.operator.sleep(500 + world.random.integer(2 * DOWN_MS_MAX))
   cuts.heal()
 }
 
 /** Picks a random subset of the faults for this run. If all faults were always enabled, they would mask each other. */
-function someOf(names: readonly string[], random: Prng): readonly string[] {
+function pickSubset(names: readonly string[], random: Prng): readonly string[] {
   const chosen = names.filter(() => random.chance(0.5))
   return chosen.length > 0 ? chosen : names
 }
@@ -163,51 +163,53 @@ function someOf(names: readonly string[], random: Prng): readonly string[] {
  * Injects faults into one node at a time for `forMs`. The next fault waits until the node has recovered and all
  * replicas are in the ISR, because two nodes that both lose data may lose the only copies.
  */
-export async function harmOneByOne(world: ClusterWorld, forMs: number): Promise<void> {
+export async function injectFaultsOneByOne(world: ClusterWorld, forMs: number): Promise<void> {
   const { operator, random, simulation } = world
   const endMs = simulation.nowMs + forMs
   const possible = Object.keys(faults).filter(
-    (name) => world.nodes.length > 1 || ![AMONG_NODES, BAD_DISK, NEW_DISK].includes(name),
+    (name) => world.nodes.length > 1 || ![BROKEN_LINK, BAD_DISK, NEW_DISK].includes(name),
   )
-  const names = someOf(possible, random)
+  const names = pickSubset(possible, random)
   while (simulation.nowMs < endMs) {
-    await operator.pass(random.integer(REST_MS_MAX))
+    await operator.sleep(random.integer(REST_MS_MAX))
     const controller = random.chance(0.3) ? await world.activeController() : undefined
     const node = controller ?? random.pick(world.nodes)
     const name = random.pick(names)
-    world.tell(`${node.name} ${name}`)
-    world.saw(`${controller === undefined ? 'a node' : 'the active controller'} ${name}`)
+    world.trace(`${node.name} ${name}`)
+    world.countEvent(`${controller === undefined ? 'a node' : 'the active controller'} ${name}`)
     await faults[name]!(world, node)
-    world.tell(`${node.name} has recovered`)
-    await world.whole(`after ${node.name} ${name}`, WHOLE_MS_MAX)
-    world.tell('the cluster is healthy')
+    world.trace(`${node.name} has recovered`)
+    await world.awaitHealthy(`after ${node.name} ${name}`, HEALTHY_MS_MAX)
+    world.trace('the cluster is healthy')
   }
 }
 
 /** Injects faults during reassignments and voter changes. Faults target nodes by role, and some nodes are replaced. */
-export async function harmByRole(
+export async function injectFaultsByRole(
   world: ClusterWorld,
-  operations: Operations<ClusterNode>,
+  operations: ClusterOperations<ClusterNode>,
   watch: OffsetWatch,
   forMs: number,
 ): Promise<void> {
   const { operator, random, simulation } = world
   const endMs = simulation.nowMs + forMs
-  const names = someOf(Object.keys(operatedFaults), random)
-  const harm = async (): Promise<void> => {
-    await operator.pass(random.integer(REST_MS_MAX / 3))
-    const [node, role] = await operations.find(random.pick(roles), watch)
+  const names = pickSubset(Object.keys(operatedFaults), random)
+  const injectFault = async (): Promise<void> => {
+    await operator.sleep(random.integer(REST_MS_MAX / 3))
+    const [node, role] = await operations.find(random.pick(faultTargets), watch)
     const name = random.pick(names)
-    world.tell(`${node.name}, ${role}, ${name}`)
-    world.saw(`a node ${name}`)
-    world.saw(`a fault targets ${role}`)
+    world.trace(`${node.name}, ${role}, ${name}`)
+    world.countEvent(`a node ${name}`)
+    world.countEvent(`a fault targets ${role}`)
     await operatedFaults[name]!(world, node)
-    world.tell(`${node.name} has recovered`)
-    await operations.whole(`after ${node.name} ${name}`)
-    world.tell('the cluster is healthy')
+    world.trace(`${node.name} has recovered`)
+    await operations.awaitHealthy(`after ${node.name} ${name}`)
+    world.trace('the cluster is healthy')
   }
   while (simulation.nowMs < endMs) {
-    await (random.chance(0.1) ? operations.replace(random.pick(world.nodes), harm) : harm())
+    await (random.chance(0.1)
+      ? operations.replace(random.pick(world.nodes), injectFault)
+      : injectFault())
   }
 }
 
@@ -218,7 +220,7 @@ export async function harmByRole(
 export async function killCoordinator(
   world: ClusterWorld,
   watch: OffsetWatch,
-  whole: Whole,
+  awaitHealthy: AwaitHealthy,
 ): Promise<void> {
   const node = await new Promise<ClusterNode | undefined>((resolve) => {
     // Time out, because all group members may be down.
@@ -229,58 +231,65 @@ export async function killCoordinator(
   })
   world.onOperation = undefined
   if (node === undefined) return
-  world.tell(`${node.name} is killed after a commit`)
-  world.saw('the coordinator is killed after a commit')
+  world.trace(`${node.name} is killed after a commit`)
+  world.countEvent('the coordinator is killed after a commit')
   for (const other of world.nodes) {
     if (other !== node) world.simulation.network.reset(node.name, other.name)
   }
   node.kill('process')
-  await world.operator.pass(1000)
+  await world.operator.sleep(1000)
   node.start()
-  await whole(`after ${node.name} was killed as the coordinator`)
+  await awaitHealthy(`after ${node.name} was killed as the coordinator`)
 }
 
 /** Stops and starts each node in turn, as in a rolling upgrade. */
-export async function restartInTurn(world: ClusterWorld, whole: Whole): Promise<void> {
+export async function rollingRestart(
+  world: ClusterWorld,
+  awaitHealthy: AwaitHealthy,
+): Promise<void> {
   for (const node of world.nodes) {
-    await world.operator.pass(world.random.integer(REST_MS_MAX))
-    world.tell(`${node.name} is restarted`)
-    world.saw('a node is restarted in a rolling restart')
+    await world.operator.sleep(world.random.integer(REST_MS_MAX))
+    world.trace(`${node.name} is restarted`)
+    world.countEvent('a node is restarted in a rolling restart')
     await restart(world, node)
-    await whole(`after ${node.name} was restarted`)
-    world.tell('the cluster is healthy')
+    await awaitHealthy(`after ${node.name} was restarted`)
+    world.trace('the cluster is healthy')
   }
 }
 
 /** Checks that a node whose heartbeats reach the controller is not fenced, despite other network faults. */
-export async function harmNobody(world: ClusterWorld): Promise<void> {
+export async function injectHarmlessFaults(world: ClusterWorld): Promise<void> {
   const { network } = world.simulation
   const controller = (await world.activeController())!
   const node = world.random.pick(world.nodes.filter((one) => one !== controller))
-  const letIn = network.refuse(node.name)
-  await ensureItServes(world, node, 'refuses connections')
-  letIn()
+  const acceptAgain = network.refuse(node.name)
+  await ensureNotFenced(world, node, 'refuses connections')
+  acceptAgain()
   // Only existing connections go silent; new ones work.
   network.silence(node.name, controller.name)
-  await ensureItServes(world, node, 'receives nothing on existing connections')
+  await ensureNotFenced(world, node, 'receives nothing on existing connections')
   network.reset(node.name, controller.name)
 }
 
-async function ensureItServes(world: ClusterWorld, node: ClusterNode, what: string): Promise<void> {
-  world.tell(`${node.name} ${what}`)
-  world.saw(`a node ${what}, with no other fault`)
+async function ensureNotFenced(
+  world: ClusterWorld,
+  node: ClusterNode,
+  what: string,
+): Promise<void> {
+  world.trace(`${node.name} ${what}`)
+  world.countEvent(`a node ${what}, with no other fault`)
   const other = world.nodes.find((one) => one !== node)!
   const endMs = world.simulation.nowMs + DOWN_MS_MAX
   while (world.simulation.nowMs < endMs) {
-    if ((await world.view.hasServing(other, node)) === false) {
+    if ((await world.view.listsBroker(other, node)) === false) {
       throw new Error(`${node.name} ${what}, and was fenced although it is alive`)
     }
-    await world.operator.pass(100)
+    await world.operator.sleep(100)
   }
 }
 
 /** Breaks connections and crashes clients in the background. No acknowledged operation may be affected. */
-export function nag(
+export function injectClientFaults(
   world: ClusterWorld,
   clients: readonly ClusterClient[],
   isOver: () => boolean,

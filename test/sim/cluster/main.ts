@@ -14,7 +14,13 @@
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { campaign, carryOut, type Order, type Outcome, replayOf } from './campaign.ts'
+import {
+  runClusterCampaign,
+  runSeed,
+  type SeedRequest,
+  type SeedResult,
+  replayCommand,
+} from './campaign.ts'
 import { expectedEvents } from './disasters/survive-disasters.ts'
 
 const SEEDS = 100
@@ -34,7 +40,7 @@ const { values } = parseArgs({
   },
 })
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -52,7 +58,7 @@ if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= nodesMin && node
 }
 
 /** With `--disasters` and without `--nodes`, every third seed gets a fourth broker. */
-function orderOf(seed: number): Order {
+function requestOf(seed: number): SeedRequest {
   const isLarger = hasDisasters && values.nodes === undefined && seed % 3 === 0
   return { seed, nodes: isLarger ? nodes + 1 : nodes, hasMoves, hasDisasters }
 }
@@ -62,7 +68,7 @@ const seen = new Map<string, number>()
 const failedSeeds: number[] = []
 let [passed, failed, simulatedMs] = [0, 0, 0]
 
-function take(outcome: Outcome): void {
+function recordResult(outcome: SeedResult): void {
   const { failure, seed } = outcome
   simulatedMs += outcome.simulatedMs
   for (const [what, times] of outcome.seen) seen.set(what, (seen.get(what) ?? 0) + times)
@@ -71,23 +77,25 @@ function take(outcome: Outcome): void {
     failed++
     failedSeeds.push(seed)
     const seconds = (outcome.simulatedMs / 1000).toFixed(3)
-    say(`FAIL seed ${seed}, after ${seconds} s: ${failure}\n     ${replayOf(orderOf(seed))}`)
+    print(
+      `FAIL seed ${seed}, after ${seconds} s: ${failure}\n     ${replayCommand(requestOf(seed))}`,
+    )
   }
-  if ((passed + failed) % PROGRESS_SEEDS === 0) say(`${passed + failed} of ${seeds} seeds`)
+  if ((passed + failed) % PROGRESS_SEEDS === 0) print(`${passed + failed} of ${seeds} seeds`)
   if (values.bail && failed > 0) finish()
 }
 
 function finish(): never {
   for (const what of [...seen.keys()].sort()) {
-    say(`${String(seen.get(what)).padStart(9)} times ${what}`)
+    print(`${String(seen.get(what)).padStart(9)} times ${what}`)
   }
   const seconds = (performance.now() - startMs) / 1000
-  say(`${(simulatedMs / 1000).toFixed(0)} simulated seconds in ${seconds.toFixed(0)} s`)
-  if (failedSeeds.length > 0) say(`Failed seeds: ${failedSeeds.join(', ')}`)
+  print(`${(simulatedMs / 1000).toFixed(0)} simulated seconds in ${seconds.toFixed(0)} s`)
+  if (failedSeeds.length > 0) print(`Failed seeds: ${failedSeeds.join(', ')}`)
   const missed = hasDisasters && passed >= SEEDS ? expectedEvents.filter((it) => !seen.has(it)) : []
-  for (const event of missed) say(`FAIL never reached: ${event}`)
+  for (const event of missed) print(`FAIL never reached: ${event}`)
   failed += missed.length
-  say(`\n${passed} passed, ${failed} failed`)
+  print(`\n${passed} passed, ${failed} failed`)
   process.exit(failed === 0 && passed === seeds ? 0 : 1)
 }
 
@@ -95,14 +103,14 @@ function finish(): never {
 process.once('SIGINT', finish)
 process.once('SIGTERM', finish)
 
-const orders = Array.from({ length: seeds }, (_, index) => orderOf(first + index))
+const orders = Array.from({ length: seeds }, (_, index) => requestOf(first + index))
 if (seeds === 1) {
-  const outcome = await carryOut(orders[0]!, values.trace ? say : undefined)
-  take(outcome)
-  const { hash } = await carryOut(orders[0]!)
+  const outcome = await runSeed(orders[0]!, values.trace ? print : undefined)
+  recordResult(outcome)
+  const { hash } = await runSeed(orders[0]!)
   if (hash !== outcome.hash) {
     failed++
-    say(`FAIL seed ${first} is not deterministic: trace hashes ${outcome.hash} and ${hash}`)
+    print(`FAIL seed ${first} is not deterministic: trace hashes ${outcome.hash} and ${hash}`)
   }
-} else await campaign(orders, Math.max(1, Number(values.processes) || 1), take)
+} else await runClusterCampaign(orders, Math.max(1, Number(values.processes) || 1), recordResult)
 finish()

@@ -1,8 +1,8 @@
-import { carryOut, type Order } from './campaign.ts'
+import { runSeed, type SeedRequest } from './campaign.ts'
 
 /** Worker process of a cluster campaign: runs each seed that the parent sends. */
-process.on('message', (order: Order) => {
-  void carryOut(order).then((outcome) => process.send!(outcome))
+process.on('message', (order: SeedRequest) => {
+  void runSeed(order).then((outcome) => process.send!(outcome))
 })
 // The parent has disconnected, so the result of the current run is no longer needed.
 process.on('disconnect', () => process.exit())

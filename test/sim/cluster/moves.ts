@@ -18,15 +18,15 @@ const PAUSE_MS_MAX = 2500
  * Longest delay before a reassignment is cancelled, replaced or reverted. Some reassignments complete within it and
  * others do not.
  */
-const SECOND_THOUGHT_MS_MAX = 150
-const STANDSTILL_MS_MAX = 1500
+const CHANGE_DELAY_MS_MAX = 150
+const ZERO_RATE_MS_MAX = 1500
 const SIDES = ['leader', 'follower'] as const
 
 /**
  * Expected errors of a cancellation: the reassignment has already completed, or only its new replicas are in the
  * ISR.
  */
-const cancelRefusals: ReadonlySet<number | undefined> = new Set([
+const expectedCancelErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
   ErrorCode.INVALID_REPLICA_ASSIGNMENT,
 ])
@@ -35,24 +35,26 @@ const cancelRefusals: ReadonlySet<number | undefined> = new Set([
  * Expected errors of AlterReplicaLogDirs: the broker does not have the topic or replica yet, no longer has it, or
  * has a failed or full disk.
  */
-const directoryRefusals: ReadonlySet<number> = new Set([
+const expectedDirectoryErrors: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.REPLICA_NOT_AVAILABLE,
   ErrorCode.KAFKA_STORAGE_ERROR,
 ])
 
-export interface Place extends NewReassignment {
+export interface ReplicaAssignment extends NewReassignment {
   readonly replicas: readonly number[]
 }
 
-export interface MoveLimits {
+export interface ReassignmentLimits {
   /** Smallest replication factor to assign. At least 2, because a power loss may cost one replica its unsynced data. */
   readonly replicasMin: number
   /** Approximate total write rate of the producers. */
   readonly loadBytesPerSecond: number
 }
 
-export async function placesOf({ admin }: OperatedCluster): Promise<readonly Place[]> {
+export async function listAssignments({
+  admin,
+}: OperatedCluster): Promise<readonly ReplicaAssignment[]> {
   return (await admin.listTopics()).flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partition, replicas }) => ({ topic, partition, replicas })),
   )
@@ -62,16 +64,16 @@ export async function placesOf({ admin }: OperatedCluster): Promise<readonly Pla
  * Keeps reassigning partitions of all topics to random brokers and log directories, under changing throttles and
  * regardless of faults. Some reassignments are immediately cancelled, replaced or reverted.
  */
-export class Moves {
+export class RandomReassigner {
   /** The node that is being drained. It gets no new replicas. */
   leaving: OperatedNode | undefined
   readonly #cluster: OperatedCluster
   readonly #random: Prng
-  readonly #limits: MoveLimits
+  readonly #limits: ReassignmentLimits
   readonly #view: ClusterView
   readonly #startMs: number
 
-  constructor(cluster: OperatedCluster, random: Prng, limits: MoveLimits) {
+  constructor(cluster: OperatedCluster, random: Prng, limits: ReassignmentLimits) {
     this.leaving = undefined
     this.#cluster = cluster
     this.#random = random
@@ -83,33 +85,33 @@ export class Moves {
   async run(isOver: () => boolean): Promise<void> {
     const random = this.#random
     while (!isOver()) {
-      if (random.chance(0.4)) await this.#unlessUnanswered(this.#changeThrottles())
-      await this.#unlessUnanswered(this.#moveSome())
-      await this.#cluster.operator.pass(random.integer(PAUSE_MS_MAX))
+      if (random.chance(0.4)) await this.#ignoreTimeout(this.#changeThrottles())
+      await this.#ignoreTimeout(this.#reassignSome())
+      await this.#cluster.operator.sleep(random.integer(PAUSE_MS_MAX))
     }
     this.#view.close()
   }
 
   /** Picks random replicas for each of these partitions. */
-  anywhere(places: readonly Place[]): readonly Place[] {
+  pickReplicas(assignments: readonly ReplicaAssignment[]): readonly ReplicaAssignment[] {
     const random = this.#random
-    return places.map((place) => {
+    return assignments.map((assignment) => {
       const ids = this.#stayingIds()
       const length = random.between(Math.min(this.#limits.replicasMin, ids.length), ids.length)
       const replicas = Array.from({ length }, () => ids.splice(random.integer(ids.length), 1)[0]!)
-      return { ...place, replicas }
+      return { ...assignment, replicas }
     })
   }
 
-  async order(what: string, moves: readonly NewReassignment[]): Promise<void> {
+  async reassign(what: string, reassignments: readonly NewReassignment[]): Promise<void> {
     const cluster = this.#cluster
-    if (moves.length === 0) return
-    cluster.tell(`reassignments are ${what}: ${JSON.stringify(moves.map(Object.values))}`)
-    const outcomes = await cluster.admin.alterPartitionReassignments(moves)
+    if (reassignments.length === 0) return
+    cluster.trace(`reassignments are ${what}: ${JSON.stringify(reassignments.map(Object.values))}`)
+    const outcomes = await cluster.admin.alterPartitionReassignments(reassignments)
     for (const [index, outcome] of outcomes.entries()) {
-      const { replicas } = moves[index]!
-      if (outcome.ok) cluster.saw(`a reassignment is ${what}`)
-      else if (replicas === null && cancelRefusals.has(outcome.failure.errorCode)) continue
+      const { replicas } = reassignments[index]!
+      if (outcome.ok) cluster.countEvent(`a reassignment is ${what}`)
+      else if (replicas === null && expectedCancelErrors.has(outcome.failure.errorCode)) continue
       else if (replicas?.every((id) => this.#stayingIds().includes(id)) !== false) {
         throw outcome.failure
       }
@@ -120,46 +122,50 @@ export class Moves {
     return this.#cluster.nodes.filter((node) => node !== this.leaving).map(({ id }) => id)
   }
 
-  async #unlessUnanswered(work: Promise<void>): Promise<boolean> {
+  async #ignoreTimeout(work: Promise<void>): Promise<boolean> {
     try {
       await work
       return true
     } catch (error) {
       if (!(error instanceof ClientError) || error.code !== 'CLIENT_TIMED_OUT') throw error
-      this.#cluster.saw('an admin request times out')
+      this.#cluster.countEvent('an admin request times out')
       return false
     }
   }
 
-  async #moveSome(): Promise<void> {
+  async #reassignSome(): Promise<void> {
     const random = this.#random
-    const places = await placesOf(this.#cluster)
+    const assignments = await listAssignments(this.#cluster)
     const staying = this.#stayingIds()
-    const astray = places.filter(({ replicas }) => replicas.some((id) => !staying.includes(id)))
-    if (astray.length > 0) return this.order('started', this.anywhere(astray))
-    const chosen = places.filter(() => random.chance(0.4))
-    await this.order('started', this.anywhere(chosen))
-    await this.#cluster.operator.pass(random.integer(SECOND_THOUGHT_MS_MAX))
-    const cancels = chosen.map((place) => ({ ...place, replicas: null }))
-    if (random.chance(0.2)) await this.order('cancelled', cancels)
-    if (random.chance(0.2)) await this.order('replaced', this.anywhere(chosen))
-    if (random.chance(0.2)) await this.order('reverted', chosen)
-    for (const place of places) if (random.chance(0.25)) await this.#changeDirectory(place)
+    const astray = assignments.filter(({ replicas }) =>
+      replicas.some((id) => !staying.includes(id)),
+    )
+    if (astray.length > 0) return this.reassign('started', this.pickReplicas(astray))
+    const chosen = assignments.filter(() => random.chance(0.4))
+    await this.reassign('started', this.pickReplicas(chosen))
+    await this.#cluster.operator.sleep(random.integer(CHANGE_DELAY_MS_MAX))
+    const cancels = chosen.map((assignment) => ({ ...assignment, replicas: null }))
+    if (random.chance(0.2)) await this.reassign('cancelled', cancels)
+    if (random.chance(0.2)) await this.reassign('replaced', this.pickReplicas(chosen))
+    if (random.chance(0.2)) await this.reassign('reverted', chosen)
+    for (const assignment of assignments)
+      if (random.chance(0.25)) await this.#changeDirectory(assignment)
   }
 
-  async #changeDirectory({ partition, replicas, topic }: Place): Promise<void> {
+  async #changeDirectory({ partition, replicas, topic }: ReplicaAssignment): Promise<void> {
     const cluster = this.#cluster
     const node = cluster.nodeOf(this.#random.pick(replicas))
     if (node?.isServing !== true) return
     const path = this.#random.pick(node.directories)
-    cluster.tell(`moving ${topic}-${partition} to ${path} on ${node.name}`)
+    cluster.trace(`moving ${topic}-${partition} to ${path} on ${node.name}`)
     const topics = [alterReplicaLogDirsRequestDirTopic({ name: topic, partitions: [partition] })]
     const dirs = [alterReplicaLogDirsRequestDir({ path, topics })]
     const request = alterReplicaLogDirsRequest({ dirs })
-    const response = await this.#view.ask(node.address, alterReplicaLogDirsApi, request)
+    const response = await this.#view.send(node.address, alterReplicaLogDirsApi, request)
     const errorCode = response?.results[0]?.partitions[0]?.errorCode
-    if (errorCode === ErrorCode.NONE) cluster.saw('a move between log directories is started')
-    else if (errorCode !== undefined && !directoryRefusals.has(errorCode)) {
+    if (errorCode === ErrorCode.NONE)
+      cluster.countEvent('a move between log directories is started')
+    else if (errorCode !== undefined && !expectedDirectoryErrors.has(errorCode)) {
       throw new Error(
         `${node.name} rejected moving ${topic}-${partition} to ${path}: ${errorName(errorCode)}`,
       )
@@ -170,15 +176,15 @@ export class Moves {
   async #changeThrottles(): Promise<void> {
     const random = this.#random
     if (random.chance(0.2)) {
-      await this.#unlessUnanswered(this.#throttle(0))
-      await this.#cluster.operator.pass(random.integer(STANDSTILL_MS_MAX))
+      await this.#ignoreTimeout(this.#throttle(0))
+      await this.#cluster.operator.sleep(random.integer(ZERO_RATE_MS_MAX))
     }
     // A leader sends the produced load to each follower. The rest of the rate copies all existing data in a few
     // seconds.
     const seconds = (this.#cluster.operator.nowMs() - this.#startMs) / 1000
     const loads = 2 * this.#cluster.nodes.length + seconds * (0.15 + random.fraction() / 2)
     const rate = Math.round(this.#limits.loadBytesPerSecond * loads)
-    while (!(await this.#unlessUnanswered(this.#throttle(rate))));
+    while (!(await this.#ignoreTimeout(this.#throttle(rate))));
   }
 
   async #throttle(rate: number): Promise<void> {
@@ -198,7 +204,7 @@ export class Moves {
         '',
       ])
     }
-    cluster.tell(
+    cluster.trace(
       `throttle rate is ${rate} bytes/s for replicas ${JSON.stringify(Object.values(lists))}`,
     )
     const outcomes = await cluster.admin.alterConfigs([
@@ -206,6 +212,6 @@ export class Moves {
       { type: 'topic', name: TOPIC, set: lists },
     ])
     for (const outcome of outcomes) valueOf(outcome)
-    cluster.saw('throttles are changed')
+    cluster.countEvent('throttles are changed')
   }
 }

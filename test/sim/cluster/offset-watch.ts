@@ -9,7 +9,7 @@ import {
   offsetFetchRequest,
   offsetFetchRequestTopic,
 } from '@samsa/protocol'
-import type { ClientLife } from './cluster-client.ts'
+import type { ClientIncarnation } from './cluster-client.ts'
 import type { OperatedCluster } from './operated-cluster.ts'
 import { PARTITIONS, TOPIC } from './producing.ts'
 import { GROUP } from './reading.ts'
@@ -51,57 +51,68 @@ export class OffsetWatch {
     this.#busy = new Set()
   }
 
-  async run(life: ClientLife): Promise<void> {
+  async run(incarnation: ClientIncarnation): Promise<void> {
     // Start at the slow poll interval, because the group has no coordinator yet.
     let failures = FAIL_OVER_TRIES_MAX
-    while (!life.isOver) {
-      this.coordinatorId = await this.#round(life)
+    while (!incarnation.isOver) {
+      this.coordinatorId = await this.#round(incarnation)
       failures = this.coordinatorId === undefined ? failures + 1 : 0
       const isFailingOver = failures > 0 && failures < FAIL_OVER_TRIES_MAX
-      await life.pass(isFailingOver ? FAIL_OVER_PAUSE_MS : life.random.integer(this.#pauseMsMax))
+      await incarnation.sleep(
+        isFailingOver ? FAIL_OVER_PAUSE_MS : incarnation.random.integer(this.#pauseMsMax),
+      )
     }
     for (const connection of this.#connections.values()) connection.close()
   }
 
-  async #round(life: ClientLife): Promise<number | undefined> {
-    const asked = { client: life.name, group: GROUP, topic: TOPIC }
+  async #round(incarnation: ClientIncarnation): Promise<number | undefined> {
+    const fetched = { client: incarnation.name, group: GROUP, topic: TOPIC }
     for (const partition of partitionIndexes)
-      life.record({ kind: 'offsetAsked', ...asked, partition })
-    const id = await this.#findCoordinator(life)
+      incarnation.record({ kind: 'offsetAsked', ...fetched, partition })
+    const id = await this.#findCoordinator(incarnation)
     if (id === undefined) return undefined
     const request = offsetFetchRequest({
       groupId: GROUP,
       topics: [offsetFetchRequestTopic({ name: TOPIC, partitionIndexes })],
-      requireStable: life.random.chance(0.2),
+      requireStable: incarnation.random.chance(0.2),
     })
-    const response = await this.#ask(life, id, (node) => node.send(offsetFetchApi, 7, request))
+    const response = await this.#send(incarnation, id, (node) =>
+      node.send(offsetFetchApi, 7, request),
+    )
     if (response?.errorCode !== ErrorCode.NONE) return undefined
     for (const { committedOffset, errorCode, partitionIndex: partition } of response.topics[0]!
       .partitions) {
       if (errorCode !== ErrorCode.NONE) continue
-      life.record({ kind: 'offsetFetched', ...asked, partition, offset: Number(committedOffset) })
+      incarnation.record({
+        kind: 'offsetFetched',
+        ...fetched,
+        partition,
+        offset: Number(committedOffset),
+      })
     }
-    this.#world.saw('offsets are fetched from the coordinator')
+    this.#world.countEvent('offsets are fetched from the coordinator')
     return id
   }
 
-  async #findCoordinator(life: ClientLife): Promise<number | undefined> {
+  async #findCoordinator(incarnation: ClientIncarnation): Promise<number | undefined> {
     const { nodes } = this.#world
-    const answers = new Map(nodes.map(({ id }) => [id, this.#ask(life, id, leadershipAt)]))
-    const known = await firstOf([...answers.values()], Math.max(1, nodes.length - 1))
+    const responses = new Map(
+      nodes.map(({ id }) => [id, this.#send(incarnation, id, leadershipAt)]),
+    )
+    const known = await firstOf([...responses.values()], Math.max(1, nodes.length - 1))
     const [latest] = known.toSorted((one, other) => other.leaderEpoch - one.leaderEpoch)
     if (latest === undefined) return undefined
     // The leader itself must report that epoch. Otherwise it could still serve from an earlier epoch that it led.
-    const own = await answers.get(latest.leaderId)
+    const own = await responses.get(latest.leaderId)
     return own?.leaderEpoch === latest.leaderEpoch ? latest.leaderId : undefined
   }
 
   /** Sends a request to a node; undefined if it does not respond. */
-  async #ask<Answer>(
-    { name: clientId, options: { clock, net } }: ClientLife,
+  async #send<Response>(
+    { name: clientId, options: { clock, net } }: ClientIncarnation,
     id: number,
-    send: (connection: ClientConnection) => Promise<Answer>,
-  ): Promise<Answer | undefined> {
+    send: (connection: ClientConnection) => Promise<Response>,
+  ): Promise<Response | undefined> {
     const address = this.#world.nodeOf(id)?.address
     if (address === undefined || this.#busy.has(id)) return undefined
     this.#busy.add(id)
@@ -131,15 +142,15 @@ async function leadershipAt(node: ClientConnection): Promise<Leadership | undefi
 }
 
 /** Resolves with the first `count` responses, or with none if fewer arrive. */
-function firstOf<Answer>(
-  answers: readonly Promise<Answer | undefined>[],
+function firstOf<Response>(
+  responses: readonly Promise<Response | undefined>[],
   count: number,
-): Promise<readonly Answer[]> {
+): Promise<readonly Response[]> {
   return new Promise((resolve) => {
-    const found: Answer[] = []
-    const taken = answers.map(async (coming) => {
-      const answer = await coming
-      if (answer !== undefined && found.push(answer) === count) resolve(found)
+    const found: Response[] = []
+    const taken = responses.map(async (coming) => {
+      const response = await coming
+      if (response !== undefined && found.push(response) === count) resolve(found)
     })
     void Promise.all(taken).then(() => resolve([]))
   })

@@ -1,9 +1,9 @@
 import { Admin, ClientError } from '@samsa/client'
-import type { ClientLife } from './cluster-client.ts'
+import type { ClientIncarnation } from './cluster-client.ts'
 import { ClusterView } from './cluster-view.ts'
 import type { OperatedNode } from './operated-node.ts'
 
-const LOOK_AGAIN_MS = 100
+const POLL_MS = 100
 /**
  * Timeout for forwarded requests. If a broker's connection to the controller goes silent, the broker forwards
  * nothing until that connection times out.
@@ -11,19 +11,19 @@ const LOOK_AGAIN_MS = 100
 const FORWARDED_MS_MAX = 90_000
 
 /** Checks a condition. Returns why it is not met, or undefined if it is. */
-export type Look = () => string | undefined | Promise<string | undefined>
+export type ConditionCheck = () => string | undefined | Promise<string | undefined>
 
 /** An administrator's view of a cluster, whether simulated or made of real processes. */
 export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> {
   abstract readonly nodes: readonly Node[]
   /** The administrator's client, which no fault affects. */
-  readonly operator: ClientLife
+  readonly operator: ClientIncarnation
   readonly admin: Admin
   readonly view: ClusterView
   /** How often each fault was injected and each rare event occurred. */
   readonly seen: Map<string, number>
 
-  constructor(operator: ClientLife) {
+  constructor(operator: ClientIncarnation) {
     this.operator = operator
     this.admin = new Admin(operator.options)
     this.view = new ClusterView(operator.options)
@@ -34,14 +34,14 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
   abstract fail(error: Error): void
 
   /** Writes a line to the run's debugging trace. */
-  abstract tell(what: string): void
+  abstract trace(what: string): void
 
-  saw(what: string): void {
+  countEvent(what: string): void {
     this.seen.set(what, (this.seen.get(what) ?? 0) + 1)
   }
 
   /** Polls `missing` until it reports no problem. After `withinMs`, throws with the last problem that it reported. */
-  async eventually(what: string, withinMs: number, missing: Look): Promise<void> {
+  async eventually(what: string, withinMs: number, missing: ConditionCheck): Promise<void> {
     const endMs = this.operator.nowMs() + withinMs
     for (;;) {
       const left = await missing()
@@ -49,23 +49,23 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
       if (this.operator.nowMs() >= endMs) {
         throw new Error(`timed out after ${withinMs} ms waiting until ${what}: ${left}`)
       }
-      await this.operator.pass(LOOK_AGAIN_MS)
+      await this.operator.sleep(POLL_MS)
     }
   }
 
   /** Waits until all nodes are serving and report a leader and a full ISR for every partition. */
-  async whole(when: string, withinMs: number): Promise<void> {
-    await this.eventually(`the cluster is healthy ${when}`, withinMs, () => this.whatIsMissing())
+  async awaitHealthy(when: string, withinMs: number): Promise<void> {
+    await this.eventually(`the cluster is healthy ${when}`, withinMs, () => this.findProblem())
   }
 
   /**
    * Returns why the cluster is not healthy, or undefined. The replicas in `adding`, written as `topic-0:1`, may be
    * outside the ISR.
    */
-  async whatIsMissing(adding?: ReadonlySet<string>): Promise<string | undefined> {
+  async findProblem(adding?: ReadonlySet<string>): Promise<string | undefined> {
     for (const node of this.nodes) {
       const missing = node.isServing ? undefined : `${node.name} is not serving`
-      const found = missing ?? (await this.view.whatIsMissing(node, adding))
+      const found = missing ?? (await this.view.findProblem(node, adding))
       if (found !== undefined) return found
     }
     return undefined
@@ -80,7 +80,7 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
         return undefined
       } catch (error) {
         if (!(error instanceof ClientError) || error.code !== 'CLIENT_TIMED_OUT') throw error
-        this.saw('DescribeQuorum times out in a healthy cluster')
+        this.countEvent('DescribeQuorum times out in a healthy cluster')
         return error.message
       }
     })

@@ -1,6 +1,6 @@
 import { type Acks, ClientError, Producer } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import type { ClientLife, Work } from './cluster-client.ts'
+import type { ClientIncarnation, ClientWorkload } from './cluster-client.ts'
 
 export const TOPIC = 'story'
 export const PARTITIONS = 3
@@ -23,23 +23,29 @@ export function valueOf(record: { readonly value: Uint8Array | null }): string {
 }
 
 /** Returns a workload that sends bursts of records with unique values, and records each result in the history. */
-export function producing(
+export function producerWorkload(
   acks: Acks,
   onAcknowledged: (sentAtMs: number) => void,
   pauseMsMax = 200,
-): Work {
-  return async (life) => {
-    const deliveryMsMax = life.random.between(2000, 15_000)
+): ClientWorkload {
+  return async (incarnation) => {
+    const deliveryMsMax = incarnation.random.between(2000, 15_000)
     const settings = { acks, deliveryMsMax, batchBytesMax: BATCH_BYTES_MAX - 500, lingerMs: 2 }
-    const producer = new Producer({ ...life.options, ...settings })
+    const producer = new Producer({ ...incarnation.options, ...settings })
     const sending = new Set<Promise<void>>()
-    for (let sent = 0; !life.isOver;) {
-      for (let left = life.random.between(1, BURST_MAX); left > 0; left--) {
-        const one = sendOne(life, producer, acks, `${life.name}/${sent++}`, onAcknowledged)
+    for (let sent = 0; !incarnation.isOver;) {
+      for (let left = incarnation.random.between(1, BURST_MAX); left > 0; left--) {
+        const one = sendOne(
+          incarnation,
+          producer,
+          acks,
+          `${incarnation.name}/${sent++}`,
+          onAcknowledged,
+        )
         sending.add(one)
         void one.then(() => sending.delete(one))
       }
-      await life.pass(life.random.integer(pauseMsMax))
+      await incarnation.sleep(incarnation.random.integer(pauseMsMax))
     }
     await Promise.all(sending)
     await producer.close()
@@ -47,7 +53,7 @@ export function producing(
 }
 
 async function sendOne(
-  { nowMs, random, record }: ClientLife,
+  { nowMs, random, record }: ClientIncarnation,
   producer: Producer,
   acks: Acks,
   value: string,

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '@samsa/base'
 import { ClientError, type ConsumedRecord, Consumer } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
-import type { ClientLife, Work } from './cluster-client.ts'
+import type { ClientIncarnation, ClientWorkload } from './cluster-client.ts'
 import type { OperatedCluster } from './operated-cluster.ts'
 import { PARTITIONS, TOPIC, valueOf } from './producing.ts'
 
@@ -12,40 +12,40 @@ const CONSUMED_MS_MAX = 60_000
 /** The client's minimum retry backoff. */
 const RETRY_MS_MIN = 80
 
-function told(life: ClientLife, records: readonly ConsumedRecord[]): void {
+function recordReads(incarnation: ClientIncarnation, records: readonly ConsumedRecord[]): void {
   for (const one of records) {
     const { highWatermark, leaderEpoch: epoch, offset, partition, topic } = one
-    const place = { client: life.name, topic, partition, offset }
-    life.record({ kind: 'read', ...place, value: valueOf(one), epoch, highWatermark })
+    const place = { client: incarnation.name, topic, partition, offset }
+    incarnation.record({ kind: 'read', ...place, value: valueOf(one), epoch, highWatermark })
   }
 }
 
-function beginAt(
-  life: ClientLife,
+function recordPositions(
+  incarnation: ClientIncarnation,
   consumer: Consumer,
   partitions: readonly TopicPartition[],
 ): void {
   for (const { partition, topic } of partitions) {
     const offset = consumer.position({ topic, partition })
-    life.record({ kind: 'position', client: life.name, topic, partition, offset })
+    incarnation.record({ kind: 'position', client: incarnation.name, topic, partition, offset })
   }
 }
 
 /** Workload of a group member: consumes its assigned partitions and occasionally commits. */
-export const inGroup: Work = async (life) => {
-  const { name: client, random, record } = life
+export const groupMemberWorkload: ClientWorkload = async (incarnation) => {
+  const { name: client, random, record } = incarnation
   const times = { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000, rebalanceTimeoutMs: 8000 }
   const settings = { ...times, groupId: GROUP, offsetReset: 'earliest' } as const
-  const consumer = new Consumer({ ...life.options, ...settings, groupRequestMsMax: 12_000 })
+  const consumer = new Consumer({ ...incarnation.options, ...settings, groupRequestMsMax: 12_000 })
   const commit = async (): Promise<void> => {
     const offsets = consumer.assignment.flatMap(({ partition, topic }) => {
       const offset = consumer.position({ topic, partition })
       return offset < 0 ? [] : [{ topic, partition, offset }]
     })
     for (const at of offsets) record({ kind: 'commit', client, group: GROUP, ...at })
-    const sentAtMs = life.nowMs()
+    const sentAtMs = incarnation.nowMs()
     await consumer.commit(offsets)
-    if (life.nowMs() - sentAtMs >= RETRY_MS_MIN) {
+    if (incarnation.nowMs() - sentAtMs >= RETRY_MS_MIN) {
       // The commit may have been retried, and the abandoned request may still arrive after later commits.
       const lost = { client: `${client}/given-up`, group: GROUP }
       for (const at of offsets) record({ kind: 'commit', ...lost, ...at })
@@ -64,54 +64,54 @@ export const inGroup: Work = async (life) => {
         partitions,
         ...(generation >= 0 && { generation }),
       })
-      beginAt(life, consumer, partitions)
+      recordPositions(incarnation, consumer, partitions)
     },
   })
-  while (!life.isOver) {
+  while (!incarnation.isOver) {
     try {
-      told(life, await consumer.poll(POLL_MS))
+      recordReads(incarnation, await consumer.poll(POLL_MS))
       if (random.chance(0.3)) await commit()
     } catch (error) {
       ensureClientError(error)
-      await life.pass(100)
+      await incarnation.sleep(100)
     }
   }
   await consumer.close()
 }
 
-async function fromTheStart(life: ClientLife): Promise<Consumer> {
+async function fromTheStart(incarnation: ClientIncarnation): Promise<Consumer> {
   // No record is ever deleted, so OFFSET_OUT_OF_RANGE is a bug and must not be hidden by an offset reset.
-  const patience = { offsetReset: 'none', operationMsMax: 120_000 } as const
-  const consumer = new Consumer({ ...life.options, ...patience })
+  const settings = { offsetReset: 'none', operationMsMax: 120_000 } as const
+  const consumer = new Consumer({ ...incarnation.options, ...settings })
   const partitions = await consumer.partitionsOf(TOPIC)
   await consumer.assign(partitions)
   for (const partition of partitions) consumer.seek(partition, 0)
-  beginAt(life, consumer, partitions)
+  recordPositions(incarnation, consumer, partitions)
   return consumer
 }
 
 /** Workload of a standalone consumer that reads every record as soon as it is committed. */
-export const following: Work = async (life) => {
-  const consumer = await fromTheStart(life)
-  while (!life.isOver) {
+export const tailingWorkload: ClientWorkload = async (incarnation) => {
+  const consumer = await fromTheStart(incarnation)
+  while (!incarnation.isOver) {
     try {
-      told(life, await consumer.poll(POLL_MS))
+      recordReads(incarnation, await consumer.poll(POLL_MS))
     } catch (error) {
       ensureClientError(error)
       if (error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) throw error
-      await life.pass(100)
+      await incarnation.sleep(100)
     }
   }
   await consumer.close()
 }
 
 /** Workload that reads the whole topic after the producers have stopped. */
-export const auditing: Work = async (life) => {
-  const consumer = await fromTheStart(life)
-  for await (const records of consumer.readToEnd()) told(life, records)
+export const auditWorkload: ClientWorkload = async (incarnation) => {
+  const consumer = await fromTheStart(incarnation)
+  for await (const records of consumer.readToEnd()) recordReads(incarnation, records)
   for (const { partition, topic } of consumer.assignment) {
     const offset = consumer.position({ topic, partition })
-    life.record({ kind: 'end', client: life.name, topic, partition, offset })
+    incarnation.record({ kind: 'end', client: incarnation.name, topic, partition, offset })
   }
   await consumer.close()
 }

@@ -1,5 +1,5 @@
 import { BatchView, BatchWalker } from '@samsa/protocol'
-import type { Place } from './moves.ts'
+import type { ReplicaAssignment } from './moves.ts'
 import type { NodeFiles, OperatedNode } from './operated-node.ts'
 import { TOPIC } from './producing.ts'
 
@@ -28,10 +28,10 @@ interface Replica {
 function filesOf(files: NodeFiles, suffix: string): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, string[]>()
   for (const path of files.filePaths()) {
-    const [folder = '', name = ''] = path.split('/').slice(-2)
-    if (!name.endsWith(suffix) || !/-\d+$/.test(folder)) continue
-    const paths = found.get(folder)
-    if (paths === undefined) found.set(folder, [path])
+    const [directory = '', name = ''] = path.split('/').slice(-2)
+    if (!name.endsWith(suffix) || !/-\d+$/.test(directory)) continue
+    const paths = found.get(directory)
+    if (paths === undefined) found.set(directory, [path])
     else paths.push(path)
   }
   return found
@@ -86,8 +86,11 @@ export function compareReplicas(nodes: readonly OperatedNode[]): void {
 }
 
 /** Checks that each partition is stored exactly once on each of its assigned replicas, and on no other node. */
-export function ensurePlaced(nodes: readonly OperatedNode[], places: readonly Place[]): void {
-  for (const { partition: index, replicas, topic } of places) {
+export function ensureStoredAsAssigned(
+  nodes: readonly OperatedNode[],
+  assignments: readonly ReplicaAssignment[],
+): void {
+  for (const { partition: index, replicas, topic } of assignments) {
     const partition = `${topic}-${index}`
     const holders = nodes.flatMap(({ files, id }) => {
       const paths = filesOf(files, 'partition.metadata').get(partition) ?? []

@@ -4,19 +4,25 @@ import type { ClusterClient } from './cluster-client.ts'
 import type { ClusterNode } from './cluster-node.ts'
 import { ClusterWorld } from './cluster-world.ts'
 import {
-  harmByRole,
-  harmNobody,
-  harmOneByOne,
+  injectFaultsByRole,
+  injectHarmlessFaults,
+  injectFaultsOneByOne,
   killCoordinator,
-  nag,
-  restartInTurn,
-  WHOLE_MS_MAX,
+  injectClientFaults,
+  rollingRestart,
+  HEALTHY_MS_MAX,
 } from './faults.ts'
 import { OffsetWatch } from './offset-watch.ts'
-import { Operations } from './operations.ts'
-import { BATCH_BYTES_MAX, bytesPerSecondOf, PARTITIONS, producing, TOPIC } from './producing.ts'
-import { auditing, consumeAll, following, inGroup } from './reading.ts'
-import { compareReplicas, ensurePlaced } from './replicas.ts'
+import { ClusterOperations } from './operations.ts'
+import {
+  BATCH_BYTES_MAX,
+  bytesPerSecondOf,
+  PARTITIONS,
+  producerWorkload,
+  TOPIC,
+} from './producing.ts'
+import { auditWorkload, consumeAll, tailingWorkload, groupMemberWorkload } from './reading.ts'
+import { compareReplicas, ensureStoredAsAssigned } from './replicas.ts'
 import { VOTERS_MIN } from './voters.ts'
 
 const FAULTS_MS = 30_000
@@ -46,7 +52,7 @@ export interface SurviveOptions {
   readonly say?: (line: string) => void
 }
 
-export function worldOf(
+export function createClusterWorld(
   seed: number,
   { hasMoves = false, nodes, say }: SurviveOptions,
 ): ClusterWorld {
@@ -63,7 +69,7 @@ export function worldOf(
 export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   let stuck: Error | undefined
   try {
-    await world.simulation.complete(() => live(world), RUN_MS_MAX)
+    await world.simulation.complete(() => runCluster(world), RUN_MS_MAX)
   } catch (error) {
     stuck = error as Error
   }
@@ -78,18 +84,18 @@ export async function survive(world: ClusterWorld): Promise<HistoryReport> {
   throw new Error(what, { cause: stuck })
 }
 
-async function live(world: ClusterWorld): Promise<void> {
+async function runCluster(world: ClusterWorld): Promise<void> {
   const voters = world.hasMoves ? world.nodes.slice(0, VOTERS_MIN) : undefined
   for (const node of world.nodes) await node.format(voters)
   for (const node of world.nodes) node.start()
-  await world.whole('after startup', START_MS_MAX)
+  await world.awaitHealthy('after startup', START_MS_MAX)
   await world.admin.createTopic({
     name: TOPIC,
     partitions: PARTITIONS,
     replicationFactor: world.nodes.length,
     configs: { 'max.message.bytes': `${BATCH_BYTES_MAX}` },
   })
-  if (world.isCalm && !world.hasMoves) await harmNobody(world)
+  if (world.isCalm && !world.hasMoves) await injectHarmlessFaults(world)
   /** Send time of the most recently acknowledged record, by producer. */
   const progress = new Map<string, number>()
   const pauseMsMax = world.hasMoves ? SPARSE_PAUSE_MS_MAX : undefined
@@ -97,57 +103,57 @@ async function live(world: ClusterWorld): Promise<void> {
     const name = `producer${index + 1}`
     return world.client(
       name,
-      producing(acks, (sentAtMs) => void progress.set(name, sentAtMs), pauseMsMax),
+      producerWorkload(acks, (sentAtMs) => void progress.set(name, sentAtMs), pauseMsMax),
     )
   })
-  const members = [1, 2].map((number) => world.client(`member${number}`, inGroup))
-  const readers = [...members, world.client('follower', following)]
+  const members = [1, 2].map((number) => world.client(`member${number}`, groupMemberWorkload))
+  const readers = [...members, world.client('follower', tailingWorkload)]
   const watch = new OffsetWatch(world, pauseMsMax)
-  const watcher = world.client('watcher', (life) => watch.run(life))
+  const watcher = world.client('watcher', (incarnation) => watch.run(incarnation))
   const operations = world.hasMoves ? operate(world, producers.length) : undefined
-  await harm(world, operations, watch, [...producers, ...readers])
-  const places = await operations?.finish()
-  world.tell('all faults have ended')
-  await proceed(world, producers, progress)
+  await injectFaults(world, operations, watch, [...producers, ...readers])
+  const assignments = await operations?.finish()
+  world.trace('all faults have ended')
+  await awaitProducerProgress(world, producers, progress)
   await Promise.all(producers.map((producer) => producer.finish()))
   if (world.isCalm) ensureNothingFailed(world)
-  world.tell('the producers have finished')
+  world.trace('the producers have finished')
   await consumeAll(world)
   await Promise.all([...readers, watcher].map((reader) => reader.finish()))
-  await world.client('auditor', auditing).finish()
-  world.tell('the consumers have finished')
+  await world.client('auditor', auditWorkload).finish()
+  world.trace('the consumers have finished')
   world.close()
   for (const node of world.nodes) await node.stop()
-  if (places !== undefined) ensurePlaced(world.nodes, places)
+  if (assignments !== undefined) ensureStoredAsAssigned(world.nodes, assignments)
 }
 
-function operate(world: ClusterWorld, producers: number): Operations<ClusterNode> {
-  return new Operations(world, (name) => world.simulation.random(name), {
+function operate(world: ClusterWorld, producers: number): ClusterOperations<ClusterNode> {
+  return new ClusterOperations(world, (name) => world.simulation.random(name), {
     // In a run in which no write may fail, a spare replica is needed while a node restarts.
     replicasMin: world.isCalm ? 3 : 2,
     loadBytesPerSecond: producers * bytesPerSecondOf(SPARSE_PAUSE_MS_MAX),
   })
 }
 
-async function harm(
+async function injectFaults(
   world: ClusterWorld,
-  operations: Operations<ClusterNode> | undefined,
+  operations: ClusterOperations<ClusterNode> | undefined,
   watch: OffsetWatch,
   clients: readonly ClusterClient[],
 ): Promise<void> {
-  const whole = (when: string): Promise<void> =>
-    operations?.whole(when) ?? world.whole(when, WHOLE_MS_MAX)
-  if (world.isCalm) return restartInTurn(world, whole)
+  const awaitHealthy = (when: string): Promise<void> =>
+    operations?.awaitHealthy(when) ?? world.awaitHealthy(when, HEALTHY_MS_MAX)
+  if (world.isCalm) return rollingRestart(world, awaitHealthy)
   let isOver = false
-  nag(world, clients, () => isOver)
-  if (operations === undefined) await harmOneByOne(world, FAULTS_MS)
-  else await harmByRole(world, operations, watch, MOVING_FAULTS_MS)
+  injectClientFaults(world, clients, () => isOver)
+  if (operations === undefined) await injectFaultsOneByOne(world, FAULTS_MS)
+  else await injectFaultsByRole(world, operations, watch, MOVING_FAULTS_MS)
   isOver = true
-  await killCoordinator(world, watch, whole)
+  await killCoordinator(world, watch, awaitHealthy)
 }
 
 /** Waits until every producer gets a new record acknowledged, including producers that have only just restarted. */
-async function proceed(
+async function awaitProducerProgress(
   world: ClusterWorld,
   producers: readonly ClusterClient[],
   progress: ReadonlyMap<string, number>,

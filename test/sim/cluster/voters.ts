@@ -25,7 +25,7 @@ const CHANGED_MS_MAX = 120_000
  * Errors after which a voter change is retried. The last two may be the response to a retry of a change that
  * succeeded.
  */
-const passingErrors: ReadonlySet<string> = new Set([
+const retriableErrors: ReadonlySet<string> = new Set([
   'REQUEST_TIMED_OUT',
   'NOT_LEADER_OR_FOLLOWER',
   'DUPLICATE_VOTER',
@@ -62,7 +62,7 @@ export class VoterChanges {
   /** Separate connections, because a voter change blocks its connection until it completes. */
   readonly #view: ClusterView
   /** IDs of voters with a request that got no response, and may still be executed at any time. */
-  readonly #doubtful: Set<number>
+  readonly #unresolvedIds: Set<number>
 
   constructor(cluster: OperatedCluster, random: Prng) {
     this.leaving = undefined
@@ -70,7 +70,7 @@ export class VoterChanges {
     this.#cluster = cluster
     this.#random = random
     this.#view = new ClusterView(cluster.operator.options, CHANGE_MS_MAX + 500)
-    this.#doubtful = new Set()
+    this.#unresolvedIds = new Set()
   }
 
   async run(isOver: () => boolean): Promise<void> {
@@ -78,9 +78,9 @@ export class VoterChanges {
     while (!isOver()) {
       const quorum = await this.#view.quorum(nodes)
       const change = quorum && this.#choose(quorum)
-      if (change !== undefined) await this.#carryOut(change)
-      const isUrgent = quorum === undefined || this.#lackOf(quorum) !== undefined
-      await operator.pass(isUrgent ? AGAIN_MS : this.#random.integer(PAUSE_MS_MAX))
+      if (change !== undefined) await this.#applyChange(change)
+      const isUrgent = quorum === undefined || this.#problemOf(quorum) !== undefined
+      await operator.sleep(isUrgent ? AGAIN_MS : this.#random.integer(PAUSE_MS_MAX))
     }
     this.#view.close()
   }
@@ -89,12 +89,12 @@ export class VoterChanges {
    * Returns why the quorum could not survive the loss of a node, or still includes the drained node; otherwise
    * undefined.
    */
-  async whatIsMissing(): Promise<string | undefined> {
+  async findProblem(): Promise<string | undefined> {
     const quorum = await this.#cluster.view.quorum(this.#cluster.nodes)
-    return quorum === undefined ? 'the quorum has no leader' : this.#lackOf(quorum)
+    return quorum === undefined ? 'the quorum has no leader' : this.#problemOf(quorum)
   }
 
-  #lackOf(quorum: Quorum): string | undefined {
+  #problemOf(quorum: Quorum): string | undefined {
     const unwanted = this.#unwantedOf(quorum)
     if (unwanted !== undefined) return `${unwanted.replicaId} is still a voter`
     const count = quorum.currentVoters.length
@@ -127,30 +127,31 @@ export class VoterChanges {
   }
 
   /** Completes one change before the next starts: two removals that both take effect might leave too few voters. */
-  async #carryOut(change: Change): Promise<void> {
+  async #applyChange(change: Change): Promise<void> {
     const cluster = this.#cluster
     const { joining, replicaId } = change
     const what = joining === undefined ? 'removed' : 'added'
-    cluster.tell(`requesting that voter ${replicaId} be ${what}`)
-    let answer = ''
+    cluster.trace(`requesting that voter ${replicaId} be ${what}`)
+    let responseError = ''
     await cluster.eventually(`voter ${replicaId} is ${what}`, CHANGED_MS_MAX, async () => {
       if (joining !== undefined && (joining === this.leaving || !isNode(change, joining))) {
         return undefined
       }
-      if (answer !== 'NONE' || this.#doubtful.has(replicaId)) answer = await this.#ask(change)
+      if (responseError !== 'NONE' || this.#unresolvedIds.has(replicaId))
+        responseError = await this.#sendChange(change)
       const quorum = await this.#view.quorum(cluster.nodes)
       if (quorum === undefined || has(quorum, change) !== (joining !== undefined)) {
-        await cluster.operator.pass(AGAIN_MS)
-        return `the last response was ${answer}`
+        await cluster.operator.sleep(AGAIN_MS)
+        return `the last response was ${responseError}`
       }
-      cluster.tell(`voter ${replicaId} is ${what}`)
-      cluster.saw(`a voter is ${what}`)
+      cluster.trace(`voter ${replicaId} is ${what}`)
+      cluster.countEvent(`a voter is ${what}`)
       return undefined
     })
   }
 
   /** Sends the change through a random broker, and returns the name of the error code. */
-  async #ask({ joining, replicaDirectoryId, replicaId }: Change): Promise<string> {
+  async #sendChange({ joining, replicaDirectoryId, replicaId }: Change): Promise<string> {
     const { address } = this.#random.pick(this.#cluster.nodes)
     const voter = { clusterId: null, voterId: replicaId, voterDirectoryId: replicaDirectoryId }
     const add = (node: OperatedNode) => {
@@ -160,17 +161,19 @@ export class VoterChanges {
       })
       const request = { ...voter, timeoutMs: CHANGE_MS_MAX, listeners: [listener] }
       this.onJoining?.(node)
-      return this.#view.ask(address, addRaftVoterApi, addRaftVoterRequest(request))
+      return this.#view.send(address, addRaftVoterApi, addRaftVoterRequest(request))
     }
     const response = await (joining === undefined
-      ? this.#view.ask(address, removeRaftVoterApi, removeRaftVoterRequest(voter))
+      ? this.#view.send(address, removeRaftVoterApi, removeRaftVoterRequest(voter))
       : add(joining))
     if (response === undefined) {
-      this.#doubtful.add(replicaId)
+      this.#unresolvedIds.add(replicaId)
       return 'none'
     }
-    const answer = errorName(response.errorCode)
-    if (answer === 'NONE' || passingErrors.has(answer)) return answer
-    throw new Error(`changing voter ${replicaId} failed with ${answer}: ${response.errorMessage}`)
+    const responseError = errorName(response.errorCode)
+    if (responseError === 'NONE' || retriableErrors.has(responseError)) return responseError
+    throw new Error(
+      `changing voter ${replicaId} failed with ${responseError}: ${response.errorMessage}`,
+    )
   }
 }

@@ -7,7 +7,7 @@ import type { QuorumNode } from './quorum-node.ts'
 const operations: readonly DiskOperation[] = ['write', 'datasync', 'rename', 'open', 'truncate']
 
 /** Injects one-time disk errors. The affected node is expected to stop, which does not count as a test failure. */
-export class BadDisks {
+export class DiskFaults {
   readonly #faults: Map<QuorumNode, InjectedFault>
 
   constructor() {
@@ -15,7 +15,7 @@ export class BadDisks {
   }
 
   /** Causes one of the node's next disk operations to fail. */
-  spoil(node: QuorumNode, random: Prng): void {
+  inject(node: QuorumNode, random: Prng): void {
     if (this.#faults.has(node)) return
     const operation = random.pick(operations)
     const code = operation === 'write' && random.chance(0.5) ? 'DISK_FULL' : 'DISK_IO'
@@ -35,13 +35,13 @@ export class BadDisks {
   }
 
   /** Stops injecting errors. An error that was already injected may still stop the node. */
-  mend(node: QuorumNode): void {
+  repair(node: QuorumNode): void {
     this.#faults.get(node)?.remove()
   }
 
   /** Forgets the injected error when the node restarts. */
   restarted(node: QuorumNode): void {
-    this.mend(node)
+    this.repair(node)
     this.#faults.delete(node)
   }
 }

@@ -1,8 +1,8 @@
-import { playScenario, worldOf } from './play.ts'
+import { playScenario, createQuorumWorld } from './play.ts'
 import type { Scenario } from './scenarios.ts'
-import { Sightings } from './sightings.ts'
+import { EventCoverage } from './sightings.ts'
 
-export interface Failure {
+export interface ScenarioFailure {
   readonly scenario: string
   readonly seed: number
   readonly what: string
@@ -10,26 +10,29 @@ export interface Failure {
 
 export interface CampaignReport {
   readonly runs: number
-  readonly failures: readonly Failure[]
-  readonly sightings: Sightings
+  readonly failures: readonly ScenarioFailure[]
+  readonly coverage: EventCoverage
   readonly simulatedMs: number
 }
 
 /** Returns the command that reproduces a failure. */
-export function replayOf({ scenario, seed }: Pick<Failure, 'scenario' | 'seed'>): string {
+export function replayCommand({
+  scenario,
+  seed,
+}: Pick<ScenarioFailure, 'scenario' | 'seed'>): string {
   return `pnpm sim --scenario ${scenario} --seed ${seed}`
 }
 
 /** Runs a scenario once with each of these seeds. */
-export async function campaign(
+export async function runQuorumCampaign(
   scenario: Scenario,
   seeds: readonly number[],
 ): Promise<CampaignReport> {
-  const failures: Failure[] = []
-  const sightings = new Sightings()
+  const failures: ScenarioFailure[] = []
+  const coverage = new EventCoverage()
   let simulatedMs = 0
   for (const seed of seeds) {
-    const world = worldOf(scenario, seed)
+    const world = createQuorumWorld(scenario, seed)
     try {
       await playScenario(scenario, seed, world)
     } catch (error) {
@@ -38,9 +41,9 @@ export async function campaign(
       failures.push({ scenario: scenario.name, seed, what })
     }
     simulatedMs += world.simulation.nowMs
-    sightings.add(world.sightings)
+    coverage.add(world.coverage)
   }
-  return { runs: seeds.length, failures, sightings, simulatedMs }
+  return { runs: seeds.length, failures, coverage, simulatedMs }
 }
 
 /** Returns `count` consecutive seeds, starting at `first`. */

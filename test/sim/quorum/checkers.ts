@@ -1,13 +1,13 @@
 import { latestVoters, type LogView, type RaftState, type VoterSet } from '@samsa/raft/core'
 import type { CommittedHistory } from './committed-history.ts'
 import type { QuorumNode } from './quorum-node.ts'
-import type { Sightings } from './sightings.ts'
+import type { EventCoverage } from './sightings.ts'
 
 /** Checks the Raft invariants after every event. Only replicas whose state has changed are checked. */
-export class Checkers {
+export class InvariantChecker {
   readonly #nodes: readonly QuorumNode[]
   readonly #history: CommittedHistory
-  readonly #sightings: Sightings
+  readonly #coverage: EventCoverage
   readonly #seen: Map<QuorumNode, RaftState>
   /**
    * The leader of each epoch, identified by node and directory ID: the same node with a new disk does not remember
@@ -17,16 +17,16 @@ export class Checkers {
   /** The highest high watermark that any leader has reported. */
   #highWatermark: number
   /** Called with every new state of every replica, for tracing a seed. */
-  tell: ((node: QuorumNode, state: RaftState) => void) | undefined
+  onState: ((node: QuorumNode, state: RaftState) => void) | undefined
 
-  constructor(nodes: readonly QuorumNode[], history: CommittedHistory, sightings: Sightings) {
+  constructor(nodes: readonly QuorumNode[], history: CommittedHistory, coverage: EventCoverage) {
     this.#nodes = nodes
     this.#history = history
-    this.#sightings = sightings
+    this.#coverage = coverage
     this.#seen = new Map()
     this.#leaders = new Map()
     this.#highWatermark = 0
-    this.tell = undefined
+    this.onState = undefined
   }
 
   /** Forgets the node's last state when it restarts, because in-memory state does not survive. */
@@ -40,28 +40,27 @@ export class Checkers {
       const before = this.#seen.get(node)
       if (state === undefined || state === before) continue
       this.#seen.set(node, state)
-      this.tell?.(node, state)
+      this.onState?.(node, state)
       this.#checkState(node, state, before)
-      if (before !== undefined) this.#sightings.compare(before, state)
+      if (before !== undefined) this.#coverage.compare(before, state)
     }
   }
 
   #checkState(node: QuorumNode, state: RaftState, before: RaftState | undefined): void {
     const { epoch, highWatermark, log, role } = state
     if (before !== undefined) {
-      if (epoch < before.epoch)
-        this.#broken(node, `epoch went back from ${before.epoch} to ${epoch}`)
+      if (epoch < before.epoch) this.#fail(node, `epoch went back from ${before.epoch} to ${epoch}`)
       if (highWatermark < before.highWatermark) {
-        this.#broken(
+        this.#fail(
           node,
           `high watermark went back from ${before.highWatermark} to ${highWatermark}`,
         )
       }
     }
-    if (this.#leaders.get(epoch) === diskOf(node)) this.#checkMemory(node, state)
+    if (this.#leaders.get(epoch) === diskOf(node)) this.#checkRemembersEpoch(node, state)
     const { oldestSnapshot, startOffset } = log
     if (startOffset > 0 && (oldestSnapshot === null || oldestSnapshot.offset < startOffset)) {
-      this.#broken(
+      this.#fail(
         node,
         `the log starts at ${startOffset}, but no snapshot covers the records before it`,
       )
@@ -81,7 +80,7 @@ export class Checkers {
     if (highWatermark <= this.#highWatermark) return
     if (isLeaders) this.#highWatermark = highWatermark
     else
-      this.#broken(
+      this.#fail(
         node,
         `high watermark ${highWatermark} exceeds the leaders' high watermark ${this.#highWatermark}`,
       )
@@ -90,12 +89,12 @@ export class Checkers {
   #checkLeader(node: QuorumNode, { epoch, log }: RaftState): void {
     const other = this.#leaders.get(epoch)
     if (other !== undefined && other !== diskOf(node)) {
-      this.#broken(node, `is the leader of epoch ${epoch}, but so is ${other}`)
+      this.#fail(node, `is the leader of epoch ${epoch}, but so is ${other}`)
     }
     this.#leaders.set(epoch, diskOf(node))
     const { end, lastEpoch } = this.#history
     if (log.endOffset < end) {
-      this.#broken(
+      this.#fail(
         node,
         `became leader with log end offset ${log.endOffset}, below the committed offset ${end}`,
       )
@@ -103,7 +102,7 @@ export class Checkers {
     // Log matching: two logs with the same epoch at an offset are identical up to that offset.
     const its = epochBelow(log, end)
     if (end > log.startOffset && its !== lastEpoch) {
-      this.#broken(
+      this.#fail(
         node,
         `became leader with epoch ${its} before offset ${end}, but the committed record has epoch ${lastEpoch}`,
       )
@@ -114,9 +113,9 @@ export class Checkers {
    * A node must remember an epoch that it led, even across crashes, so that it cannot vote for another candidate in
    * it.
    */
-  #checkMemory(node: QuorumNode, { epoch, leaderId, voted }: RaftState): void {
+  #checkRemembersEpoch(node: QuorumNode, { epoch, leaderId, voted }: RaftState): void {
     if (leaderId === node.id || voted?.id === node.id) return
-    this.#broken(node, `has forgotten that it was the leader of epoch ${epoch}`)
+    this.#fail(node, `has forgotten that it was the leader of epoch ${epoch}`)
   }
 
   /** A majority of the voters, counting stopped ones, must have flushed everything below the high watermark. */
@@ -127,7 +126,7 @@ export class Checkers {
       this.#nodes.some((it) => it.id === id && it.hasFlushed(highWatermark, epoch)),
     )
     if (having.length * 2 > set.length) return
-    this.#broken(
+    this.#fail(
       node,
       `committed offset ${highWatermark}, which only ${having.length} of ${set.length} voters have flushed`,
     )
@@ -139,10 +138,10 @@ export class Checkers {
       ...before.filter(({ id }) => !isIn(after, id)),
       ...after.filter(({ id }) => !isIn(before, id)),
     ]
-    if (changed.length > 1) this.#broken(node, `${changed.length} voters changed at once`)
+    if (changed.length > 1) this.#fail(node, `${changed.length} voters changed at once`)
   }
 
-  #broken(node: QuorumNode, what: string): never {
+  #fail(node: QuorumNode, what: string): never {
     throw new Error(`${node.name}: ${what}`)
   }
 }

@@ -80,11 +80,11 @@ export class CommittedHistory {
   loaded(who: string, { id, voters }: SnapshotHead, values: readonly string[]): void {
     this.#expect(this.#states, id.offset, values.join(' '), who)
     if (voters !== null)
-      this.haveVoters(`the snapshot loaded by ${who}`, id.offset, votersOf(voters))
+      this.checkVoters(`the snapshot loaded by ${who}`, id.offset, votersOf(voters))
   }
 
   /** Checks `voters` against the last voter set committed below `end`. Passes if the log has no voter set there. */
-  haveVoters(who: string, end: number, voters: VoterSet): void {
+  checkVoters(who: string, end: number, voters: VoterSet): void {
     const expected = this.#voters.findLast(({ offset }) => offset < end)?.text
     const text = textOfVoters(voters)
     if (expected === undefined || expected === text) return

@@ -1,6 +1,6 @@
-import { carryOut, type Order } from './crew.ts'
+import { runSeedBatch, type SeedBatch } from './crew.ts'
 
 /** Worker process of a quorum campaign: runs each batch of seeds that the parent sends. */
-process.on('message', (order: Order) => {
-  void carryOut(order).then((report) => process.send!(report))
+process.on('message', (order: SeedBatch) => {
+  void runSeedBatch(order).then((report) => process.send!(report))
 })

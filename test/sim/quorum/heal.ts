@@ -13,7 +13,7 @@ export async function healAndProgress(world: QuorumWorld): Promise<void> {
   const { history, nodes, random, simulation } = world
   simulation.network.heal()
   for (const node of nodes) {
-    world.disks.mend(node)
+    world.disks.repair(node)
     if (node.host.state !== 'running') world.start(node)
   }
   world.every(500, 3 * HEAL_MS_MAX, () => world.append())
@@ -24,13 +24,13 @@ export async function healAndProgress(world: QuorumWorld): Promise<void> {
   const isEverywhere = (): boolean =>
     history.records > before &&
     nodes.every(
-      ({ hasToldLeader, raft }) =>
-        raft !== undefined && raft.highWatermark() >= history.end && hasToldLeader,
+      ({ hasNotifiedLeader, raft }) =>
+        raft !== undefined && raft.highWatermark() >= history.end && hasNotifiedLeader,
     )
-  if (!(await world.run(HEAL_MS_MAX, isEverywhere))) throw stuck(world)
+  if (!(await world.run(HEAL_MS_MAX, isEverywhere))) throw noProgressError(world)
   for (const { name, raft } of nodes) {
     const { voters } = votersBelow(raft!.state.voters, offset(history.end))
-    history.haveVoters(name, history.end, voters)
+    history.checkVoters(name, history.end, voters)
   }
 }
 
@@ -39,17 +39,17 @@ async function progressOfMajority(world: QuorumWorld): Promise<void> {
   // Wait until all voters have caught up. A voter with a new disk does not know what it has lost, so until then
   // every voter is needed.
   const haveCaughtUp = (): boolean => firstVoters.every(({ raft }) => raft?.state.newLog === null)
-  if (!(await world.run(HEAL_MS_MAX, haveCaughtUp))) throw stuck(world)
-  const lost = someOf(firstVoters, Math.ceil(firstVoters.length / 2) - 1, random)
+  if (!(await world.run(HEAL_MS_MAX, haveCaughtUp))) throw noProgressError(world)
+  const lost = pickNodes(firstVoters, Math.ceil(firstVoters.length / 2) - 1, random)
   const cuts = simulation.network.newCuts()
   cuts.split(lost.map(({ name }) => name))
   const before = history.records
-  if (!(await world.run(HEAL_MS_MAX, () => history.records > before))) throw stuck(world)
+  if (!(await world.run(HEAL_MS_MAX, () => history.records > before))) throw noProgressError(world)
   cuts.heal()
 }
 
 /** Picks `count` random nodes. */
-export function someOf(
+export function pickNodes(
   nodes: readonly QuorumNode[],
   count: number,
   random: QuorumWorld['random'],
@@ -58,13 +58,13 @@ export function someOf(
   return Array.from({ length: count }, () => left.splice(random.integer(left.length), 1)[0]!)
 }
 
-function stuck({ history, nodes }: QuorumWorld): Error {
-  const found = nodes.map(({ hasToldLeader, name, raft }) => {
+function noProgressError({ history, nodes }: QuorumWorld): Error {
+  const found = nodes.map(({ hasNotifiedLeader, name, raft }) => {
     if (raft === undefined) return `${name} has not started`
     const { epoch, highWatermark, isLogBusy, log, role } = raft.state
     const busy =
       (isLogBusy ? ', log busy' : '') +
-      (hasToldLeader ? '' : ', listeners not notified of the leader')
+      (hasNotifiedLeader ? '' : ', listeners not notified of the leader')
     return `${name} is ${role.name} in epoch ${epoch}, high watermark ${highWatermark}, log end ${log.endOffset}${busy}`
   })
   return new Error(

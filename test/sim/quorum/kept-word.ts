@@ -4,7 +4,7 @@ import type { RaftRequest, ReplicaKey, VoteRequest } from '@samsa/raft/core'
 const nameOf = ({ directoryId, id }: ReplicaKey): string => `n${id} (${directoryId})`
 
 /** Returns the sender of a request and the epoch that it claims; undefined if the request has no directory ID. */
-function askingOf(request: RaftRequest): readonly [who: ReplicaKey, epoch: number] | undefined {
+function senderOf(request: RaftRequest): readonly [who: ReplicaKey, epoch: number] | undefined {
   if (request.api === 'Vote') return [request.candidate, request.epoch]
   if (request.api === 'Fetch' || request.api === 'FetchSnapshot') {
     return [request.replica, request.epoch]
@@ -16,7 +16,7 @@ function askingOf(request: RaftRequest): readonly [who: ReplicaKey, epoch: numbe
  * Checks that replicas persist what they have sent to each other, across any crash: at most one vote per epoch, and
  * no restart in an epoch below one that they have announced.
  */
-export class KeptWord {
+export class VoteChecker {
   readonly #votes: Map<string, string>
   readonly #epochs: Map<string, number>
 
@@ -26,20 +26,20 @@ export class KeptWord {
   }
 
   /** Wraps a replica's service to observe its requests and responses. */
-  heard(replica: ReplicaKey, raft: RaftService): RaftService {
+  observe(replica: ReplicaKey, raft: RaftService): RaftService {
     return {
-      handle: (request, answer) => {
-        const asking = askingOf(request)
-        if (asking !== undefined) this.#told(...asking)
+      handle: (request, respond) => {
+        const sender = senderOf(request)
+        if (sender !== undefined) this.#recordEpoch(...sender)
         // A candidate has voted for itself.
         const vote = request.api === 'Vote' && !request.isPreVote ? request : undefined
-        if (vote !== undefined) this.#given(vote.candidate, vote)
+        if (vote !== undefined) this.#recordVote(vote.candidate, vote)
         raft.handle(request, (response) => {
-          if ('epoch' in response) this.#told(replica, response.epoch)
+          if ('epoch' in response) this.#recordEpoch(replica, response.epoch)
           if (vote !== undefined && response.api === 'Vote' && response.isGranted) {
-            this.#given(replica, vote)
+            this.#recordVote(replica, vote)
           }
-          answer(response)
+          respond(response)
         })
       },
     }
@@ -47,19 +47,19 @@ export class KeptWord {
 
   /** Checks the epoch in which a replica restarts on the same disk. */
   restarted(replica: ReplicaKey, epoch: number): void {
-    const told = this.#epochs.get(nameOf(replica)) ?? 0
-    if (epoch >= told) return
+    const announced = this.#epochs.get(nameOf(replica)) ?? 0
+    if (epoch >= announced) return
     throw new Error(
-      `${nameOf(replica)} restarted in epoch ${epoch}, but had already announced epoch ${told}`,
+      `${nameOf(replica)} restarted in epoch ${epoch}, but had already announced epoch ${announced}`,
     )
   }
 
-  #told(replica: ReplicaKey, epoch: number): void {
+  #recordEpoch(replica: ReplicaKey, epoch: number): void {
     const name = nameOf(replica)
     if (epoch > (this.#epochs.get(name) ?? 0)) this.#epochs.set(name, epoch)
   }
 
-  #given(voter: ReplicaKey, { candidate, epoch }: VoteRequest): void {
+  #recordVote(voter: ReplicaKey, { candidate, epoch }: VoteRequest): void {
     const vote = `${nameOf(voter)} in epoch ${epoch}`
     const first = this.#votes.get(vote)
     const its = nameOf(candidate)

@@ -9,16 +9,16 @@
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { replayOf, seedsFrom } from './campaign.ts'
-import { Crew } from './crew.ts'
-import { playScenario, worldOf } from './play.ts'
+import { replayCommand, seedsFrom } from './campaign.ts'
+import { WorkerPool } from './crew.ts'
+import { playScenario, createQuorumWorld } from './play.ts'
 import { scenarios } from './scenarios.ts'
-import { Sightings } from './sightings.ts'
+import { EventCoverage } from './sightings.ts'
 import { traceTo } from './trace.ts'
 
 const SEEDS = 300
 /** With fewer seeds than this, starting worker processes is not worthwhile. */
-const SEEDS_OF_ONE = 20
+const PARALLEL_SEEDS_MIN = 20
 /** A campaign with fewer runs, or with only one scenario, is not required to reach every expected event. */
 const RUNS_TO_SEE_ALL = 1000
 
@@ -33,7 +33,7 @@ const { values } = parseArgs({
   },
 })
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
@@ -49,53 +49,56 @@ if (chosen.length === 0 || !Number.isSafeInteger(seed) || !(seeds >= 1)) {
 }
 
 /** Checks that a seed is deterministic. Otherwise a failure could not be reproduced. */
-async function isRepeated(): Promise<boolean> {
+async function isDeterministic(): Promise<boolean> {
   const traces: string[] = []
   const [scenario] = chosen
   for (let time = 0; time < 2; time++) {
     const { simulation } = await playScenario(scenario!, seed)
     traces.push(`${simulation.trace.hash} of ${simulation.trace.count} calls`)
   }
-  say(`${chosen[0]!.name}, seed ${seed}, run twice: ${traces.join(' and ')}`)
+  print(`${chosen[0]!.name}, seed ${seed}, run twice: ${traces.join(' and ')}`)
   return traces[0] === traces[1]
 }
 
 if (values.trace) {
   const [scenario] = chosen
-  const world = worldOf(scenario!, seed)
-  traceTo(world, say)
+  const world = createQuorumWorld(scenario!, seed)
+  traceTo(world, print)
   // A failure is reported below, with the other results.
   await playScenario(scenario!, seed, world).catch(() => undefined)
 }
 const startMs = performance.now()
-const crew = new Crew(seeds < SEEDS_OF_ONE ? 1 : availableParallelism())
-const sightings = new Sightings()
+const pool = new WorkerPool(seeds < PARALLEL_SEEDS_MIN ? 1 : availableParallelism())
+const coverage = new EventCoverage()
 let simulatedMs = 0
 let failures = 0
 let runs = 0
 for (const { name } of chosen) {
-  const report = await crew.play(name, seedsFrom(seed, seeds))
-  sightings.add(report.sightings)
+  const report = await pool.play(name, seedsFrom(seed, seeds))
+  coverage.add(report.coverage)
   simulatedMs += report.simulatedMs
   failures += report.failures.length
   runs += report.runs
   const simulated = `${(report.simulatedMs / 1000).toFixed(0)} simulated seconds`
-  say(`${report.failures.length === 0 ? 'ok  ' : 'FAIL'} ${name}: ${seeds} runs, ${simulated}`)
-  for (const failure of report.failures) say(`     ${failure.what}\n     ${replayOf(failure)}`)
+  print(`${report.failures.length === 0 ? 'ok  ' : 'FAIL'} ${name}: ${seeds} runs, ${simulated}`)
+  for (const failure of report.failures)
+    print(`     ${failure.what}\n     ${replayCommand(failure)}`)
   if (values.bail && failures > 0) break
 }
-crew.dismiss()
+pool.close()
 let failed = failures
-say('')
-for (const [sight, count] of sightings.counts) {
+print('')
+for (const [event, count] of coverage.counts) {
   const isMissed = values.scenario === undefined && runs >= RUNS_TO_SEE_ALL && count === 0
   if (isMissed) failed++
   if (count > 0 || isMissed)
-    say(`${isMissed ? 'FAIL' : '    '} ${String(count).padStart(7)} times ${sight}`)
+    print(`${isMissed ? 'FAIL' : '    '} ${String(count).padStart(7)} times ${event}`)
 }
-if (failures === 0 && !(await isRepeated())) failed++
+if (failures === 0 && !(await isDeterministic())) failed++
 const seconds = (performance.now() - startMs) / 1000
 const speed = `${(simulatedMs / 1000 / seconds).toFixed(0)} times real time`
-say(`${(simulatedMs / 3_600_000).toFixed(1)} simulated hours in ${seconds.toFixed(0)} s, ${speed}`)
-say(`\n${runs - failures} passed, ${failed} failed`)
+print(
+  `${(simulatedMs / 3_600_000).toFixed(1)} simulated hours in ${seconds.toFixed(0)} s, ${speed}`,
+)
+print(`\n${runs - failures} passed, ${failed} failed`)
 process.exit(failed === 0 ? 0 : 1)

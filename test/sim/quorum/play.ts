@@ -3,7 +3,7 @@ import { healAndProgress } from './heal.ts'
 import { FAULTS_MS } from './plots.ts'
 import { QuorumWorld } from './quorum-world.ts'
 import type { Scenario } from './scenarios.ts'
-import { swarm } from './swarm.ts'
+import { injectRandomFaults } from './swarm.ts'
 
 const APPEND_EVERY_MS = 300
 
@@ -15,7 +15,7 @@ const slowDisks: Partial<SimulationSettings> = {
   diskMetadataUs: { low: 500, high: 20_000 },
 }
 
-export function worldOf({ hasSwarm, options }: Scenario, seed: number): QuorumWorld {
+export function createQuorumWorld({ hasSwarm, options }: Scenario, seed: number): QuorumWorld {
   const isSlow = hasSwarm !== false && seed % 5 < 2
   return new QuorumWorld({ ...options(seed), seed, settings: isSlow ? slowDisks : {} })
 }
@@ -24,12 +24,12 @@ export function worldOf({ hasSwarm, options }: Scenario, seed: number): QuorumWo
 export async function playScenario(
   scenario: Scenario,
   seed: number,
-  world: QuorumWorld = worldOf(scenario, seed),
+  world: QuorumWorld = createQuorumWorld(scenario, seed),
 ): Promise<QuorumWorld> {
   await world.startAll()
   world.every(APPEND_EVERY_MS, FAULTS_MS, () => world.append())
   scenario.play(world)
-  if (scenario.hasSwarm !== false) swarm(world, FAULTS_MS)
+  if (scenario.hasSwarm !== false) injectRandomFaults(world, FAULTS_MS)
   await world.run(FAULTS_MS)
   await healAndProgress(world)
   return world

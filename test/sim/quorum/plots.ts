@@ -1,6 +1,6 @@
 import { latestVoters, type Voter } from '@samsa/raft/core'
 import { crashModes } from '@samsa/testkit'
-import { someOf } from './heal.ts'
+import { pickNodes } from './heal.ts'
 import type { QuorumNode } from './quorum-node.ts'
 import type { QuorumWorld } from './quorum-world.ts'
 import { addVoter, removeVoter } from './voter-changes.ts'
@@ -16,7 +16,7 @@ export function toLeaders(
   harm: (leader: QuorumNode) => void,
 ): void {
   world.every(everyMs, FAULTS_MS, () => {
-    world.amidRecords(() => {
+    world.duringBurst(() => {
       const { leader } = world
       if (leader !== undefined) harm(leader)
     })
@@ -27,7 +27,7 @@ export function toLeaders(
  * Each leader can reach only one follower, and is killed soon. That follower has records that no other has, may be
  * elected, and is killed the same way. Logs therefore diverge over more than one epoch.
  */
-export function befriendLeaders(world: QuorumWorld): void {
+export function limitLeadersToOneFollower(world: QuorumWorld): void {
   const cuts = world.simulation.network.newCuts()
   let last: QuorumNode | undefined
   world.every(20, FAULTS_MS, () => {
@@ -63,7 +63,7 @@ export function killInVoterChange(world: QuorumWorld, leader: QuorumNode): void 
     const { highWatermark, voters } = leader.raft!.state
     if (latestVoters(voters).offset < highWatermark) return
     isOver = true
-    world.sightings.saw('a leader is killed during an uncommitted voter change')
+    world.coverage.countEvent('a leader is killed during an uncommitted voter change')
     world.restartNow(leader, 'process', 3000)
   })
 }
@@ -71,14 +71,14 @@ export function killInVoterChange(world: QuorumWorld, leader: QuorumNode): void 
 /** Kills all nodes. A bare majority restarts long before the others, and must make progress alone. */
 export function killAll(world: QuorumWorld): void {
   const { firstVoters, history, nodes, random } = world
-  const first = someOf(firstVoters, Math.floor(firstVoters.length / 2) + 1, random)
+  const first = pickNodes(firstVoters, Math.floor(firstVoters.length / 2) + 1, random)
   for (const node of nodes) {
     const mode = random.chance(0.5) ? random.pick(crashModes) : 'process'
     world.restartNow(node, mode, first.includes(node) ? 1000 : 11_000)
   }
   const before = history.records
   world.after(10_000, () => {
-    if (history.records > before) world.sightings.saw('a bare majority commits by itself')
+    if (history.records > before) world.coverage.countEvent('a bare majority commits by itself')
   })
 }
 
@@ -91,7 +91,7 @@ const LEADERLESS_MS_MAX = 1000
 export function stopOneByOne(world: QuorumWorld): void {
   world.nodes.forEach((node, index) => {
     world.after(4000 + index * 2500, () => {
-      world.stopInOrder(node, 1500)
+      world.stopCleanly(node, 1500)
       world.after(LEADERLESS_MS_MAX, () => {
         if (world.leader === undefined)
           throw new Error(`the quorum has had no leader since ${node.name} stopped`)
@@ -104,14 +104,15 @@ export function stopOneByOne(world: QuorumWorld): void {
  * Changes node addresses one at a time, each once the previous change is committed. One node may be down meanwhile,
  * and gets the new addresses in its config when it restarts.
  */
-export function moveOneByOne(world: QuorumWorld): void {
+export function changeAddressesOneByOne(world: QuorumWorld): void {
   const { nodes, random } = world
   world.every(1000, FAULTS_MS, () => {
     const { leader } = world
     if (leader === undefined || !hasAddresses(world, leader)) return
     const running = nodes.filter(({ isRunning }) => isRunning)
-    if (running.length < nodes.length) return world.move(random.pick(running))
-    if (random.chance(0.5)) return world.move(random.chance(0.5) ? leader : random.pick(nodes))
+    if (running.length < nodes.length) return world.changeAddress(random.pick(running))
+    if (random.chance(0.5))
+      return world.changeAddress(random.chance(0.5) ? leader : random.pick(nodes))
     world.restartNow(random.pick(nodes), 'process', 6000)
   })
 }
@@ -126,7 +127,7 @@ function hasAddresses({ nodes }: QuorumWorld, { raft }: QuorumNode): boolean {
 }
 
 /** Runs `happen`, and checks that it does not cause a new election. */
-function keepsEpoch(world: QuorumWorld, happen: (leader: QuorumNode) => void): void {
+function expectNoElection(world: QuorumWorld, happen: (leader: QuorumNode) => void): void {
   world.after(6000, () => {
     const { leader } = world
     if (leader === undefined) throw new Error('the quorum has no leader after 6 s without faults')
@@ -142,7 +143,7 @@ function keepsEpoch(world: QuorumWorld, happen: (leader: QuorumNode) => void): v
 
 /** Freezes all replicas for two seconds, as when their shared machine pauses. This must not cause an election. */
 export function stallTogether(world: QuorumWorld): void {
-  keepsEpoch(world, () => {
+  expectNoElection(world, () => {
     for (const { host } of world.nodes) host.freeze(2000 + world.random.fraction() * 50)
   })
 }
@@ -150,7 +151,7 @@ export function stallTogether(world: QuorumWorld): void {
 /** Disconnects a follower for a while. Its return must not cause an election. */
 export function loseFollower(world: QuorumWorld): void {
   const { network } = world.simulation
-  keepsEpoch(world, (leader) => {
+  expectNoElection(world, (leader) => {
     const follower = world.random.pick(world.nodes.filter((node) => node !== leader))
     if (world.random.chance(0.5)) network.isolate(follower.name)
     else network.cut(leader.name, follower.name)
@@ -172,7 +173,7 @@ export function replaceDisks(world: QuorumWorld): void {
     const node = random.pick(firstVoters)
     world.kill(node, 'process')
     world.wipe(node, ++disks)
-    world.sightings.saw('a static voter loses its disk')
+    world.coverage.countEvent('a static voter loses its disk')
     world.after(random.fraction() * 1000, () => {
       if (node.host.state !== 'running') world.start(node)
     })

@@ -27,7 +27,7 @@ import { defaultTimeouts, type RaftConfig, type VoterSet } from '@samsa/raft/cor
 import type { SimHost, VolumeImage } from '@samsa/testkit'
 import { DATA, simulatedTools } from '../support/simulated-node.ts'
 import type { CommittedHistory } from './committed-history.ts'
-import type { KeptWord } from './kept-word.ts'
+import type { VoteChecker } from './kept-word.ts'
 import { LISTENER, PORT, serve, transportOf } from './links.ts'
 
 export const METADATA: string = `${DATA}/__cluster_metadata-0`
@@ -41,7 +41,7 @@ export interface QuorumNodeOptions {
   /** Returns the bootstrap servers that the node's config has when it starts. */
   readonly bootstrap: () => RaftConfig['bootstrap']
   readonly history: CommittedHistory
-  readonly word: KeptWord
+  readonly voteChecker: VoteChecker
   readonly isJoining: boolean
   /** Number of records between snapshots; 0 for no snapshots. */
   readonly snapshotRecords: number
@@ -49,7 +49,7 @@ export interface QuorumNodeOptions {
 }
 
 /** Creates the directories as formatting does, synced so that they survive any crash. */
-export async function makeDirectories(disk: Disk): Promise<void> {
+export async function createDirectories(disk: Disk): Promise<void> {
   if ((await disk.status(METADATA)) !== undefined) return
   if ((await disk.status(DATA)) === undefined) await disk.makeDirectory(DATA)
   await disk.makeDirectory(METADATA)
@@ -125,7 +125,7 @@ export class QuorumNode {
   }
 
   /** Whether the node's listeners have been notified of the current leader. */
-  get hasToldLeader(): boolean {
+  get hasNotifiedLeader(): boolean {
     const known = this.raft?.leaderAndEpoch()
     return this.#leader?.leaderId === known?.leaderId && this.#leader?.epoch === known?.epoch
   }
@@ -152,7 +152,7 @@ export class QuorumNode {
     this.#leader = undefined
     this.#lastBatch = undefined
     this.#isSnapshotting = false
-    await makeDirectories(doors.disk)
+    await createDirectories(doors.disk)
     const log = await openPartitionLog({
       doors,
       memory: createMemoryPool(),
@@ -182,12 +182,12 @@ export class QuorumNode {
     raft.register({
       handleCommit: (batches) => this.#apply(batches),
       handleLoadSnapshot: (snapshot) => this.#load(snapshot),
-      handleLeaderChange: (leader) => this.#follow(leader),
+      handleLeaderChange: (leader) => this.#onLeaderChange(leader),
     })
     await raft.load()
     const { self } = this.config()
-    this.options.word.restarted(self, raft.state.epoch)
-    await serve(doors, this.options.word.heard(self, raft), this.port)
+    this.options.voteChecker.restarted(self, raft.state.epoch)
+    await serve(doors, this.options.voteChecker.observe(self, raft), this.port)
     if (!process.isAlive) return
     this.log = log
     this.raft = raft
@@ -226,7 +226,7 @@ export class QuorumNode {
           `received a batch at offset ${batch.baseOffset}, expected ${this.#appliedEnd}`,
         )
       }
-      this.#take(batch.records)
+      this.#applyRecords(batch.records)
       this.#appliedEnd = offset(batch.lastOffset + 1)
       this.#recordsSinceSnapshot += batch.records.length
       history.committed(this.name, batch, this.#values)
@@ -235,7 +235,7 @@ export class QuorumNode {
     if (snapshotRecords > 0 && this.#recordsSinceSnapshot >= snapshotRecords) this.takeSnapshot()
   }
 
-  #take(records: Iterable<MetadataRecord>): void {
+  #applyRecords(records: Iterable<MetadataRecord>): void {
     for (const { message } of records) {
       const { name } = message as { readonly name: string }
       this.#values[Number(name.slice(1)) % KEYS] = name
@@ -253,7 +253,7 @@ export class QuorumNode {
    * Checks that a node is notified of its leadership only after it has applied all records of earlier epochs, as a
    * controller requires.
    */
-  #follow(leader: LeaderAndEpoch): void {
+  #onLeaderChange(leader: LeaderAndEpoch): void {
     this.#leader = leader
     if (leader.leaderId !== this.id) return
     const { epoch, role } = this.raft!.state
@@ -300,13 +300,13 @@ export class QuorumNode {
     const written = await readSnapshotFile(disk, name, id, simulatedTools())
     if (written === undefined || written.voters === null) return
     const voters = votersOf(written.voters)
-    this.options.history.haveVoters(`a snapshot of ${this.name}`, id.offset, voters)
+    this.options.history.checkVoters(`a snapshot of ${this.name}`, id.offset, voters)
   }
 
   #load(snapshot: SnapshotStream): void {
     const { id, records } = snapshot
     this.#values.fill('')
-    this.#take(records)
+    this.#applyRecords(records)
     this.#appliedEnd = id.offset
     this.#lastBatch = undefined
     this.#recordsSinceSnapshot = 0

@@ -3,13 +3,13 @@ import { votersRecordOf, writeSnapshot } from '@samsa/raft'
 import { bootstrapPeers, type RaftConfig, type Voter, type VoterSet } from '@samsa/raft/core'
 import { type KillMode, type Prng, Simulation, type SimulationSettings } from '@samsa/testkit'
 import { simulatedTools } from '../support/simulated-node.ts'
-import { BadDisks } from './bad-disks.ts'
-import { Checkers } from './checkers.ts'
+import { DiskFaults } from './bad-disks.ts'
+import { InvariantChecker } from './checkers.ts'
 import { CommittedHistory } from './committed-history.ts'
-import { KeptWord } from './kept-word.ts'
+import { VoteChecker } from './kept-word.ts'
 import { LISTENER, PORT } from './links.ts'
-import { makeDirectories, METADATA, QuorumNode } from './quorum-node.ts'
-import { Sightings } from './sightings.ts'
+import { createDirectories, METADATA, QuorumNode } from './quorum-node.ts'
+import { EventCoverage } from './sightings.ts'
 
 export interface QuorumWorldOptions {
   readonly seed: number
@@ -23,8 +23,8 @@ export interface QuorumWorldOptions {
   readonly settings?: Partial<SimulationSettings>
 }
 
-const THICK_MS = 200
-const THICK_EVERY_MS = 10
+const BURST_MS = 200
+const BURST_EVERY_MS = 10
 /** Limit that detects busy loops. It is many times what a quorum needs under any fault. */
 const EVENTS_PER_MS_MAX = 5
 
@@ -34,12 +34,12 @@ export class QuorumWorld {
   readonly random: Prng
   readonly nodes: readonly QuorumNode[]
   readonly history: CommittedHistory
-  readonly sightings: Sightings
-  readonly disks: BadDisks
-  readonly checkers: Checkers
+  readonly coverage: EventCoverage
+  readonly disks: DiskFaults
+  readonly checker: InvariantChecker
   readonly #options: QuorumWorldOptions
   #appended: number
-  #thickUntilMs: number
+  #burstUntilMs: number
 
   constructor(options: QuorumWorldOptions) {
     const { isJoining = false, kraftVersion = 0, observers = 0, seed, voters } = options
@@ -49,17 +49,17 @@ export class QuorumWorld {
     })
     this.random = this.simulation.random('world')
     this.history = new CommittedHistory()
-    this.sightings = new Sightings()
-    this.disks = new BadDisks()
+    this.coverage = new EventCoverage()
+    this.disks = new DiskFaults()
     this.#options = options
     this.#appended = 0
-    this.#thickUntilMs = 0
+    this.#burstUntilMs = 0
     const ids = Array.from({ length: voters + observers }, (_, index) => index + 1)
     const staticVoters =
       kraftVersion === 1 ? [] : ids.slice(0, voters).map((id) => voterOf(id, ZERO_UUID))
     const bootstrap = (): RaftConfig['bootstrap'] =>
       bootstrapPeers(this.firstVoters.map(({ name, port }) => ({ host: name, port })))
-    const word = new KeptWord()
+    const voteChecker = new VoteChecker()
     this.nodes = ids.map(
       (id) =>
         new QuorumNode({
@@ -69,13 +69,13 @@ export class QuorumWorld {
           staticVoters,
           bootstrap,
           history: this.history,
-          word,
+          voteChecker,
           isJoining,
           snapshotRecords: options.snapshotRecords ?? 0,
           onFailure: (node, error) => this.#failed(node, error),
         }),
     )
-    this.checkers = new Checkers(this.nodes, this.history, this.sightings)
+    this.checker = new InvariantChecker(this.nodes, this.history, this.coverage)
   }
 
   /** The initial voters. */
@@ -114,7 +114,7 @@ export class QuorumWorld {
     if (node.host.state !== 'running') node.host.restart()
     node.raft = undefined
     this.disks.restarted(node)
-    this.checkers.restarted(node)
+    this.checker.restarted(node)
     node.start().catch((error: unknown) => this.#failed(node, error as Error))
   }
 
@@ -126,7 +126,7 @@ export class QuorumWorld {
     if (!this.disks.isCauseOf(node, error)) {
       return this.simulation.fail(new Error(`${node.name}: ${error.message}`, { cause: error }))
     }
-    this.sightings.saw('a disk error stops a node')
+    this.coverage.countEvent('a disk error stops a node')
     // Data that a failed sync did not persist may be lost, which only a power loss reveals.
     this.after(0, () => this.restartNow(node, 'dropUnsynced', 2000))
   }
@@ -137,7 +137,7 @@ export class QuorumWorld {
 
   /** Kills the node soon, during a burst of appends, and restarts it after `downMs`. */
   restart(node: QuorumNode, mode: KillMode, downMs: number): void {
-    this.amidRecords(() => this.restartNow(node, mode, downMs))
+    this.duringBurst(() => this.restartNow(node, mode, downMs))
   }
 
   /** Kills the node now and restarts it after `downMs`. Call only between two of the node's events. */
@@ -150,7 +150,7 @@ export class QuorumWorld {
   }
 
   /** Shuts the node down cleanly, so that a leader hands over first, and restarts it after `downMs`. */
-  stopInOrder(node: QuorumNode, downMs: number): void {
+  stopCleanly(node: QuorumNode, downMs: number): void {
     const { raft } = node
     if (!node.isRunning || raft === undefined) return
     raft.close().then(
@@ -161,22 +161,22 @@ export class QuorumWorld {
   }
 
   /** Runs `happen` soon, during a burst of appends, so that the affected node has a lot of work in flight. */
-  amidRecords(happen: () => void): void {
+  duringBurst(happen: () => void): void {
     const { nowMs } = this.simulation
-    if (nowMs >= this.#thickUntilMs) {
-      this.#thickUntilMs = nowMs + THICK_MS
-      this.every(THICK_EVERY_MS, THICK_MS, () => this.append())
+    if (nowMs >= this.#burstUntilMs) {
+      this.#burstUntilMs = nowMs + BURST_MS
+      this.every(BURST_EVERY_MS, BURST_MS, () => this.append())
     }
-    this.after(this.random.fraction() * THICK_MS, happen)
+    this.after(this.random.fraction() * BURST_MS, happen)
   }
 
   /** Replaces the disk of `node` with an empty one. The node must be down. */
-  wipe(node: QuorumNode, life: number): void {
-    node.wipe(directoryOf(node.id, life))
+  wipe(node: QuorumNode, diskNumber: number): void {
+    node.wipe(directoryOf(node.id, diskNumber))
   }
 
   /** Kills the node and restarts it on another port. The other nodes' configs have that port from their next start. */
-  move(node: QuorumNode): void {
+  changeAddress(node: QuorumNode): void {
     this.kill(node, 'process')
     node.port += 1
     this.after(500, () => {
@@ -212,7 +212,7 @@ export class QuorumWorld {
       untilMs: this.simulation.nowMs + ms,
       eventsMax: ms * EVENTS_PER_MS_MAX,
       until: () => {
-        this.checkers.check()
+        this.checker.check()
         return isDone()
       },
     })
@@ -224,8 +224,8 @@ export class QuorumWorld {
   }
 }
 
-function directoryOf(id: number, life: number): Uuid {
-  return uuid(`${String(id).padStart(10, 'd')}${String(life).padStart(11, 'l')}A`)
+function directoryOf(id: number, diskNumber: number): Uuid {
+  return uuid(`${String(id).padStart(10, 'd')}${String(diskNumber).padStart(11, 'l')}A`)
 }
 
 function voterOf(id: number, directoryId: Uuid): Voter {
@@ -240,7 +240,7 @@ function voterOf(id: number, directoryId: Uuid): Voter {
 
 async function formatVoter({ host }: QuorumNode, voters: VoterSet): Promise<void> {
   const { disk } = host.doors
-  await makeDirectories(disk)
+  await createDirectories(disk)
   const snapshot = {
     id: { offset: offset(0), epoch: leaderEpoch(0) },
     lastContainedLogTimestampMs: 0,

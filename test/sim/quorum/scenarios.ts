@@ -1,12 +1,12 @@
 import { crashModes } from '@samsa/testkit'
-import { someOf } from './heal.ts'
+import { pickNodes } from './heal.ts'
 import {
-  befriendLeaders,
+  limitLeadersToOneFollower,
   FAULTS_MS,
   killAll,
   killInVoterChange,
   loseFollower,
-  moveOneByOne,
+  changeAddressesOneByOne,
   replaceDisks,
   stallTogether,
   stopOneByOne,
@@ -28,21 +28,21 @@ export interface Scenario {
 }
 
 const three = (): WorldOptions => ({ voters: 3 })
-const oddly = (seed: number): WorldOptions => ({
+const oddVoters = (seed: number): WorldOptions => ({
   voters: 3 + 2 * (seed % 2),
   observers: seed % 3,
   kraftVersion: ((seed >> 1) % 2) as 0 | 1,
 })
 const withSnapshots = (seed: number): WorldOptions => ({
-  ...oddly(seed),
+  ...oddVoters(seed),
   snapshotRecords: 10,
 })
 
 export const scenarios: readonly Scenario[] = [
-  { name: 'first-election', options: oddly, play: () => {} },
+  { name: 'first-election', options: oddVoters, play: () => {} },
   {
     name: 'leader-killed',
-    options: oddly,
+    options: oddVoters,
     play: (world) => toLeaders(world, 5000, (leader) => world.restart(leader, 'process', 3000)),
   },
   {
@@ -54,21 +54,21 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'all-killed',
-    options: oddly,
-    play: (world) => world.after(6000, () => world.amidRecords(() => killAll(world))),
+    options: oddVoters,
+    play: (world) => world.after(6000, () => world.duringBurst(() => killAll(world))),
   },
   {
     name: 'split-before-start',
-    options: oddly,
+    options: oddVoters,
     play: (world) => {
       const { firstVoters, random, simulation } = world
-      const minority = someOf(firstVoters, Math.ceil(firstVoters.length / 2) - 1, random)
+      const minority = pickNodes(firstVoters, Math.ceil(firstVoters.length / 2) - 1, random)
       simulation.network.newCuts().split(minority.map(({ name }) => name))
     },
   },
   {
     name: 'split-after-start',
-    options: oddly,
+    options: oddVoters,
     play: (world) => {
       const { firstVoters, random, simulation } = world
       const cuts = simulation.network.newCuts()
@@ -76,7 +76,7 @@ export const scenarios: readonly Scenario[] = [
         cuts.heal()
         // Put as many voters on the leader's side as still leaves the other side a majority.
         const others = firstVoters.filter((node) => node !== leader)
-        const friends = someOf(others, Math.ceil(firstVoters.length / 2) - 2, random)
+        const friends = pickNodes(others, Math.ceil(firstVoters.length / 2) - 2, random)
         cuts.split([leader, ...friends].map(({ name }) => name))
       })
     },
@@ -165,7 +165,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'rolling-restart',
-    options: oddly,
+    options: oddVoters,
     play: (world) =>
       world.nodes.forEach((node, index) => {
         world.after(4000 + index * 3000, () => world.restart(node, 'process', 500))
@@ -173,7 +173,7 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'rolling-upgrade',
-    options: oddly,
+    options: oddVoters,
     hasSwarm: false,
     play: (world) => stopOneByOne(world),
   },
@@ -182,7 +182,7 @@ export const scenarios: readonly Scenario[] = [
     options: () => ({ voters: 3, observers: 1, kraftVersion: 1 }),
     // No random faults: a node that misses all address changes could not find any other node.
     hasSwarm: false,
-    play: (world) => moveOneByOne(world),
+    play: (world) => changeAddressesOneByOne(world),
   },
   {
     name: 'leaders-killed-in-a-row',
@@ -193,7 +193,7 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'leaders-with-one-friend',
     options: () => ({ voters: 5 }),
-    play: (world) => befriendLeaders(world),
+    play: (world) => limitLeadersToOneFollower(world),
   },
   {
     name: 'even-numbers',

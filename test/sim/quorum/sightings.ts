@@ -4,7 +4,7 @@ import { latestVoters, type RaftState } from '@samsa/raft/core'
  * Events that a campaign must reach; otherwise they are untested. Most are detected by comparing a replica's state
  * before and after a step.
  */
-export const sights = [
+export const coverageEvents = [
   'a log is truncated',
   'a log is truncated across two epochs',
   'a snapshot is fetched',
@@ -22,26 +22,26 @@ export const sights = [
   'a disk error stops a node',
   'a static voter loses its disk',
 ] as const
-export type Sight = (typeof sights)[number]
+export type CoverageEvent = (typeof coverageEvents)[number]
 
-export class Sightings {
-  readonly counts: Map<Sight, number>
+export class EventCoverage {
+  readonly counts: Map<CoverageEvent, number>
 
   constructor() {
-    this.counts = new Map(sights.map((sight) => [sight, 0]))
+    this.counts = new Map(coverageEvents.map((event) => [event, 0]))
   }
 
-  saw(sight: Sight, times = 1): void {
-    this.counts.set(sight, this.counts.get(sight)! + times)
+  countEvent(event: CoverageEvent, times = 1): void {
+    this.counts.set(event, this.counts.get(event)! + times)
   }
 
-  add(other: Sightings): void {
-    for (const [sight, count] of other.counts) this.saw(sight, count)
+  add(other: EventCoverage): void {
+    for (const [event, count] of other.counts) this.countEvent(event, count)
   }
 
   /** The expected events that never occurred. */
-  get missing(): readonly Sight[] {
-    return sights.filter((sight) => this.counts.get(sight) === 0)
+  get missing(): readonly CoverageEvent[] {
+    return coverageEvents.filter((event) => this.counts.get(event) === 0)
   }
 
   compare(before: RaftState, after: RaftState): void {
@@ -51,40 +51,40 @@ export class Sightings {
     if (one.voters === other.voters || one.voters.length === other.voters.length) return
     // A replica that learns the voter set for the first time has not seen a change.
     if (one.voters.length === 0 || other.voters.length === 0) return
-    this.saw(other.offset < one.offset ? 'a voter change is truncated' : 'voters change')
+    this.countEvent(other.offset < one.offset ? 'a voter change is truncated' : 'voters change')
   }
 
   #compareLogs({ log: before }: RaftState, { log: after, role }: RaftState): void {
     if (after === before) return
-    if (after.startOffset > before.endOffset) this.saw('a snapshot replaces a log')
+    if (after.startOffset > before.endOffset) this.countEvent('a snapshot replaces a log')
     if (after.endOffset >= before.endOffset || role.name !== 'follower') return
-    this.saw('a log is truncated')
+    this.countEvent('a log is truncated')
     if (before.epochs.length > after.epochs.length + 1)
-      this.saw('a log is truncated across two epochs')
+      this.countEvent('a log is truncated across two epochs')
   }
 
   #compareRoles(before: RaftState, after: RaftState): void {
     const [one, other] = [before.role, after.role]
     if (one === other) return
     if (other.name === 'follower' && other.snapshot !== null) {
-      if (one.name !== 'follower' || one.snapshot === null) this.saw('a snapshot is fetched')
+      if (one.name !== 'follower' || one.snapshot === null) this.countEvent('a snapshot is fetched')
     }
     if (one.name === 'prospective' && other.name === 'prospective') {
-      if (other.rejected.length > one.rejected.length) this.saw('a pre-vote is rejected')
+      if (other.rejected.length > one.rejected.length) this.countEvent('a pre-vote is rejected')
     }
     if (one.name === 'candidate' && other.name === 'prospective') {
-      this.saw('an election has no winner')
+      this.countEvent('an election has no winner')
     }
     if (one.name !== 'leader') return
     if (other.name === 'resigned' && !after.isStopping) {
-      this.saw('a leader resigns after losing contact with a majority')
+      this.countEvent('a leader resigns after losing contact with a majority')
     }
     if (other.name !== 'leader' && after.epoch > before.epoch) {
-      this.saw('a leader learns of a later epoch')
+      this.countEvent('a leader learns of a later epoch')
     }
     const isFirst = before.highWatermark <= one.epochStartOffset
     if (isFirst && after.highWatermark > one.epochStartOffset) {
-      this.saw('a leader commits in its epoch')
+      this.countEvent('a leader commits in its epoch')
     }
   }
 }

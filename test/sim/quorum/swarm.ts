@@ -38,7 +38,7 @@ export function ratesOf(random: Prng): FaultRates {
 const EVERY_MS = 200
 
 /** Injects random faults for the next `forMs`, alongside the scenario. Links that the scenario has cut stay cut. */
-export function swarm(
+export function injectRandomFaults(
   world: QuorumWorld,
   forMs: number,
   rates: FaultRates = ratesOf(world.random),
@@ -53,7 +53,7 @@ export function swarm(
       powerCut: (node) => world.restart(node, random.pick(crashModes), random.fraction() * 5000),
       freeze: (node) => node.host.freeze(1000 * 20 ** random.fraction()),
       jumpClock: (node) => node.host.jumpClock((random.fraction() - 0.5) * 7_200_000),
-      spoilDisk: (node) => world.disks.spoil(node, random),
+      spoilDisk: (node) => world.disks.inject(node, random),
       cutOneWay: (node, other) => cuts.cut(node.name, other.name),
       isolate: (node) => cuts.isolate(node.name),
       split: () => split(world, cuts),

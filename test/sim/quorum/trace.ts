@@ -4,7 +4,7 @@ import type { QuorumWorld } from './quorum-world.ts'
 /** Writes a line whenever a replica's state changes, for debugging a seed. */
 export function traceTo(world: QuorumWorld, say: (line: string) => void): void {
   const last = new Map<string, string>()
-  world.checkers.tell = ({ name }, state) => {
+  world.checker.onState = ({ name }, state) => {
     const text = textOf(state)
     if (last.get(name) === text) return
     last.set(name, text)

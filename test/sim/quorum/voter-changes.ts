@@ -8,7 +8,7 @@ import type { QuorumWorld } from './quorum-world.ts'
 /** Requests a voter change, as `kafka-metadata-quorum add-controller` does. */
 
 export function addVoter(world: QuorumWorld, node: QuorumNode): void {
-  ask(world, {
+  requestChange(world, {
     api: 'AddRaftVoter',
     voter: { id: nodeId(node.id), directoryId: node.directoryId },
     endpoints: [{ name: LISTENER, host: node.name, port: node.port }],
@@ -19,14 +19,14 @@ export function addVoter(world: QuorumWorld, node: QuorumNode): void {
 
 export function removeVoter(world: QuorumWorld, node: QuorumNode): void {
   const voter = { id: nodeId(node.id), directoryId: node.directoryId }
-  ask(world, { api: 'RemoveRaftVoter', voter })
+  requestChange(world, { api: 'RemoveRaftVoter', voter })
 }
 
-function ask(world: QuorumWorld, request: RaftRequest): void {
+function requestChange(world: QuorumWorld, request: RaftRequest): void {
   const raft = world.leader?.raft
   raft?.handle(request, (response) => {
     if ((response as ChangeVotersResponse).error !== 'NONE') return
-    world.sightings.saw('a voter change request succeeds')
+    world.coverage.countEvent('a voter change request succeeds')
     const { highWatermark, voters } = raft.state
     if (latestVoters(voters).offset < highWatermark) return
     throw new Error('a voter change was acknowledged before it was committed')

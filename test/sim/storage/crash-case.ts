@@ -1,10 +1,10 @@
 import { type SimHost, Simulation } from '@samsa/testkit'
 import type { CrashKind, CrashPoint } from './crash-points.ts'
-import { judge } from './judge.ts'
-import { checkLookUps, type LogView, printOf, viewOf } from './log-view.ts'
-import type { TopicPromises } from './promises.ts'
+import { checkRecoveredLog } from './judge.ts'
+import { checkLookUps, type LogView, fingerprintOf, viewOf } from './log-view.ts'
+import type { TopicGuarantees } from './promises.ts'
 import { configOf, DIRECTORIES, openNode, type StorageNode } from './storage-node.ts'
-import { appendTo, batchAt, nextPlace } from './writer.ts'
+import { appendTo, batchAt, nextPosition } from './writer.ts'
 
 /** Longer than the delay before deleted files and directories are removed. */
 const REMOVAL_MS = 200
@@ -20,26 +20,26 @@ export async function crashAt(point: CrashPoint, kind: CrashKind, seed: number):
   host.volume.restore(point.image)
   host.kill(kind)
   host.restart()
-  const first = await simulation.complete(() => look(host))
+  const first = await simulation.complete(() => startAndInspect(host))
   for (const topic of point.topics) {
     const view = first.views.find(({ name }) => name === `${topic.name}-0`)
-    judge(topic, view, kind !== 'process')
+    checkRecoveredLog(topic, view, kind !== 'process')
   }
   host.kill('process')
   host.restart()
-  const again = await simulation.complete(() => look(host))
-  same('after a second crash', again.views, first.views)
+  const again = await simulation.complete(() => startAndInspect(host))
+  expectSameLogs('after a second crash', again.views, first.views)
   const written = await simulation.complete(async () => {
-    const views = await goOn(again.node, point.topics, host.doors.clock.wallMs())
+    const views = await checkAppends(again.node, point.topics, host.doors.clock.wallMs())
     await checkLeftovers(host)
     await again.node.manager.close()
     return views
   })
-  const last = await simulation.complete(() => look(host))
-  same('after a clean shutdown', last.views, written)
+  const last = await simulation.complete(() => startAndInspect(host))
+  expectSameLogs('after a clean shutdown', last.views, written)
 }
 
-interface Look {
+interface InspectedNode {
   readonly node: StorageNode
   readonly views: readonly LogView[]
 }
@@ -48,7 +48,7 @@ interface Look {
  * Starts a node and reads all its logs. Waits first for moves between log directories to finish, because the copy
  * may still have records that were compacted away, or lack ones that were deleted.
  */
-async function look(host: SimHost): Promise<Look> {
+async function startAndInspect(host: SimHost): Promise<InspectedNode> {
   const node = await openNode(host)
   const { clock } = host.doors
   while (!node.manager.futures()[Symbol.iterator]().next().done) {
@@ -67,8 +67,8 @@ async function viewsOf({ manager }: StorageNode): Promise<readonly LogView[]> {
   return views.toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }
 
-function same(when: string, got: readonly LogView[], expected: readonly LogView[]): void {
-  const [one, other] = [got.map(printOf).join(' '), expected.map(printOf).join(' ')]
+function expectSameLogs(when: string, got: readonly LogView[], expected: readonly LogView[]): void {
+  const [one, other] = [got.map(fingerprintOf).join(' '), expected.map(fingerprintOf).join(' ')]
   if (one === other) return
   let at = 0
   while (one[at] === other[at]) at += 1
@@ -77,21 +77,21 @@ function same(when: string, got: readonly LogView[], expected: readonly LogView[
 }
 
 /** A producer that no script uses, so it has no open transaction. */
-const WITNESS = 50
+const PROBE_PRODUCER = 50
 
 /** Checks that every topic accepts a new batch, and detects it as a duplicate when it is sent again. */
-async function goOn(
+async function checkAppends(
   node: StorageNode,
-  topics: readonly TopicPromises[],
+  topics: readonly TopicGuarantees[],
   timestamp: number,
 ): Promise<readonly LogView[]> {
   for (const topic of topics) {
     const { name } = topic
     const { topicId } = node.manager.get(name, 0) ?? topic
     const log = await node.manager.getOrCreate(name, topicId, 0, configOf(name))
-    const place = nextPlace(topic, log, WITNESS)
+    const place = nextPosition(topic, log, PROBE_PRODUCER)
     const next = { ...topic, leaderEpoch: topic.leaderEpoch + 1 }
-    const batch = batchAt(next, place, { producer: WITNESS, timestamp, key: 0 })
+    const batch = batchAt(next, place, { producer: PROBE_PRODUCER, timestamp, key: 0 })
     const first = await appendTo(log, batch)
     if (first.errorCode !== 0)
       throw new Error(`an append to ${name} returned error code ${first.errorCode}`)

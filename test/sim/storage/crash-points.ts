@@ -7,15 +7,15 @@ import {
   Simulation,
   type VolumeImage,
 } from '@samsa/testkit'
-import { Hand } from './hand.ts'
-import type { TopicPromises } from './promises.ts'
+import { LogDriver } from './hand.ts'
+import type { TopicGuarantees } from './promises.ts'
 import { format } from './storage-node.ts'
 
 /** A sequence of operations on a node's logs. It must cause at least a hundred disk operations. */
 export interface CrashScript {
   readonly name: string
   readonly limits?: Partial<LogLimits>
-  run(hand: Hand): Promise<void>
+  run(driver: LogDriver): Promise<void>
 }
 
 /** `process` is a SIGKILL; the other kinds are power losses. */
@@ -26,7 +26,7 @@ export const crashKinds: readonly CrashKind[] = ['process', ...crashModes]
 export interface CrashPoint {
   readonly operation: string
   readonly image: VolumeImage
-  readonly topics: readonly TopicPromises[]
+  readonly topics: readonly TopicGuarantees[]
   /** True if neither the disk nor a guarantee has changed since the previous point, so a crash here is equivalent. */
   readonly isSame: boolean
 }
@@ -49,13 +49,13 @@ export async function record(script: CrashScript, seed: number): Promise<Recordi
   const host = simulation.host('node')
   await format(simulation, host)
   const calls = watchCalls(host)
-  const hand = new Hand(host, simulation.random('script'), script.limits ?? {})
+  const driver = new LogDriver(host, simulation.random('script'), script.limits ?? {})
   const points: CrashPoint[] = []
   let last = ''
   const broken: unknown[] = []
-  const promisesNow = (): readonly TopicPromises[] => {
+  const promisesNow = (): readonly TopicGuarantees[] => {
     try {
-      return hand.promises()
+      return driver.guarantees()
     } catch (error) {
       // Throwing from the watcher would appear to the node as a disk failure, so rethrow later.
       broken.push(error)
@@ -72,8 +72,8 @@ export async function record(script: CrashScript, seed: number): Promise<Recordi
   })
   await simulation
     .complete(async () => {
-      await hand.start()
-      await script.run(hand)
+      await driver.start()
+      await script.run(driver)
     })
     .catch((error: unknown) => broken.push(error))
   host.volume.watch(undefined)

@@ -11,18 +11,18 @@ const LINES_MAX = 4
  * Returns the output of kafka-dump-log for a corrupt file. Empty without the peers kit, or for file types that the
  * tool cannot read.
  */
-export async function dumped({ damage }: SweepCase): Promise<readonly string[]> {
+export async function dumpWithKafka({ damage }: SweepCase): Promise<readonly string[]> {
   const kit = process.env['SAMSA_PEERS_KIT']
   const name = damage.path.slice(damage.path.lastIndexOf('/') + 1)
   if (kit === undefined || !/^\d{20}\.(log|txnindex|snapshot)$/.test(name)) return []
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-damaged-'))
+  const directory = mkdtempSync(join(tmpdir(), 'samsa-damaged-'))
   try {
-    const file = join(folder, name)
+    const file = join(directory, name)
     writeFileSync(file, damage.bytes)
-    const { complaints, lines } = await dump(kit, [file], '--deep-iteration')
-    const shown = complaints.length > 0 ? complaints : lines.filter((line) => line !== '')
+    const { problems, lines } = await dump(kit, [file], '--deep-iteration')
+    const shown = problems.length > 0 ? problems : lines.filter((line) => line !== '')
     return shown.slice(0, LINES_MAX).map((line) => line.slice(0, 160))
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   }
 }

@@ -1,19 +1,25 @@
 import { offset, uuid } from '@samsa/base'
 import type { LogConfig, LogLimits, LogRead, PartitionLog } from '@samsa/log'
 import type { Prng, SimHost } from '@samsa/testkit'
-import { newTopic, observed, type TopicPromises, truncated, type WrittenBatch } from './promises.ts'
+import {
+  newTopic,
+  observed,
+  type TopicGuarantees,
+  truncated,
+  type WrittenBatch,
+} from './promises.ts'
 import { configOf, openNode, type StorageNode } from './storage-node.ts'
-import { appendTo, batchAt, type BatchOptions, markerAt, nextPlace } from './writer.ts'
+import { appendTo, batchAt, type BatchOptions, markerAt, nextPosition } from './writer.ts'
 
 /**
  * The API for crash scripts: each method operates on a node's logs and records the guarantee that it received. Each
  * topic has one partition and is created on first use.
  */
-export class Hand {
+export class LogDriver {
   readonly random: Prng
   readonly #host: SimHost
   readonly #limits: Partial<LogLimits>
-  readonly #topics: Map<string, TopicPromises>
+  readonly #topics: Map<string, TopicGuarantees>
   /** Topics whose high watermark is held back. */
   readonly #held: Set<string>
   #node: StorageNode | undefined
@@ -28,10 +34,10 @@ export class Hand {
   }
 
   /** Returns the current guarantees of all topics. Throws if a log has already violated one. */
-  promises(): readonly TopicPromises[] {
+  guarantees(): readonly TopicGuarantees[] {
     for (const [name, topic] of this.#topics) {
       const log = this.#node?.manager.get(name, 0)
-      if (log !== undefined && log.topicId === topic.topicId && !topic.isLeaving) {
+      if (log !== undefined && log.topicId === topic.topicId && !topic.isBeingRemoved) {
         this.#topics.set(name, observed(topic, log))
       }
     }
@@ -69,7 +75,7 @@ export class Hand {
   /** Appends several batches concurrently, as a pipelining producer does. */
   async burst(name: string, batches: number, options: BatchOptions = {}): Promise<void> {
     const log = await this.#log(name)
-    let place = nextPlace(this.#topic(name), log, options.producer ?? 1)
+    let place = nextPosition(this.#topic(name), log, options.producer ?? 1)
     const timestamp = options.timestamp ?? this.#nowMs() + this.random.integer(20)
     const appended: Promise<void>[] = []
     for (let index = 0; index < batches; index += 1) {
@@ -114,11 +120,11 @@ export class Hand {
   }
 
   /** Holds the high watermark back, as a slow follower would, until `releaseHighWatermark` is called. */
-  hold(name: string): void {
+  holdHighWatermark(name: string): void {
     this.#held.add(name)
   }
 
-  letGo(name: string): void {
+  releaseHighWatermark(name: string): void {
     this.#held.delete(name)
     const end = this.#topic(name).acknowledged.at(-1)?.nextOffset ?? 0
     this.#change(name, { highWatermark: end })
@@ -141,16 +147,16 @@ export class Hand {
     if (at === undefined || at < log.logStartOffset) return
     this.#replace(truncated(this.#topic(name), at))
     await log.truncateTo(offset(at))
-    this.#change(name, { cutTo: Number.POSITIVE_INFINITY })
+    this.#change(name, { truncatingTo: Number.POSITIVE_INFINITY })
   }
 
   /** Empties the log and restarts it `offsets` past its end, as after fetching a snapshot. */
-  async beginAgain(name: string, offsets: number): Promise<void> {
+  async truncateFully(name: string, offsets: number): Promise<void> {
     const log = await this.#log(name)
     const at = log.logEndOffset + offsets
     this.#replace({ ...truncated(this.#topic(name), 0), startMax: at, highWatermark: at })
     await log.truncateFullyAndStartAt(offset(at))
-    this.#change(name, { cutTo: Number.POSITIVE_INFINITY })
+    this.#change(name, { truncatingTo: Number.POSITIVE_INFINITY })
   }
 
   /** Deletes all records except the last `batches` batches. */
@@ -195,9 +201,9 @@ export class Hand {
   }
 
   /** Deletes the topic or renames it as a stray. The next step that uses the name creates a new topic. */
-  async giveUp(name: string, how: 'deleted' | 'moved aside'): Promise<void> {
+  async removeTopic(name: string, how: 'deleted' | 'moved aside'): Promise<void> {
     const { manager } = this.#running()
-    this.#change(name, { isLeaving: true })
+    this.#change(name, { isBeingRemoved: true })
     if (how === 'deleted') await manager.delete(name, 0)
     else await manager.moveStrayAside(name, 0)
     this.#replace(this.#newTopic(name, this.#topic(name).generation + 1))
@@ -219,7 +225,7 @@ export class Hand {
       throw new Error(`a read of ${name} returned error code ${got.errorCode}`)
   }
 
-  async askForRoom(): Promise<void> {
+  async readVolumeSizes(): Promise<void> {
     const { manager } = this.#running()
     for (const directory of manager.directories) await manager.volumeOf(directory)
   }
@@ -243,22 +249,22 @@ export class Hand {
     return this.#running().manager.getOrCreate(name, topicId, 0, configOf(name))
   }
 
-  #topic(name: string): TopicPromises {
+  #topic(name: string): TopicGuarantees {
     return this.#topics.get(name) ?? this.#replace(this.#newTopic(name, 1))
   }
 
-  #newTopic(name: string, generation: number): TopicPromises {
+  #newTopic(name: string, generation: number): TopicGuarantees {
     const place = [...this.#topics.keys(), name].indexOf(name)
     const digits = `${place}${generation}`.padStart(3, '0')
     return newTopic(name, generation, uuid(`${digits}WeJCrze9-3LoJh2VDIQ`))
   }
 
-  #replace(topic: TopicPromises): TopicPromises {
+  #replace(topic: TopicGuarantees): TopicGuarantees {
     this.#topics.set(topic.name, topic)
     return topic
   }
 
-  #change(name: string, change: Partial<TopicPromises>): void {
+  #change(name: string, change: Partial<TopicGuarantees>): void {
     this.#replace({ ...this.#topic(name), ...change })
   }
 }

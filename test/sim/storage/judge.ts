@@ -1,19 +1,19 @@
 import { ZERO_UUID } from '@samsa/base'
 import { type BatchRecord, BatchView, records } from '@samsa/protocol'
 import type { LogView } from './log-view.ts'
-import { kept, type TopicPromises, type WrittenBatch } from './promises.ts'
+import { guaranteedBatches, type TopicGuarantees, type WrittenBatch } from './promises.ts'
 import { tools } from './storage-node.ts'
 import { checkTransactions, isCommittedIn } from './transaction-rules.ts'
 
 /** Checks a topic's log after a crash against the guarantees given before it. Throws on any violation. */
-export function judge(
-  topic: TopicPromises,
+export function checkRecoveredLog(
+  topic: TopicGuarantees,
   view: LogView | undefined,
   hasLostPower: boolean,
 ): void {
-  const promised = kept(topic, hasLostPower)
+  const promised = guaranteedBatches(topic, hasLostPower)
   if (view === undefined) {
-    if (promised.length === 0 || topic.isLeaving) return
+    if (promised.length === 0 || topic.isBeingRemoved) return
     throw new Error(`${topic.name} is missing`)
   }
   if (view.topicId !== ZERO_UUID && view.topicId !== topic.topicId) {
@@ -25,18 +25,18 @@ export function judge(
     throw new Error(`${view.name} starts at ${startOffset}, expected ${bounds}`)
   }
   const left = promised.filter(({ nextOffset }) => nextOffset > startOffset)
-  if (topic.isCompacted) judgeRecords(topic, view, left)
+  if (topic.isCompacted) checkCompactedRecords(topic, view, left)
   else {
-    judgeBatches(topic, view, left)
+    checkBatches(topic, view, left)
     // A power loss can drop the end of a segment and keep the next segment. A process crash cannot.
-    if (!hasLostPower) judgeOrder(view)
+    if (!hasLostPower) checkNoGaps(view)
   }
-  judgeProducers(view, left)
+  checkProducers(view, left)
   checkTransactions(view)
 }
 
-function judgeBatches(
-  topic: TopicPromises,
+function checkBatches(
+  topic: TopicGuarantees,
   view: LogView,
   promised: readonly WrittenBatch[],
 ): void {
@@ -56,7 +56,7 @@ function judgeBatches(
 }
 
 /** Checks that there is no offset gap between two batches or after the last one. */
-function judgeOrder({ name, startOffset, endOffset, batches }: LogView): void {
+function checkNoGaps({ name, startOffset, endOffset, batches }: LogView): void {
   let at = Math.min(startOffset, batches[0]?.baseOffset ?? startOffset)
   for (const { baseOffset, nextOffset } of [...batches, { baseOffset: endOffset, nextOffset: 0 }]) {
     if (baseOffset !== at) throw new Error(`${name} has a gap from ${at} to ${baseOffset}`)
@@ -68,8 +68,8 @@ const isSame = (one: WrittenBatch, other: WrittenBatch): boolean =>
   one.baseOffset === other.baseOffset && Buffer.compare(one.bytes, other.bytes) === 0
 
 /** Checks a compacted log: every record is as it was written, and each key has its latest record. */
-function judgeRecords(
-  topic: TopicPromises,
+function checkCompactedRecords(
+  topic: TopicGuarantees,
   view: LogView,
   promised: readonly WrittenBatch[],
 ): void {
@@ -104,17 +104,17 @@ function textOf(record: BatchRecord): string {
 }
 
 /** Checks the last sequence of each producer that has batches in the log, or had some before compaction. */
-function judgeProducers(view: LogView, promised: readonly WrittenBatch[]): void {
+function checkProducers(view: LogView, promised: readonly WrittenBatch[]): void {
   const known = new Map(view.producers.map((one) => [one.producerId as number, one.lastSequence]))
   for (const [producerId, sequence] of lastSequences(view.batches)) {
     if (known.get(producerId) === sequence) continue
-    const told = `has last sequence ${known.get(producerId)}, but the log has ${sequence}`
-    throw new Error(`${view.name}: producer ${producerId} ${told}`)
+    const mismatch = `has last sequence ${known.get(producerId)}, but the log has ${sequence}`
+    throw new Error(`${view.name}: producer ${producerId} ${mismatch}`)
   }
   for (const [producerId, sequence] of lastSequences(promised)) {
     if ((known.get(producerId) ?? -1) >= sequence) continue
-    const told = `has last sequence ${known.get(producerId)}, but ${sequence} was acknowledged`
-    throw new Error(`${view.name}: producer ${producerId} ${told}`)
+    const mismatch = `has last sequence ${known.get(producerId)}, but ${sequence} was acknowledged`
+    throw new Error(`${view.name}: producer ${producerId} ${mismatch}`)
   }
 }
 

@@ -73,7 +73,7 @@ export function batchesIn(bytes: Uint8Array): WrittenBatch[] {
  * batches were all deleted, the first offset of a transaction whose first batches were deleted, and, after a move,
  * the coordinator epoch of a producer whose markers were all deleted.
  */
-export function printOf(view: LogView): string {
+export function fingerprintOf(view: LogView): string {
   const batches = view.batches.map(({ baseOffset, nextOffset, bytes }) => [
     baseOffset,
     nextOffset,

@@ -12,7 +12,7 @@ export interface WrittenBatch {
  * What a script has written to one topic, and the guarantees that it received. Immutable, so that the state at each
  * point of a script can be kept.
  */
-export interface TopicPromises {
+export interface TopicGuarantees {
   readonly name: string
   readonly topicId: Uuid
   /** Counts how many topics have had this name. */
@@ -24,7 +24,7 @@ export interface TopicPromises {
   /** Records below this offset must survive a power loss. */
   readonly durableEnd: number
   /** Target offset of a truncation in progress. */
-  readonly cutTo: number
+  readonly truncatingTo: number
   /** Offset up to which a record deletion was acknowledged. */
   readonly deletedTo: number
   /** The highest log start offset so far. */
@@ -33,11 +33,11 @@ export interface TopicPromises {
   /** The current leader epoch. An epoch has only one leader, so batches after a truncation get the next epoch. */
   readonly leaderEpoch: number
   /** The topic is being deleted or renamed as a stray, so it may be missing after a crash. */
-  readonly isLeaving: boolean
+  readonly isBeingRemoved: boolean
   readonly isCompacted: boolean
 }
 
-export function newTopic(name: string, generation: number, topicId: Uuid): TopicPromises {
+export function newTopic(name: string, generation: number, topicId: Uuid): TopicGuarantees {
   return {
     name,
     topicId,
@@ -45,12 +45,12 @@ export function newTopic(name: string, generation: number, topicId: Uuid): Topic
     attempted: [],
     acknowledged: [],
     durableEnd: 0,
-    cutTo: Number.POSITIVE_INFINITY,
+    truncatingTo: Number.POSITIVE_INFINITY,
     deletedTo: 0,
     startMax: 0,
     highWatermark: 0,
     leaderEpoch: 0,
-    isLeaving: false,
+    isBeingRemoved: false,
     isCompacted: name.startsWith('compacted'),
   }
 }
@@ -59,27 +59,27 @@ export function newTopic(name: string, generation: number, topicId: Uuid): Topic
  * Updates the guarantees from the log's current start offset and recovery point. Throws if the log has deleted
  * records above the high watermark.
  */
-export function observed(topic: TopicPromises, log: PartitionLog): TopicPromises {
+export function observed(topic: TopicGuarantees, log: PartitionLog): TopicGuarantees {
   const { logStartOffset, recoveryPoint } = log
   if (logStartOffset > Math.max(topic.highWatermark, topic.startMax)) {
     throw new Error(
       `${topic.name} starts at ${logStartOffset}, above its high watermark ${topic.highWatermark}`,
     )
   }
-  const durableEnd = Math.max(topic.durableEnd, Math.min(recoveryPoint, topic.cutTo))
+  const durableEnd = Math.max(topic.durableEnd, Math.min(recoveryPoint, topic.truncatingTo))
   const startMax = Math.max(topic.startMax, logStartOffset)
   if (durableEnd === topic.durableEnd && startMax === topic.startMax) return topic
   return { ...topic, durableEnd, startMax }
 }
 
 /** Drops all guarantees from offset `at` on. A power loss may bring the truncated batches back. */
-export function truncated(topic: TopicPromises, at: number): TopicPromises {
+export function truncated(topic: TopicGuarantees, at: number): TopicGuarantees {
   return {
     ...topic,
     acknowledged: topic.acknowledged.filter(({ nextOffset }) => nextOffset <= at),
     durableEnd: Math.min(topic.durableEnd, at),
     highWatermark: Math.min(topic.highWatermark, at),
-    cutTo: at,
+    truncatingTo: at,
     leaderEpoch: topic.leaderEpoch + 1,
   }
 }
@@ -88,7 +88,10 @@ export function truncated(topic: TopicPromises, at: number): TopicPromises {
  * Returns the batches that must survive: all acknowledged ones after a process crash, and the flushed ones after a
  * power loss.
  */
-export function kept(topic: TopicPromises, hasLostPower: boolean): readonly WrittenBatch[] {
+export function guaranteedBatches(
+  topic: TopicGuarantees,
+  hasLostPower: boolean,
+): readonly WrittenBatch[] {
   if (!hasLostPower) return topic.acknowledged
   return topic.acknowledged.filter(({ nextOffset }) => nextOffset <= topic.durableEnd)
 }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
 import { Simulation, type VolumeImage } from '@samsa/testkit'
-import { Hand } from './hand.ts'
+import { LogDriver } from './hand.ts'
 import { format } from './storage-node.ts'
 
 /** The kinds of start, by what the node finds of its last shutdown. */
@@ -34,28 +34,28 @@ export const kitMissing: string | undefined =
   kit === undefined ? 'SAMSA_PEERS_KIT is not set to the kit with data directories' : undefined
 
 /** Writes a sample with every type of file and several segments. */
-async function story(hand: Hand): Promise<void> {
+async function writeSample(driver: LogDriver): Promise<void> {
   for (let index = 0; index < 12; index += 1) {
-    if (index % 4 === 3) hand.elect('t')
-    await hand.append('t', { producer: 1 + (index % 2), count: 2 })
-    await hand.append('u', { producer: 3, isTransactional: true })
-    await hand.append('u', { codec: index % 5, count: 3, producer: 0 })
-    if (index % 3 === 2) await hand.end('u', 3, index % 2 === 0 ? 'abort' : 'commit')
-    if (index % 5 === 4) await hand.flush('u')
+    if (index % 4 === 3) driver.elect('t')
+    await driver.append('t', { producer: 1 + (index % 2), count: 2 })
+    await driver.append('u', { producer: 3, isTransactional: true })
+    await driver.append('u', { codec: index % 5, count: 3, producer: 0 })
+    if (index % 3 === 2) await driver.end('u', 3, index % 2 === 0 ? 'abort' : 'commit')
+    if (index % 5 === 4) await driver.flush('u')
   }
-  await hand.deleteRecords('t', 10)
-  await hand.checkpoint()
-  await hand.stop()
+  await driver.deleteRecords('t', 10)
+  await driver.checkpoint()
+  await driver.stop()
 }
 
 export async function ownSample(seed: number): Promise<Sample> {
   const simulation = new Simulation({ seed })
   const host = simulation.host('node')
   await format(simulation, host)
-  const hand = new Hand(host, simulation.random('script'), {})
+  const driver = new LogDriver(host, simulation.random('script'), {})
   await simulation.complete(async () => {
-    await hand.start()
-    await story(hand)
+    await driver.start()
+    await writeSample(driver)
   })
   return { name: 'samsa', image: host.volume.image() }
 }
@@ -66,15 +66,15 @@ export async function ownSample(seed: number): Promise<Sample> {
  */
 export async function kitSamples(): Promise<readonly Sample[]> {
   if (kit === undefined) return []
-  const folder = join(kit, 'data-samples', 'single-clean', 'data', 'node1')
+  const directory = join(kit, 'data-samples', 'single-clean', 'data', 'node1')
   const samples: Sample[] = []
-  for (const partition of kitPartitions.filter((name) => existsSync(join(folder, name)))) {
+  for (const partition of kitPartitions.filter((name) => existsSync(join(directory, name)))) {
     const simulation = new Simulation({ seed: 1 })
     const host = simulation.host('node')
     await format(simulation, host)
     host.volume.makeDirectories(`/data/${partition}`)
-    for (const name of readdirSync(join(folder, partition))) {
-      const bytes = readFileSync(join(folder, partition, name))
+    for (const name of readdirSync(join(directory, partition))) {
+      const bytes = readFileSync(join(directory, partition, name))
       host.volume.placeFile(`/data/${partition}/${name}`, bytes)
     }
     host.volume.placeFile(MARKER, Buffer.from('{"version":0,"brokerEpoch":5}'))

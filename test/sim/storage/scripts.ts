@@ -1,5 +1,5 @@
 import type { CrashScript } from './crash-points.ts'
-import type { Hand } from './hand.ts'
+import type { LogDriver } from './hand.ts'
 
 /** Runs `step` `count` times, sequentially. */
 async function times(count: number, step: (index: number) => Promise<void>): Promise<void> {
@@ -10,30 +10,30 @@ async function times(count: number, step: (index: number) => Promise<void>): Pro
 const onThePool = { writeNowBytesMax: 0, readNowBytesMax: 0, tailCacheBytesMax: 0 }
 
 /** Runs random operations, so each seed gives a different script. */
-async function anything(hand: Hand, steps: number): Promise<void> {
+async function randomOperations(driver: LogDriver, steps: number): Promise<void> {
   const topics = ['t', 'u']
   const acts: readonly ((name: string) => Promise<void>)[] = [
-    (name) => hand.append(name),
-    (name) => hand.append(name, { producer: 0, count: 3, valueBytes: 20 }),
-    (name) => hand.burst(name, 3, { producer: 2 }),
-    (name) => hand.burst(name, 2, { count: 2, valueBytes: 150 }),
-    (name) => hand.append(name, { producer: 5, isTransactional: true }),
-    (name) => hand.end(name, 5, hand.random.chance(0.5) ? 'abort' : 'commit'),
-    (name) => hand.flush(name),
-    (name) => hand.roll(name),
-    (name) => hand.truncate(name, 1 + hand.random.integer(5)),
-    (name) => hand.deleteRecords(name, 1 + hand.random.integer(5)),
-    () => hand.retain({ retentionBytes: hand.random.integer(3000) }),
-    (name) => hand.move(name),
-    () => hand.checkpoint(),
-    () => hand.pause(hand.random.integer(100)),
+    (name) => driver.append(name),
+    (name) => driver.append(name, { producer: 0, count: 3, valueBytes: 20 }),
+    (name) => driver.burst(name, 3, { producer: 2 }),
+    (name) => driver.burst(name, 2, { count: 2, valueBytes: 150 }),
+    (name) => driver.append(name, { producer: 5, isTransactional: true }),
+    (name) => driver.end(name, 5, driver.random.chance(0.5) ? 'abort' : 'commit'),
+    (name) => driver.flush(name),
+    (name) => driver.roll(name),
+    (name) => driver.truncate(name, 1 + driver.random.integer(5)),
+    (name) => driver.deleteRecords(name, 1 + driver.random.integer(5)),
+    () => driver.retain({ retentionBytes: driver.random.integer(3000) }),
+    (name) => driver.move(name),
+    () => driver.checkpoint(),
+    () => driver.pause(driver.random.integer(100)),
   ]
   await times(steps, async () => {
-    const act = acts[hand.random.integer(acts.length)]!
-    await act(topics[hand.random.integer(topics.length)]!)
-    if (hand.random.chance(0.04)) await hand.restart('as after a crash')
-    if (hand.random.chance(0.04)) await hand.restart('cleanly')
-    if (hand.random.chance(0.03)) await hand.giveUp('t', 'deleted')
+    const act = acts[driver.random.integer(acts.length)]!
+    await act(topics[driver.random.integer(topics.length)]!)
+    if (driver.random.chance(0.04)) await driver.restart('as after a crash')
+    if (driver.random.chance(0.04)) await driver.restart('cleanly')
+    if (driver.random.chance(0.03)) await driver.removeTopic('t', 'deleted')
   })
 }
 
@@ -41,29 +41,29 @@ async function anything(hand: Hand, steps: number): Promise<void> {
  * Runs random operations on a compacted topic. It never truncates, because truncation cannot restore records that
  * were compacted away.
  */
-async function anythingCompacted(hand: Hand, steps: number): Promise<void> {
+async function randomCompactedOperations(driver: LogDriver, steps: number): Promise<void> {
   const name = 'compacted'
-  const key = (): number => hand.random.integer(6)
+  const key = (): number => driver.random.integer(6)
   const acts: readonly (() => Promise<void>)[] = [
-    () => hand.append(name, { key: key() }),
-    () => hand.append(name, { key: key(), count: 3, producer: 2 }),
-    () => hand.burst(name, 4, { key: key(), valueBytes: 100 }),
-    () => hand.append(name, { key: key(), isTombstone: true }),
-    () => hand.append(name, { key: key(), producer: 5, isTransactional: true }),
-    () => hand.end(name, 5, hand.random.chance(0.5) ? 'abort' : 'commit'),
-    () => hand.flush(name),
-    () => hand.roll(name),
-    () => hand.clean(),
-    () => hand.clean(),
-    () => hand.move(name),
-    () => hand.deleteRecords(name, 1 + hand.random.integer(30)),
-    () => hand.checkpoint(),
-    () => hand.pause(hand.random.integer(100)),
+    () => driver.append(name, { key: key() }),
+    () => driver.append(name, { key: key(), count: 3, producer: 2 }),
+    () => driver.burst(name, 4, { key: key(), valueBytes: 100 }),
+    () => driver.append(name, { key: key(), isTombstone: true }),
+    () => driver.append(name, { key: key(), producer: 5, isTransactional: true }),
+    () => driver.end(name, 5, driver.random.chance(0.5) ? 'abort' : 'commit'),
+    () => driver.flush(name),
+    () => driver.roll(name),
+    () => driver.clean(),
+    () => driver.clean(),
+    () => driver.move(name),
+    () => driver.deleteRecords(name, 1 + driver.random.integer(30)),
+    () => driver.checkpoint(),
+    () => driver.pause(driver.random.integer(100)),
   ]
   await times(steps, async () => {
-    await acts[hand.random.integer(acts.length)]!()
-    if (hand.random.chance(0.04)) await hand.restart('as after a crash')
-    if (hand.random.chance(0.04)) await hand.restart('cleanly')
+    await acts[driver.random.integer(acts.length)]!()
+    if (driver.random.chance(0.04)) await driver.restart('as after a crash')
+    if (driver.random.chance(0.04)) await driver.restart('cleanly')
   })
 }
 
@@ -74,327 +74,331 @@ async function anythingCompacted(hand: Hand, steps: number): Promise<void> {
 export const crashScripts: readonly CrashScript[] = [
   {
     name: 'append-and-roll',
-    run: (hand) =>
+    run: (driver) =>
       times(40, async (index) => {
-        await hand.append('t', { count: 1 + (index % 3) })
-        if (index % 13 === 12) await hand.flush('t')
+        await driver.append('t', { count: 1 + (index % 3) })
+        if (index % 13 === 12) await driver.flush('t')
       }),
   },
   {
     name: 'append-on-the-pool',
     limits: onThePool,
-    run: (hand) =>
+    run: (driver) =>
       times(30, async (index) => {
-        await hand.burst('t', 1 + (index % 4), { valueBytes: 30 + index * 10 })
+        await driver.burst('t', 1 + (index % 4), { valueBytes: 30 + index * 10 })
       }),
   },
   {
     name: 'many-producers',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(36, async (index) => {
-        await hand.append('t', { producer: 1 + (index % 5) })
-        if (index % 9 === 8) await hand.flush('t')
+        await driver.append('t', { producer: 1 + (index % 5) })
+        if (index % 9 === 8) await driver.flush('t')
       })
-      await hand.restart('cleanly')
-      await times(6, (index) => hand.append('t', { producer: 1 + index }))
+      await driver.restart('cleanly')
+      await times(6, (index) => driver.append('t', { producer: 1 + index }))
     },
   },
   {
     name: 'transactions',
-    run: (hand) =>
+    run: (driver) =>
       times(14, async (index) => {
         const producer = 1 + (index % 3)
-        await hand.append('t', { producer, isTransactional: true })
-        await hand.append('t', { producer: 1 + ((index + 1) % 3), isTransactional: true })
-        if (index % 4 === 3) await hand.flush('t')
-        await hand.end('t', producer, index % 2 === 0 ? 'abort' : 'commit')
+        await driver.append('t', { producer, isTransactional: true })
+        await driver.append('t', { producer: 1 + ((index + 1) % 3), isTransactional: true })
+        if (index % 4 === 3) await driver.flush('t')
+        await driver.end('t', producer, index % 2 === 0 ? 'abort' : 'commit')
       }),
   },
   {
     name: 'transaction-over-segments',
-    run: async (hand) => {
-      await hand.append('t', { producer: 9, isTransactional: true })
+    run: async (driver) => {
+      await driver.append('t', { producer: 9, isTransactional: true })
       await times(24, async (index) => {
-        await hand.append('t')
-        if (index % 8 === 7) await hand.flush('t')
+        await driver.append('t')
+        if (index % 8 === 7) await driver.flush('t')
       })
-      await hand.end('t', 9, 'abort')
-      await hand.flush('t')
-      await hand.restart('as after a crash')
-      await hand.append('t', { producer: 9, isTransactional: true })
-      await hand.roll('t')
-      await hand.end('t', 9, 'commit')
+      await driver.end('t', 9, 'abort')
+      await driver.flush('t')
+      await driver.restart('as after a crash')
+      await driver.append('t', { producer: 9, isTransactional: true })
+      await driver.roll('t')
+      await driver.end('t', 9, 'commit')
     },
   },
   {
     name: 'retention-by-size',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(5, async () => {
-        await times(12, () => hand.append('t'))
-        await hand.retain({ retentionBytes: 2000 })
+        await times(12, () => driver.append('t'))
+        await driver.retain({ retentionBytes: 2000 })
       })
-      await hand.pause(100)
+      await driver.pause(100)
     },
   },
   {
     name: 'retention-by-time',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(4, async () => {
-        await times(10, () => hand.append('t'))
-        await hand.pause(300)
-        await hand.append('t')
-        await hand.retain({ retentionMs: 200 })
+        await times(10, () => driver.append('t'))
+        await driver.pause(300)
+        await driver.append('t')
+        await driver.retain({ retentionMs: 200 })
       })
-      await hand.pause(2000)
-      await hand.retain({ retentionMs: 200 })
-      await hand.append('t')
+      await driver.pause(2000)
+      await driver.retain({ retentionMs: 200 })
+      await driver.append('t')
     },
   },
   {
     name: 'retention-behind-a-follower',
-    run: async (hand) => {
-      await times(8, () => hand.append('t'))
-      hand.hold('t')
+    run: async (driver) => {
+      await times(8, () => driver.append('t'))
+      driver.holdHighWatermark('t')
       await times(3, async () => {
-        await times(10, () => hand.append('t'))
-        await hand.retain({ retentionBytes: 700 })
+        await times(10, () => driver.append('t'))
+        await driver.retain({ retentionBytes: 700 })
       })
-      hand.letGo('t')
-      await hand.retain({ retentionBytes: 500 })
-      await hand.pause(100)
+      driver.releaseHighWatermark('t')
+      await driver.retain({ retentionBytes: 500 })
+      await driver.pause(100)
     },
   },
   {
     name: 'truncation',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(5, async (index) => {
-        await times(9, () => hand.append('t', { producer: 1 + (index % 2) }))
-        if (index % 2 === 0) await hand.flush('t')
-        await hand.truncate('t', 1 + index * 2)
+        await times(9, () => driver.append('t', { producer: 1 + (index % 2) }))
+        if (index % 2 === 0) await driver.flush('t')
+        await driver.truncate('t', 1 + index * 2)
       })
-      await hand.truncate('t', 20)
-      await hand.checkpoint()
+      await driver.truncate('t', 20)
+      await driver.checkpoint()
     },
   },
   {
     name: 'truncation-of-transactions',
-    run: (hand) =>
+    run: (driver) =>
       times(5, async (index) => {
-        await times(5, () => hand.append('t', { producer: 3, isTransactional: true }))
-        await hand.end('t', 3, 'abort')
-        await times(4, () => hand.append('t'))
-        await hand.flush('t')
-        await hand.truncate('t', 3 + index)
+        await times(5, () => driver.append('t', { producer: 3, isTransactional: true }))
+        await driver.end('t', 3, 'abort')
+        await times(4, () => driver.append('t'))
+        await driver.flush('t')
+        await driver.truncate('t', 3 + index)
       }),
   },
   {
     name: 'delete-records',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(5, async (index) => {
-        await times(9, () => hand.append('t'))
-        await hand.deleteRecords('t', 2 + index)
+        await times(9, () => driver.append('t'))
+        await driver.deleteRecords('t', 2 + index)
       })
-      await hand.retain({})
-      await hand.pause(100)
-      await hand.restart('as after a crash')
-      await hand.append('t')
+      await driver.retain({})
+      await driver.pause(100)
+      await driver.restart('as after a crash')
+      await driver.append('t')
     },
   },
   {
     name: 'checkpoints',
-    run: (hand) =>
+    run: (driver) =>
       times(7, async () => {
-        await times(5, () => hand.append('t'))
-        await hand.checkpoint()
-        await hand.flush('t')
-        await hand.checkpoint()
+        await times(5, () => driver.append('t'))
+        await driver.checkpoint()
+        await driver.flush('t')
+        await driver.checkpoint()
       }),
   },
   {
     name: 'clean-stops',
-    run: (hand) =>
+    run: (driver) =>
       times(4, async () => {
-        await times(7, () => hand.append('t'))
-        await hand.restart('cleanly')
+        await times(7, () => driver.append('t'))
+        await driver.restart('cleanly')
       }),
   },
   {
     name: 'starts-after-crashes',
-    run: (hand) =>
+    run: (driver) =>
       times(4, async () => {
-        await times(9, () => hand.append('t'))
-        await hand.restart('as after a crash')
+        await times(9, () => driver.append('t'))
+        await driver.restart('as after a crash')
       }),
   },
   {
     name: 'crashes-before-the-first-flush',
-    run: (hand) =>
+    run: (driver) =>
       times(3, async (index) => {
-        await hand.append(`t${index}`)
-        await hand.restart('as after a crash')
-        await hand.append(`t${index}`)
-        await hand.flush(`t${index}`)
+        await driver.append(`t${index}`)
+        await driver.restart('as after a crash')
+        await driver.append(`t${index}`)
+        await driver.flush(`t${index}`)
       }),
   },
   {
     name: 'topics-made-again',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(4, async () => {
-        await times(8, () => hand.append('t'))
-        await hand.checkpoint()
-        await hand.giveUp('t', 'deleted')
+        await times(8, () => driver.append('t'))
+        await driver.checkpoint()
+        await driver.removeTopic('t', 'deleted')
       })
-      await hand.append('t')
-      await hand.pause(100)
+      await driver.append('t')
+      await driver.pause(100)
     },
   },
   {
     name: 'topics-moved-aside',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(4, async () => {
-        await times(8, () => hand.append('t'))
-        await hand.flush('t')
-        await hand.giveUp('t', 'moved aside')
+        await times(8, () => driver.append('t'))
+        await driver.flush('t')
+        await driver.removeTopic('t', 'moved aside')
       })
-      await hand.append('t')
-      await hand.restart('cleanly')
+      await driver.append('t')
+      await driver.restart('cleanly')
     },
   },
   {
     name: 'leader-epochs',
-    run: (hand) =>
+    run: (driver) =>
       times(8, async (index) => {
-        await times(4, () => hand.append('t'))
-        await hand.flush('t')
-        hand.elect('t')
-        if (index % 3 === 2) await hand.truncate('t', 3)
+        await times(4, () => driver.append('t'))
+        await driver.flush('t')
+        driver.elect('t')
+        if (index % 3 === 2) await driver.truncate('t', 3)
       }),
   },
   {
     name: 'many-topics',
-    run: async (hand) => {
+    run: async (driver) => {
       const names = ['t', 'u', 'v', 'w']
       await times(9, async (index) => {
-        await Promise.all(names.map((name) => hand.append(name, { count: 1 + (index % 2) })))
-        if (index % 4 === 3) await hand.checkpoint()
+        await Promise.all(names.map((name) => driver.append(name, { count: 1 + (index % 2) })))
+        if (index % 4 === 3) await driver.checkpoint()
       })
-      await hand.askForRoom()
-      await hand.restart('as after a crash')
+      await driver.readVolumeSizes()
+      await driver.restart('as after a crash')
     },
   },
   {
     name: 'begins-again',
-    run: (hand) =>
+    run: (driver) =>
       times(4, async (index) => {
-        await times(8, () => hand.append('t'))
-        if (index % 2 === 0) await hand.flush('t')
-        await hand.beginAgain('t', 5)
-        await hand.append('t')
+        await times(8, () => driver.append('t'))
+        if (index % 2 === 0) await driver.flush('t')
+        await driver.truncateFully('t', 5)
+        await driver.append('t')
       }),
   },
   {
     name: 'reads-of-deleted-files',
     limits: { spanBytesMin: 1, tailCacheBytesMax: 0 },
-    run: async (hand) => {
+    run: async (driver) => {
       await times(4, async () => {
-        await times(10, () => hand.append('t'))
-        await Promise.all([hand.read('t'), hand.retain({ retentionBytes: 1500 })])
+        await times(10, () => driver.append('t'))
+        await Promise.all([driver.read('t'), driver.retain({ retentionBytes: 1500 })])
       })
-      await hand.pause(100)
+      await driver.pause(100)
     },
   },
   {
     name: 'compressed-batches',
-    run: (hand) =>
+    run: (driver) =>
       times(28, async (index) => {
-        await hand.append('t', { codec: 1 + (index % 4), count: 4 })
-        if (index % 10 === 9) await hand.flush('t')
+        await driver.append('t', { codec: 1 + (index % 4), count: 4 })
+        if (index % 10 === 9) await driver.flush('t')
       }),
   },
   {
     name: 'flush-by-itself',
-    run: async (hand) => {
-      await hand.append('t')
-      hand.configure('t', { flushMs: 10 })
+    run: async (driver) => {
+      await driver.append('t')
+      driver.configure('t', { flushMs: 10 })
       await times(24, async () => {
-        await hand.append('t')
-        await hand.pause(6)
+        await driver.append('t')
+        await driver.pause(6)
       })
     },
   },
   {
     name: 'moves-between-directories',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(3, async () => {
-        await times(6, () => hand.append('t'))
-        await hand.append('t', { producer: 2, isTransactional: true })
-        await hand.move('t')
-        await times(4, () => hand.append('t'))
-        await hand.end('t', 2, 'abort')
-        await hand.pause(60)
+        await times(6, () => driver.append('t'))
+        await driver.append('t', { producer: 2, isTransactional: true })
+        await driver.move('t')
+        await times(4, () => driver.append('t'))
+        await driver.end('t', 2, 'abort')
+        await driver.pause(60)
       })
-      await hand.append('t')
+      await driver.append('t')
     },
   },
   {
     name: 'moves-with-changes',
-    run: async (hand) => {
-      await times(12, () => hand.append('t'))
-      await hand.move('t')
-      await hand.truncate('t', 2)
-      await hand.append('t')
-      await hand.pause(60)
-      await hand.move('t')
-      await hand.deleteRecords('t', 3)
-      await hand.restart('as after a crash')
-      await hand.append('t')
-      await hand.pause(60)
-      await hand.move('t')
-      await hand.giveUp('t', 'deleted')
-      await hand.append('t')
-      await hand.pause(100)
+    run: async (driver) => {
+      await times(12, () => driver.append('t'))
+      await driver.move('t')
+      await driver.truncate('t', 2)
+      await driver.append('t')
+      await driver.pause(60)
+      await driver.move('t')
+      await driver.deleteRecords('t', 3)
+      await driver.restart('as after a crash')
+      await driver.append('t')
+      await driver.pause(60)
+      await driver.move('t')
+      await driver.removeTopic('t', 'deleted')
+      await driver.append('t')
+      await driver.pause(100)
     },
   },
   {
     name: 'compaction',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(3, async (round) => {
         await times(14, (index) =>
-          hand.append('compacted', {
+          driver.append('compacted', {
             key: (index * 7) % 5,
             count: 2,
             producer: 1 + (index % 2),
             isTombstone: index % 6 === 5,
           }),
         )
-        if (round > 0) await hand.flush('compacted')
-        await hand.clean()
-        await hand.checkpoint()
+        if (round > 0) await driver.flush('compacted')
+        await driver.clean()
+        await driver.checkpoint()
       })
-      await hand.pause(100)
-      await hand.restart('as after a crash')
-      await hand.append('compacted', { key: 1 })
+      await driver.pause(100)
+      await driver.restart('as after a crash')
+      await driver.append('compacted', { key: 1 })
     },
   },
   {
     name: 'compaction-of-transactions',
-    run: async (hand) => {
+    run: async (driver) => {
       await times(3, async () => {
         await times(5, async (index) => {
-          await hand.append('compacted', { key: index % 3, producer: 3, isTransactional: true })
-          await hand.append('compacted', { key: index % 4 })
-          await hand.end('compacted', 3, index % 2 === 0 ? 'abort' : 'commit')
+          await driver.append('compacted', { key: index % 3, producer: 3, isTransactional: true })
+          await driver.append('compacted', { key: index % 4 })
+          await driver.end('compacted', 3, index % 2 === 0 ? 'abort' : 'commit')
         })
-        await hand.append('compacted', { key: 1, producer: 4, isTransactional: true })
-        await hand.roll('compacted')
-        await hand.clean()
-        await hand.end('compacted', 4, 'abort')
+        await driver.append('compacted', { key: 1, producer: 4, isTransactional: true })
+        await driver.roll('compacted')
+        await driver.clean()
+        await driver.end('compacted', 4, 'abort')
       })
-      await hand.restart('cleanly')
-      await hand.clean()
+      await driver.restart('cleanly')
+      await driver.clean()
     },
   },
-  { name: 'anything', run: (hand) => anything(hand, 40) },
-  { name: 'anything-compacted', run: (hand) => anythingCompacted(hand, 60) },
-  { name: 'anything-on-the-pool', limits: onThePool, run: (hand) => anything(hand, 40) },
+  { name: 'anything', run: (driver) => randomOperations(driver, 40) },
+  { name: 'anything-compacted', run: (driver) => randomCompactedOperations(driver, 60) },
+  {
+    name: 'anything-on-the-pool',
+    limits: onThePool,
+    run: (driver) => randomOperations(driver, 40),
+  },
 ]

@@ -8,8 +8,8 @@
 import { parseArgs } from 'node:util'
 import { kitMissing, kitSamples, ownSample } from './samples.ts'
 import { Sweep } from './sweep.ts'
-import { dumped } from './dumped-copy.ts'
-import { runSweep, tableOf, told } from './sweep-report.ts'
+import { dumpWithKafka } from './dumped-copy.ts'
+import { runSweep, tableOf, describeFinding } from './sweep-report.ts'
 
 const CASES = '6000'
 /** Maximum number of files to pass to kafka-dump-log, which takes seconds for each. */
@@ -40,11 +40,13 @@ const seconds = ((performance.now() - startMs) / 1000).toFixed(0)
 say(tableOf(report))
 for (const finding of report.violations) {
   say(`FAIL ${finding.one.damage.region}`)
-  say(`     ${told(finding)}\n     pnpm sweep:corruption --seed ${seed} --case ${finding.number}`)
+  say(
+    `     ${describeFinding(finding)}\n     pnpm sweep:corruption --seed ${seed} --case ${finding.number}`,
+  )
 }
-for (const finding of report.believed.slice(0, DUMPS_MAX)) {
-  say(`\n${told(finding)}`)
-  for (const line of await dumped(finding.one)) say(`  ${line}`)
+for (const finding of report.acceptedByApache.slice(0, DUMPS_MAX)) {
+  say(`\n${describeFinding(finding)}`)
+  for (const line of await dumpWithKafka(finding.one)) say(`  ${line}`)
 }
 const { detected, harmless, apache, ours } = report.total
 say(

@@ -1,4 +1,4 @@
-import { type Sweep, type SweepCase, type Verdict, verdicts } from './sweep.ts'
+import { type Sweep, type SweepCase, type Classification, classifications } from './sweep.ts'
 
 export interface SweepFinding {
   readonly number: number
@@ -8,16 +8,21 @@ export interface SweepFinding {
 
 export interface SweepReport {
   /** Number of cases with each classification, by region. */
-  readonly regions: ReadonlyMap<string, Readonly<Record<Verdict, number>>>
-  readonly total: Readonly<Record<Verdict, number>>
+  readonly regions: ReadonlyMap<string, Readonly<Record<Classification, number>>>
+  readonly total: Readonly<Record<Classification, number>>
   readonly slowestMs: number
   /** The cases classified as `ours`. */
   readonly violations: readonly SweepFinding[]
   /** One case per region that was classified as `apache`. */
-  readonly believed: readonly SweepFinding[]
+  readonly acceptedByApache: readonly SweepFinding[]
 }
 
-const none = (): Record<Verdict, number> => ({ detected: 0, harmless: 0, apache: 0, ours: 0 })
+const none = (): Record<Classification, number> => ({
+  detected: 0,
+  harmless: 0,
+  apache: 0,
+  ours: 0,
+})
 
 /** Runs `count` cases starting at number `from`. Stops early after `violationsMax` violations. */
 export async function runSweep(
@@ -26,38 +31,41 @@ export async function runSweep(
   count: number,
   violationsMax: number = 5,
 ): Promise<SweepReport> {
-  const regions = new Map<string, Record<Verdict, number>>()
+  const regions = new Map<string, Record<Classification, number>>()
   const total = none()
   const violations: SweepFinding[] = []
-  const believed = new Map<string, SweepFinding>()
+  const acceptedByApache = new Map<string, SweepFinding>()
   let slowestMs = 0
   for (let number = from; number < from + count; number += 1) {
     const one = sweep.caseOf(number)
     const startMs = cpuMs()
-    const { verdict, why } = await sweep.try(one)
+    const { classification, why } = await sweep.try(one)
     slowestMs = Math.max(slowestMs, cpuMs() - startMs)
     const { region } = one.damage
     const row = regions.get(region) ?? none()
-    row[verdict] += 1
-    total[verdict] += 1
+    row[classification] += 1
+    total[classification] += 1
     regions.set(region, row)
-    if (verdict === 'apache') believed.set(region, { number, one, why })
-    if (verdict === 'ours') violations.push({ number, one, why })
+    if (classification === 'apache') acceptedByApache.set(region, { number, one, why })
+    if (classification === 'ours') violations.push({ number, one, why })
     if (violations.length === violationsMax) break
   }
-  return { regions, total, slowestMs, violations, believed: [...believed.values()] }
+  return { regions, total, slowestMs, violations, acceptedByApache: [...acceptedByApache.values()] }
 }
 
 export function tableOf({ regions, total }: SweepReport): string {
-  const line = (name: string, row: Readonly<Record<Verdict, number>>): string =>
-    name.padEnd(52) + verdicts.map((verdict) => String(row[verdict]).padStart(10)).join('')
+  const line = (name: string, row: Readonly<Record<Classification, number>>): string =>
+    name.padEnd(52) +
+    classifications.map((classification) => String(row[classification]).padStart(10)).join('')
   const rows = [...regions].toSorted(([one], [other]) => (one < other ? -1 : 1))
-  const head = 'region'.padEnd(52) + verdicts.map((verdict) => verdict.padStart(10)).join('')
+  const head =
+    'region'.padEnd(52) +
+    classifications.map((classification) => classification.padStart(10)).join('')
   return [head, ...rows.map(([name, row]) => line(name, row)), line('all', total)].join('\n')
 }
 
 /** Describes a case in one line. */
-export function told({ number, one, why }: SweepFinding): string {
+export function describeFinding({ number, one, why }: SweepFinding): string {
   const { sample, start, damage } = one
   const { kind, at, path, region } = damage
   return `case ${number}: ${sample.name}, ${start} start, ${kind} at byte ${at} of ${path} (${region}): ${why}`

@@ -11,8 +11,8 @@ import { openNode } from './storage-node.ts'
  * `apache`: the corruption was accepted, and Apache Kafka's checks would accept it too. `ours`: only Samsa accepts
  * it.
  */
-export const verdicts = ['detected', 'harmless', 'apache', 'ours'] as const
-export type Verdict = (typeof verdicts)[number]
+export const classifications = ['detected', 'harmless', 'apache', 'ours'] as const
+export type Classification = (typeof classifications)[number]
 
 export interface SweepCase {
   readonly sample: Sample
@@ -21,7 +21,7 @@ export interface SweepCase {
 }
 
 export interface SweepOutcome {
-  readonly verdict: Verdict
+  readonly classification: Classification
   /** The evidence: a startup error, a warning, a rule of Apache Kafka's, or the difference found. */
   readonly why: string
 }
@@ -32,10 +32,10 @@ const READ_BYTES_MAX = 1_048_576
 const OPERATIONS_MAX = 50_000
 
 /** The result of starting a node on a log directory. */
-interface Found {
+interface StartResult {
   /** The startup error; empty if the node started. */
-  readonly refusal: string
-  readonly complaints: readonly string[]
+  readonly startError: string
+  readonly warnings: readonly string[]
   readonly logs: ReadonlyMap<string, LogFound>
 }
 
@@ -47,15 +47,15 @@ interface LogFound extends Consumed {
 }
 
 /** A logger that collects warnings and errors. */
-class Listener implements Logger {
-  readonly complaints: string[] = []
+class WarningCollector implements Logger {
+  readonly warnings: string[] = []
 
   isEnabled(): boolean {
     return true
   }
 
   log(level: LogLevel, message: string, _fields?: LogFields): void {
-    if (level === 'warn' || level === 'error') this.complaints.push(message)
+    if (level === 'warn' || level === 'error') this.warnings.push(message)
   }
 
   child(): Logger {
@@ -72,13 +72,13 @@ export class Sweep {
   readonly #samples: readonly Sample[]
   readonly #seed: number
   /** The result without corruption, for each sample and kind of start. */
-  readonly #whole: Map<string, Found>
+  readonly #baselines: Map<string, StartResult>
   readonly #files: Map<Sample, ReadonlyMap<string, Uint8Array>>
 
   constructor(samples: readonly Sample[], seed: number) {
     this.#samples = samples
     this.#seed = seed
-    this.#whole = new Map()
+    this.#baselines = new Map()
     this.#files = new Map(samples.map((sample) => [sample, filesOf(sample)]))
   }
 
@@ -94,12 +94,12 @@ export class Sweep {
   async try(one: SweepCase): Promise<SweepOutcome> {
     const { sample, start } = one
     const key = `${sample.name} ${start}`
-    const whole = this.#whole.get(key) ?? (await lookAt(sample, start, undefined))
-    this.#whole.set(key, whole)
+    const baseline = this.#baselines.get(key) ?? (await startOnSample(sample, start, undefined))
+    this.#baselines.set(key, baseline)
     try {
-      return judgeDamage(one, await lookAt(sample, start, one.damage), whole)
+      return classifyDamage(one, await startOnSample(sample, start, one.damage), baseline)
     } catch (error) {
-      return { verdict: 'ours', why: String((error as Error).stack) }
+      return { classification: 'ours', why: String((error as Error).stack) }
     }
   }
 }
@@ -113,14 +113,18 @@ function filesOf({ image }: Sample): ReadonlyMap<string, Uint8Array> {
   return new Map(files.filter(([, bytes]) => bytes.length > 0))
 }
 
-async function lookAt(sample: Sample, start: Start, damage: Damage | undefined): Promise<Found> {
+async function startOnSample(
+  sample: Sample,
+  start: Start,
+  damage: Damage | undefined,
+): Promise<StartResult> {
   const simulation = new Simulation({ seed: 1 })
   const host = simulation.host('node')
   host.volume.restore(sample.image)
   for (const path of filesAbsentAt(start)) host.volume.removeFile(path)
   if (damage !== undefined) host.volume.placeFile(damage.path, damage.bytes)
   watchReads(host)
-  const logger = new Listener()
+  const logger = new WarningCollector()
   return simulation.complete(async () => {
     const logs = new Map<string, LogFound>()
     try {
@@ -138,11 +142,11 @@ async function lookAt(sample: Sample, start: Start, damage: Damage | undefined):
             .join(' '),
         })
       }
-      return { refusal: '', complaints: logger.complaints, logs }
+      return { startError: '', warnings: logger.warnings, logs }
     } catch (error) {
       // Any other error is a bug, and is reported as one.
       if (!(error instanceof BrokerError)) throw error
-      return { refusal: error.message, complaints: logger.complaints, logs }
+      return { startError: error.message, warnings: logger.warnings, logs }
     }
   })
 }
@@ -169,36 +173,36 @@ function watchReads(host: SimHost): void {
   Object.assign(host.doors, { disk: watched })
 }
 
-function judgeDamage(one: SweepCase, found: Found, whole: Found): SweepOutcome {
-  if (found.refusal !== '') return { verdict: 'detected', why: found.refusal }
-  const difference = differenceOf(found, whole)
-  const complaint = found.complaints.find((line) => !whole.complaints.includes(line))
+function classifyDamage(one: SweepCase, found: StartResult, baseline: StartResult): SweepOutcome {
+  if (found.startError !== '') return { classification: 'detected', why: found.startError }
+  const difference = differenceOf(found, baseline)
+  const warning = found.warnings.find((line) => !baseline.warnings.includes(line))
   if (difference === '') {
-    if (complaint === undefined) return { verdict: 'harmless', why: '' }
-    return { verdict: 'detected', why: complaint }
+    if (warning === undefined) return { classification: 'harmless', why: '' }
+    return { classification: 'detected', why: warning }
   }
   const isForgery = difference.startsWith('forged')
   const isLogDamaged = one.damage.path.endsWith('.log')
   // A loss must be logged, and only corruption of the log file itself may lose records.
-  if (complaint !== undefined && !isForgery && (isLogDamaged || !difference.startsWith('lost'))) {
-    return { verdict: 'detected', why: complaint }
+  if (warning !== undefined && !isForgery && (isLogDamaged || !difference.startsWith('lost'))) {
+    return { classification: 'detected', why: warning }
   }
-  if (difference.endsWith('an error')) return { verdict: 'detected', why: difference }
+  if (difference.endsWith('an error')) return { classification: 'detected', why: difference }
   const rule = apacheRule(one.damage, one.start)
-  if (rule !== undefined) return { verdict: 'apache', why: `${difference}: ${rule}` }
-  return { verdict: 'ours', why: difference }
+  if (rule !== undefined) return { classification: 'apache', why: `${difference}: ${rule}` }
+  return { classification: 'ours', why: difference }
 }
 
 /** Briefly describes the worst difference; empty if a client would see none. */
-function differenceOf(found: Found, whole: Found): string {
-  const differences = [...whole.logs].map(([name, expected]) => {
+function differenceOf(found: StartResult, baseline: StartResult): string {
+  const differences = [...baseline.logs].map(([name, expected]) => {
     const log = found.logs.get(name)
     return log === undefined ? `lost ${name}` : logDifference(name, log, expected)
   })
   const order = ['forged', 'lost', 'other']
   const rank = (text: string): number => order.findIndex((word) => text.startsWith(word))
-  const told = differences.filter((text) => text !== '')
-  return told.toSorted((a, b) => rank(a) - rank(b))[0] ?? ''
+  const nonEmpty = differences.filter((text) => text !== '')
+  return nonEmpty.toSorted((a, b) => rank(a) - rank(b))[0] ?? ''
 }
 
 /**

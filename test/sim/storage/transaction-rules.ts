@@ -3,7 +3,7 @@ import type { LogView } from './log-view.ts'
 import type { WrittenBatch } from './promises.ts'
 import { tools } from './storage-node.ts'
 
-interface Told {
+interface TransactionRange {
   readonly producerId: number
   readonly firstOffset: number
   /** Offset of the transaction's end marker. */
@@ -11,15 +11,15 @@ interface Told {
 }
 
 /** The transactions as derived from the batches of a log. */
-export interface ToldTransactions {
-  readonly aborted: readonly Told[]
+export interface DerivedTransactions {
+  readonly aborted: readonly TransactionRange[]
   /** First offset of each open transaction, by producer ID. */
   readonly open: ReadonlyMap<number, number>
 }
 
-export function transactionsOf({ batches }: LogView): ToldTransactions {
+export function transactionsOf({ batches }: LogView): DerivedTransactions {
   const open = new Map<number, number>()
-  const aborted: Told[] = []
+  const aborted: TransactionRange[] = []
   for (const { bytes } of batches) {
     const batch = new BatchView(bytes)
     const { producerId, baseOffset, isControl, isTransactional } = batch
@@ -76,7 +76,7 @@ export function checkTransactions(view: LogView): void {
       (match.firstOffset === one.firstOffset || match.firstOffset < seenStart)
     if (!isSame) {
       throw new Error(
-        `${view.name}: ${JSON.stringify(one)} was aborted, but the log reports ${said(match)}`,
+        `${view.name}: ${JSON.stringify(one)} was aborted, but the log reports ${formatValue(match)}`,
       )
     }
   }
@@ -90,15 +90,15 @@ export function checkTransactions(view: LogView): void {
     }
   }
   const firstOpen = Math.min(view.endOffset, ...open.values())
-  const isAnyCut = view.producers.some(
+  const isAnyStartDeleted = view.producers.some(
     ({ currentTransactionFirstOffset: first }) => first >= 0 && first < seenStart,
   )
   const { lastStableOffset } = view
-  if (lastStableOffset > firstOpen || (lastStableOffset < firstOpen && !isAnyCut)) {
+  if (lastStableOffset > firstOpen || (lastStableOffset < firstOpen && !isAnyStartDeleted)) {
     throw new Error(
       `${view.name}: the last stable offset is ${lastStableOffset}, expected ${firstOpen}`,
     )
   }
 }
 
-const said = (value: unknown): string => JSON.stringify(value) ?? 'nothing'
+const formatValue = (value: unknown): string => JSON.stringify(value) ?? 'nothing'

@@ -1,7 +1,7 @@
 import { leaderEpoch } from '@samsa/base'
 import type { AppendOrigin, AppendOutcome, PartitionLog } from '@samsa/log'
 import { BatchView, buildBatch, buildEndMarker } from '@samsa/protocol'
-import type { TopicPromises, WrittenBatch } from './promises.ts'
+import type { TopicGuarantees, WrittenBatch } from './promises.ts'
 import { tools } from './storage-node.ts'
 
 export interface BatchOptions {
@@ -21,18 +21,22 @@ export interface BatchOptions {
 }
 
 /** The base offset and base sequence of a batch. */
-export interface BatchPlace {
+export interface BatchPosition {
   readonly baseOffset: number
   readonly baseSequence: number
 }
 
 /** Returns a producer ID that differs between topics that have had the same name. */
-export function producerIdOf(topic: TopicPromises, producer: number): number {
+export function producerIdOf(topic: TopicGuarantees, producer: number): number {
   return producer === 0 ? -1 : topic.generation * 100 + producer
 }
 
 /** Returns the offset and sequence for a producer's next batch at the end of the log. */
-export function nextPlace(topic: TopicPromises, log: PartitionLog, producer: number): BatchPlace {
+export function nextPosition(
+  topic: TopicGuarantees,
+  log: PartitionLog,
+  producer: number,
+): BatchPosition {
   const producerId = producerIdOf(topic, producer)
   const known = log.activeProducers().find((one) => one.producerId === producerId)
   return { baseOffset: log.logEndOffset, baseSequence: (known?.lastSequence ?? -1) + 1 }
@@ -40,8 +44,8 @@ export function nextPlace(topic: TopicPromises, log: PartitionLog, producer: num
 
 /** Builds a batch with exactly the bytes that the log will store. */
 export function batchAt(
-  topic: TopicPromises,
-  { baseOffset, baseSequence }: BatchPlace,
+  topic: TopicGuarantees,
+  { baseOffset, baseSequence }: BatchPosition,
   options: BatchOptions,
 ): WrittenBatch {
   const { count = 1, producer = 1, isTransactional, codec, key } = options
@@ -63,7 +67,7 @@ export function batchAt(
 }
 
 /** Returns a value that is unique within the topic. */
-function valueOf(topic: TopicPromises, index: number, bytes: number): Uint8Array {
+function valueOf(topic: TopicGuarantees, index: number, bytes: number): Uint8Array {
   const serial = topic.attempted.length
   const text = `${topic.name} ${topic.generation} ${serial} ${index} `
   return Buffer.from(text.padEnd(bytes, String(serial)))
@@ -71,7 +75,7 @@ function valueOf(topic: TopicPromises, index: number, bytes: number): Uint8Array
 
 /** Builds the marker that commits or aborts a producer's transaction. */
 export function markerAt(
-  topic: TopicPromises,
+  topic: TopicGuarantees,
   baseOffset: number,
   producer: number,
   outcome: 'commit' | 'abort',

@@ -18,7 +18,7 @@ export interface ClientWorld {
 /** Runs a test body in a new simulation with one node, and stops the node afterwards. */
 export function inClientWorld<Value>(
   seed: number,
-  tell: (world: ClientWorld) => Promise<Value>,
+  body: (world: ClientWorld) => Promise<Value>,
   overrides: readonly string[] = [],
 ): Promise<Value> {
   const simulation = new Simulation({ seed })
@@ -34,21 +34,21 @@ export function inClientWorld<Value>(
     const advertised = `advertised.listeners=PLAINTEXT://${host.name}:9092`
     const node = await startSimulatedNode(host, [advertised, ...overrides])
     const admin = new Admin(options())
-    const told = await tell({ simulation, host, node, clock, admin, options })
+    const result = await body({ simulation, host, node, clock, admin, options })
     admin.close()
     if (host.state === 'running') await node.stop()
-    return told
+    return result
   })
 }
 
-export function pass(clock: Clock, ms: number): Promise<void> {
+export function sleep(clock: Clock, ms: number): Promise<void> {
   return new Promise((resolve) => clock.setTimer(ms, resolve))
 }
 
 export const textOf = ({ value }: ConsumedRecord): string => Buffer.from(value ?? []).toString()
 
 /** Reads every record of the topic with a new consumer. */
-export async function everythingIn(
+export async function readAllRecords(
   options: ProducerOptions,
   topic: string,
 ): Promise<readonly ConsumedRecord[]> {

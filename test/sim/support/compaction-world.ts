@@ -177,26 +177,26 @@ export class CompactionWorld {
   async #check(log: PartitionLog): Promise<void> {
     const end = log.logEndOffset
     if (end < this.#durableEnd)
-      throw this.#broken(`the log ends at ${end}, but was flushed up to ${this.#durableEnd}`)
-    const found = await this.#lookThrough(log)
+      throw this.#violation(`the log ends at ${end}, but was flushed up to ${this.#durableEnd}`)
+    const found = await this.#readLog(log)
     for (const [at, { key, producerId, sequence }] of this.#written) {
       if (at >= this.#durableEnd) continue
       if ((found.newest.get(key) ?? -1) < at)
-        throw this.#broken(`key ${key} at offset ${at} is lost`)
+        throw this.#violation(`key ${key} at offset ${at} is lost`)
       const last = found.sequences.get(producerId) ?? -1
       if (last < sequence)
-        throw this.#broken(`the last sequence of producer ${producerId} went back to ${last}`)
+        throw this.#violation(`the last sequence of producer ${producerId} went back to ${last}`)
     }
     const known = log.activeProducers()
     for (const { producerId, lastSequence } of known) {
       const last = found.sequences.get(producerId)
       if (last === lastSequence) continue
-      throw this.#broken(
+      throw this.#violation(
         `producer ${producerId} has last sequence ${lastSequence}, but its last batch has ${last}`,
       )
     }
     if (known.length !== found.sequences.size)
-      throw this.#broken('a producer is missing from the producer state')
+      throw this.#violation('a producer is missing from the producer state')
     // Stop expecting records that the power loss dropped or that a newer record has superseded.
     for (const at of this.#written.keys()) {
       if (at >= this.#durableEnd && !found.offsets.has(at)) this.#written.delete(at)
@@ -204,7 +204,7 @@ export class CompactionWorld {
   }
 
   /** Reads the log, and checks that every record appears once, in order and unchanged. */
-  async #lookThrough(log: PartitionLog): Promise<Found> {
+  async #readLog(log: PartitionLog): Promise<Found> {
     const found: Found = { offsets: new Set(), newest: new Map(), sequences: new Map() }
     let last = -1
     for (let at = 0; at < log.logEndOffset;) {
@@ -213,15 +213,16 @@ export class CompactionWorld {
       const bytes = Buffer.concat(got.pieces)
       got.release()
       if (got.errorCode !== 0)
-        throw this.#broken(`a read at ${at} returned error code ${got.errorCode}`)
+        throw this.#violation(`a read at ${at} returned error code ${got.errorCode}`)
       if (bytes.length === 0) break
       const batch = new BatchView(bytes)
-      if (batch.baseOffset <= last) throw this.#broken(`offset ${batch.baseOffset} appears twice`)
+      if (batch.baseOffset <= last)
+        throw this.#violation(`offset ${batch.baseOffset} appears twice`)
       for (const record of records(batch, tools.compression)) {
         const written = this.#written.get(record.offset)
         const value = Buffer.from(record.value!).toString()
         if (written?.value !== value)
-          throw this.#broken(`offset ${record.offset} has unexpected value ${value}`)
+          throw this.#violation(`offset ${record.offset} has unexpected value ${value}`)
         found.offsets.add(record.offset)
         found.newest.set(written.key, record.offset)
       }
@@ -237,10 +238,10 @@ export class CompactionWorld {
     const { clock, disk } = this.host.doors
     await new Promise<void>((resolve) => clock.setTimer(REMOVAL_MS, resolve))
     const left = (await disk.list(log.path)).filter((name) => /cleaned|swap|deleted/.test(name))
-    if (left.length > 0) throw this.#broken(`${left.join(', ')} were not removed`)
+    if (left.length > 0) throw this.#violation(`${left.join(', ')} were not removed`)
   }
 
-  #broken(what: string): Error {
+  #violation(what: string): Error {
     return this.simulation.error(`guarantee violated: ${what}`)
   }
 }

@@ -7,7 +7,7 @@ import type { LiveNode, Write } from './live-node.ts'
  * A dynamic config and its observable effect. The same topic is observed before the value is set, while it is set,
  * and after it is removed. The result must be the same before and after, and different in between.
  */
-export interface Effect {
+export interface ConfigEffect {
   /** The topic config's name; absent if there is none. */
   readonly topic?: string
   /** The corresponding broker config. It is set for one broker, then as the cluster-wide default. */
@@ -19,7 +19,7 @@ export interface Effect {
   readonly configs?: Readonly<Record<string, string>>
   /** The expected observation without the value and with it. */
   readonly shows: readonly [without: unknown, withIt: unknown]
-  look(node: LiveNode, topic: TopicName): Promise<unknown>
+  observe(node: LiveNode, topic: TopicName): Promise<unknown>
 }
 
 /** Text that compresses better at higher levels. */
@@ -31,12 +31,12 @@ const LOG_APPEND_TIME = 0x08
 const HOUR_MS = 3_600_000
 
 /** Observes the error code of this write. */
-function writes(write: Write = {}): Effect['look'] {
+function writes(write: Write = {}): ConfigEffect['observe'] {
   return (node, topic) => node.produce(topic, write)
 }
 
 /** Observes the masked attribute bits with which the next batch is stored. */
-function attribute(mask: number): Effect['look'] {
+function attribute(mask: number): ConfigEffect['observe'] {
   return async (node, topic) => {
     await node.produce(topic)
     return (await node.lastBatch(topic)).attributes & mask
@@ -49,15 +49,15 @@ async function storedBytes(node: LiveNode, topic: TopicName): Promise<number> {
 }
 
 /** A compression level has no exact expected size; the size only has to differ from that at the default level. */
-const otherBytes: Effect['shows'] = [expect.any(Number), expect.any(Number)]
+const otherBytes: ConfigEffect['shows'] = [expect.any(Number), expect.any(Number)]
 
 /** Observes whether a few writes of `value`, `pauseMs` apart, roll a new segment. */
-function rolls(value: Uint8Array, pauseMs: number = 0): Effect['look'] {
+function rolls(value: Uint8Array, pauseMs: number = 0): ConfigEffect['observe'] {
   return async (node, topic) => {
     const before = node.files(topic, '.log').length
     for (let write = 0; write < 4; write++) {
       await node.produce(topic, { value })
-      await node.pass(pauseMs)
+      await node.sleep(pauseMs)
     }
     return node.files(topic, '.log').length > before
   }
@@ -67,21 +67,21 @@ function rolls(value: Uint8Array, pauseMs: number = 0): Effect['look'] {
  * Like `rolls`, but in a segment created after the config change, because a segment's index size is fixed when it
  * is created.
  */
-const rollsAgain: Effect['look'] = async (node, topic) => {
-  await node.pass(2000)
+const rollsAgain: ConfigEffect['observe'] = async (node, topic) => {
+  await node.sleep(2000)
   await node.produce(topic)
   return rolls(Buffer.from('a'))(node, topic)
 }
 
 /** Observes whether one of a few segments is rolled before it is a minute old. */
-const rollsEarly: Effect['look'] = async (node, topic) => {
+const rollsEarly: ConfigEffect['observe'] = async (node, topic) => {
   let isEarly = false
   for (let round = 0; round < 3; round++) {
-    await node.pass(61_000)
+    await node.sleep(61_000)
     await node.produce(topic)
     const before = node.files(topic, '.log').length
     for (let second = 0; second < 59; second++) {
-      await node.pass(1000)
+      await node.sleep(1000)
       await node.produce(topic)
     }
     isEarly ||= node.files(topic, '.log').length > before
@@ -93,17 +93,17 @@ const rollsEarly: Effect['look'] = async (node, topic) => {
 const tiny = { 'internal.segment.bytes': '100' }
 
 /** Observes whether retention deletes old segments. */
-async function forgets(node: LiveNode, topic: TopicName): Promise<boolean> {
+async function deletesOldSegments(node: LiveNode, topic: TopicName): Promise<boolean> {
   const start = await node.logStart(topic)
   for (let write = 0; write < 3; write++) await node.produce(topic)
-  await node.pass(5000)
+  await node.sleep(5000)
   return (await node.logStart(topic)) > start
 }
 
 /** Observes whether a write is still unsynced a second later. */
 async function isUnsynced(node: LiveNode, topic: TopicName): Promise<boolean> {
   await node.produce(topic)
-  await node.pass(1000)
+  await node.sleep(1000)
   return node.isUnsynced(topic)
 }
 
@@ -112,7 +112,7 @@ async function keepsDeleted(node: LiveNode, topic: TopicName): Promise<boolean> 
   const earlier = node.files(topic, '.deleted')
   for (let write = 0; write < 3; write++) await node.produce(topic)
   await node.deleteRecords(topic, -1)
-  await node.pass(5000)
+  await node.sleep(5000)
   return node.files(topic, '.deleted').some((path) => !earlier.includes(path))
 }
 
@@ -123,7 +123,7 @@ const key = Buffer.from('key')
 /** Observes whether older values of a key are compacted away within a few seconds. */
 async function cleans(node: LiveNode, topic: TopicName): Promise<boolean> {
   for (let write = 0; write < 4; write++) await node.produce(topic, { key })
-  await node.pass(4000)
+  await node.sleep(4000)
   // Two values remain: one in the active segment, and the latest one in the closed segments.
   return (await node.keys(topic)).length <= 2
 }
@@ -137,18 +137,18 @@ async function keepsTombstones(node: LiveNode, topic: TopicName): Promise<boolea
 }
 
 /** Observes the error code for a producer that returns after five seconds with a gap in its sequence. */
-async function comesBack(node: LiveNode, topic: TopicName): Promise<number> {
+async function resumesWithSequenceGap(node: LiveNode, topic: TopicName): Promise<number> {
   const producerId = 1000 + (await node.logEnd(topic))
   const fields = { producerId, producerEpoch: 0 }
   await node.produce(topic, { fields: { ...fields, baseSequence: 0 } })
-  await node.pass(5000)
+  await node.sleep(5000)
   return node.produce(topic, { fields: { ...fields, baseSequence: 7 } })
 }
 
 /** Returns the size of the offset indexes after a few more batches. An index is written when its segment is closed. */
 async function indexBytesAfter(node: LiveNode, topic: TopicName): Promise<number> {
   for (let write = 0; write < 8; write++) await node.produce(topic)
-  await node.pass(1000)
+  await node.sleep(1000)
   return node.sizeOf(topic, '.index')
 }
 
@@ -169,21 +169,21 @@ async function hasSpareRoom(node: LiveNode, topic: TopicName): Promise<boolean> 
 const { NONE } = ErrorCode
 
 /** Every supported dynamic config whose effect a client can observe. A test checks that this list is complete. */
-export const effects: readonly Effect[] = [
+export const effects: readonly ConfigEffect[] = [
   {
     topic: 'cleanup.policy',
     broker: 'log.cleanup.policy',
     value: 'compact',
     // A compacted topic rejects records without a key.
     shows: [NONE, ErrorCode.INVALID_RECORD],
-    look: writes(),
+    observe: writes(),
   },
   {
     topic: 'compression.type',
     broker: 'compression.type',
     value: 'gzip',
     shows: [0, 1],
-    look: attribute(CODEC),
+    observe: attribute(CODEC),
   },
   {
     topic: 'compression.gzip.level',
@@ -191,7 +191,7 @@ export const effects: readonly Effect[] = [
     value: '1',
     configs: { 'compression.type': 'gzip' },
     shows: otherBytes,
-    look: storedBytes,
+    observe: storedBytes,
   },
   {
     topic: 'compression.zstd.level',
@@ -199,14 +199,14 @@ export const effects: readonly Effect[] = [
     value: '19',
     configs: { 'compression.type': 'zstd' },
     shows: otherBytes,
-    look: storedBytes,
+    observe: storedBytes,
   },
   {
     broker: 'cordoned.log.dirs',
     isPerBroker: true,
     value: '*',
     shows: ['created', 'rejected'],
-    look: (node) =>
+    observe: (node) =>
       node.createTopic({}).then(
         () => 'created',
         (error: Error) => (error.message.includes('cordoned') ? 'rejected' : error.message),
@@ -218,7 +218,7 @@ export const effects: readonly Effect[] = [
     value: '100',
     configs: compacted,
     shows: [true, false],
-    look: keepsTombstones,
+    observe: keepsTombstones,
   },
   {
     topic: 'file.delete.delay.ms',
@@ -226,21 +226,21 @@ export const effects: readonly Effect[] = [
     value: '100',
     configs: tiny,
     shows: [true, false],
-    look: keepsDeleted,
+    observe: keepsDeleted,
   },
   {
     topic: 'flush.messages',
     broker: 'log.flush.interval.messages',
     value: '1',
     shows: [true, false],
-    look: isUnsynced,
+    observe: isUnsynced,
   },
   {
     topic: 'flush.ms',
     broker: 'log.flush.interval.ms',
     value: '100',
     shows: [true, false],
-    look: isUnsynced,
+    observe: isUnsynced,
   },
   {
     topic: 'index.interval.bytes',
@@ -248,27 +248,27 @@ export const effects: readonly Effect[] = [
     value: '1',
     configs: { 'internal.segment.bytes': '300' },
     shows: [false, true],
-    look: isIndexed,
+    observe: isIndexed,
   },
   {
     topic: 'internal.segment.bytes',
     value: '100',
     shows: [false, true],
-    look: rolls(Buffer.from('a')),
+    observe: rolls(Buffer.from('a')),
   },
   {
     broker: 'log.cleaner.backoff.ms',
     value: '3600000',
     configs: compacted,
     shows: [true, false],
-    look: cleans,
+    observe: cleans,
   },
   {
     broker: 'log.cleaner.io.max.bytes.per.second',
     value: '1.0',
     configs: compacted,
     shows: [true, false],
-    look: cleans,
+    observe: cleans,
   },
   {
     topic: 'max.compaction.lag.ms',
@@ -276,35 +276,35 @@ export const effects: readonly Effect[] = [
     value: '1000',
     configs: { ...compacted, 'min.cleanable.dirty.ratio': '1' },
     shows: [false, true],
-    look: cleans,
+    observe: cleans,
   },
   {
     topic: 'max.message.bytes',
     broker: 'message.max.bytes',
     value: '1000',
     shows: [NONE, ErrorCode.MESSAGE_TOO_LARGE],
-    look: writes({ value: text }),
+    observe: writes({ value: text }),
   },
   {
     topic: 'message.timestamp.after.max.ms',
     broker: 'log.message.timestamp.after.max.ms',
     value: '1000',
     shows: [NONE, ErrorCode.INVALID_TIMESTAMP],
-    look: writes({ ageMs: -HOUR_MS / 2 }),
+    observe: writes({ ageMs: -HOUR_MS / 2 }),
   },
   {
     topic: 'message.timestamp.before.max.ms',
     broker: 'log.message.timestamp.before.max.ms',
     value: '1000',
     shows: [NONE, ErrorCode.INVALID_TIMESTAMP],
-    look: writes({ ageMs: HOUR_MS }),
+    observe: writes({ ageMs: HOUR_MS }),
   },
   {
     topic: 'message.timestamp.type',
     broker: 'log.message.timestamp.type',
     value: 'LogAppendTime',
     shows: [0, LOG_APPEND_TIME],
-    look: attribute(LOG_APPEND_TIME),
+    observe: attribute(LOG_APPEND_TIME),
   },
   {
     topic: 'min.cleanable.dirty.ratio',
@@ -312,7 +312,7 @@ export const effects: readonly Effect[] = [
     value: '1',
     configs: compacted,
     shows: [true, false],
-    look: cleans,
+    observe: cleans,
   },
   {
     topic: 'min.compaction.lag.ms',
@@ -320,13 +320,13 @@ export const effects: readonly Effect[] = [
     value: '3600000',
     configs: compacted,
     shows: [true, false],
-    look: cleans,
+    observe: cleans,
   },
   {
     broker: 'producer.id.expiration.ms',
     value: '1000',
     shows: [ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, NONE],
-    look: comesBack,
+    observe: resumesWithSequenceGap,
   },
   {
     topic: 'preallocate',
@@ -334,7 +334,7 @@ export const effects: readonly Effect[] = [
     value: 'true',
     configs: tiny,
     shows: [false, true],
-    look: hasSpareRoom,
+    observe: hasSpareRoom,
   },
   {
     topic: 'retention.bytes',
@@ -342,7 +342,7 @@ export const effects: readonly Effect[] = [
     value: '1',
     configs: tiny,
     shows: [false, true],
-    look: forgets,
+    observe: deletesOldSegments,
   },
   {
     topic: 'retention.ms',
@@ -350,14 +350,14 @@ export const effects: readonly Effect[] = [
     value: '1000',
     configs: tiny,
     shows: [false, true],
-    look: forgets,
+    observe: deletesOldSegments,
   },
   {
     topic: 'segment.bytes',
     broker: 'log.segment.bytes',
     value: '1048576',
     shows: [false, true],
-    look: rolls(Buffer.alloc(600_000)),
+    observe: rolls(Buffer.alloc(600_000)),
   },
   {
     topic: 'segment.index.bytes',
@@ -365,7 +365,7 @@ export const effects: readonly Effect[] = [
     value: '24',
     configs: { 'index.interval.bytes': '0', 'segment.ms': '1000' },
     shows: [false, true],
-    look: rollsAgain,
+    observe: rollsAgain,
   },
   {
     topic: 'segment.jitter.ms',
@@ -373,14 +373,14 @@ export const effects: readonly Effect[] = [
     value: '60000',
     configs: { 'segment.ms': '60000' },
     shows: [false, true],
-    look: rollsEarly,
+    observe: rollsEarly,
   },
   {
     topic: 'segment.ms',
     broker: 'log.roll.ms',
     value: '1000',
     shows: [false, true],
-    look: rolls(Buffer.from('a'), 2000),
+    observe: rolls(Buffer.from('a'), 2000),
   },
 ]
 
@@ -394,7 +394,7 @@ const elections = 'packages/metadata/test/controller/elections.test.ts'
 const followers = 'packages/replica/test/follower/followers.test.ts'
 
 /** Dynamic configs that need more than one node and a client to observe, and the test file that covers each. */
-export const seenElsewhere: Readonly<Record<string, string>> = {
+export const testedElsewhere: Readonly<Record<string, string>> = {
   // The test checks that a dynamic value of this key has no effect.
   'config.providers': 'packages/config/test/secrets.test.ts',
   'follower.replication.throttled.rate': 'test/sim/throttles.test.ts',

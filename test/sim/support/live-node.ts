@@ -53,7 +53,7 @@ export class LiveNode {
   }
 
   /** Waits for `ms` of simulated time. */
-  pass(ms: number): Promise<void> {
+  sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.#clock.setTimer(ms, resolve))
   }
 
@@ -67,7 +67,7 @@ export class LiveNode {
       configs: [incrementalAlterConfigsRequestResourceConfig(config)],
     })
     const request = incrementalAlterConfigsRequest({ resources: [resource] })
-    const { responses } = await this.#client.ask(incrementalAlterConfigsApi, request)
+    const { responses } = await this.#client.send(incrementalAlterConfigsApi, request)
     const { errorCode, errorMessage } = responses[0]!
     if (errorCode !== 0) throw new Error(`${key}=${value}: ${errorMessage}`)
   }
@@ -84,7 +84,7 @@ export class LiveNode {
       ),
     })
     const request = createTopicsRequest({ topics: [topic], timeoutMs: TIMEOUT_MS })
-    const { errorCode, errorMessage, topicId } = (await this.#client.ask(createTopicsApi, request))
+    const { errorCode, errorMessage, topicId } = (await this.#client.send(createTopicsApi, request))
       .topics[0]!
     if (errorCode !== 0) throw new Error(`${name}: ${errorMessage}`)
     return { name, topicId }
@@ -137,7 +137,7 @@ export class LiveNode {
   async deleteRecords({ name }: TopicName, offset: number): Promise<void> {
     const partitions = [deleteRecordsRequestTopicPartition({ partitionIndex: 0, offset })]
     const topics = [deleteRecordsRequestTopic({ name, partitions })]
-    await this.#client.ask(
+    await this.#client.send(
       deleteRecordsApi,
       deleteRecordsRequest({ topics, timeoutMs: TIMEOUT_MS }),
     )

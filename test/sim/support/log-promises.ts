@@ -1,7 +1,7 @@
 import type { Offset, Uuid } from '@samsa/base'
 
 /** What the script has written to one incarnation of the topic, and the guarantees that it received. */
-export class LogPromises {
+export class LogGuarantees {
   readonly topicId: Uuid
   /** Each incarnation of the topic has its own producer, so that their batches cannot be confused. */
   readonly producerId: number
@@ -19,7 +19,7 @@ export class LogPromises {
   /** The highest log start offset so far. */
   startMax: number
   /** The topic is being deleted or renamed as a stray, so it may be missing after a crash. */
-  isLeaving: boolean
+  isBeingRemoved: boolean
   readonly #holes: Set<string>
 
   constructor(topicId: Uuid, producerId: number) {
@@ -32,7 +32,7 @@ export class LogPromises {
     this.durableEnd = 0
     this.deletedTo = 0
     this.startMax = 0
-    this.isLeaving = false
+    this.isBeingRemoved = false
     this.#holes = new Set()
   }
 
@@ -48,7 +48,7 @@ export class LogPromises {
     if (lastSequence !== undefined) this.sequence = lastSequence + 1
   }
 
-  note(baseOffset: number, bytes: Uint8Array): void {
+  recordAttempt(baseOffset: number, bytes: Uint8Array): void {
     this.attempted.set(baseOffset, [...(this.attempted.get(baseOffset) ?? []), bytes])
   }
 

@@ -23,7 +23,7 @@ import type {
 } from '@samsa/log'
 import { BatchView, buildBatch, createChecksum, createCompression } from '@samsa/protocol'
 import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
-import { LogPromises } from './log-promises.ts'
+import { LogGuarantees } from './log-promises.ts'
 
 const DIRECTORIES: readonly string[] = ['/data', '/more']
 /** Longer than the delay before deleted files and directories are removed. */
@@ -69,7 +69,7 @@ export class LogWorld {
   readonly #options: LogWorldOptions
   readonly #directories: readonly string[]
   readonly #random: Prng
-  #promises: LogPromises
+  #guarantees: LogGuarantees
   #topics: number
   /** Number of directories that were renamed as strays. They must not be deleted. */
   #strays: number
@@ -87,7 +87,7 @@ export class LogWorld {
     for (const directory of this.#directories) this.host.volume.makeDirectories(directory)
     this.#random = this.simulation.random('script')
     this.#topics = 0
-    this.#promises = this.#nextTopic()
+    this.#guarantees = this.#nextTopic()
     this.#strays = 0
     this.#hasLostPower = false
     this.#assignedId = ZERO_UUID
@@ -138,10 +138,10 @@ export class LogWorld {
 
   #places(): PartitionAssignments {
     // A topic is deleted from the metadata before the log manager deletes it.
-    if (this.#promises.isLeaving) this.#promises = this.#nextTopic()
+    if (this.#guarantees.isBeingRemoved) this.#guarantees = this.#nextTopic()
     const placed = {
       topic: 't',
-      topicId: this.#promises.topicId,
+      topicId: this.#guarantees.topicId,
       partition: 0,
       directoryId: this.#assignedId,
       isHeldElsewhere: false,
@@ -157,42 +157,44 @@ export class LogWorld {
     }
   }
 
-  #nextTopic(): LogPromises {
+  #nextTopic(): LogGuarantees {
     this.#topics += 1
     const topicId = uuid(`${String(this.#topics).padStart(2, '0')}RWeJCrze9-3LoJh2VDIQ`)
-    return new LogPromises(topicId, this.#topics)
+    return new LogGuarantees(topicId, this.#topics)
   }
 
   async #script(): Promise<void> {
     const manager = await this.#start()
-    await this.#persist(() => this.#open(manager))
+    await this.#retryOnFileShortage(() => this.#open(manager))
     for (let step = 0; step < this.#options.steps; step += 1) {
       const planned = this.#options.plan?.[step]
       const chosen = planned === undefined ? this.#random.integer(STEPS) : steps[planned]
-      await this.#persist(async () => this.#step(chosen, manager, await this.#open(manager)))
+      await this.#retryOnFileShortage(async () =>
+        this.#step(chosen, manager, await this.#open(manager)),
+      )
     }
     if (manager.directories.some(({ isOffline }) => isOffline))
-      throw this.#broken('a log directory is offline')
+      throw this.#violation('a log directory is offline')
     if (this.#random.integer(2) === 0) await manager.close()
     else await manager.abandon()
     this.isFinished = true
   }
 
-  async #persist(work: () => Promise<unknown>): Promise<void> {
+  async #retryOnFileShortage(work: () => Promise<unknown>): Promise<void> {
     try {
       await work()
     } catch (error) {
       if (this.#options.lacksFiles !== true || !(error instanceof LogTooManyFilesError)) throw error
-      await this.#persist(work)
+      await this.#retryOnFileShortage(work)
     }
   }
 
   async #open(manager: LogManager): Promise<PartitionLog> {
-    const promises = this.#promises
-    const log = await manager.getOrCreate('t', promises.topicId, 0, config)
+    const guarantees = this.#guarantees
+    const log = await manager.getOrCreate('t', guarantees.topicId, 0, config)
     log.setListener({
       onStartOffset: ({ logStartOffset }) => {
-        promises.startMax = Math.max(promises.startMax, logStartOffset)
+        guarantees.startMax = Math.max(guarantees.startMax, logStartOffset)
       },
     })
     return log
@@ -213,7 +215,7 @@ export class LogWorld {
       case 5:
         return this.#truncate(log)
       case 6:
-        return this.#giveUp(manager)
+        return this.#removeTopic(manager)
       case 7:
       case 8:
         return this.#options.moves === true ? this.#move(manager) : this.#append(log)
@@ -223,14 +225,14 @@ export class LogWorld {
   }
 
   /** Deletes the topic or renames it as a stray. The next step creates a new topic with the same name. */
-  async #giveUp(manager: LogManager): Promise<void> {
-    this.#promises.isLeaving = true
+  async #removeTopic(manager: LogManager): Promise<void> {
+    this.#guarantees.isBeingRemoved = true
     if (this.#random.integer(2) === 0) await manager.delete('t', 0)
     else {
       await manager.moveStrayAside('t', 0)
       this.#strays += 1
     }
-    this.#promises = this.#nextTopic()
+    this.#guarantees = this.#nextTopic()
   }
 
   /**
@@ -246,24 +248,24 @@ export class LogWorld {
 
   async #flush(log: PartitionLog): Promise<void> {
     const promised = await log.flush('flush')
-    this.#promises.durableEnd = Math.max(this.#promises.durableEnd, promised)
+    this.#guarantees.durableEnd = Math.max(this.#guarantees.durableEnd, promised)
   }
 
   async #deleteRecords(log: PartitionLog): Promise<void> {
     const { logStartOffset, logEndOffset } = log
     const at = logStartOffset + this.#random.integer(Math.min(3, logEndOffset - logStartOffset) + 1)
     const reached = await log.deleteRecordsBefore(offset(at))
-    this.#promises.deletedTo = Math.max(this.#promises.deletedTo, reached)
+    this.#guarantees.deletedTo = Math.max(this.#guarantees.deletedTo, reached)
   }
 
   /** Truncates to the start of one of the last batches. A power loss may bring the truncated batches back. */
   async #truncate(log: PartitionLog): Promise<void> {
-    const bases = this.#promises.bases.filter((base) => base >= log.logStartOffset)
+    const bases = this.#guarantees.bases.filter((base) => base >= log.logStartOffset)
     const at = bases.at(-1 - this.#random.integer(4))
     if (at === undefined) return
-    this.#promises.truncate(offset(at))
+    this.#guarantees.truncate(offset(at))
     await log.truncateTo(offset(at))
-    this.#promises.continueAfter(log.activeProducers()[0]?.lastSequence)
+    this.#guarantees.continueAfter(log.activeProducers()[0]?.lastSequence)
   }
 
   async #append(log: PartitionLog): Promise<void> {
@@ -273,13 +275,13 @@ export class LogWorld {
       outcome = await appendTo(log, bytes)
     }
     if (outcome.errorCode !== 0) throw new Error(`append returned error code ${outcome.errorCode}`)
-    this.#promises.acknowledgedEnd = outcome.lastOffset + 1
-    this.#promises.bases.push(outcome.baseOffset)
+    this.#guarantees.acknowledgedEnd = outcome.lastOffset + 1
+    this.#guarantees.bases.push(outcome.baseOffset)
   }
 
   #nextBatch(baseOffset: number): Uint8Array {
-    const promises = this.#promises
-    const { producerId, sequence } = promises
+    const guarantees = this.#guarantees
+    const { producerId, sequence } = guarantees
     const count = 1 + this.#random.integer(3)
     const value = Buffer.alloc(this.#random.integer(150), sequence)
     const records = Array.from({ length: count }, () => ({
@@ -292,8 +294,8 @@ export class LogWorld {
       { producerId, producerEpoch: 0, baseSequence: sequence, baseOffset, leaderEpoch: 3 },
       records,
     )
-    promises.sequence += count
-    promises.note(baseOffset, bytes)
+    guarantees.sequence += count
+    guarantees.recordAttempt(baseOffset, bytes)
     return Uint8Array.from(bytes)
   }
 
@@ -302,8 +304,8 @@ export class LogWorld {
     this.host.restart()
     this.#hasLostPower = mode !== 'process'
     if (this.#hasLostPower) return
-    const { durableEnd, acknowledgedEnd } = this.#promises
-    this.#promises.durableEnd = Math.max(durableEnd, acknowledgedEnd)
+    const { durableEnd, acknowledgedEnd } = this.#guarantees
+    this.#guarantees.durableEnd = Math.max(durableEnd, acknowledgedEnd)
   }
 
   /** Opens the directory after a crash, checks every guarantee, and appends again. */
@@ -315,36 +317,38 @@ export class LogWorld {
       else this.#checkOwner(found)
       const log = await this.#open(manager)
       await this.#checkLog(log)
-      await this.#goOn(log)
-      await this.#checkFolders()
+      await this.#checkAppend(log)
+      await this.#checkDirectories()
       await manager.close()
     })
   }
 
   #checkAbsence(): void {
-    const { isLeaving, durableEnd, topicId } = this.#promises
-    if (durableEnd > 0 && !isLeaving) throw this.#broken('the log is missing')
-    if (isLeaving) this.#promises = new LogPromises(topicId, this.#topics)
+    const { isBeingRemoved, durableEnd, topicId } = this.#guarantees
+    if (durableEnd > 0 && !isBeingRemoved) throw this.#violation('the log is missing')
+    if (isBeingRemoved) this.#guarantees = new LogGuarantees(topicId, this.#topics)
   }
 
   #checkOwner(log: PartitionLog): void {
-    if (log.topicId === ZERO_UUID || log.topicId === this.#promises.topicId) return
-    throw this.#broken('a removed topic has reappeared')
+    if (log.topicId === ZERO_UUID || log.topicId === this.#guarantees.topicId) return
+    throw this.#violation('a removed topic has reappeared')
   }
 
   async #checkLog(log: PartitionLog): Promise<void> {
     const { logStartOffset, logEndOffset } = log
-    const promises = this.#promises
-    if (logEndOffset < promises.durableEnd) {
-      throw this.#broken(`the log ends at ${logEndOffset}, but must reach ${promises.durableEnd}`)
-    }
-    if (logStartOffset < promises.deletedTo) {
-      throw this.#broken(
-        `the log starts at ${logStartOffset}, but records were deleted up to ${promises.deletedTo}`,
+    const guarantees = this.#guarantees
+    if (logEndOffset < guarantees.durableEnd) {
+      throw this.#violation(
+        `the log ends at ${logEndOffset}, but must reach ${guarantees.durableEnd}`,
       )
     }
-    if (logStartOffset > promises.startMax) {
-      throw this.#broken(
+    if (logStartOffset < guarantees.deletedTo) {
+      throw this.#violation(
+        `the log starts at ${logStartOffset}, but records were deleted up to ${guarantees.deletedTo}`,
+      )
+    }
+    if (logStartOffset > guarantees.startMax) {
+      throw this.#violation(
         `the log starts at ${logStartOffset}, above any start offset that it had before`,
       )
     }
@@ -355,15 +359,15 @@ export class LogWorld {
       const batch = bytes === undefined ? undefined : new BatchView(bytes)
       await this.#checkHole(log, at, batch?.baseOffset ?? logEndOffset)
       if (batch === undefined) break
-      if (!promises.isAttempted(batch.baseOffset, batch.bytes)) {
-        throw this.#broken(`the batch at ${batch.baseOffset} differs from what was written`)
+      if (!guarantees.isAttempted(batch.baseOffset, batch.bytes)) {
+        throw this.#violation(`the batch at ${batch.baseOffset} differs from what was written`)
       }
       lastSequence = batch.lastSequence
       at = batch.nextOffset
     }
     const known = log.activeProducers()[0]?.lastSequence ?? -1
     if (lastSequence >= 0 && known !== lastSequence) {
-      throw this.#broken(
+      throw this.#violation(
         `the producer state has last sequence ${known}, but the log has ${lastSequence}`,
       )
     }
@@ -376,38 +380,38 @@ export class LogWorld {
     // A moved log has different segment boundaries.
     const isAtSegment =
       this.#options.moves === true || names.includes(`${String(to).padStart(20, '0')}.log`)
-    if (isAtSegment && this.#promises.allowsHole(from, to, this.#hasLostPower)) return
-    throw this.#broken(`unexpected gap from offset ${from} to ${to}`)
+    if (isAtSegment && this.#guarantees.allowsHole(from, to, this.#hasLostPower)) return
+    throw this.#violation(`unexpected gap from offset ${from} to ${to}`)
   }
 
   /** Checks that the log accepts the producer's next batch. Attempts beyond the log end are forgotten. */
-  async #goOn(log: PartitionLog): Promise<void> {
-    const { attempted } = this.#promises
-    this.#promises.continueAfter(log.activeProducers()[0]?.lastSequence)
+  async #checkAppend(log: PartitionLog): Promise<void> {
+    const { attempted } = this.#guarantees
+    this.#guarantees.continueAfter(log.activeProducers()[0]?.lastSequence)
     for (const base of attempted.keys()) if (base >= log.logEndOffset) attempted.delete(base)
-    this.#promises.acknowledgedEnd = log.logEndOffset
+    this.#guarantees.acknowledgedEnd = log.logEndOffset
     await this.#append(log)
     await this.#flush(log)
   }
 
   /** Checks that deleted directories are removed and stray directories are kept. */
-  async #checkFolders(): Promise<void> {
+  async #checkDirectories(): Promise<void> {
     const { clock, disk } = this.host.doors
     await new Promise<void>((resolve) => clock.setTimer(REMOVAL_MS, resolve))
-    const folders = await Promise.all(this.#directories.map((path) => disk.list(path)))
-    const names = folders.flat()
-    const places = this.#directories.filter((_path, index) => folders[index]!.includes('t-0'))
+    const listings = await Promise.all(this.#directories.map((path) => disk.list(path)))
+    const names = listings.flat()
+    const places = this.#directories.filter((_path, index) => listings[index]!.includes('t-0'))
     if (places.length !== 1)
-      throw this.#broken(
+      throw this.#violation(
         `t-0 must be in exactly one log directory, but is in [${places.join(', ')}]`,
       )
     // Files that are deleted while their directory is being renamed are removed only at the next start.
     const files = this.#options.moves === true ? [] : await disk.list(`${places[0]}/t-0`)
     const left = [...names, ...files].filter((name) => /-delete$|\.deleted$/.test(name))
-    if (left.length > 0) throw this.#broken(`${left.join(', ')} were not removed`)
+    if (left.length > 0) throw this.#violation(`${left.join(', ')} were not removed`)
     const strays = names.filter((name) => name.endsWith('-stray')).length
     if (strays < this.#strays)
-      throw this.#broken(`only ${strays} of ${this.#strays} stray directories are left`)
+      throw this.#violation(`only ${strays} of ${this.#strays} stray directories are left`)
   }
 
   /** Reads the batch at `at`; undefined if there is none between `at` and the log end. */
@@ -417,11 +421,11 @@ export class LogWorld {
     const bytes = Buffer.concat(got.pieces)
     got.release()
     if (got.errorCode !== 0)
-      throw this.#broken(`a read at ${at} returned error code ${got.errorCode}`)
+      throw this.#violation(`a read at ${at} returned error code ${got.errorCode}`)
     return bytes.length > 0 ? bytes : undefined
   }
 
-  #broken(what: string): Error {
+  #violation(what: string): Error {
     return this.simulation.error(`guarantee violated: ${what}`)
   }
 }

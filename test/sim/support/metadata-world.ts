@@ -24,12 +24,12 @@ import { connectFrom, DATA, formatHost, startSimulatedNode } from './simulated-n
 const NAMES = ['a', 'b', 'c', 'd', 'e']
 
 /** A topic's state as clients see it; null if it does not exist. */
-type Known = { readonly id: Uuid | undefined; readonly partitions: number } | null
+type TopicState = { readonly id: Uuid | undefined; readonly partitions: number } | null
 
 interface Topic {
   /** The possible states: one, or two if a request is in flight or was when the node was killed. */
-  may: readonly Known[]
-  isAsked: boolean
+  possible: readonly TopicState[]
+  hasPendingRequest: boolean
   /** The highest leader epoch reported so far, by topic ID and partition. */
   readonly epochs: Map<string, number>
 }
@@ -66,7 +66,10 @@ export class MetadataWorld {
     this.#rounds = rounds
     this.#overrides = overrides
     this.#topics = new Map(
-      NAMES.map((name) => [name, { may: [null], isAsked: false, epochs: new Map() }]),
+      NAMES.map((name) => [
+        name,
+        { possible: [null], hasPendingRequest: false, epochs: new Map() },
+      ]),
     )
     this.#producerIds = new Set()
     this.#isFinished = false
@@ -99,16 +102,16 @@ export class MetadataWorld {
   }
 
   /** Runs the node for at most `eventsMax` events, or until its clean shutdown. Returns the number of events run. */
-  async live(eventsMax: number = 10_000_000): Promise<number> {
+  async run(eventsMax: number = 10_000_000): Promise<number> {
     this.#isFinished = false
-    for (const topic of this.#topics.values()) topic.isAsked = false
+    for (const topic of this.#topics.values()) topic.hasPendingRequest = false
     this.#script().catch((error: unknown) => this.simulation.fail(error))
     const { events, reason } = await this.simulation.run({
       until: () => this.#isFinished,
       eventsMax,
     })
     if (reason === 'idle')
-      throw this.#broken('the script is stuck: the simulation has no pending events')
+      throw this.#violation('the script is stuck: the simulation has no pending events')
     return events
   }
 
@@ -127,7 +130,7 @@ export class MetadataWorld {
     const node = await startSimulatedNode(this.host, this.#overrides)
     void node.failed.then((error) => this.simulation.fail(error))
     const connection = await connectFrom(this.#client, this.host)
-    await this.#look(connection)
+    await this.#checkMetadata(connection)
     for (let round = 0; round < this.#rounds; round++) await this.#round(connection)
     await this.#stop(node, connection)
   }
@@ -144,7 +147,7 @@ export class MetadataWorld {
     const count = 1 + this.#random.integer(3)
     const names = NAMES.map((_, index) => NAMES[(first + index) % NAMES.length]!).slice(0, count)
     const requests = names.map((name) => this.#request(connection, name))
-    if (this.#random.integer(2) === 0) requests.push(this.#look(connection))
+    if (this.#random.integer(2) === 0) requests.push(this.#checkMetadata(connection))
     if (this.#random.integer(3) === 0) requests.push(this.#takeProducerId(connection))
     await Promise.all(requests)
   }
@@ -164,19 +167,19 @@ export class MetadataWorld {
     const numPartitions = 1 + this.#random.integer(3)
     const topic = createTopicsRequestTopic({ name, numPartitions, replicationFactor: 1 })
     const known = this.#known(name)
-    const made = { id: undefined, partitions: numPartitions }
-    this.#asked(name, known ?? made)
+    const created = { id: undefined, partitions: numPartitions }
+    this.#onRequest(name, known ?? created)
     const request = createTopicsRequest({ topics: [topic], timeoutMs: 60_000 })
     const { topics } = await connection.send(createTopicsApi, 7, request)
     const { errorCode, topicId } = topics[0]!
     const expected = known === null ? ErrorCode.NONE : ErrorCode.TOPIC_ALREADY_EXISTS
     this.#expectCode(`create ${name}`, errorCode, expected)
-    this.#answered(name, known ?? { ...made, id: topicId })
+    this.#onResponse(name, known ?? { ...created, id: topicId })
   }
 
   async #delete(connection: ClientConnection, name: string): Promise<void> {
     const known = this.#known(name)
-    this.#asked(name, null)
+    this.#onRequest(name, null)
     const request = deleteTopicsRequest({
       topics: [deleteTopicsRequestTopic({ name })],
       timeoutMs: 60_000,
@@ -184,20 +187,20 @@ export class MetadataWorld {
     const { responses } = await connection.send(deleteTopicsApi, 6, request)
     const expected = known === null ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE
     this.#expectCode(`delete ${name}`, responses[0]!.errorCode, expected)
-    this.#answered(name, null)
+    this.#onResponse(name, null)
   }
 
   async #grow(connection: ClientConnection, name: string): Promise<void> {
     const known = this.#known(name)
     const count = (known?.partitions ?? 0) + 1
     const grown = known === null ? null : { ...known, partitions: count }
-    this.#asked(name, grown)
+    this.#onRequest(name, grown)
     const topic = createPartitionsRequestTopic({ name, count, assignments: null })
     const request = createPartitionsRequest({ topics: [topic], timeoutMs: 60_000 })
     const { results } = await connection.send(createPartitionsApi, 3, request)
     const expected = known === null ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE
     this.#expectCode(`grow ${name}`, results[0]!.errorCode, expected)
-    this.#answered(name, grown)
+    this.#onResponse(name, grown)
   }
 
   async #takeProducerId(connection: ClientConnection): Promise<void> {
@@ -206,26 +209,26 @@ export class MetadataWorld {
     if (errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) return
     this.#expectCode('InitProducerId', errorCode, ErrorCode.NONE)
     if (this.#producerIds.has(producerId))
-      throw this.#broken(`producer ID ${producerId} was allocated twice`)
+      throw this.#violation(`producer ID ${producerId} was allocated twice`)
     this.#producerIds.add(producerId)
   }
 
   /** Checks that every topic is in one of its possible states, and narrows the possibilities to that state. */
-  async #look(connection: ClientConnection): Promise<void> {
-    const before = new Map([...this.#topics].map(([name, { may }]) => [name, may]))
+  async #checkMetadata(connection: ClientConnection): Promise<void> {
+    const before = new Map([...this.#topics].map(([name, { possible }]) => [name, possible]))
     const response = await connection.send(metadataApi, 12, metadataRequest({ topics: null }))
-    const told = new Map(response.topics.map((topic) => [topic.name, topic]))
+    const reported = new Map(response.topics.map((topic) => [topic.name, topic]))
     for (const [name, topic] of this.#topics) {
-      const found = told.get(name)
+      const found = reported.get(name)
       const known =
         found === undefined ? null : { id: found.topicId, partitions: found.partitions.length }
-      const may = [...(before.get(name) ?? []), ...topic.may]
-      if (!may.some((one) => isSame(one, known))) {
-        throw this.#broken(
-          `topic ${name} is ${inWords(known)}, expected ${may.map(inWords).join(' or ')}`,
+      const possible = [...(before.get(name) ?? []), ...topic.possible]
+      if (!possible.some((one) => isSame(one, known))) {
+        throw this.#violation(
+          `topic ${name} is ${describeState(known)}, expected ${possible.map(describeState).join(' or ')}`,
         )
       }
-      seen(topic, known)
+      narrowStates(topic, known)
       for (const { partitionIndex, leaderEpoch } of found?.partitions ?? []) {
         this.#seenEpoch(topic, `${found!.topicId}-${partitionIndex}`, leaderEpoch)
       }
@@ -235,52 +238,52 @@ export class MetadataWorld {
   #seenEpoch({ epochs }: Topic, partition: string, leaderEpoch: number): void {
     const before = epochs.get(partition) ?? -1
     if (leaderEpoch < before)
-      throw this.#broken(`${partition}: leader epoch went back from ${before} to ${leaderEpoch}`)
+      throw this.#violation(`${partition}: leader epoch went back from ${before} to ${leaderEpoch}`)
     epochs.set(partition, leaderEpoch)
   }
 
-  #known(name: string): Known {
-    const { may } = this.#topics.get(name)!
-    if (may.length > 1) throw this.#broken(`the state of topic ${name} is still ambiguous`)
-    return may[0]!
+  #known(name: string): TopicState {
+    const { possible } = this.#topics.get(name)!
+    if (possible.length > 1) throw this.#violation(`the state of topic ${name} is still ambiguous`)
+    return possible[0]!
   }
 
-  #asked(name: string, after: Known): void {
+  #onRequest(name: string, after: TopicState): void {
     const topic = this.#topics.get(name)!
-    topic.isAsked = true
-    if (!isSame(topic.may[0]!, after)) topic.may = [...topic.may, after]
+    topic.hasPendingRequest = true
+    if (!isSame(topic.possible[0]!, after)) topic.possible = [...topic.possible, after]
   }
 
-  #answered(name: string, known: Known): void {
+  #onResponse(name: string, known: TopicState): void {
     const topic = this.#topics.get(name)!
-    topic.isAsked = false
-    topic.may = [known]
+    topic.hasPendingRequest = false
+    topic.possible = [known]
   }
 
   #expectCode(what: string, errorCode: number, expected: number): void {
     if (errorCode !== expected)
-      throw this.#broken(`${what} returned error code ${errorCode}, expected ${expected}`)
+      throw this.#violation(`${what} returned error code ${errorCode}, expected ${expected}`)
   }
 
-  #broken(what: string): Error {
+  #violation(what: string): Error {
     return this.simulation.error(`guarantee violated: ${what}`)
   }
 }
 
 /** Compares two topic states. A topic ID that no response has revealed yet matches any ID. */
-function isSame(a: Known, b: Known): boolean {
+function isSame(a: TopicState, b: TopicState): boolean {
   if (a === null || b === null) return a === b
   const isSameId = a.id === undefined || b.id === undefined || a.id === b.id
   return isSameId && a.partitions === b.partitions
 }
 
 /** Narrows a topic's possible states to the observed one, unless a request in flight may still change it. */
-function seen(topic: Topic, known: Known): void {
-  if (!topic.isAsked) {
-    if (topic.may.some((one) => isSame(one, known))) topic.may = [known]
-  } else if (!isSame(topic.may[0]!, known)) topic.may = [known]
+function narrowStates(topic: Topic, known: TopicState): void {
+  if (!topic.hasPendingRequest) {
+    if (topic.possible.some((one) => isSame(one, known))) topic.possible = [known]
+  } else if (!isSame(topic.possible[0]!, known)) topic.possible = [known]
 }
 
-function inWords(known: Known): string {
+function describeState(known: TopicState): string {
   return known === null ? 'absent' : `${known.id ?? 'new'} with ${known.partitions} partitions`
 }

@@ -6,7 +6,7 @@ import {
   describeQuorumRequestTopicPartition,
 } from '@samsa/protocol'
 
-export const quorumQuestion: DescribeQuorumRequest = describeQuorumRequest({
+export const describeMetadataQuorumRequest: DescribeQuorumRequest = describeQuorumRequest({
   topics: [
     describeQuorumRequestTopic({
       topicName: CLUSTER_METADATA,

@@ -12,8 +12,8 @@ import {
 } from '@samsa/protocol'
 import type { ScramUser } from '@samsa/security'
 import { Simulation } from '@samsa/testkit'
-import { remove } from '../cluster/cluster-node.ts'
-import { quorumQuestion } from './quorum-question.ts'
+import { removeRecursively } from '../cluster/cluster-node.ts'
+import { describeMetadataQuorumRequest } from './quorum-question.ts'
 import { DATA, simulatedTools } from './simulated-node.ts'
 
 export const CLUSTER_ID: string = uuid('Xn4T2NfGSnq7zQqTzP3uWg')
@@ -78,7 +78,7 @@ export class RoleCluster {
   }
 
   /** Sends a request at the latest version, on a new connection. */
-  async ask<Request, Response>(
+  async send<Request, Response>(
     host: string,
     api: Api<Request, Response>,
     request: Request,
@@ -99,30 +99,30 @@ export class RoleCluster {
   async wipe(name: string): Promise<void> {
     const host = this.simulation.host(name)
     host.kill('process')
-    await remove(host.restart().disk, DATA)
+    await removeRecursively(host.restart().disk, DATA)
   }
 
   /** Creates a topic with one partition through that node, and returns the error code. */
   async create(host: string, name: string, replicationFactor = 1): Promise<number> {
     const topics = [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor })]
-    return (await this.ask(host, createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
+    return (await this.send(host, createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
       .errorCode
   }
 
   /** Returns the host of the active controller, queried through a broker. */
   async activeController(broker: string): Promise<string> {
-    const described = await this.ask(broker, describeQuorumApi, quorumQuestion)
+    const described = await this.send(broker, describeQuorumApi, describeMetadataQuorumRequest)
     return `c${described.topics[0]!.partitions[0]!.leaderId}`
   }
 
   /** Returns the IDs of the unfenced brokers, according to that broker. */
   async unfenced(broker: string): Promise<number[]> {
-    const { brokers } = await this.ask(broker, metadataApi, metadataRequest({ topics: [] }))
+    const { brokers } = await this.send(broker, metadataApi, metadataRequest({ topics: [] }))
     return brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b)
   }
 
   /** Waits for `ms` of simulated time. */
-  pass(ms: number): Promise<void> {
+  sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {
       this.simulation.after(ms, resolve)
     })

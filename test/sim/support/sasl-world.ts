@@ -65,7 +65,7 @@ export class SaslWorld {
   }
 
   /** Waits for `ms` of simulated time. */
-  pass(ms: number): Promise<void> {
+  sleep(ms: number): Promise<void> {
     return new Promise((resolve) => {
       this.simulation.after(ms, resolve)
     })

@@ -33,7 +33,7 @@ export interface TamperingRules {
   /** Called just before the request is sent. */
   onRequest?(exchange: Exchange): Tampering
   /** May modify the response in place. */
-  onAnswer?(exchange: Exchange, response: unknown): void
+  onResponse?(exchange: Exchange, response: unknown): void
 }
 
 interface InFlight extends Exchange {
@@ -139,10 +139,10 @@ class TamperedSocket implements Socket {
 
   #onData(bytes: Uint8Array, handlers: SocketHandlers): void {
     this.#received = Buffer.concat([this.#received, bytes])
-    this.#handOn(handlers)
+    this.#deliver(handlers)
   }
 
-  #handOn(handlers: SocketHandlers): void {
+  #deliver(handlers: SocketHandlers): void {
     while (
       this.#received.length >= PREFIX_BYTES &&
       this.#clock.monotonicMs() >= this.#heldUntilMs
@@ -155,24 +155,24 @@ class TamperedSocket implements Socket {
         const holdMs = exchange.tampering === 'goSilent' ? Number.POSITIVE_INFINITY : DELAY_MS
         this.#heldUntilMs = this.#clock.monotonicMs() + holdMs
         this.#inFlight[0] = { ...exchange, tampering: 'pass' }
-        if (holdMs === DELAY_MS) this.#clock.setTimer(DELAY_MS + 1, () => this.#handOn(handlers))
+        if (holdMs === DELAY_MS) this.#clock.setTimer(DELAY_MS + 1, () => this.#deliver(handlers))
         return
       }
       this.#inFlight.shift()
       const frame = this.#received.subarray(PREFIX_BYTES, end)
       this.#received = this.#received.subarray(end)
-      handlers.onData(this.#answer(exchange, frame))
+      handlers.onData(this.#rewriteResponse(exchange, frame))
     }
   }
 
-  #answer(exchange: InFlight, frame: Buffer): Uint8Array {
+  #rewriteResponse(exchange: InFlight, frame: Buffer): Uint8Array {
     const { api, version, correlationId } = exchange
     const reader = new Reader(frame)
     reader.int32()
     const isFlexible = api.responseHeaderVersion(version) === 1
     if (isFlexible) reader.unknownTags()
     const response = api.response.decode(reader, version)
-    this.#rules.onAnswer?.(exchange, response)
+    this.#rules.onResponse?.(exchange, response)
     const writer = new Writer()
     writer.beginFrame()
     writer.int32(correlationId)

@@ -11,7 +11,7 @@ import {
   removeRaftVoterApi,
   removeRaftVoterRequest,
 } from '@samsa/protocol'
-import { quorumQuestion } from './quorum-question.ts'
+import { describeMetadataQuorumRequest } from './quorum-question.ts'
 import { CLUSTER_ID, CONTROLLERS, RoleCluster } from './role-cluster.ts'
 import { simulatedTools } from './simulated-node.ts'
 
@@ -22,7 +22,7 @@ const idOf = (name: string): number => Number(name[1])
 /** A cluster with a dynamic quorum (KIP-853). Requests go through broker `b8` unless another host is given. */
 export class VotingCluster extends RoleCluster {
   /** Starts `c1` to `c3` as the initial voters, then these brokers. */
-  async found(...brokers: readonly string[]): Promise<void> {
+  async bootstrap(...brokers: readonly string[]): Promise<void> {
     const voters = CONTROLLERS.map((host) => ({
       id: nodeId(idOf(host)),
       host,
@@ -43,7 +43,8 @@ export class VotingCluster extends RoleCluster {
   }
 
   async quorum(host = 'b8'): Promise<DescribeQuorumResponseTopicPartition | undefined> {
-    return (await this.ask(host, describeQuorumApi, quorumQuestion)).topics[0]?.partitions[0]
+    return (await this.send(host, describeQuorumApi, describeMetadataQuorumRequest)).topics[0]
+      ?.partitions[0]
   }
 
   /** Returns the voters' host names, sorted. */
@@ -66,7 +67,7 @@ export class VotingCluster extends RoleCluster {
       voterDirectoryId: directoryId ?? (await this.directoryOf(name, 'observers')),
       listeners: [addRaftVoterRequestListener({ name: 'CONTROLLER', host: name, port: 9093 })],
     })
-    return errorName((await this.ask(host, addRaftVoterApi, request)).errorCode)
+    return errorName((await this.send(host, addRaftVoterApi, request)).errorCode)
   }
 
   /** Removes a voter, and returns the name of the error code. */
@@ -76,14 +77,14 @@ export class VotingCluster extends RoleCluster {
       voterId: idOf(name),
       voterDirectoryId: directoryId ?? (await this.directoryOf(name, 'currentVoters')),
     })
-    return errorName((await this.ask(host, removeRaftVoterApi, request)).errorCode)
+    return errorName((await this.send(host, removeRaftVoterApi, request)).errorCode)
   }
 
   /**
    * Produces numbers to a topic while `work` runs. Returns the acknowledged values and the values read back
    * afterwards.
    */
-  async producing(
+  async produceDuring(
     topic: string,
     work: () => Promise<void>,
   ): Promise<{ acknowledged: string[]; read: string[] }> {
@@ -100,7 +101,7 @@ export class VotingCluster extends RoleCluster {
         const value = String(acknowledged.length)
         await producer.send({ topic, partition: 0, value })
         acknowledged.push(value)
-        await this.pass(500)
+        await this.sleep(500)
       }
     }
     await Promise.all([send(), work().finally(() => (run.isOver = true))])

@@ -1,7 +1,7 @@
 import { Consumer, Producer } from '@samsa/client'
 import { ClusterWorld } from '../cluster/cluster-world.ts'
 
-export const WHOLE_MS_MAX = 60_000
+export const HEALTHY_MS_MAX = 60_000
 export const T0 = { topic: 't', partition: 0 } as const
 
 /** Three simulated nodes that replicate one partition, led by node 1, and the values acknowledged for it. */
@@ -30,7 +30,7 @@ export class WrittenTopic {
     return simulation.complete(async () => {
       for (const node of nodes) await node.format(undefined, metadataVersion)
       for (const node of nodes) node.start()
-      await this.world.whole('after startup', WHOLE_MS_MAX)
+      await this.world.awaitHealthy('after startup', HEALTHY_MS_MAX)
       await admin.createTopic({ name: T0.topic, assignment: [[1, 2, 3]] })
       await story()
     })

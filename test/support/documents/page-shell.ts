@@ -19,7 +19,7 @@ export class PageShell {
   readonly folder: string
   readonly #ports: ReadonlyMap<string, number>
   readonly #shell: ChildProcessWithoutNullStreams
-  readonly #said: { stdout: string; stderr: string }
+  readonly #output: { stdout: string; stderr: string }
 
   private constructor(ports: ReadonlyMap<string, number>) {
     this.folder = mkdtempSync(join(tmpdir(), 'samsa-page-'))
@@ -30,9 +30,11 @@ export class PageShell {
     writeFileSync(join(tools, 'samsa'), samsa, { mode: 0o755 })
     const env = { ...process.env, PATH: `${tools}:${process.env['PATH']}` }
     this.#shell = spawn('bash', ['-e'], { cwd: this.folder, env })
-    this.#said = { stdout: '', stderr: '' }
+    this.#output = { stdout: '', stderr: '' }
     for (const name of ['stdout', 'stderr'] as const) {
-      this.#shell[name].setEncoding('utf8').on('data', (text: string) => (this.#said[name] += text))
+      this.#shell[name]
+        .setEncoding('utf8')
+        .on('data', (text: string) => (this.#output[name] += text))
     }
     this.#shell.stdin.write(`trap 'kill -9 $(jobs -p) 2> /dev/null; wait' EXIT\n`)
   }
@@ -44,23 +46,25 @@ export class PageShell {
   }
 
   /** Replaces the page's ports in `text` with the ports actually in use. */
-  here(text: string): string {
+  withActualPorts(text: string): string {
     return text.replaceAll(PORT, (port) => String(this.#ports.get(port)))
   }
 
   /** Runs a code block and resolves with its output. Rejects if any of its commands fails. */
   async type(block: string): Promise<{ stdout: string; stderr: string }> {
-    const said = Object.assign(this.#said, { stdout: '', stderr: '' })
-    const typed = this.here(block).replaceAll('npx samsa', 'samsa')
+    const output = Object.assign(this.#output, { stdout: '', stderr: '' })
+    const typed = this.withActualPorts(block).replaceAll('npx samsa', 'samsa')
     this.#shell.stdin.write(`{\n${typed}\n} < /dev/null; echo ${DONE}; echo ${DONE} >&2\n`)
     const hasEnded = (): true | undefined => {
       if (this.#shell.exitCode !== null) throw new Error('a command in the code block failed')
-      return (said.stdout.includes(DONE) && said.stderr.includes(DONE)) || undefined
+      return (output.stdout.includes(DONE) && output.stderr.includes(DONE)) || undefined
     }
     await eventually('the code block finishes', hasEnded, BLOCK_MS_MAX).catch((error: unknown) => {
-      throw new Error(`${String(error)}\n${block}\n${said.stdout}${said.stderr}`, { cause: error })
+      throw new Error(`${String(error)}\n${block}\n${output.stdout}${output.stderr}`, {
+        cause: error,
+      })
     })
-    return { stdout: said.stdout.split(DONE)[0]!, stderr: said.stderr.split(DONE)[0]! }
+    return { stdout: output.stdout.split(DONE)[0]!, stderr: output.stderr.split(DONE)[0]! }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -21,7 +21,7 @@ const kit = process.env['SAMSA_PEERS_KIT'] || undefined
 /** Matches commands that run a node until it is stopped. */
 const startsNode = /^samsa (dev|broker start)\b/
 /** Matches commands that work on the log directories of a stopped node. */
-const wantsStoppedNode = /^samsa (log (verify|repair)|storage)\b/
+const needsStoppedNode = /^samsa (log (verify|repair)|storage)\b/
 const DOCUMENTED = 'localhost:9092'
 const DOCUMENTED_HTTP = 'localhost:9404'
 const COMMAND_MS_MAX = 60_000
@@ -35,7 +35,7 @@ export class DocumentReader {
   readonly #readyFile: string
   readonly #environment: NodeJS.ProcessEnv
   #node: ChildProcess | undefined
-  #nodeSaid: string
+  #nodeOutput: string
   #bootstrap: string
   #http: string
   /** Stdout of the commands since `takePrinted` was last called. */
@@ -51,7 +51,7 @@ export class DocumentReader {
     chmodSync(samsa, 0o755)
     this.#environment = { ...process.env, PATH: `${tools}:${process.env['PATH']}` }
     this.#node = undefined
-    this.#nodeSaid = ''
+    this.#nodeOutput = ''
     this.#bootstrap = DOCUMENTED
     this.#http = DOCUMENTED_HTTP
     this.#printed = ''
@@ -68,7 +68,7 @@ export class DocumentReader {
       .replace(/^npx -y pnpm@12 start\b/, 'samsa dev')
       .replaceAll(/\bnpx (-y pnpm@12 )?samsa\b/g, 'samsa')
     if (startsNode.test(typed)) return this.#startNode(typed)
-    if (wantsStoppedNode.test(typed)) await this.#stopNode()
+    if (needsStoppedNode.test(typed)) await this.#stopNode()
     else if (this.#node === undefined) await this.#startNode('samsa dev')
     const shell = ['-eo', 'pipefail', '-c', this.#replaced(typed)]
     const { status, stdout, stderr } = spawnSync('bash', shell, {
@@ -109,13 +109,13 @@ export class DocumentReader {
     const command = `exec ${text.replace(/ --port \d+/, '')}${isDev ? ' --port 0' : ''} --ready-file .ready.json`
     const node = spawn('bash', ['-c', command], { cwd: this.folder, env: this.#environment })
     this.#node = node
-    this.#nodeSaid = ''
+    this.#nodeOutput = ''
     for (const stream of [node.stdout, node.stderr]) {
-      stream.setEncoding('utf8').on('data', (said: string) => (this.#nodeSaid += said))
+      stream.setEncoding('utf8').on('data', (chunk: string) => (this.#nodeOutput += chunk))
     }
     const ready = await eventually(`"${text}" is ready`, () => {
       if (node.exitCode !== null)
-        throw new Error(`${text}: exit ${node.exitCode}\n${this.#nodeSaid}`)
+        throw new Error(`${text}: exit ${node.exitCode}\n${this.#nodeOutput}`)
       if (!existsSync(this.#readyFile)) return undefined
       return JSON.parse(readFileSync(this.#readyFile, 'utf8')) as {
         listeners: Record<string, string>

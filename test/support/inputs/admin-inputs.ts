@@ -1,16 +1,16 @@
 import type { JsonObject } from '@samsa/protocol/schema'
 import { schemaOf } from '../schema-client.ts'
 import type { Input } from './input.ts'
-import type { Peer } from './peer.ts'
+import type { TargetBroker } from './peer.ts'
 
 const TIMEOUT_MS = 10_000
 
-function asking(
+function requestInput(
   name: string,
   sent: string,
   api: string,
   version: number,
-  make: (to: Peer) => JsonObject | Promise<JsonObject>,
+  build: (to: TargetBroker) => JsonObject | Promise<JsonObject>,
   expected: string,
 ): Input {
   const timeout = 'timeoutMs' in schemaOf(api).request.fields ? { timeoutMs: TIMEOUT_MS } : {}
@@ -18,13 +18,13 @@ function asking(
     name,
     sent,
     expected,
-    send: async (to) => to.outcome(api, version, { ...timeout, ...(await make(to)) }),
+    send: async (to) => to.outcome(api, version, { ...timeout, ...(await build(to)) }),
   }
 }
 
 /** A CreateTopics request that the broker must reject. */
 const topic = (name: string, sent: string, change: JsonObject, expected: string): Input =>
-  asking(
+  requestInput(
     name,
     sent,
     'CreateTopics',
@@ -156,7 +156,7 @@ const topics: readonly Input[] = [
     { configs: [{ name: 'retention.ms', value: null }] },
     'INVALID_CONFIG',
   ),
-  asking(
+  requestInput(
     'CreateTopics rejects a topic listed twice in one request',
     'the same topic twice',
     'CreateTopics',
@@ -167,7 +167,7 @@ const topics: readonly Input[] = [
     },
     'INVALID_REQUEST',
   ),
-  asking(
+  requestInput(
     'CreateTopics rejects a topic that already exists',
     'a topic that exists',
     'CreateTopics',
@@ -177,7 +177,7 @@ const topics: readonly Input[] = [
     }),
     'TOPIC_ALREADY_EXISTS',
   ),
-  asking(
+  requestInput(
     'CreateTopics rejects a name that differs from an existing one only in "." and "_"',
     'col.lide while col_lide exists',
     'CreateTopics',
@@ -191,7 +191,7 @@ const topics: readonly Input[] = [
     },
     'INVALID_TOPIC_EXCEPTION',
   ),
-  asking(
+  requestInput(
     'CreateTopics with a timeout of 0 times out',
     'a timeout of 0',
     'CreateTopics',
@@ -199,7 +199,7 @@ const topics: readonly Input[] = [
     () => ({ timeoutMs: 0, topics: [{ name: 'late', numPartitions: 1, replicationFactor: 1 }] }),
     'REQUEST_TIMED_OUT',
   ),
-  asking(
+  requestInput(
     'DeleteTopics rejects an unknown topic',
     'no such topic',
     'DeleteTopics',
@@ -207,7 +207,7 @@ const topics: readonly Input[] = [
     () => ({ topics: [{ name: 'no-such-topic' }] }),
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
-  asking(
+  requestInput(
     'DeleteTopics rejects an unknown topic ID',
     'an unknown topic ID',
     'DeleteTopics',
@@ -215,7 +215,7 @@ const topics: readonly Input[] = [
     () => ({ topics: [{ name: null, topicId: 'MAAAAAAAQ_-AAAAAAAAAAA' }] }),
     'UNKNOWN_TOPIC_ID',
   ),
-  asking(
+  requestInput(
     'DeleteTopics rejects a topic given by both name and ID',
     'a name and an id',
     'DeleteTopics',
@@ -226,7 +226,7 @@ const topics: readonly Input[] = [
 ]
 
 const partitions = (name: string, sent: string, change: JsonObject, expected: string): Input =>
-  asking(
+  requestInput(
     name,
     sent,
     'CreatePartitions',
@@ -269,7 +269,7 @@ const grown: readonly Input[] = [
 ]
 
 const deleting = (name: string, sent: string, change: JsonObject, expected: string): Input =>
-  asking(
+  requestInput(
     name,
     sent,
     'DeleteRecords',
@@ -304,7 +304,7 @@ const records: readonly Input[] = [
     { partitionIndex: 7 },
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
-  asking(
+  requestInput(
     'DeleteRecords rejects a compacted topic',
     'cleanup.policy=compact',
     'DeleteRecords',
@@ -329,7 +329,7 @@ const altering = (
   expected: string,
   apache: string = expected,
 ): Input => ({
-  ...asking(
+  ...requestInput(
     name,
     sent,
     'IncrementalAlterConfigs',
@@ -400,7 +400,7 @@ const configs: readonly Input[] = [
     {},
     'INVALID_REQUEST',
   ),
-  asking(
+  requestInput(
     'DescribeConfigs rejects an unknown topic',
     'no such topic',
     'DescribeConfigs',
@@ -410,7 +410,7 @@ const configs: readonly Input[] = [
     }),
     'UNKNOWN_TOPIC_OR_PARTITION',
   ),
-  asking(
+  requestInput(
     'DescribeConfigs rejects an unknown broker',
     'broker 9',
     'DescribeConfigs',
@@ -429,7 +429,7 @@ const upsertion = {
 }
 
 const credential = (name: string, sent: string, request: JsonObject, expected: string): Input =>
-  asking(name, sent, 'AlterUserScramCredentials', 0, () => request, expected)
+  requestInput(name, sent, 'AlterUserScramCredentials', 0, () => request, expected)
 
 const credentials: readonly Input[] = [
   ...[{ iterations: 4095 }, { iterations: 16_385 }, { name: '' }].map((change) => {

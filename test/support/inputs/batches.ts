@@ -35,7 +35,7 @@ export function edited(whole: Buffer, edit: (bytes: Buffer) => void): Buffer {
 }
 
 /** Builds a batch whose header declares one record and whose records section is `payload`. */
-export function batchOver(payload: Uint8Array, codec: number = 0): Buffer {
+export function batchWithPayload(payload: Uint8Array, codec: number = 0): Buffer {
   const bytes = Buffer.concat([batch().subarray(0, RECORDS_OFFSET), payload])
   bytes.writeInt32BE(bytes.length - LOG_OVERHEAD, 8)
   return edited(bytes, (all) => all.writeInt16BE(codec, ATTRIBUTES_OFFSET))
@@ -62,7 +62,7 @@ export function zeroes(mib: number): Buffer {
   const pieces = Array.from({ length: mib }, () => piece)
   const start = Buffer.from('1f8b08000000000000ff', 'hex')
   const member = Buffer.concat([start, ...pieces, Buffer.from([0x03, 0x00]), trailer])
-  return batchOver(Buffer.concat([gzipSync(head), member]), CODEC_GZIP)
+  return batchWithPayload(Buffer.concat([gzipSync(head), member]), CODEC_GZIP)
 }
 
 function varint(value: number): Buffer {

@@ -1,6 +1,6 @@
 import { errorName } from '@samsa/protocol'
 import { framed, header } from '../raw-connection.ts'
-import { answerOf, CLOSED } from '../schema-client.ts'
+import { decodeResponse, CLOSED } from '../schema-client.ts'
 import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
 
@@ -175,7 +175,7 @@ const aMillionTopics: Input = {
     const count = 1_000_001
     const body = [int32(-1), int32(count), Buffer.alloc(6 * count)]
     const frame = await to.frame(framed(header(LIST_OFFSETS, 1, 1), ...body))
-    return frame === undefined ? CLOSED : outcomeOf(answerOf(frame, 'ListOffsets', 1))
+    return frame === undefined ? CLOSED : outcomeOf(decodeResponse(frame, 'ListOffsets', 1))
   },
 }
 

@@ -2,7 +2,7 @@ import type { JsonObject } from '@samsa/protocol/schema'
 import { eventually } from '../eventually.ts'
 import { CLOSED } from '../schema-client.ts'
 import type { Input } from './input.ts'
-import type { Peer } from './peer.ts'
+import type { TargetBroker } from './peer.ts'
 
 const SESSION_MS = 10_000
 
@@ -15,7 +15,7 @@ const joinRequest = (groupId: string, change: JsonObject = {}): JsonObject => ({
   ...change,
 })
 
-function asking(
+function requestInput(
   name: string,
   sent: string,
   api: string,
@@ -26,47 +26,47 @@ function asking(
   return { name, sent, expected, send: (to) => to.outcome(api, version, request) }
 }
 
-const refused = (name: string, sent: string, change: JsonObject, expected: string): Input =>
-  asking(name, sent, 'JoinGroup', 9, joinRequest('input', change), expected)
+const joinInput = (name: string, sent: string, change: JsonObject, expected: string): Input =>
+  requestInput(name, sent, 'JoinGroup', 9, joinRequest('input', change), expected)
 
 const joins: readonly Input[] = [
-  refused(
+  joinInput(
     'JoinGroup rejects an empty group ID',
     'an empty group id',
     { groupId: '' },
     'INVALID_GROUP_ID',
   ),
-  refused(
+  joinInput(
     'JoinGroup rejects a session timeout below 6 s',
     '5,999 ms',
     { sessionTimeoutMs: 5999 },
     'INVALID_SESSION_TIMEOUT',
   ),
-  refused(
+  joinInput(
     'JoinGroup rejects a session timeout above 30 minutes',
     '1,800,001 ms',
     { sessionTimeoutMs: 1_800_001 },
     'INVALID_SESSION_TIMEOUT',
   ),
-  refused(
+  joinInput(
     'JoinGroup rejects an unknown member ID',
     'an unknown member ID',
     { memberId: 'nobody' },
     'UNKNOWN_MEMBER_ID',
   ),
-  refused(
+  joinInput(
     'JoinGroup without a member ID returns MEMBER_ID_REQUIRED',
     'no member id',
     {},
     'MEMBER_ID_REQUIRED',
   ),
-  refused(
+  joinInput(
     'JoinGroup rejects an empty protocol list',
     'no protocols',
     { protocols: [] },
     'INCONSISTENT_GROUP_PROTOCOL',
   ),
-  refused(
+  joinInput(
     'JoinGroup rejects an empty protocol type',
     'an empty protocol type',
     { protocolType: '' },
@@ -84,7 +84,7 @@ interface Member {
 function asMember(
   name: string,
   sent: string,
-  ask: (to: Peer, member: Member) => Promise<string>,
+  ask: (to: TargetBroker, member: Member) => Promise<string>,
   expected: string,
 ): Input {
   return {
@@ -101,12 +101,12 @@ function asMember(
   }
 }
 
-async function join(to: Peer, groupId: string, change: JsonObject = {}): Promise<Member> {
-  const told = await to.ask('JoinGroup', 9, joinRequest(groupId, change))
-  if (told === CLOSED) throw new Error('JoinGroup closed the connection')
-  const memberId = told['memberId'] as string
-  if (told['errorCode'] === 0) {
-    return { groupId, memberId, generationId: Number(told['generationId']) }
+async function join(to: TargetBroker, groupId: string, change: JsonObject = {}): Promise<Member> {
+  const response = await to.send('JoinGroup', 9, joinRequest(groupId, change))
+  if (response === CLOSED) throw new Error('JoinGroup closed the connection')
+  const memberId = response['memberId'] as string
+  if (response['errorCode'] === 0) {
+    return { groupId, memberId, generationId: Number(response['generationId']) }
   }
   return join(to, groupId, { ...change, memberId })
 }
@@ -183,8 +183,8 @@ const members: readonly Input[] = [
       const first = await join(to, groupId)
       const joining = join(to, groupId)
       await eventually("the first member's heartbeat returns REBALANCE_IN_PROGRESS", async () => {
-        const told = await to.outcome('Heartbeat', 4, { ...first })
-        return told === 'REBALANCE_IN_PROGRESS' || undefined
+        const response = await to.outcome('Heartbeat', 4, { ...first })
+        return response === 'REBALANCE_IN_PROGRESS' || undefined
       })
       await join(to, groupId, { memberId: first.memberId })
       const second = await joining
@@ -211,7 +211,11 @@ const members: readonly Input[] = [
 ]
 
 /** Commits offset 1 for partition 0 of the default target topic. */
-async function commit(to: Peer, request: JsonObject, partition: JsonObject = {}): Promise<string> {
+async function commit(
+  to: TargetBroker,
+  request: JsonObject,
+  partition: JsonObject = {},
+): Promise<string> {
   const { name } = await to.target()
   const partitions = [{ partitionIndex: 0, committedOffset: 1, ...partition }]
   return to.outcome('OffsetCommit', 9, { topics: [{ name, partitions }], ...request })
@@ -262,7 +266,7 @@ const offsets: readonly Input[] = [
 ]
 
 const groups: readonly Input[] = [
-  asking(
+  requestInput(
     'Heartbeat rejects an unknown group',
     'Heartbeat, unknown group',
     'Heartbeat',
@@ -270,7 +274,7 @@ const groups: readonly Input[] = [
     { groupId: 'no-group', memberId: 'nobody' },
     'UNKNOWN_MEMBER_ID',
   ),
-  asking(
+  requestInput(
     'LeaveGroup rejects an unknown group',
     'LeaveGroup, unknown group',
     'LeaveGroup',
@@ -278,7 +282,7 @@ const groups: readonly Input[] = [
     { groupId: 'no-group', members: [{ memberId: 'nobody' }] },
     'UNKNOWN_MEMBER_ID',
   ),
-  asking(
+  requestInput(
     'DeleteGroups rejects an unknown group',
     'DeleteGroups, unknown group',
     'DeleteGroups',
@@ -286,7 +290,7 @@ const groups: readonly Input[] = [
     { groupsNames: ['no-group'] },
     'GROUP_ID_NOT_FOUND',
   ),
-  asking(
+  requestInput(
     'DescribeGroups rejects an unknown group',
     'DescribeGroups, unknown group',
     'DescribeGroups',
@@ -294,7 +298,7 @@ const groups: readonly Input[] = [
     { groups: ['no-group'] },
     'GROUP_ID_NOT_FOUND',
   ),
-  asking(
+  requestInput(
     'FindCoordinator rejects an unknown key type',
     'key type 9',
     'FindCoordinator',
@@ -302,7 +306,7 @@ const groups: readonly Input[] = [
     { keyType: 9, coordinatorKeys: ['x'] },
     'INVALID_REQUEST',
   ),
-  asking(
+  requestInput(
     'InitProducerId rejects an empty transactional ID',
     'an empty transactional id',
     'InitProducerId',
@@ -310,7 +314,7 @@ const groups: readonly Input[] = [
     { transactionalId: '' },
     'INVALID_REQUEST',
   ),
-  asking(
+  requestInput(
     'InitProducerId rejects a producer ID without an epoch',
     'id 5 without an epoch',
     'InitProducerId',

@@ -1,4 +1,4 @@
-import type { Peer } from './peer.ts'
+import type { TargetBroker } from './peer.ts'
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -18,5 +18,5 @@ export interface Input {
   /** Apache Kafka's outcome, if Samsa differs on purpose. docs/differences.md gives the reasons. */
   readonly apache?: string
   /** Sends the input and returns the outcome. */
-  readonly send: (to: Peer) => Promise<string>
+  readonly send: (to: TargetBroker) => Promise<string>
 }

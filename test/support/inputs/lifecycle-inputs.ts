@@ -1,12 +1,12 @@
 import type { JsonObject } from '@samsa/protocol/schema'
 import type { Input } from './input.ts'
-import type { Peer } from './peer.ts'
+import type { TargetBroker } from './peer.ts'
 
 const BROKER_ID = 70
 
 /** Sends a BrokerRegistration request that is valid except for the overrides in `fields`. */
-async function register(to: Peer, fields: JsonObject): Promise<string> {
-  const cluster = await to.ask('DescribeCluster', 0, {})
+async function register(to: TargetBroker, fields: JsonObject): Promise<string> {
+  const cluster = await to.send('DescribeCluster', 0, {})
   const clusterId = cluster === 'closed' ? '' : (cluster['clusterId'] as string)
   const features = [
     { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 30 },

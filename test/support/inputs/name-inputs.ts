@@ -2,7 +2,7 @@ import { BatchWalker, records as recordsOf } from '@samsa/protocol'
 import { newTools } from '@samsa/protocol/vectors'
 import { eventually } from '../eventually.ts'
 import { framed, header } from '../raw-connection.ts'
-import { answerOf, CLOSED } from '../schema-client.ts'
+import { decodeResponse, CLOSED } from '../schema-client.ts'
 import { batchOf } from './batches.ts'
 import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
@@ -29,7 +29,7 @@ const notText: Input = {
   send: async (to) => {
     const bytes = Buffer.from('000000010003fffefd00', 'hex')
     const frame = await to.frame(framed(header(3, 4, 1), bytes))
-    return frame === undefined ? CLOSED : outcomeOf(answerOf(frame, 'Metadata', 4))
+    return frame === undefined ? CLOSED : outcomeOf(decodeResponse(frame, 'Metadata', 4))
   },
 }
 
@@ -46,9 +46,9 @@ const headerNames: Input = {
     await to.produce(batchOf({}, [record]), { topic: target.name })
     const partitions = [{ partition: 0, partitionMaxBytes: 10_000 }]
     const request = { maxBytes: 10_000, topics: [{ topic: target.name, partitions }] }
-    const answer = await to.ask('Fetch', 12, request)
-    if (answer === CLOSED) return CLOSED
-    const topics = answer['responses'] as { partitions: { records: string }[] }[]
+    const response = await to.send('Fetch', 12, request)
+    if (response === CLOSED) return CLOSED
+    const topics = response['responses'] as { partitions: { records: string }[] }[]
     return headersIn(Buffer.from(topics[0]?.partitions[0]?.records ?? '', 'base64')).join(', ')
   },
 }

@@ -1,15 +1,15 @@
 import { errorName } from '@samsa/protocol'
 import type { Json } from '@samsa/protocol/schema'
-import { CLOSED, type Answered } from '../schema-client.ts'
+import { CLOSED, type ResponseOrClosed } from '../schema-client.ts'
 
 /**
  * Returns the distinct error names in a response, NONE if it has no errors, or `closed` if the connection closed
  * instead.
  */
-export function outcomeOf(answer: Answered): string {
-  if (answer === CLOSED) return CLOSED
+export function outcomeOf(response: ResponseOrClosed): string {
+  if (response === CLOSED) return CLOSED
   const errors = new Set<string>()
-  collect(answer, errors)
+  collect(response, errors)
   if (errors.size > 1) errors.delete('NONE')
   return [...errors].join(', ')
 }

@@ -2,7 +2,7 @@ import type { Address } from '@samsa/base'
 import type { JsonObject } from '@samsa/protocol/schema'
 import { eventually } from '../eventually.ts'
 import { RawConnection } from '../raw-connection.ts'
-import { apiOf, ask, CLOSED, type Answered } from '../schema-client.ts'
+import { apiOf, sendRequest, CLOSED, type ResponseOrClosed } from '../schema-client.ts'
 import { outcomeOf } from './outcome.ts'
 
 /** A single-partition topic that inputs are sent to. */
@@ -11,7 +11,7 @@ export interface Target {
   readonly topicId: string
 }
 
-export interface ProduceTerms {
+export interface ProduceParams {
   readonly version?: number
   readonly acks?: number
   readonly topic?: string
@@ -26,7 +26,7 @@ const TOPIC_ID_VERSION = 13
 const GROUPS_OF_ALL_PARTITIONS = 500
 
 /** The broker that receives the inputs: Samsa or Apache Kafka. Each request uses a new connection. */
-export class Peer {
+export class TargetBroker {
   readonly address: Address
   readonly #controllerAddress: Address
   readonly #targets: Map<string, Promise<Target>>
@@ -60,12 +60,12 @@ export class Peer {
     return frame === undefined ? CLOSED : `${frame.length} bytes`
   }
 
-  ask(api: string, version: number, request: JsonObject): Promise<Answered> {
-    return ask(this.addressFor(api), api, version, request)
+  send(api: string, version: number, request: JsonObject): Promise<ResponseOrClosed> {
+    return sendRequest(this.addressFor(api), api, version, request)
   }
 
   async outcome(api: string, version: number, request: JsonObject): Promise<string> {
-    return outcomeOf(await this.ask(api, version, request))
+    return outcomeOf(await this.send(api, version, request))
   }
 
   /** Returns a topic with these configs, created on first use. `use` distinguishes topics with the same configs. */
@@ -74,10 +74,10 @@ export class Peer {
     let target = this.#targets.get(key)
     if (target === undefined) {
       const name = `input-${this.#targets.size}`
-      target = this.#create(name, configs).then((made) => {
-        if (made === undefined)
+      target = this.#create(name, configs).then((created) => {
+        if (created === undefined)
           throw new Error(`topic ${name} already exists but was not created by this client`)
-        return made
+        return created
       })
       this.#targets.set(key, target)
     }
@@ -86,20 +86,20 @@ export class Peer {
 
   /** Returns the topic with this name, creating it if it does not exist or was deleted. */
   async topic(name: string): Promise<Target> {
-    const made = await this.#create(name, {})
-    if (made !== undefined) this.#topics.set(name, made)
+    const created = await this.#create(name, {})
+    if (created !== undefined) this.#topics.set(name, created)
     const topic = this.#topics.get(name)
     if (topic === undefined)
       throw new Error(`topic ${name} already exists but was not created by this client`)
     return topic
   }
 
-  async produce(records: Uint8Array | null, terms: ProduceTerms = {}): Promise<Answered> {
-    const { version = 8, acks = -1, partition = 0, transactionalId = null } = terms
-    const topic = terms.topic ?? (await this.target()).name
+  async produce(records: Uint8Array | null, params: ProduceParams = {}): Promise<ResponseOrClosed> {
+    const { version = 8, acks = -1, partition = 0, transactionalId = null } = params
+    const topic = params.topic ?? (await this.target()).name
     const data = { index: partition, records: records && Buffer.from(records).toString('base64') }
     const name = version < TOPIC_ID_VERSION ? { name: topic } : { topicId: topic }
-    return this.ask('Produce', version, {
+    return this.send('Produce', version, {
       transactionalId,
       acks,
       timeoutMs: 10_000,
@@ -124,12 +124,12 @@ export class Peer {
   ): Promise<Target | undefined> {
     const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
     const topic = { name, numPartitions: 1, replicationFactor: 1, configs: entries }
-    const answer = await this.ask('CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 })
-    const outcome = outcomeOf(answer)
+    const response = await this.send('CreateTopics', 7, { topics: [topic], timeoutMs: 10_000 })
+    const outcome = outcomeOf(response)
     if (outcome === 'TOPIC_ALREADY_EXISTS') return undefined
-    if (answer === CLOSED || outcome !== 'NONE')
+    if (response === CLOSED || outcome !== 'NONE')
       throw new Error(`failed to create topic ${name}: ${outcome}`)
-    const [{ topicId }] = answer['topics'] as [{ topicId: string }]
+    const [{ topicId }] = response['topics'] as [{ topicId: string }]
     // Apache Kafka responds to CreateTopics before the partition has a leader, and rejects requests until it does.
     return eventually(`topic ${name} has a leader`, async () => {
       const partitions = [{ partition: 0, partitionMaxBytes: 1 }]

@@ -11,40 +11,40 @@ import {
 import type { JsonObject } from '@samsa/protocol/schema'
 import { eventually } from '../eventually.ts'
 import { CLOSED } from '../schema-client.ts'
-import { batch, batchOf, batchOver, edited, zeroes } from './batches.ts'
+import { batch, batchOf, batchWithPayload, edited, zeroes } from './batches.ts'
 import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
-import type { Peer, ProduceTerms } from './peer.ts'
+import type { TargetBroker, ProduceParams } from './peer.ts'
 
 /** Returns the only partition of a Produce response. */
-function partitionOf(answer: JsonObject | typeof CLOSED): JsonObject {
-  if (answer === CLOSED) return {}
-  const topics = answer['responses'] as { partitionResponses: JsonObject[] }[]
+function partitionOf(response: JsonObject | typeof CLOSED): JsonObject {
+  if (response === CLOSED) return {}
+  const topics = response['responses'] as { partitionResponses: JsonObject[] }[]
   return topics[0]?.partitionResponses[0] ?? {}
 }
 
 /** An input that produces a batch to a topic with the default configs. */
-function refused(
+function produceInput(
   name: string,
   sent: string,
-  make: () => Uint8Array,
+  build: () => Uint8Array,
   expected: string,
-  terms: ProduceTerms = {},
+  params: ProduceParams = {},
 ): Input {
   return {
     name,
     sent,
     expected,
-    send: async (to) => outcomeOf(await to.produce(make(), terms)),
+    send: async (to) => outcomeOf(await to.produce(build(), params)),
   }
 }
 
 /** An input that produces a batch to a topic with the given configs. */
-function refusedBy(
+function produceInputWithConfigs(
   configs: Readonly<Record<string, string>>,
   name: string,
   sent: string,
-  make: () => Uint8Array,
+  build: () => Uint8Array,
   expected: string,
 ): Input {
   return {
@@ -53,65 +53,65 @@ function refusedBy(
     expected,
     send: async (to) => {
       const { name: topic } = await to.target(configs)
-      const answer = await to.produce(make(), { topic })
-      const errors = partitionOf(answer)['recordErrors'] as { batchIndex: number }[] | undefined
+      const response = await to.produce(build(), { topic })
+      const errors = partitionOf(response)['recordErrors'] as { batchIndex: number }[] | undefined
       const records = (errors ?? []).map(({ batchIndex }) => ` of record ${batchIndex}`)
-      return outcomeOf(answer) + records.join('')
+      return outcomeOf(response) + records.join('')
     },
   }
 }
 
 const requests: readonly Input[] = [
-  refused(
+  produceInput(
     'Produce rejects acks other than 0, 1 and all',
     'acks 2',
     batch,
     'INVALID_REQUIRED_ACKS',
     { acks: 2 },
   ),
-  refused(
+  produceInput(
     'a failed Produce with acks=0 closes the connection',
     'acks 0, no such topic',
     batch,
     CLOSED,
     { acks: 0, topic: 'no-such-topic' },
   ),
-  refused(
+  produceInput(
     'Produce rejects an unknown topic',
     'no such topic',
     batch,
     'UNKNOWN_TOPIC_OR_PARTITION',
     { topic: 'no-such-topic' },
   ),
-  refused(
+  produceInput(
     'Produce rejects an unknown partition',
     'partition 7 of 1',
     batch,
     'UNKNOWN_TOPIC_OR_PARTITION',
     { partition: 7 },
   ),
-  refused(
+  produceInput(
     'Produce rejects a negative partition',
     'partition −1',
     batch,
     'UNKNOWN_TOPIC_OR_PARTITION',
     { partition: -1 },
   ),
-  refused(
+  produceInput(
     'Produce rejects an internal topic',
     '__consumer_offsets',
     batch,
     'INVALID_TOPIC_EXCEPTION',
     { topic: '__consumer_offsets' },
   ),
-  refused(
+  produceInput(
     'Produce rejects an unknown topic ID',
     'v13, an unknown topic ID',
     batch,
     'UNKNOWN_TOPIC_ID',
     { version: 13, topic: 'MAAAAAAAQ_-AAAAAAAAAAA' },
   ),
-  refused(
+  produceInput(
     'Produce rejects a transactional batch without a transactional ID',
     'a transactional batch, no id',
     () => batch({ isTransactional: true, producerId: 1, producerEpoch: 0, baseSequence: 0 }),
@@ -120,45 +120,50 @@ const requests: readonly Input[] = [
 ]
 
 const batches: readonly Input[] = [
-  refused('Produce rejects empty records', 'no bytes', () => Buffer.alloc(0), 'INVALID_RECORD'),
+  produceInput(
+    'Produce rejects empty records',
+    'no bytes',
+    () => Buffer.alloc(0),
+    'INVALID_RECORD',
+  ),
   {
-    ...refused('Produce rejects null records', 'null', batch, 'INVALID_RECORD'),
+    ...produceInput('Produce rejects null records', 'null', batch, 'INVALID_RECORD'),
     send: async (to) => outcomeOf(await to.produce(null)),
     apache: 'no answer',
   },
-  refused(
+  produceInput(
     'Produce rejects two batches for one partition',
     'two batches',
     () => Buffer.concat([batch(), batch()]),
     'INVALID_RECORD',
   ),
-  refused('Produce rejects message format v0', 'magic 0', () => legacy(0), 'INVALID_RECORD'),
-  refused('Produce rejects message format v1', 'magic 1', () => legacy(1), 'INVALID_RECORD'),
-  refused(
+  produceInput('Produce rejects message format v0', 'magic 0', () => legacy(0), 'INVALID_RECORD'),
+  produceInput('Produce rejects message format v1', 'magic 1', () => legacy(1), 'INVALID_RECORD'),
+  produceInput(
     'Produce rejects a non-zero base offset',
     'base offset 5',
     () => batch({ baseOffset: 5 }),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a record count that does not match the last offset delta',
     'last offset delta 5, one record',
     () => batch({ lastOffsetDelta: 5 }),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a batch without records',
     'a count of 0',
     () => edited(batch(), (bytes) => bytes.writeInt32BE(0, RECORDS_COUNT_OFFSET)),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a negative record count',
     'a count of −1',
     () => edited(batch(), (bytes) => bytes.writeInt32BE(-1, RECORDS_COUNT_OFFSET)),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a record count larger than the batch can hold',
     'a count of 2^31−1',
     () =>
@@ -168,62 +173,62 @@ const batches: readonly Input[] = [
       }),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a control batch',
     'a control batch',
     () => batch({ isControl: true }),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a producer ID without a sequence number',
     'a producer id, sequence −1',
     () => batch({ producerId: 1, producerEpoch: 0 }),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a record longer than its batch',
     'a record length of 63 with 12 bytes left',
     () => edited(batch(), (bytes) => bytes.writeUInt8(126, 61)),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a negative header count',
     'a header count of −1',
-    () => batchOver(Buffer.from('0c 00 00 00 01 01 01'.replaceAll(' ', ''), 'hex')),
+    () => batchWithPayload(Buffer.from('0c 00 00 00 01 01 01'.replaceAll(' ', ''), 'hex')),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a null header key',
     'a header key length of −1',
-    () => batchOver(Buffer.from('10 00 00 00 01 01 02 01 01'.replaceAll(' ', ''), 'hex')),
+    () => batchWithPayload(Buffer.from('10 00 00 00 01 01 02 01 01'.replaceAll(' ', ''), 'hex')),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'Produce rejects a truncated batch',
     'all but the last byte',
     () => batch().subarray(0, -1),
     'INVALID_RECORD',
   ),
-  refused(
+  produceInput(
     'the CRC detects a flipped bit',
     'one bit flipped',
     () => flipped(batch(), -1),
     'CORRUPT_MESSAGE',
   ),
-  refused(
+  produceInput(
     'Produce rejects a wrong CRC',
     'one bit of the CRC flipped',
     () => flipped(batch(), CRC_OFFSET),
     'CORRUPT_MESSAGE',
   ),
-  refused(
+  produceInput(
     'Produce rejects an unknown message format as corrupt',
     'magic 3',
     () => put(batch(), MAGIC_OFFSET, 3),
     'CORRUPT_MESSAGE',
   ),
   ...[-1, 13, 14, 48, 49].map((length) =>
-    refused(
+    produceInput(
       `Produce rejects a batch length of ${length} as corrupt`,
       `a batch length of ${length}`,
       () => {
@@ -239,7 +244,7 @@ const batches: readonly Input[] = [
 ]
 
 const compressed: readonly Input[] = [
-  refused(
+  produceInput(
     'Produce before v7 rejects zstd',
     'v6, zstd',
     () => batch({ codec: CODEC_ZSTD }),
@@ -247,29 +252,29 @@ const compressed: readonly Input[] = [
     { version: 6 },
   ),
   ...[5, 6, 7].map((codec) =>
-    refused(
+    produceInput(
       `Produce rejects unknown compression type ${codec}`,
       `compression type ${codec}`,
-      () => batchOver(Buffer.alloc(20), codec),
+      () => batchWithPayload(Buffer.alloc(20), codec),
       'UNKNOWN_SERVER_ERROR',
     ),
   ),
   ...[1, 2, 3, 4].map((codec) =>
-    refused(
+    produceInput(
       `Produce rejects invalid compressed data with a valid CRC for compression type ${codec}`,
       `compression type ${codec}, garbage`,
-      () => batchOver(Buffer.from('this is not what it seems'), codec),
+      () => batchWithPayload(Buffer.from('this is not what it seems'), codec),
       'UNKNOWN_SERVER_ERROR',
     ),
   ),
-  refused(
+  produceInput(
     'Produce accepts a compression ratio of 1,000',
     'gzip, a value of 20 MiB of zeroes',
     () => zeroes(20),
     'NONE',
   ),
   {
-    ...refused(
+    ...produceInput(
       'Produce rejects a batch that decompresses to more than 128 MiB',
       'gzip, a value of 130 MiB of zeroes',
       () => zeroes(130),
@@ -280,7 +285,7 @@ const compressed: readonly Input[] = [
 ]
 
 const limits: readonly Input[] = [
-  refusedBy(
+  produceInputWithConfigs(
     { 'cleanup.policy': 'compact' },
     'a compacted topic rejects a record without a key',
     'the second of two records without a key',
@@ -291,42 +296,42 @@ const limits: readonly Input[] = [
       ]),
     'INVALID_RECORD of record 1',
   ),
-  refusedBy(
+  produceInputWithConfigs(
     { 'max.message.bytes': '1000' },
     'Produce rejects a batch larger than max.message.bytes',
     '2,000 bytes, 1,000 allowed',
     () => batch({}, ['x'.repeat(2000)]),
     'MESSAGE_TOO_LARGE',
   ),
-  refusedBy(
+  produceInputWithConfigs(
     { 'segment.bytes': '1048576', 'max.message.bytes': '3000000' },
     'Produce rejects a batch larger than segment.bytes',
     '1.1 MB, segments of 1 MiB',
     () => batch({}, ['x'.repeat(1_100_000)]),
     'RECORD_LIST_TOO_LARGE',
   ),
-  refusedBy(
+  produceInputWithConfigs(
     { 'message.timestamp.before.max.ms': '60000' },
     'Produce rejects a timestamp too far in the past',
     'from an hour ago, a minute allowed',
     () => batchOf({}, [{ key: null, value: null, timestamp: Date.now() - 3_600_000 }]),
     'INVALID_TIMESTAMP of record 0',
   ),
-  refusedBy(
+  produceInputWithConfigs(
     { 'message.timestamp.after.max.ms': '60000' },
     'Produce rejects a timestamp too far in the future',
     'from an hour ahead, a minute allowed',
     () => batchOf({}, [{ key: null, value: null, timestamp: Date.now() + 3_600_000 }]),
     'INVALID_TIMESTAMP of record 0',
   ),
-  refusedBy(
+  produceInputWithConfigs(
     {},
     'a LogAppendTime flag set by the producer is ignored',
     'timestamp type LogAppendTime',
     () => batch({ timestampType: LOG_APPEND_TIME }),
     'NONE',
   ),
-  refusedBy(
+  produceInputWithConfigs(
     { 'min.insync.replicas': '2' },
     'min.insync.replicas is capped at the replication factor',
     'acks all, min.insync.replicas 2, one replica',
@@ -355,12 +360,12 @@ function sequence(
       let last = ''
       for (const [producerEpoch, baseSequence, count] of steps) {
         const values = Array.from({ length: count }, String)
-        const answer = await to.produce(
+        const response = await to.produce(
           batch({ producerId, producerEpoch, baseSequence }, values),
           { topic },
         )
-        const offset = Number(partitionOf(answer)['baseOffset'])
-        last = outcomeOf(answer) + (offset < 0 ? '' : ` at ${offset}`)
+        const offset = Number(partitionOf(response)['baseOffset'])
+        last = outcomeOf(response) + (offset < 0 ? '' : ` at ${offset}`)
       }
       return last
     },
@@ -368,10 +373,12 @@ function sequence(
 }
 
 /** Retries InitProducerId, because Apache Kafka cannot allocate producer IDs just after startup. */
-function newProducerId(to: Peer): Promise<number> {
+function newProducerId(to: TargetBroker): Promise<number> {
   return eventually('InitProducerId succeeds', async () => {
-    const answer = await to.ask('InitProducerId', 4, { transactionalId: null })
-    return answer === CLOSED || answer['errorCode'] !== 0 ? undefined : Number(answer['producerId'])
+    const response = await to.send('InitProducerId', 4, { transactionalId: null })
+    return response === CLOSED || response['errorCode'] !== 0
+      ? undefined
+      : Number(response['producerId'])
   })
 }
 
@@ -469,8 +476,8 @@ const sequences: readonly Input[] = [
 ]
 
 function flipped(bytes: Buffer, at: number): Buffer {
-  const place = at < 0 ? bytes.length + at : at
-  return put(bytes, place, bytes.readUInt8(place) ^ 1)
+  const position = at < 0 ? bytes.length + at : at
+  return put(bytes, position, bytes.readUInt8(position) ^ 1)
 }
 
 function put(bytes: Buffer, at: number, value: number): Buffer {

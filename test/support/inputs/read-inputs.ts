@@ -3,12 +3,12 @@ import { CLOSED } from '../schema-client.ts'
 import { batch } from './batches.ts'
 import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
-import type { Peer, Target } from './peer.ts'
+import type { TargetBroker, Target } from './peer.ts'
 
 const NO_TOPIC = 'MAAAAAAAQ_-AAAAAAAAAAA'
 const MS_MAX = 2_147_483_647
 
-interface Asked {
+interface RequestOverrides {
   readonly version?: number
   /** Overrides for the top-level fields of the request. */
   readonly request?: JsonObject
@@ -17,20 +17,28 @@ interface Asked {
 }
 
 /** An input that fetches from a topic containing one record. */
-function fetching(name: string, sent: string, asked: Asked, expected: string): Input {
-  return { name, sent, expected, send: async (to) => outcomeOf(await fetch(to, asked)) }
+function fetching(
+  name: string,
+  sent: string,
+  overrides: RequestOverrides,
+  expected: string,
+): Input {
+  return { name, sent, expected, send: async (to) => outcomeOf(await fetch(to, overrides)) }
 }
 
-async function fetch(to: Peer, { version = 12, ...asked }: Asked): Promise<JsonObject | 'closed'> {
-  const target = await written(to)
+async function fetch(
+  to: TargetBroker,
+  { version = 12, ...overrides }: RequestOverrides,
+): Promise<JsonObject | 'closed'> {
+  const target = await topicWithOneRecord(to)
   const named = version < 13 ? { topic: target.name } : { topicId: target.topicId }
-  const partition = { partition: 0, partitionMaxBytes: 1000, ...asked.partition }
-  const topics = [{ ...named, partitions: [partition], ...asked.topic }]
-  return to.ask('Fetch', version, { maxBytes: 1000, topics, ...asked.request })
+  const partition = { partition: 0, partitionMaxBytes: 1000, ...overrides.partition }
+  const topics = [{ ...named, partitions: [partition], ...overrides.topic }]
+  return to.send('Fetch', version, { maxBytes: 1000, topics, ...overrides.request })
 }
 
 /** Returns a topic that contains exactly one record, at offset 0. */
-async function written(to: Peer): Promise<Target> {
+async function topicWithOneRecord(to: TargetBroker): Promise<Target> {
   const target = await to.target({}, 'read')
   const [producerId, producerEpoch, baseSequence] = [1_000_000, 0, 0]
   // The batch is idempotent, so sending it again does not add a record.
@@ -96,7 +104,7 @@ const fetches: readonly Input[] = [
       const { topicId } = await to.topic(name)
       const partitions = [{ partition: 0, partitionMaxBytes: 1000 }]
       const topics = [{ topicId, partitions }]
-      const begun = await to.ask('Fetch', 13, { maxBytes: 1000, sessionEpoch: 0, topics })
+      const begun = await to.send('Fetch', 13, { maxBytes: 1000, sessionEpoch: 0, topics })
       const sessionId = begun === CLOSED ? 0 : Number(begun['sessionId'])
       await to.outcome('DeleteTopics', 6, { topics: [{ name }], timeoutMs: 10_000 })
       const again = await to.topic(name)
@@ -170,19 +178,19 @@ const fetches: readonly Input[] = [
 ]
 
 /** An input that sends ListOffsets for a topic containing one record. */
-function listing(name: string, sent: string, asked: Asked, expected: string): Input {
+function listing(name: string, sent: string, overrides: RequestOverrides, expected: string): Input {
   return {
     name,
     sent,
     expected,
     send: async (to) => {
-      const { name: topic } = await written(to)
-      const partition = { partitionIndex: 0, timestamp: -1, ...asked.partition }
-      const topics = [{ name: topic, partitions: [partition], ...asked.topic }]
-      return to.outcome('ListOffsets', asked.version ?? 7, {
+      const { name: topic } = await topicWithOneRecord(to)
+      const partition = { partitionIndex: 0, timestamp: -1, ...overrides.partition }
+      const topics = [{ name: topic, partitions: [partition], ...overrides.topic }]
+      return to.outcome('ListOffsets', overrides.version ?? 7, {
         replicaId: -1,
         topics,
-        ...asked.request,
+        ...overrides.request,
       })
     },
   }
@@ -236,14 +244,21 @@ const lists: readonly Input[] = [
 ]
 
 /** An input that sends OffsetForLeaderEpoch for a topic containing one record. */
-function epochEnd(name: string, sent: string, asked: Asked, expected: string): Input {
+function epochEnd(
+  name: string,
+  sent: string,
+  overrides: RequestOverrides,
+  expected: string,
+): Input {
   return {
     name,
     sent,
     expected,
     send: async (to) => {
-      const { name: topic } = await written(to)
-      const topics = [{ topic, partitions: [{ partition: 0, ...asked.partition }], ...asked.topic }]
+      const { name: topic } = await topicWithOneRecord(to)
+      const topics = [
+        { topic, partitions: [{ partition: 0, ...overrides.partition }], ...overrides.topic },
+      ]
       return to.outcome('OffsetForLeaderEpoch', 4, { replicaId: -1, topics })
     },
   }

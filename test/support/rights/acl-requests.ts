@@ -1,7 +1,7 @@
 import { ErrorCode, errorName } from '@samsa/protocol'
 import type { JsonObject } from '@samsa/protocol/schema'
 import { eventually } from '../eventually.ts'
-import { type Answered, CLOSED } from '../schema-client.ts'
+import { type ResponseOrClosed, CLOSED } from '../schema-client.ts'
 import { errorCodesOf, type SecuredServer, valuesOf } from './secured-server.ts'
 
 const principal = 'User:filtered'
@@ -65,11 +65,11 @@ const creations: JsonObject[] = [
  * from the base request, and the result.
  */
 export async function aclRequests(server: SecuredServer): Promise<string[]> {
-  const create = (acls: JsonObject[]): Promise<Answered> =>
+  const create = (acls: JsonObject[]): Promise<ResponseOrClosed> =>
     server.asSuperUser('CreateAcls', 3, { creations: acls })
-  const describe = (filter: JsonObject): Promise<Answered> =>
+  const describe = (filter: JsonObject): Promise<ResponseOrClosed> =>
     server.asSuperUser('DescribeAcls', 3, { ...anyAcl, ...filter })
-  const remove = (filter: JsonObject): Promise<Answered> =>
+  const remove = (filter: JsonObject): Promise<ResponseOrClosed> =>
     server.asSuperUser('DeleteAcls', 3, { filters: [{ ...anyAcl, ...filter }] })
   const lines: string[] = []
   await create([...stock, ...stock])
@@ -84,14 +84,14 @@ export async function aclRequests(server: SecuredServer): Promise<string[]> {
   return lines
 }
 
-function lineOf(api: string, asked: JsonObject, answer: Answered): string {
-  const head = `${api} ${JSON.stringify(asked)}:`
-  if (answer === CLOSED) return `${head} ${CLOSED}`
-  const codes = errorCodesOf(answer)
+function lineOf(api: string, fields: JsonObject, response: ResponseOrClosed): string {
+  const head = `${api} ${JSON.stringify(fields)}:`
+  if (response === CLOSED) return `${head} ${CLOSED}`
+  const codes = errorCodesOf(response)
   if (codes.length === 0)
-    return [head, 'ok', ...(valuesOf(answer, /^resourceName$/) as string[]).sort()].join(' ')
+    return [head, 'ok', ...(valuesOf(response, /^resourceName$/) as string[]).sort()].join(' ')
   // Skip the message for UNKNOWN_SERVER_ERROR: Samsa sets one and Apache Kafka does not.
   const messages =
-    codes[0] === ErrorCode.UNKNOWN_SERVER_ERROR ? [] : valuesOf(answer, /^errorMessage$/)
+    codes[0] === ErrorCode.UNKNOWN_SERVER_ERROR ? [] : valuesOf(response, /^errorMessage$/)
   return [head, codes.length, errorName(codes[0]!), ...(messages as string[]).slice(0, 1)].join(' ')
 }

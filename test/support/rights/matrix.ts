@@ -1,15 +1,15 @@
 import { brokerHandlers, controllerHandlers } from '@samsa/broker'
 import { errorName } from '@samsa/protocol'
 import { type Fields, includesVersion, type Json, type JsonObject } from '@samsa/protocol/schema'
-import { type Answered, CLOSED, schemaOf } from '../schema-client.ts'
+import { type ResponseOrClosed, CLOSED, schemaOf } from '../schema-client.ts'
 import { filledRequest, type Names } from '../versions/requests.ts'
 import { ABSENT, KNOWN, type Row, rows } from './rows.table.ts'
-import { errorCodesOf, type Role, type SecuredServer, valuesOf } from './secured-server.ts'
+import { errorCodesOf, type ListenerType, type SecuredServer, valuesOf } from './secured-server.ts'
 import { users } from './users.ts'
 
 /** Every API that Samsa serves, with the type of listener that serves it. */
 export const servedApis: readonly {
-  role: Role
+  role: ListenerType
   api: string
   versions: readonly [number, number]
 }[] = [
@@ -25,7 +25,7 @@ export const servedApis: readonly {
   })),
 ]
 
-export const isRowOf = (row: Row, { api, role }: { api: string; role: Role }): boolean =>
+export const isRowOf = (row: Row, { api, role }: { api: string; role: ListenerType }): boolean =>
   row.api === api && (row.only ?? role) === role
 
 const FRESH = 'fresh'
@@ -36,14 +36,14 @@ const NO_OPERATIONS = -(2 ** 31)
  * block starts with the result for the user without ACLs, followed by the users that got a different result. The
  * user without ACLs also sends the oldest version, which is listed if its result differs.
  */
-export async function rightsMatrix(server: SecuredServer): Promise<string[]> {
+export async function authorizationMatrix(server: SecuredServer): Promise<string[]> {
   const known = await server.prepare()
   const lines: string[] = []
   let fresh: Names | undefined
   for (const row of rows) {
-    const asking = users.filter((user) => row.without?.test(user) !== true)
+    const senders = users.filter((user) => row.without?.test(user) !== true)
     for (const target of row.targets ?? ['known']) {
-      const blocks: { role: Role; text: string }[] = []
+      const blocks: { role: ListenerType; text: string }[] = []
       for (const { role, versions } of servedApis.filter((served) => isRowOf(row, served))) {
         const cell = async (user: string, version: number = versions[1]): Promise<string> => {
           const names =
@@ -58,14 +58,14 @@ export async function rightsMatrix(server: SecuredServer): Promise<string[]> {
         }
         const cells =
           target === 'fresh'
-            ? await Array.fromAsync(asking, (user) => cell(user))
-            : await Promise.all(asking.map((user) => cell(user)))
+            ? await Array.fromAsync(senders, (user) => cell(user))
+            : await Promise.all(senders.map((user) => cell(user)))
         const oldest = row.versionMin ?? versions[0]
         const old = await cell('none', oldest)
         blocks.push({
           role,
           text:
-            blockOf(asking, cells) + (old === cells[0] ? '' : `\n  ${old}: none, in v${oldest}`),
+            blockOf(senders, cells) + (old === cells[0] ? '' : `\n  ${old}: none, in v${oldest}`),
         })
       }
       const title = [row.api, row.label, row.targets && target].filter(Boolean).join(', ')
@@ -77,19 +77,19 @@ export async function rightsMatrix(server: SecuredServer): Promise<string[]> {
   return lines
 }
 
-function blockOf(asking: readonly string[], cells: readonly string[]): string {
-  const [, ...others] = Map.groupBy(asking, (_, index) => cells[index]!)
+function blockOf(senders: readonly string[], cells: readonly string[]): string {
+  const [, ...others] = Map.groupBy(senders, (_, index) => cells[index]!)
   return [cells[0], ...others.map(([cell, same]) => `  ${cell}: ${same.join(' ')}`)].join('\n')
 }
 
 /** Summarizes a response: its errors, its authorized operations, and whether it names an existing resource. */
-function summaryOf(answer: Answered): string {
-  if (answer === CLOSED) return CLOSED
-  const errors = errorCodesOf(answer).map(errorName).join(' ')
-  const operations = valuesOf(answer, /authorizedOperations$/i)
+function summaryOf(response: ResponseOrClosed): string {
+  if (response === CLOSED) return CLOSED
+  const errors = errorCodesOf(response).map(errorName).join(' ')
+  const operations = valuesOf(response, /authorizedOperations$/i)
     .map(Number)
     .filter((bits) => bits !== NO_OPERATIONS)
-  const isNamed = valuesOf(answer, /(name|^topic|^groupId)$/i).some(
+  const isNamed = valuesOf(response, /(name|^topic|^groupId)$/i).some(
     (name) => name === KNOWN || name === FRESH,
   )
   return [

@@ -2,12 +2,12 @@ import type { Address } from '@samsa/base'
 import type { Json, JsonObject } from '@samsa/protocol/schema'
 import { eventually } from '../eventually.ts'
 import { RawConnection } from '../raw-connection.ts'
-import { type Answered, ask, askOn } from '../schema-client.ts'
+import { type ResponseOrClosed, sendRequest, sendRequestOn } from '../schema-client.ts'
 import { filledRequest, type Names } from '../versions/requests.ts'
 import { KNOWN } from './rows.table.ts'
 import { aclsOf, type ListenerName, PASSWORD, TOKEN_OWNER, users } from './users.ts'
 
-export type Role = 'broker' | 'controller'
+export type ListenerType = 'broker' | 'controller'
 
 /** Returns the values of all fields whose name matches, at any depth. */
 export function valuesOf(json: Json, name: RegExp): Json[] {
@@ -17,8 +17,8 @@ export function valuesOf(json: Json, name: RegExp): Json[] {
   )
 }
 
-export const errorCodesOf = (answer: Answered): number[] =>
-  valuesOf(answer, /errorCode$/i)
+export const errorCodesOf = (response: ResponseOrClosed): number[] =>
+  valuesOf(response, /errorCode$/i)
     .map(Number)
     .filter((code) => code !== 0)
 
@@ -53,45 +53,45 @@ export class SecuredServer implements Disposable {
 
   async createTopic(name: string): Promise<Names> {
     const topics = [{ name, numPartitions: 1, replicationFactor: 1 }]
-    const answer = await this.asSuperUser('CreateTopics', 7, { topics })
-    return { text: name, topicId: valuesOf(answer, /^topicId$/)[0] as string }
+    const response = await this.asSuperUser('CreateTopics', 7, { topics })
+    return { text: name, topicId: valuesOf(response, /^topicId$/)[0] as string }
   }
 
-  asSuperUser(api: string, version: number, request: JsonObject): Promise<Answered> {
-    return ask(this.#addressOf('PLAINTEXT'), api, version, request)
+  asSuperUser(api: string, version: number, request: JsonObject): Promise<ResponseOrClosed> {
+    return sendRequest(this.#addressOf('PLAINTEXT'), api, version, request)
   }
 
   async as(
     user: string,
-    role: Role,
+    role: ListenerType,
     api: string,
     version: number,
     request: JsonObject,
-  ): Promise<Answered> {
+  ): Promise<ResponseOrClosed> {
     const key = `${role} ${user}`
     const connection = this.#connections.get(key) ?? (await this.#logIn(user, role))
     this.#connections.set(key, connection)
-    const answer = await askOn(connection, api, version, request)
+    const response = await sendRequestOn(connection, api, version, request)
     // SaslHandshake may have started a re-authentication, so do not reuse the connection.
     if (api === 'SaslHandshake') {
       connection.close()
       this.#connections.delete(key)
     }
-    return answer
+    return response
   }
 
   [Symbol.dispose](): void {
     for (const connection of this.#connections.values()) connection.close()
   }
 
-  async #logIn(user: string, role: Role): Promise<RawConnection> {
+  async #logIn(user: string, role: ListenerType): Promise<RawConnection> {
     const connection = await RawConnection.open(
       this.#addressOf(role === 'broker' ? 'USERS' : 'CONTROLLER_USERS'),
     )
-    await askOn(connection, 'SaslHandshake', 1, { mechanism: 'PLAIN' })
+    await sendRequestOn(connection, 'SaslHandshake', 1, { mechanism: 'PLAIN' })
     const authBytes = Buffer.from(`\0${user}\0${PASSWORD}`).toString('base64')
-    const answer = await askOn(connection, 'SaslAuthenticate', 2, { authBytes })
-    if (errorCodesOf(answer).length > 0)
+    const response = await sendRequestOn(connection, 'SaslAuthenticate', 2, { authBytes })
+    if (errorCodesOf(response).length > 0)
       throw new Error(`SASL authentication failed for user ${user}`)
     return connection
   }

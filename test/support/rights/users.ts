@@ -76,7 +76,7 @@ export const listenerNames = ['PLAINTEXT', 'CONTROLLER', 'USERS', 'CONTROLLER_US
 export type ListenerName = (typeof listenerNames)[number]
 
 /** Server properties for the authorization tests, valid for both Samsa and Apache Kafka. */
-export function rightsProperties(portOf: (listener: ListenerName) => number): string[] {
+export function authorizationProperties(portOf: (listener: ListenerName) => number): string[] {
   const passwords = [...users, TOKEN_OWNER].map((user) => `user_${user}="${PASSWORD}"`).join(' ')
   const login = `org.apache.kafka.common.security.plain.PlainLoginModule required ${passwords};`
   const listeners = listenerNames.map((name) => `${name}://127.0.0.1:${portOf(name)}`).join(',')

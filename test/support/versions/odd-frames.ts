@@ -15,7 +15,7 @@ const HEADER_BYTES = 18
  * Builds a request with its last byte removed and the size prefix adjusted. Returns undefined if the version has no
  * fields.
  */
-export function cutShort(api: string, version: number): Buffer | undefined {
+export function truncatedRequest(api: string, version: number): Buffer | undefined {
   const names = { text: 'nobody', topicId: ZERO_UUID }
   const whole = frameOf(api, version, filledRequest(api, version, names))
   if (whole.length <= HEADER_BYTES) return undefined

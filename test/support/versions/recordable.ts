@@ -4,16 +4,16 @@ import { apis, type AnyApi } from '@samsa/protocol'
  * APIs that need more than one node and a topic: transactions, SASL authentication, telemetry or a newer group
  * protocol. They have separate tests.
  */
-const ofTheirOwn = /Txn|Transactions|^SaslAuth|Telemetry|^(Consumer|Share|Streams)Group|Share/
+const testedSeparately = /Txn|Transactions|^SaslAuth|Telemetry|^(Consumer|Share|Streams)Group|Share/
 /**
  * Controller APIs that cannot be recorded: they change the quorum, wrap another request or register a controller
  * permanently. Brokers also accept AddRaftVoter and RemoveRaftVoter, but the generated requests lack the cluster
  * ID, so the responses would only be errors that quote the run's random cluster ID. `inputs/voter-inputs.ts`
  * compares every version of both with Apache Kafka's error codes.
  */
-const ofTheQuorum = /RaftVoter|^Vote|QuorumEpoch|^FetchSnapshot|^Envelope|^ControllerRegistration/
+const quorumApis = /RaftVoter|^Vote|QuorumEpoch|^FetchSnapshot|^Envelope|^ControllerRegistration/
 
 /** APIs whose responses `buildTranscript` can record, whether or not Samsa serves them yet. */
 export const recordableApis: readonly AnyApi[] = apis.filter(
-  ({ name }) => !ofTheirOwn.test(name) && !ofTheQuorum.test(name),
+  ({ name }) => !testedSeparately.test(name) && !quorumApis.test(name),
 )

@@ -3,21 +3,23 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 const file = new URL('apache-answers.txt', import.meta.url)
 
 /** Reads the responses recorded from Apache Kafka 4.3.1, by API, in the line format of `buildTranscript`. */
-export function recordedStories(): ReadonlyMap<string, readonly string[]> {
-  const stories = new Map<string, string[]>()
+export function readRecordedTranscripts(): ReadonlyMap<string, readonly string[]> {
+  const transcripts = new Map<string, string[]>()
   const text = existsSync(file) ? readFileSync(file, 'utf8') : ''
-  let story: string[] = []
+  let transcript: string[] = []
   for (const line of text.split('\n').slice(0, -1)) {
     if (!line.startsWith(' ')) {
       const [api = ''] = line.split(' ')
-      story = stories.get(api) ?? []
-      stories.set(api, story)
+      transcript = transcripts.get(api) ?? []
+      transcripts.set(api, transcript)
     }
-    story.push(line)
+    transcript.push(line)
   }
-  return stories
+  return transcripts
 }
 
-export function recordStories(stories: ReadonlyMap<string, readonly string[]>): void {
-  writeFileSync(file, [...stories.values()].map((lines) => `${lines.join('\n')}\n`).join(''))
+export function writeRecordedTranscripts(
+  transcripts: ReadonlyMap<string, readonly string[]>,
+): void {
+  writeFileSync(file, [...transcripts.values()].map((lines) => `${lines.join('\n')}\n`).join(''))
 }

@@ -1,13 +1,13 @@
 import { ZERO_UUID } from '@samsa/base'
 import { jsonText, type Json, type JsonObject } from '@samsa/protocol/schema'
-import type { Peer } from '../inputs/index.ts'
-import { type Answered, apiOf, CLOSED } from '../schema-client.ts'
+import type { TargetBroker } from '../inputs/index.ts'
+import { type ResponseOrClosed, apiOf, CLOSED } from '../schema-client.ts'
 import { emptyRequest, filledRequest } from './requests.ts'
 
 /** A topic ID that does not exist. */
 const NO_TOPIC = 'MAAAAAAAQ_-AAAAAAAAAAA'
 /** Response fields whose values depend on the run or the machine. */
-const ofTheRun = new Set(
+const runSpecificFields = new Set(
   'clusterId host port producerId logAppendTimeMs timestamp memberId logDir totalBytes usableBytes'
     .concat(' clientInstanceId subscriptionId')
     .concat(' apiKeys supportedFeatures finalizedFeatures finalizedFeaturesEpoch')
@@ -19,8 +19,8 @@ const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
  * Sends three requests in each version of an API: an empty one, one for a missing resource and one for an existing
  * resource. Returns one line per version with its response, merging consecutive versions with equal responses.
  */
-export async function storyOf(
-  peer: Peer,
+export async function buildTranscript(
+  peer: TargetBroker,
   api: string,
   versions: readonly [number, number],
 ): Promise<string[]> {
@@ -37,32 +37,34 @@ export async function storyOf(
       return filledRequest(api, version, { text: name, topicId })
     },
   }
-  for (const [kind, make] of Object.entries(kinds)) {
-    lines.push(`${api} about ${kind}`, ...(await answers(peer, api, versions, make, own)))
+  for (const [kind, build] of Object.entries(kinds)) {
+    lines.push(`${api} about ${kind}`, ...(await responseLines(peer, api, versions, build, own)))
   }
   return lines
 }
 
-async function answers(
-  peer: Peer,
+async function responseLines(
+  peer: TargetBroker,
   api: string,
   [min, max]: readonly [number, number],
-  make: (version: number) => Promise<JsonObject>,
+  build: (version: number) => Promise<JsonObject>,
   own: string,
 ): Promise<string[]> {
-  const told: { from: number; to: number; answer: string }[] = []
+  const ranges: { from: number; to: number; response: string }[] = []
   for (let version = min; version <= max; version++) {
-    const answer = textOf(await peer.ask(api, version, await make(version)), own)
-    const last = told.at(-1)
-    if (last?.answer === answer) last.to = version
-    else told.push({ from: version, to: version, answer })
+    const response = textOf(await peer.send(api, version, await build(version)), own)
+    const last = ranges.at(-1)
+    if (last?.response === response) last.to = version
+    else ranges.push({ from: version, to: version, response })
   }
-  return told.map(({ from, to, answer }) => `  v${from}${to > from ? `-${to}` : ''} ${answer}`)
+  return ranges.map(
+    ({ from, to, response }) => `  v${from}${to > from ? `-${to}` : ''} ${response}`,
+  )
 }
 
-function textOf(answer: Answered, own: string): string {
-  if (answer === CLOSED) return CLOSED
-  return jsonText(masked(answer, own)).replace(UUIDS, 'UUID')
+function textOf(response: ResponseOrClosed, own: string): string {
+  if (response === CLOSED) return CLOSED
+  return jsonText(masked(response, own)).replace(UUIDS, 'UUID')
 }
 
 /** Normalizes a response: masks run-specific values, drops resources created for other APIs, and sorts arrays. */
@@ -74,7 +76,7 @@ function masked(json: Json, own: string): Json {
   }
   const members = Object.entries(json).map(([name, value]): [string, Json] => [
     name,
-    ofTheRun.has(name) && isSet(value)
+    runSpecificFields.has(name) && isSet(value)
       ? '…'
       : name === 'topicId'
         ? idOf(value)

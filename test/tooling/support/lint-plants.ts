@@ -6,7 +6,7 @@ export interface Violation {
   readonly path: string
   readonly text: string
   readonly rule: string
-  readonly says: RegExp
+  readonly expectedMessage: RegExp
 }
 
 const imports = 'samsa(imports)'
@@ -21,179 +21,184 @@ function longFunction(statements: number): string {
   return `export function long(): number {\n  let total = 0\n${body}  return total\n}\n`
 }
 
-function importing(promise: string, path: string, text: string, says: RegExp): Violation {
-  return { promise, path, text: `${text}\n`, rule: imports, says }
+function importViolation(
+  promise: string,
+  path: string,
+  text: string,
+  expectedMessage: RegExp,
+): Violation {
+  return { promise, path, text: `${text}\n`, rule: imports, expectedMessage }
 }
 
 /** Builds a violation that uses a global in a package that must use the doors instead. */
-function reaching(what: string, file: string, expression: string): Violation {
+function globalViolation(what: string, file: string, expression: string): Violation {
   return {
     promise: `${what} outside the doors`,
     path: `packages/log/src/${file}.ts`,
     text: `export function reach(): unknown {\n  return ${expression}\n}\n`,
     rule: globals,
-    says: /Use the \w+ door|Use a door|Pass the value in|Logger/,
+    expectedMessage: /Use the \w+ door|Use a door|Pass the value in|Logger/,
   }
 }
 
 const importViolations: readonly Violation[] = [
-  importing(
+  importViolation(
     'a file that no row covers',
     'packages/novelty/src/index.ts',
     'export const one = 1',
     /No row .* covers packages\/novelty/,
   ),
-  importing(
+  importViolation(
     'an import of a higher-level package',
     'packages/log/src/upwards.ts',
     "export { start } from '@samsa/broker'",
     /may not import @samsa\/broker/,
   ),
-  importing(
+  importViolation(
     'an import of coordinator from replica',
     'packages/replica/src/sideways.ts',
     "import type { GroupCoordinator } from '@samsa/coordinator'\nexport type Groups = GroupCoordinator",
     /may not import @samsa\/coordinator/,
   ),
-  importing(
+  importViolation(
     'a value import if only types are allowed',
     'packages/coordinator/src/logs.ts',
     "import { openLogManager } from '@samsa/log'\nexport const open = openLogManager",
     /only types from @samsa\/log/,
   ),
-  importing(
+  importViolation(
     'an import of any Samsa package from base',
     'packages/base/src/upwards.ts',
     "import type { Reader } from '@samsa/protocol'\nexport type Own = Reader",
     /may not import @samsa\/protocol/,
   ),
-  importing(
+  importViolation(
     'a third-party package that no row allows',
     'packages/protocol/src/other.ts',
     "import { Map } from 'immutable'\nexport const empty = Map()",
     /may not import immutable/,
   ),
-  importing(
+  importViolation(
     'the whole client package in the broker',
     'packages/broker/src/client.ts',
     "import { Producer } from '@samsa/client'\nexport const made = Producer",
     /may not import @samsa\/client/,
   ),
-  importing(
+  importViolation(
     'node:fs outside the doors',
     'packages/log/src/files.ts',
     "import { readFileSync } from 'node:fs'\nexport const text = readFileSync",
     /may not import node:fs.*Use a door/,
   ),
-  importing(
+  importViolation(
     'Node.js modules without the node: prefix',
     'packages/log/src/old-names.ts',
     "import { readFileSync } from 'fs'\nexport const text = readFileSync",
     /may not import fs/,
   ),
-  importing(
+  importViolation(
     "node:zlib outside protocol's compression directory",
     'packages/protocol/src/record/compress.ts',
     "import { zstdCompressSync } from 'node:zlib'\nexport const compress = zstdCompressSync",
     /may not import node:zlib/,
   ),
-  importing(
+  importViolation(
     'other Node.js modules in the compression directory',
     'packages/protocol/src/compression/more.ts',
     "import { connect } from 'node:net'\nexport const open = connect",
     /may not import node:net/,
   ),
-  importing(
+  importViolation(
     'node:crypto outside the security directory',
     'packages/broker/src/handlers/hash.ts',
     "import { createHash } from 'node:crypto'\nexport const hash = createHash",
     /may not import node:crypto/,
   ),
-  importing(
+  importViolation(
     'node:tls outside the doors',
     'packages/network/src/connection/secure.ts',
     "import { connect } from 'node:tls'\nexport const open = connect",
     /may not import node:tls/,
   ),
-  importing(
+  importViolation(
     "an import from another package's src directory",
     'packages/log/src/inner.ts',
     "export { Reader } from '@samsa/protocol/src/codec/reader.ts'",
     /is internal to another package/,
   ),
-  importing(
+  importViolation(
     'another package by path',
     'packages/log/src/by-path.ts',
     "export { one } from '../../protocol/src/index.ts'",
     /by path/,
   ),
-  importing(
+  importViolation(
     'values of protocol in the pure core of raft',
     'packages/raft/src/core/values.ts',
     "import { encode } from '@samsa/protocol'\nexport const use = encode",
     /only types from @samsa\/protocol/,
   ),
-  importing(
+  importViolation(
     "the log in raft's core, even as a type",
     'packages/raft/src/core/log.ts',
     "import type { Log } from '@samsa/log'\nexport type Own = Log",
     /may not import @samsa\/log/,
   ),
-  importing(
+  importViolation(
     "raft's driver in raft's core",
     'packages/raft/src/core/driver.ts',
     "export { drive } from '../driver/driver.ts'",
     /must stay within/,
   ),
-  importing(
+  importViolation(
     'an import() of a forbidden module',
     'packages/log/src/dynamic.ts',
     "export const later = (): Promise<unknown> => import('node:os')",
     /may not import node:os/,
   ),
-  importing(
+  importViolation(
     'an import() of a computed module name',
     'packages/log/src/computed.ts',
     'export const later = (name: string): Promise<unknown> => import(name)',
     /computed/,
   ),
-  importing(
+  importViolation(
     "an import('…') type from a forbidden module",
     'packages/log/src/type.ts',
     "export type Server = import('node:net').Server",
     /may not import node:net/,
   ),
-  importing(
+  importViolation(
     'export * from a forbidden module',
     'packages/log/src/everything.ts',
     "export * from '@samsa/raft'",
     /may not import @samsa\/raft/,
   ),
-  importing(
+  importViolation(
     'third-party clients in bench',
     'bench/micro/peers.ts',
     "import { Kafka } from 'kafkajs'\nexport const kafka = Kafka",
     /only under a test directory/,
   ),
-  importing(
+  importViolation(
     'third-party clients in scripts',
     'scripts/peers.ts',
     "import { Producer } from '@platformatic/kafka'\nexport const producer = Producer",
     /only under a test directory/,
   ),
-  importing(
+  importViolation(
     'the real doors in a package that gets its doors injected',
     'packages/log/src/real-doors.ts',
     "import { nodeDoors } from '@samsa/base/node'\nexport const doors = nodeDoors",
     /may not import @samsa\/base\/node/,
   ),
-  importing(
+  importViolation(
     'the real doors in the rest of base',
     'packages/base/src/real-doors.ts',
     "export { nodeClock } from './doors/node-clock.ts'",
     /must stay within/,
   ),
-  importing(
+  importViolation(
     'the testkit in shipped code',
     'packages/broker/src/testing.ts',
     "import { simulate } from '@samsa/testkit'\nexport const run = simulate",
@@ -202,23 +207,23 @@ const importViolations: readonly Violation[] = [
 ]
 
 const doorViolations: readonly Violation[] = [
-  reaching('the wall clock', 'date', 'Date.now()'),
-  reaching('the monotonic clock', 'performance', 'performance.now()'),
-  reaching('timers', 'timer', 'setTimeout(() => {}, 1)'),
-  reaching('setImmediate', 'immediate', 'setImmediate(() => {})'),
-  reaching('the process global', 'process', 'process.pid'),
-  reaching('access through globalThis', 'global-this', 'globalThis.setTimeout'),
-  reaching('access through global', 'global', 'global.setTimeout'),
-  reaching('system randomness', 'crypto', 'crypto.randomUUID()'),
-  reaching('the network', 'fetch', "fetch('http://localhost')"),
-  reaching('the navigator global', 'navigator', 'navigator.hardwareConcurrency'),
-  reaching('the console', 'console', "console.log('one')"),
+  globalViolation('the wall clock', 'date', 'Date.now()'),
+  globalViolation('the monotonic clock', 'performance', 'performance.now()'),
+  globalViolation('timers', 'timer', 'setTimeout(() => {}, 1)'),
+  globalViolation('setImmediate', 'immediate', 'setImmediate(() => {})'),
+  globalViolation('the process global', 'process', 'process.pid'),
+  globalViolation('access through globalThis', 'global-this', 'globalThis.setTimeout'),
+  globalViolation('access through global', 'global', 'global.setTimeout'),
+  globalViolation('system randomness', 'crypto', 'crypto.randomUUID()'),
+  globalViolation('the network', 'fetch', "fetch('http://localhost')"),
+  globalViolation('the navigator global', 'navigator', 'navigator.hardwareConcurrency'),
+  globalViolation('the console', 'console', "console.log('one')"),
   {
     promise: 'Math.random',
     path: 'packages/log/src/math.ts',
     text: 'export const random = (): number => Math.random()\n',
     rule: 'eslint(no-restricted-properties)',
-    says: /Math.random/,
+    expectedMessage: /Math.random/,
   },
 ]
 
@@ -228,98 +233,98 @@ const shapeViolations: readonly Violation[] = [
     path: 'packages/log/src/long-function.ts',
     text: longFunction(67),
     rule: 'eslint(max-lines-per-function)',
-    says: /70/,
+    expectedMessage: /70/,
   },
   {
     promise: 'a source file of 501 lines',
     path: 'packages/log/src/long-file.ts',
     text: lines(501, (index) => `export const value${index} = ${index}`),
     rule: 'eslint(max-lines)',
-    says: /501/,
+    expectedMessage: /501/,
   },
   {
     promise: 'a test file of 801 lines',
     path: 'packages/log/test/long-file.test.ts',
     text: lines(801, (index) => `export const value${index} = ${index}`),
     rule: 'eslint(max-lines)',
-    says: /801/,
+    expectedMessage: /801/,
   },
   {
     promise: 'a floating promise',
     path: 'packages/log/src/floating.ts',
     text: 'export function start(work: () => Promise<void>): void {\n  work()\n}\n',
     rule: 'typescript(no-floating-promises)',
-    says: /[Pp]romise/,
+    expectedMessage: /[Pp]romise/,
   },
   {
     promise: 'a floating promise in a test',
     path: 'packages/log/test/floating.test.ts',
     text: 'export function start(work: () => Promise<void>): void {\n  work()\n}\n',
     rule: 'typescript(no-floating-promises)',
-    says: /[Pp]romise/,
+    expectedMessage: /[Pp]romise/,
   },
   {
     promise: 'an async callback whose promise is ignored',
     path: 'packages/log/src/misused.ts',
     text: 'export function all(items: number[], work: (item: number) => Promise<void>): void {\n  items.forEach(work)\n}\n',
     rule: 'typescript(no-misused-promises)',
-    says: /[Pp]romise/,
+    expectedMessage: /[Pp]romise/,
   },
   {
     promise: 'a switch that misses a member of its union',
     path: 'packages/log/src/switch.ts',
     text: "export function one(kind: 'a' | 'b'): number {\n  switch (kind) {\n    case 'a':\n      return 1\n  }\n  return 2\n}\n",
     rule: 'typescript(switch-exhaustiveness-check)',
-    says: /exhaustive/,
+    expectedMessage: /exhaustive/,
   },
   {
     promise: 'an import cycle',
     path: 'packages/log/src/cycle.ts',
     text: "import { other } from './cycle-back.ts'\nexport const one = (): number => other()\n",
     rule: 'import(no-cycle)',
-    says: /[Cc]ycle/,
+    expectedMessage: /[Cc]ycle/,
   },
   {
     promise: 'an import cycle, in its second module',
     path: 'packages/log/src/cycle-back.ts',
     text: "import { one } from './cycle.ts'\nexport const other = (): number => one()\n",
     rule: 'import(no-cycle)',
-    says: /[Cc]ycle/,
+    expectedMessage: /[Cc]ycle/,
   },
   {
     promise: 'a type-only import cycle',
     path: 'packages/log/src/type-cycle.ts',
     text: "import type { Back } from './type-cycle-back.ts'\nexport interface Forth {\n  readonly back: Back\n}\n",
     rule: 'import(no-cycle)',
-    says: /[Cc]ycle/,
+    expectedMessage: /[Cc]ycle/,
   },
   {
     promise: 'a type-only import cycle, in its second module',
     path: 'packages/log/src/type-cycle-back.ts',
     text: "import type { Forth } from './type-cycle.ts'\nexport interface Back {\n  readonly forth: Forth\n}\n",
     rule: 'import(no-cycle)',
-    says: /[Cc]ycle/,
+    expectedMessage: /[Cc]ycle/,
   },
   {
     promise: 'a mutable module-level variable',
     path: 'packages/log/src/variable.ts',
     text: 'let count = 0\nexport const next = (): number => ++count\n',
     rule: 'samsa(module-state)',
-    says: /count is module-level state/,
+    expectedMessage: /count is module-level state/,
   },
   {
     promise: 'a mutable module-level map',
     path: 'packages/log/src/map.ts',
     text: 'export const open = new Map<string, number>()\n',
     rule: 'samsa(module-state)',
-    says: /open is module-level state/,
+    expectedMessage: /open is module-level state/,
   },
   {
     promise: 'any',
     path: 'packages/log/src/any.ts',
     text: 'export const through = (value: any): unknown => value\n',
     rule: 'typescript(no-explicit-any)',
-    says: /any/,
+    expectedMessage: /any/,
   },
 ]
 

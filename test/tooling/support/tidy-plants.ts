@@ -6,7 +6,7 @@ export interface Violation {
   readonly path: string
   readonly text: string
   /** Patterns of the expected output lines. */
-  readonly finds: readonly RegExp[]
+  readonly expectedLines: readonly RegExp[]
 }
 
 /** Joins fragments into forbidden text, which cannot appear literally because tidy also checks this file. */
@@ -95,9 +95,9 @@ function inLog(
   promise: string,
   file: string,
   line: string,
-  ...finds: readonly RegExp[]
+  ...expectedLines: readonly RegExp[]
 ): Violation {
-  return { promise, path: `docs/notes/${file}.ts`, text: `const one = 1\n${line}\n`, finds }
+  return { promise, path: `docs/notes/${file}.ts`, text: `const one = 1\n${line}\n`, expectedLines }
 }
 
 const wordViolations: readonly Violation[] = [
@@ -161,25 +161,25 @@ const wordViolations: readonly Violation[] = [
     promise: 'a lockfile with registry addresses',
     path: 'pnpm-lock.yaml',
     text: 'resolution: {tarball: http://localhost/one.tgz}\n',
-    finds: [/pnpm-lock\.yaml:1: .*\(registry addresses in the lockfile\)/],
+    expectedLines: [/pnpm-lock\.yaml:1: .*\(registry addresses in the lockfile\)/],
   },
   {
     promise: 'focused tests',
     path: 'packages/log/test/only.test.ts',
     text: word('test.on', "ly('runs', () => {})\n"),
-    finds: [/only\.test\.ts:1: .*\(focused and silent tests\)/],
+    expectedLines: [/only\.test\.ts:1: .*\(focused and silent tests\)/],
   },
   {
     promise: 'statically skipped tests',
     path: 'packages/log/test/skip.test.ts',
     text: word('describe.sk', "ip('runs', () => {})\n"),
-    finds: [/skip\.test\.ts:1: .*\(focused and silent tests\)/],
+    expectedLines: [/skip\.test\.ts:1: .*\(focused and silent tests\)/],
   },
   {
     promise: 'tests that are skipped without a reason',
     path: 'packages/log/test/skip-if.test.ts',
     text: word('test.sk', "ipIf(true)('runs', () => {})\n"),
-    finds: [/skip-if\.test\.ts:1: .*\(focused and silent tests\)/],
+    expectedLines: [/skip-if\.test\.ts:1: .*\(focused and silent tests\)/],
   },
 ]
 
@@ -188,13 +188,13 @@ const treeViolations: readonly Violation[] = [
     promise: 'a code block without a language, whose commands would not be tested',
     path: 'docs/blocks.md',
     text: '# Blocks\n\n```sh\ntrue\n```\n\n```\nfalse\n```\n',
-    finds: [/^docs\/blocks\.md:7: code block without a language/],
+    expectedLines: [/^docs\/blocks\.md:7: code block without a language/],
   },
   {
     promise: 'broken links',
     path: 'docs/broken.md',
     text: '# Broken\n\nSee [that](absent.md), [this](page.md#nothing) and [him](#nobody).\n',
-    finds: [
+    expectedLines: [
       /docs\/broken\.md:3: broken link: absent\.md does not exist \(links\)/,
       /docs\/broken\.md:3: docs\/page\.md has no heading #nothing/,
       /docs\/broken\.md:3: docs\/broken\.md has no heading #nobody/,
@@ -204,13 +204,13 @@ const treeViolations: readonly Violation[] = [
     promise: 'a source file that is unreachable from any entry point',
     path: 'packages/log/src/lonely.ts',
     text: 'export const lonely = 1\n',
-    finds: [/packages\/log\/src\/lonely\.ts: unreachable from any entry point/],
+    expectedLines: [/packages\/log\/src\/lonely\.ts: unreachable from any entry point/],
   },
   {
     promise: 'generated code that is not ASCII',
     path: 'packages/log/src/generated/one.ts',
     text: "export const one = '\u00e9'\n",
-    finds: [
+    expectedLines: [
       /generated\/one\.ts:1: .*ASCII/,
       /generated\/one\.ts: unreachable from any entry point/,
     ],
@@ -219,7 +219,7 @@ const treeViolations: readonly Violation[] = [
     promise: 'a package without code and without a README',
     path: 'packages/shell/package.json',
     text: manifest('shell', { '.': './src/index.ts' }),
-    finds: [
+    expectedLines: [
       /packages\/shell\/README\.md: a package needs a README/,
       /packages\/shell: the package has no code/,
     ],
@@ -228,7 +228,7 @@ const treeViolations: readonly Violation[] = [
     promise: 'an error code that is missing from the table',
     path: 'packages/log/src/index.ts',
     text: "export { start } from './start.ts'\nexport { LogError } from './errors.ts'\nexport class NewError extends BrokerError {\n  readonly code = 'LOG_NEW'\n}\nexport class VagueError extends NewError {\n  override readonly code: string\n}\n",
-    finds: [
+    expectedLines: [
       /packages\/log\/src\/index\.ts:3: LOG_NEW \(NewError\) is missing/,
       /packages\/log\/src\/index\.ts:6: the code of VagueError must be an upper-case string literal/,
     ],
@@ -243,7 +243,7 @@ const treeViolations: readonly Violation[] = [
   LOG_OLD: { meaning: 'Nothing.', remedy: 'Nothing.' },
 }
 `,
-    finds: [
+    expectedLines: [
       /error-codes\.table\.ts: LOG_OLD is not used by any error class/,
       /docs\/errors\.md: stale/,
     ],

@@ -15,9 +15,9 @@ import { createInterface } from 'node:readline'
  * error and exits with a non-zero code.
  *
  * Settings follow as `key=value`: native client properties for Java and librdkafka, and the fields
- * of `Access` for the others.
+ * of `TlsAccess` for the others.
  */
-export interface JudgeArguments {
+export interface TestClientArguments {
   readonly command: string
   readonly bootstrap: string
   readonly topic: string
@@ -27,7 +27,7 @@ export interface JudgeArguments {
   readonly group: string
 }
 
-export function judgeArguments(): JudgeArguments {
+export function parseTestClientArguments(): TestClientArguments {
   const [command = '', bootstrap = '', topic = '', third = '', from, count] = process.argv.slice(2)
   return {
     command,
@@ -41,7 +41,7 @@ export function judgeArguments(): JudgeArguments {
 }
 
 /** The credentials that a client uses for a TLS listener. */
-export interface Access {
+export interface TlsAccess {
   /** PEM file of the CA to trust. */
   readonly authority: string
   /** PEM file with the client's key and certificate. */
@@ -51,7 +51,7 @@ export interface Access {
   readonly password?: string
 }
 
-function setting(key: keyof Access): string | undefined {
+function setting(key: keyof TlsAccess): string | undefined {
   return process.argv.find((word) => word.startsWith(`${key}=`))?.slice(key.length + 1)
 }
 

@@ -6,7 +6,7 @@ import { turn } from '@samsa/testkit/by-hand'
  * Runs code outside a simulation, between its events and on its clock. The operator needs this because it generates
  * keys, which is forbidden inside a simulation. No decision depends on the keys' bytes.
  */
-export class Beside {
+export class SimulationBridge {
   readonly clock: Clock
   readonly #simulation: Simulation
   readonly #due: (() => void)[] = []
@@ -38,9 +38,9 @@ export class Beside {
     return new Proxy(client, {
       get:
         (target, method) =>
-        (...words: unknown[]) => {
-          const member = Reflect.get(target, method) as (...words: unknown[]) => unknown
-          const result = member.apply(target, words)
+        (...args: unknown[]) => {
+          const member = Reflect.get(target, method) as (...args: unknown[]) => unknown
+          const result = member.apply(target, args)
           return result instanceof Promise ? this.out(result) : result
         },
     })

@@ -11,16 +11,21 @@ import {
 import { Simulation } from '@samsa/testkit'
 import { checkHistory, describe, type Operation } from '@samsa/testkit/history'
 import { expect } from 'vitest'
-import { ClusterClient, type Work } from '../../../sim/cluster/cluster-client.ts'
-import { BATCH_BYTES_MAX, PARTITIONS, producing, TOPIC } from '../../../sim/cluster/producing.ts'
-import { auditing, following } from '../../../sim/cluster/reading.ts'
-import { Beside } from './beside.ts'
+import { ClusterClient, type ClientWorkload } from '../../../sim/cluster/cluster-client.ts'
+import {
+  BATCH_BYTES_MAX,
+  PARTITIONS,
+  producerWorkload,
+  TOPIC,
+} from '../../../sim/cluster/producing.ts'
+import { auditWorkload, tailingWorkload } from '../../../sim/cluster/reading.ts'
+import { SimulationBridge } from './beside.ts'
 import { PodNodes } from './pod-nodes.ts'
 
 const NAMESPACE = 'kafka'
 const PROBE_MS = 500
 const WAIT_MS_MAX = 180_000
-const LIFE_MS_MAX = 1_800_000
+const RUN_MS_MAX = 1_800_000
 const PAUSE_MS_MAX = 2000
 const SHOWN_MAX = 5
 const LIMITS = { connectMsMax: 2000, requestMsMax: 5000, operationMsMax: 5000 } as const
@@ -31,26 +36,26 @@ export class OperatorWorld {
   readonly nodes: PodNodes
   readonly operator: MortalOperator
   readonly #simulation: Simulation
-  readonly #beside: Beside
+  readonly #bridge: SimulationBridge
   readonly #api: MemoryApi
 
   private constructor(simulation: Simulation) {
     const { clock, net, random } = simulation.host('operator').doors
-    const beside = new Beside(simulation, clock)
-    const api = new MemoryApi(beside.clock)
+    const bridge = new SimulationBridge(simulation, clock)
+    const api = new MemoryApi(bridge.clock)
     const context = {
       api,
-      clock: beside.clock,
+      clock: bridge.clock,
       random,
       logger: silentLogger,
       metrics: createMetrics(),
     }
     this.#simulation = simulation
-    this.#beside = beside
+    this.#bridge = bridge
     this.#api = api
-    this.nodes = new PodNodes(simulation, beside, api)
+    this.nodes = new PodNodes(simulation, bridge, api)
     this.operator = new MortalOperator(context, NAMESPACE, (bootstrap) =>
-      beside.client(new Admin({ clock, net, random, ...LIMITS, bootstrap, clientId: 'operator' })),
+      bridge.client(new Admin({ clock, net, random, ...LIMITS, bootstrap, clientId: 'operator' })),
     )
     this.operator.killPolicy = diesByChance(simulation.seed)
     const until: Stage['until'] = (what, holds) => this.until(what, holds)
@@ -59,12 +64,12 @@ export class OperatorWorld {
 
   static run(seed: number, play: (world: OperatorWorld) => Promise<void>): Promise<void> {
     const world = new OperatorWorld(new Simulation({ seed }))
-    const live = async (): Promise<void> => {
+    const runToEnd = async (): Promise<void> => {
       await play(world)
       await world.operator.stop()
       expect(world.nodes.errors).toEqual([])
     }
-    return world.#beside.complete(live(), LIFE_MS_MAX)
+    return world.#bridge.complete(runToEnd(), RUN_MS_MAX)
   }
 
   /** Waits until `holds` returns true. Pods start, stop and become ready only during this call. */
@@ -74,15 +79,15 @@ export class OperatorWorld {
     do {
       if (simulation.nowMs > endMs) throw simulation.error(`timed out waiting until ${what}`)
       await this.nodes.step()
-      await new Promise<void>((resolve) => void this.#beside.clock.setTimer(PROBE_MS, resolve))
+      await new Promise<void>((resolve) => void this.#bridge.clock.setTimer(PROBE_MS, resolve))
     } while (!(await holds()))
   }
 
   /** Calls `request` with a new admin client that bootstraps from the current brokers. */
-  async ask<Answer>(question: (admin: Admin) => Promise<Answer>): Promise<Answer> {
+  async withAdmin<Result>(request: (admin: Admin) => Promise<Result>): Promise<Result> {
     const { clock, net, random } = this.#simulation.host('admin').doors
     const admin = new Admin({ clock, net, random, bootstrap: this.#bootstrap(), clientId: 'test' })
-    return this.#beside.out(question(admin).finally(() => admin.close()))
+    return this.#bridge.out(request(admin).finally(() => admin.close()))
   }
 
   /**
@@ -92,9 +97,9 @@ export class OperatorWorld {
   async anomaliesUnderLoad(act: () => Promise<void>): Promise<readonly string[]> {
     const configs = { 'max.message.bytes': String(BATCH_BYTES_MAX) }
     const topic = { name: TOPIC, partitions: PARTITIONS, replicationFactor: 3, configs }
-    await this.ask((admin) => admin.createTopic(topic))
+    await this.withAdmin((admin) => admin.createTopic(topic))
     const history: Operation[] = []
-    const clientOf = (name: string, work: Work): ClusterClient => {
+    const clientOf = (name: string, work: ClientWorkload): ClusterClient => {
       const simulation = this.#simulation
       const place = {
         host: simulation.host(name),
@@ -106,11 +111,11 @@ export class OperatorWorld {
       }
       return new ClusterClient(place, work)
     }
-    const writing = producing(-1, () => {}, PAUSE_MS_MAX)
-    const clients = [clientOf('producer', writing), clientOf('reader', following)]
+    const writing = producerWorkload(-1, () => {}, PAUSE_MS_MAX)
+    const clients = [clientOf('producer', writing), clientOf('reader', tailingWorkload)]
     await act()
-    for (const client of clients) await this.#beside.out(client.finish())
-    await this.#beside.out(clientOf('auditor', auditing).finish())
+    for (const client of clients) await this.#bridge.out(client.finish())
+    await this.#bridge.out(clientOf('auditor', auditWorkload).finish())
     const report = checkHistory(history)
     assert(report.figures.keptRecords > 0, 'no records were written')
     return describe(report, (place) => history[place], SHOWN_MAX)

@@ -16,9 +16,9 @@ import {
 } from '@samsa/operator/test-support'
 import type { SimHost, Simulation } from '@samsa/testkit'
 import { getPage } from '../../../support/http-page.ts'
-import { remove } from '../../../sim/cluster/cluster-node.ts'
+import { removeRecursively } from '../../../sim/cluster/cluster-node.ts'
 import { simulatedTools } from '../../../sim/support/simulated-node.ts'
-import type { Beside } from './beside.ts'
+import type { SimulationBridge } from './beside.ts'
 
 const PROBE_PORT = 9404
 
@@ -27,7 +27,7 @@ interface Volume {
   readonly persistentVolumeClaim?: { readonly claimName: string }
 }
 
-interface Life {
+interface NodeInstance {
   readonly uid: string
   readonly host: SimHost
   node?: RunningNode
@@ -44,34 +44,35 @@ export class PodNodes {
   /** The names of pods whose node must not start. Tests add and delete entries. */
   readonly pending: Set<string> = new Set()
   readonly #simulation: Simulation
-  readonly #beside: Beside
+  readonly #bridge: SimulationBridge
   readonly #api: MemoryApi
   readonly #kubelet: SimulatedKubelet
   /** The running node instances, by pod name. */
-  readonly #lives = new Map<string, Life>()
+  readonly #instances = new Map<string, NodeInstance>()
   /** The UID of the PVC or pod that owns the data, by host and log directory. */
   readonly #owners = new Map<string, string | undefined>()
 
-  constructor(simulation: Simulation, beside: Beside, api: MemoryApi) {
+  constructor(simulation: Simulation, bridge: SimulationBridge, api: MemoryApi) {
     this.#simulation = simulation
-    this.#beside = beside
+    this.#bridge = bridge
     this.#api = api
     this.#kubelet = new SimulatedKubelet(api)
   }
 
   /** Stops the nodes of deleted pods, starts those of new pods, and runs the readiness probes. */
   async step(): Promise<void> {
-    for (const [name, life] of this.#lives) {
-      if (this.#pods().every(({ metadata }) => metadata.uid !== life.uid)) this.#end(name, life)
+    for (const [name, instance] of this.#instances) {
+      if (this.#pods().every(({ metadata }) => metadata.uid !== instance.uid))
+        this.#end(name, instance)
     }
     const ready = new Set<string | undefined>()
     const { net } = this.#simulation.host('kubelet').doors
     for (const pod of this.#pods()) {
-      const life = this.#lives.get(pod.metadata.name) ?? this.#begin(pod)
-      if (life === undefined || life.isEnding === true) continue
-      const page = getPage(net, { host: life.host.name, port: PROBE_PORT }, '/readyz')
-      const { status } = await this.#beside.out(page)
-      if (status === 200) ready.add(life.uid)
+      const instance = this.#instances.get(pod.metadata.name) ?? this.#begin(pod)
+      if (instance === undefined || instance.isEnding === true) continue
+      const page = getPage(net, { host: instance.host.name, port: PROBE_PORT }, '/readyz')
+      const { status } = await this.#bridge.out(page)
+      if (status === 200) ready.add(instance.uid)
     }
     for (const { metadata } of this.#pods()) {
       if (ready.has(metadata.uid)) this.#kubelet.release(metadata.name)
@@ -84,17 +85,17 @@ export class PodNodes {
     return this.#api.all(podKind).filter(({ spec }) => spec['subdomain'] !== undefined)
   }
 
-  #end(name: string, life: Life): void {
-    if (life.isEnding === true) return
-    life.isEnding = true
-    void Promise.resolve(life.node?.stop()).then(() => {
-      life.host.kill('process')
-      this.#lives.delete(name)
+  #end(name: string, instance: NodeInstance): void {
+    if (instance.isEnding === true) return
+    instance.isEnding = true
+    void Promise.resolve(instance.node?.stop()).then(() => {
+      instance.host.kill('process')
+      this.#instances.delete(name)
     })
   }
 
   /** Starts a pod's node. Returns undefined if the pod is pending or one of its PVCs is missing. */
-  #begin(pod: Pod): Life | undefined {
+  #begin(pod: Pod): NodeInstance | undefined {
     const { name, namespace, uid } = pod.metadata
     const claims = new Map(
       this.#api.all(claimKind).map(({ metadata }) => [metadata.name, metadata]),
@@ -108,28 +109,28 @@ export class PodNodes {
     if (this.pending.has(name) || [...owners.values()].includes(undefined)) return undefined
     const host = this.#simulation.host(`${name}.${String(pod.spec['subdomain'])}.${namespace}.svc`)
     if (host.state !== 'running') host.restart()
-    const life: Life = { uid: uid!, host }
-    this.#lives.set(name, life)
-    void this.#start(name, life, owners).catch((error: unknown) => this.#simulation.fail(error))
-    return life
+    const instance: NodeInstance = { uid: uid!, host }
+    this.#instances.set(name, instance)
+    void this.#start(name, instance, owners).catch((error: unknown) => this.#simulation.fail(error))
+    return instance
   }
 
   /** Formats each new volume separately, as `samsa operator start-node` does, then starts the node. */
   async #start(
     name: string,
-    life: Life,
+    instance: NodeInstance,
     owners: ReadonlyMap<string, string | undefined>,
   ): Promise<void> {
     const files = this.#api.all(configMapKind).find(({ metadata }) => metadata.name === name)!.data!
     const config = configOf(files['server.config']!)
-    const options = { doors: life.host.doors, tools: simulatedTools() }
+    const options = { doors: instance.host.doors, tools: simulatedTools() }
     for (const path of config.logDirs) {
-      const [place, owner] = [`${name} ${path}`, owners.get(path.split('/').at(-2)!)]
-      if (this.#owners.get(place) === owner) continue
-      if (this.#owners.has(place)) await remove(options.doors.disk, path)
+      const [key, owner] = [`${name} ${path}`, owners.get(path.split('/').at(-2)!)]
+      if (this.#owners.get(key) === owner) continue
+      if (this.#owners.has(key)) await removeRecursively(options.doors.disk, path)
       const alone = { ...config, logDirs: [path], metadataLogDir: path }
       await formatNode({ ...options, config: alone, clusterId: files['cluster.id'] })
-      this.#owners.set(place, owner)
+      this.#owners.set(key, owner)
     }
     const logger: Logger = {
       ...silentLogger,
@@ -138,8 +139,8 @@ export class PodNodes {
       child: () => logger,
       atLevel: () => logger,
     }
-    life.node = await startNode({ ...options, config, logger })
-    void life.node.failed.then((error) => this.#simulation.fail(error))
+    instance.node = await startNode({ ...options, config, logger })
+    void instance.node.failed.then((error) => this.#simulation.fail(error))
   }
 }
 

@@ -3,14 +3,14 @@ import { electLeadersApi, electLeadersRequest } from '@samsa/protocol'
 import { crashModes } from '@samsa/testkit'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { DisasterWorld } from './disaster-world.ts'
-import type { Disks } from './disks.ts'
+import type { DiskTamperer } from './disks.ts'
 
 export const adminActions = {
   kill: 'kill a node',
   cutPower: "cut a node's power, losing unsynced pages",
   stop: 'stop a node cleanly',
   setMetadataLogDir: 'follow the advice to set metadata.log.dir',
-  giveUp: 'follow the advice to set samsa.lost.log.dirs',
+  declareLost: 'follow the advice to set samsa.lost.log.dirs',
   elect: 'follow the advice to elect leaders uncleanly',
 } as const
 
@@ -25,21 +25,21 @@ const LATE_REQUEST_MS = 1000
 /** Starts and stops nodes, and follows the advice in their logs. */
 export class Administrator {
   readonly #world: DisasterWorld
-  readonly #disks: Disks
+  readonly #disks: DiskTamperer
   /** The nodes that should be running, including those that are still waiting to start. */
   readonly #wanted = new Set<ClusterNode>()
   /** IDs of the log directories that each node has logged as missing since it started. */
   readonly #missingIds = new Map<ClusterNode, Set<string>>()
   /** Brokers whose own log, or a controller's, advised declaring their missing directories lost. */
-  readonly #advisedToGiveUp = new Set<ClusterNode>()
+  readonly #advisedToDeclareLost = new Set<ClusterNode>()
   /** The last startup error of each node. */
   readonly #startErrors = new Map<ClusterNode, string>()
   #isElectionAdvised = false
 
-  constructor(world: DisasterWorld, disks: Disks) {
+  constructor(world: DisasterWorld, disks: DiskTamperer) {
     this.#world = world
     this.#disks = disks
-    world.onWarning = (node, message) => this.#read(node, message)
+    world.onWarning = (node, message) => this.#readAdvice(node, message)
     const fail = world.onNodeFailure
     world.onNodeFailure = (node, error) => {
       if (!this.#followStartAdvice(node, error.message)) fail(node, error)
@@ -73,14 +73,14 @@ export class Administrator {
   }
 
   /** Restarts the node with its missing directories in `samsa.lost.log.dirs`, if a log message advised that. */
-  async giveUpDirectories(node: ClusterNode): Promise<void> {
+  async declareDirectoriesLost(node: ClusterNode): Promise<void> {
     const ids = this.#missingIds.get(node)
-    if (ids === undefined || !node.isServing || !this.#advisedToGiveUp.delete(node)) return
+    if (ids === undefined || !node.isServing || !this.#advisedToDeclareLost.delete(node)) return
     const settings = this.#world.settingsOf(node)
     const all = [...ids.union(new Set(settings.lostDirectoryIds))]
     if (all.length === settings.lostDirectoryIds.length) return
     await this.shutDown(node, 'stop')
-    this.#world.act(adminActions.giveUp, `${node.name} ${all.join()}`)
+    this.#world.act(adminActions.declareLost, `${node.name} ${all.join()}`)
     settings.lostDirectoryIds = all
     this.start(node, true)
   }
@@ -96,9 +96,9 @@ export class Administrator {
     const request = electLeadersRequest({ electionType: UNCLEAN_ELECTION, topicPartitions: null })
     for (const { controllerAddress } of world.voters.filter((voter) => this.isUp(voter))) {
       // Send twice: the first request may use a connection from before a restart, and the second gets a new one.
-      const send = () => world.view.ask(controllerAddress, electLeadersApi, request)
+      const send = () => world.view.send(controllerAddress, electLeadersApi, request)
       if ((await send()) === undefined && (await send()) === undefined)
-        await world.operator.pass(LATE_REQUEST_MS)
+        await world.operator.sleep(LATE_REQUEST_MS)
     }
     period.toMs = world.nowMs
   }
@@ -119,19 +119,19 @@ export class Administrator {
     if (!this.#disks.mayStart(node)) {
       return world.after(START_CHECK_MS, () => this.#startWhenAllowed(node, formats))
     }
-    world.tell(`ADMIN start ${node.name}${formats ? ' --format' : ''}`)
+    world.trace(`ADMIN start ${node.name}${formats ? ' --format' : ''}`)
     world.startedMs.set(node, world.nowMs)
     node.start(formats)
   }
 
-  #read(node: ClusterNode, message: string): void {
+  #readAdvice(node: ClusterNode, message: string): void {
     const advisedId = LOST_DIRECTORY_ADVICE.exec(message)?.[1]
     const id = advisedId ?? /is missing \(.*directory\.id=([\w-]{22})\)/.exec(message)?.[1]
     if (id !== undefined) this.#missingIds.set(node, new Set(this.#missingIds.get(node)).add(id))
-    if (advisedId !== undefined) this.#advisedToGiveUp.add(node)
+    if (advisedId !== undefined) this.#advisedToDeclareLost.add(node)
     const named = /brokers? ([\d, ]+) ha(?:s|ve) no log.*samsa\.lost\.log\.dirs/.exec(message)?.[1]
     for (const brokerId of named?.split(', ') ?? [])
-      this.#advisedToGiveUp.add(this.#world.nodeOf(Number(brokerId))!)
+      this.#advisedToDeclareLost.add(this.#world.nodeOf(Number(brokerId))!)
     if (message.includes('samsa partition elect')) this.#isElectionAdvised = true
   }
 
@@ -150,7 +150,7 @@ export class Administrator {
     this.#startErrors.set(node, message)
     const settings = world.settingsOf(node)
     if (id !== undefined) {
-      world.act(adminActions.giveUp, `${node.name} ${id}`)
+      world.act(adminActions.declareLost, `${node.name} ${id}`)
       settings.lostDirectoryIds.push(id)
     } else if (path !== undefined) {
       world.act(adminActions.setMetadataLogDir, `${node.name} ${path}`)

@@ -13,7 +13,7 @@ import type { AcknowledgedRecord, Ledger } from './writers.ts'
 export const LOST_EVERYWHERE = 'an acknowledged record is missing from every replica in a recovery'
 
 /** The state of a partition at the end of a run. */
-export interface Remains {
+export interface FinalPartitionState {
   readonly ledger: Ledger
   readonly recoveries: readonly Recovery[]
   /** The log as read by a consumer. */
@@ -25,20 +25,24 @@ export interface Remains {
  * Throws if a record was lost that a recovery could have kept, if a deleted key has reappeared, or if replicas
  * differ.
  */
-export function checkRecords(world: DisasterWorld, remains: Remains, tools: BatchTools): void {
-  const { consumed, ledger, replicas } = remains
+export function checkRecords(
+  world: DisasterWorld,
+  finalState: FinalPartitionState,
+  tools: BatchTools,
+): void {
+  const { consumed, ledger, replicas } = finalState
   const { isCompacted, name } = ledger.partition
   const expected = contentOf(consumed, isCompacted)
-  checkLog(world, remains, consumed, 'for a consumer')
+  checkLog(world, finalState, consumed, 'for a consumer')
   for (const node of world.brokers.filter(({ id }) => replicas.includes(id))) {
-    const folders = world
+    const directories = world
       .settingsOf(node)
       .logDirs.map((path) => `${path}/${name}`)
-      .filter((folder) => segmentsIn(node.files, folder).length > 0)
-    if (folders.length !== 1)
-      throw new Error(`${name} has ${folders.length} directories on ${node.name}, expected 1`)
-    const log = decodeLog(readBatches(node.files, folders[0]!, tools), tools)
-    checkLog(world, remains, log, `on ${node.name}`)
+      .filter((directory) => segmentsIn(node.files, directory).length > 0)
+    if (directories.length !== 1)
+      throw new Error(`${name} has ${directories.length} directories on ${node.name}, expected 1`)
+    const log = decodeLog(readBatches(node.files, directories[0]!, tools), tools)
+    checkLog(world, finalState, log, `on ${node.name}`)
     const content = contentOf(log, isCompacted)
     const [difference] = content.symmetricDifference(expected)
     if (difference === undefined) continue
@@ -51,7 +55,7 @@ export function checkRecords(world: DisasterWorld, remains: Remains, tools: Batc
 
 function checkLog(
   world: DisasterWorld,
-  { consumed, ledger, recoveries }: Remains,
+  { consumed, ledger, recoveries }: FinalPartitionState,
   log: StoredLog,
   where: string,
 ): void {
@@ -77,7 +81,7 @@ function checkLog(
         `${name}: ${what} ${where} (offset ${offset}, sent at ${(sentAtMs / 1000).toFixed(3)} s)`,
       )
     }
-    if (log === consumed) world.saw(LOST_EVERYWHERE)
+    if (log === consumed) world.countEvent(LOST_EVERYWHERE)
   }
 }
 

@@ -5,7 +5,7 @@ import {
   CLIENT_PORT,
   type ClusterNode,
   CONTROLLER_PORT,
-  nameOf,
+  hostNameOf,
   SECOND_DIRECTORY,
 } from '../cluster-node.ts'
 import { ClusterWorld } from '../cluster-world.ts'
@@ -49,7 +49,7 @@ export interface BrokerSettings {
 }
 
 /** A loss of records on one replica that its broker is able to detect. */
-export interface Loss {
+export interface RecordLoss {
   readonly nodeId: number
   readonly partition: DisasterPartition
   readonly atMs: number
@@ -67,7 +67,7 @@ export class DisasterWorld extends ClusterWorld {
   readonly startedMs: Map<ClusterNode, number> = new Map()
   /** Brokers with a disk that was wiped, replaced or restored since the cluster was last healthy. */
   readonly withChangedDisks: Set<ClusterNode> = new Set()
-  losses: Loss[] = []
+  losses: RecordLoss[] = []
   /** The periods during which a manual unclean election was requested. */
   readonly forcedElections: { readonly fromMs: number; toMs: number }[] = []
   readonly #settings: readonly BrokerSettings[]
@@ -104,21 +104,21 @@ export class DisasterWorld extends ClusterWorld {
 
   /** Counts an action, and traces it with its details. */
   act(action: string, details: string): void {
-    this.saw(action)
-    this.tell(`ADMIN ${action}: ${details}`)
+    this.countEvent(action)
+    this.trace(`ADMIN ${action}: ${details}`)
   }
 
   /** Waits for a random time up to `msMax`. */
   pause(msMax: number): Promise<void> {
-    return this.operator.pass(this.random.integer(msMax))
+    return this.operator.sleep(this.random.integer(msMax))
   }
 
   /** Checks only the brokers' metadata, because a dedicated controller does not serve Metadata requests. */
-  override async whatIsMissing(): Promise<string | undefined> {
+  override async findProblem(): Promise<string | undefined> {
     const down = this.nodes.find(({ isServing }) => !isServing)
     if (down !== undefined) return `${down.name} is not serving`
     for (const broker of this.brokers) {
-      const missing = await this.view.whatIsMissing(broker)
+      const missing = await this.view.findProblem(broker)
       if (missing !== undefined) return missing
     }
     return undefined
@@ -135,10 +135,10 @@ function nodeProperties(
   voterIds: readonly number[],
   settings: BrokerSettings | undefined,
 ): string[] {
-  const voters = voterIds.map((voter) => `${voter}@${nameOf(voter)}:${CONTROLLER_PORT}`)
+  const voters = voterIds.map((voter) => `${voter}@${hostNameOf(voter)}:${CONTROLLER_PORT}`)
   const lines = [`controller.quorum.voters=${voters.join()}`]
   if (settings === undefined) {
-    const listener = `CONTROLLER://${nameOf(id)}:${CONTROLLER_PORT}`
+    const listener = `CONTROLLER://${hostNameOf(id)}:${CONTROLLER_PORT}`
     lines.push('process.roles=controller', `log.dirs=${DATA}`)
     return [...lines, `listeners=${listener}`, `advertised.listeners=${listener}`]
   }

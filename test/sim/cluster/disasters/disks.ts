@@ -2,7 +2,7 @@ import type { BatchTools } from '@samsa/protocol'
 import { DATA } from '../../support/simulated-node.ts'
 import { type ClusterNode, SECOND_DIRECTORY } from '../cluster-node.ts'
 import type { DisasterPartition, DisasterWorld } from './disaster-world.ts'
-import { METADATA_FOLDER, readBatches, segmentsIn, textOf } from './stored-logs.ts'
+import { METADATA_DIRECTORY, readBatches, segmentsIn, textOf } from './stored-logs.ts'
 
 export const diskActions = {
   restoreNode: 'restore a snapshot of all disks of a node',
@@ -10,7 +10,7 @@ export const diskActions = {
   wipeNode: 'wipe all disks of a node',
   wipeDisk: 'wipe one disk',
   replaceDisk: 'replace a disk with a formatted one',
-  deleteFolder: 'delete a partition directory',
+  deletePartitionDirectory: 'delete a partition directory',
   damageSegment: 'corrupt the last segment of a log',
   dropDirectory: 'remove a directory from log.dirs',
   reorderDirectories: 'reorder the log directories',
@@ -28,12 +28,12 @@ interface QuorumPosition {
 }
 
 /** The changes that an administrator makes to the disks of stopped brokers. */
-export class Disks {
+export class DiskTamperer {
   readonly #world: DisasterWorld
   readonly #tools: BatchTools
   readonly #snapshots = new Map<ClusterNode, Snapshot[]>()
   /** The voter that has lost metadata since the cluster was last healthy, and the positions that it had reached. */
-  #forgetful: { readonly voter: ClusterNode; readonly had: QuorumPosition[] } | undefined
+  #voterWithLoss: { readonly voter: ClusterNode; readonly had: QuorumPosition[] } | undefined
 
   constructor(world: DisasterWorld, tools: BatchTools) {
     this.#world = world
@@ -52,8 +52,8 @@ export class Disks {
    * all other voters have reached its former position.
    */
   mayStart(node: ClusterNode): boolean {
-    if (this.#forgetful?.voter !== node) return true
-    const { had } = this.#forgetful
+    if (this.#voterWithLoss?.voter !== node) return true
+    const { had } = this.#voterWithLoss
     const others = this.#world.voters.filter((voter) => voter !== node)
     return others
       .map((voter) => this.#logEndOf(voter))
@@ -63,8 +63,8 @@ export class Disks {
   }
 
   /** Call when the cluster is healthy again, so all voters have the full metadata log. */
-  onWhole(): void {
-    this.#forgetful = undefined
+  onClusterHealthy(): void {
+    this.#voterWithLoss = undefined
     this.#world.withChangedDisks.clear()
   }
 
@@ -79,7 +79,7 @@ export class Disks {
       () => this.#wipe(node, diskActions.wipeNode, node.directories),
       () => this.#wipe(node, diskActions.wipeDisk, one),
       () => this.#replaceDisk(node),
-      () => this.#deleteFolder(node),
+      () => this.#deletePartitionDirectory(node),
       () => this.#damageSegment(node),
       () => this.#editLogDirs(node, isMoving),
     ]
@@ -121,36 +121,36 @@ export class Disks {
     node.kill('process')
   }
 
-  #deleteFolder(node: ClusterNode): void {
-    const chosen = this.#pickFolder(node)
+  #deletePartitionDirectory(node: ClusterNode): void {
+    const chosen = this.#pickPartitionDirectory(node)
     if (chosen === undefined) return
-    const { directory, folder, partition } = chosen
-    this.#world.act(diskActions.deleteFolder, `${node.name} ${folder}`)
+    const { directory, partitionPath, partition } = chosen
+    this.#world.act(diskActions.deletePartitionDirectory, `${node.name} ${partitionPath}`)
     this.#recordLosses(node, [directory], [partition])
-    node.host.volume.removeTree(folder)
+    node.host.volume.removeTree(partitionPath)
   }
 
   /** Truncates the last segment, or overwrites its end with zeros. */
   #damageSegment(node: ClusterNode): void {
     const { random } = this.#world
     const { volume } = node.host
-    const chosen = this.#pickFolder(node)
+    const chosen = this.#pickPartitionDirectory(node)
     if (chosen === undefined) return
-    const path = segmentsIn(volume, chosen.folder).at(-1)!
+    const path = segmentsIn(volume, chosen.partitionPath).at(-1)!
     const bytes = volume.bytesOf(path)!.slice()
     if (bytes.length < 2) return
     const from = random.integer(bytes.length - 1)
-    const isCut = random.chance(0.5)
+    const isTruncation = random.chance(0.5)
     this.#world.act(
       diskActions.damageSegment,
-      `${node.name} ${path} ${isCut ? 'truncated at' : 'zeroed from'} ${from} of ${bytes.length}`,
+      `${node.name} ${path} ${isTruncation ? 'truncated at' : 'zeroed from'} ${from} of ${bytes.length}`,
     )
     // The loss is detectable only after a clean shutdown: after a crash it may resemble pages that were never
     // synced.
     if (volume.bytesOf(`${chosen.directory}/.kafka_cleanshutdown`) !== undefined) {
       this.#recordLosses(node, [chosen.directory], [chosen.partition])
     }
-    volume.placeFile(path, isCut ? bytes.subarray(0, from) : bytes.fill(0, from))
+    volume.placeFile(path, isTruncation ? bytes.subarray(0, from) : bytes.fill(0, from))
   }
 
   #editLogDirs(node: ClusterNode, isMoving: boolean): void {
@@ -163,27 +163,27 @@ export class Disks {
       : settings.logDirs.toReversed()
     const action = isDrop ? diskActions.dropDirectory : diskActions.reorderDirectories
     world.act(action, `${node.name} log.dirs=${settings.logDirs.join()}`)
-    if (isMoving) world.saw(DURING_MOVE)
+    if (isMoving) world.countEvent(DURING_MOVE)
   }
 
-  #pickFolder(
+  #pickPartitionDirectory(
     node: ClusterNode,
-  ): { directory: string; folder: string; partition: DisasterPartition } | undefined {
+  ): { directory: string; partitionPath: string; partition: DisasterPartition } | undefined {
     const { partitions, random } = this.#world
-    const folders = node.directories
+    const candidates = node.directories
       .flatMap((directory) =>
         partitions.map((partition) => ({
           directory,
-          folder: `${directory}/${partition.name}`,
+          partitionPath: `${directory}/${partition.name}`,
           partition,
         })),
       )
-      .filter(({ folder }) => this.#hasRecords(node, folder))
-    return folders.length === 0 ? undefined : random.pick(folders)
+      .filter(({ partitionPath }) => this.#hasRecords(node, partitionPath))
+    return candidates.length === 0 ? undefined : random.pick(candidates)
   }
 
-  #hasRecords({ files }: ClusterNode, folder: string): boolean {
-    return segmentsIn(files, folder).some((path) => files.bytesOf(path)!.length > 1)
+  #hasRecords({ files }: ClusterNode, partitionPath: string): boolean {
+    return segmentsIn(files, partitionPath).some((path) => files.bytesOf(path)!.length > 1)
   }
 
   /**
@@ -214,19 +214,19 @@ export class Disks {
   /** Only one voter may lose metadata until the cluster is healthy again. */
   #mayLose(node: ClusterNode, directories: readonly string[]): boolean {
     if (!directories.includes(DATA) || !this.#world.voters.includes(node)) return true
-    this.#forgetful ??= { voter: node, had: [] }
-    if (this.#forgetful.voter !== node) return false
-    const statePath = `${METADATA_FOLDER}/quorum-state`
+    this.#voterWithLoss ??= { voter: node, had: [] }
+    if (this.#voterWithLoss.voter !== node) return false
+    const statePath = `${METADATA_DIRECTORY}/quorum-state`
     const state = node.files.filePaths().includes(statePath)
       ? textOf(node.files.bytesOf(statePath))
       : ''
     const epoch = Number(/"leaderEpoch":\s*(\d+)/.exec(state)?.[1] ?? -1)
-    this.#forgetful.had.push(this.#logEndOf(node), { epoch, endOffset: 0 })
+    this.#voterWithLoss.had.push(this.#logEndOf(node), { epoch, endOffset: 0 })
     return true
   }
 
   #logEndOf({ files }: ClusterNode): QuorumPosition {
-    const last = readBatches(files, METADATA_FOLDER, this.#tools).at(-1)
+    const last = readBatches(files, METADATA_DIRECTORY, this.#tools).at(-1)
     return { epoch: last?.leaderEpoch ?? -1, endOffset: last?.nextOffset ?? 0 }
   }
 }

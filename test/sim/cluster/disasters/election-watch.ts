@@ -16,14 +16,14 @@ import {
 import { decodeBatch, type MetadataRecord } from '@samsa/raft'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { DisasterPartition, DisasterWorld } from './disaster-world.ts'
-import { directoryIdAt, METADATA_FOLDER, readBatches, segmentsIn } from './stored-logs.ts'
+import { directoryIdAt, METADATA_DIRECTORY, readBatches, segmentsIn } from './stored-logs.ts'
 
 /** One log directory of a running broker, at the time of an election. */
 export interface DirectoryState {
   readonly id: string | undefined
   /** Whether the directory is listed in `log.dirs`. */
   readonly isConfigured: boolean
-  readonly hasFolder: boolean
+  readonly hasPartitionDirectory: boolean
   /** The partition's batches in this log directory. */
   readonly batches: readonly BatchView[]
 }
@@ -51,7 +51,7 @@ export interface PartitionChange {
   readonly brokers: ReadonlyMap<number, BrokerState> | undefined
 }
 
-interface Sighting {
+interface BatchObservation {
   readonly atMs: number
   readonly elections: ReadonlyMap<DisasterPartition, ReadonlyMap<number, BrokerState>>
 }
@@ -66,14 +66,14 @@ export class ElectionWatch {
   readonly #world: DisasterWorld
   readonly #tools: BatchTools
   /** The disk state when each metadata batch was written, by the batch's epoch and offset. */
-  readonly #sightings = new Map<string, Sighting>()
+  readonly #observations = new Map<string, BatchObservation>()
 
   constructor(world: DisasterWorld, tools: BatchTools) {
     this.#world = world
     this.#tools = tools
     for (const { host } of world.voters) {
       host.volume.watch((operation, path) => {
-        if (operation !== 'write' || !path.startsWith(METADATA_FOLDER) || !path.endsWith('.log'))
+        if (operation !== 'write' || !path.startsWith(METADATA_DIRECTORY) || !path.endsWith('.log'))
           return
         world.after(0, () =>
           this.#scan(host.state === 'running' ? host.volume.bytesOf(path) : undefined),
@@ -85,17 +85,17 @@ export class ElectionWatch {
   /** Returns the committed partition changes. Call only when the cluster is idle. */
   committedChanges(): PartitionChange[] {
     const logs = this.#world.voters.map(({ files }) =>
-      readBatches(files, METADATA_FOLDER, this.#tools),
+      readBatches(files, METADATA_DIRECTORY, this.#tools),
     )
     const longest = logs.reduce((one, other) => (other.length > one.length ? other : one))
     const replay = new MetadataReplay(emptyImage, new ListInterner())
     const changes: PartitionChange[] = []
     const writtenMs: number[] = []
     for (const batch of longest) {
-      const sighting = this.#sightings.get(idOf(batch))
+      const observation = this.#observations.get(idOf(batch))
       for (const [index, record] of this.#recordsOf(batch).entries()) {
         const { image } = replay
-        writtenMs[batch.baseOffset + index] = sighting!.atMs
+        writtenMs[batch.baseOffset + index] = observation!.atMs
         replay.record(record, batch.baseOffset + index, batch.leaderEpoch)
         replay.steps()
         const partition = this.#partitionOf(record)
@@ -103,7 +103,7 @@ export class ElectionWatch {
         const [before, after] = [image, replay.image].map(
           ({ topics }) => topics.byId(partition.topicId)!.partitions[partition.partition]!,
         )
-        const { atMs, elections } = sighting!
+        const { atMs, elections } = observation!
         // A broker epoch is the offset of the broker's registration record.
         const registered = [...(elections.get(partition) ?? [])].filter(
           ([id, { startedMs }]) =>
@@ -120,12 +120,12 @@ export class ElectionWatch {
     const walker = new BatchWalker(segment ?? new Uint8Array(0))
     while (walker.next()) {
       const id = idOf(walker.batch)
-      if (this.#sightings.has(id)) continue
+      if (this.#observations.has(id)) continue
       const elected = this.#recordsOf(walker.batch)
         .filter(isElection)
         .flatMap((record) => this.#partitionOf(record) ?? [])
       const elections = new Map(elected.map((partition) => [partition, this.#brokers(partition)]))
-      this.#sightings.set(id, { atMs: this.#world.nowMs, elections })
+      this.#observations.set(id, { atMs: this.#world.nowMs, elections })
     }
   }
 
@@ -139,7 +139,7 @@ export class ElectionWatch {
     const directories = node.directories.map((path) => ({
       id: directoryIdAt(node.files, path),
       isConfigured: logDirs.includes(path),
-      hasFolder: segmentsIn(node.files, `${path}/${name}`).length > 0,
+      hasPartitionDirectory: segmentsIn(node.files, `${path}/${name}`).length > 0,
       batches: readBatches(node.files, `${path}/${name}`, this.#tools),
     }))
     const startedMs = this.#world.startedMs.get(node)!
@@ -148,7 +148,7 @@ export class ElectionWatch {
   }
 
   #recordsOf(batch: BatchView): readonly MetadataRecord[] {
-    return decodeBatch(batch, METADATA_FOLDER, this.#tools).records
+    return decodeBatch(batch, METADATA_DIRECTORY, this.#tools).records
   }
 
   #partitionOf({ message, type }: MetadataRecord): DisasterPartition | undefined {

@@ -33,7 +33,7 @@ export function checkRecoveries(
     // The ISR change that completes a reassignment can add the next leader and elect it in one record.
     if (before.leader >= 0 && !after.replicas.includes(before.leader)) continue
     if (before.eligibleLeaderReplicas.includes(after.leader)) {
-      world.saw(recoveryKinds.eligible)
+      world.countEvent(recoveryKinds.eligible)
       continue
     }
     const earlier = changes.slice(0, index)
@@ -44,16 +44,17 @@ export function checkRecoveries(
     }
     const intact = [...present.keys()].filter((id) => isIntact(world, change, earlier, id))
     const logs = [...present.values()]
-    if (intact.length < present.size) world.saw(recoveryKinds.harmed)
-    if (new Set(logs.map(({ endOffset }) => endOffset)).size > 1) world.saw(recoveryKinds.unequal)
+    if (intact.length < present.size) world.countEvent(recoveryKinds.harmed)
+    if (new Set(logs.map(({ endOffset }) => endOffset)).size > 1)
+      world.countEvent(recoveryKinds.unequal)
     const ends = [...present].map(([id, { endOffset }]) => `${id} at ${endOffset}`)
-    world.tell(`CHECK ${describe(change)}: present ${ends.join(', ')}; intact ${intact.join()}`)
+    world.trace(`CHECK ${describe(change)}: present ${ends.join(', ')}; intact ${intact.join()}`)
     if (world.forcedElections.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs)) {
-      world.saw(recoveryKinds.forced)
-    } else if (present.size === before.replicas.length) world.saw(recoveryKinds.all)
+      world.countEvent(recoveryKinds.forced)
+    } else if (present.size === before.replicas.length) world.countEvent(recoveryKinds.all)
     else {
       ensureWaited(change, earlier, [...present.keys()], intact)
-      world.saw(recoveryKinds.timeout)
+      world.countEvent(recoveryKinds.timeout)
     }
     recoveries.push({ atMs, logs })
   }
@@ -82,7 +83,7 @@ function batchesTakingPart(
   const assigned = broker.directories.find((directory) => directory.id === assignedId)
   const found = [assigned ?? [], broker.directories]
     .flat()
-    .find(({ hasFolder, isConfigured }) => isConfigured && hasFolder)
+    .find(({ hasPartitionDirectory, isConfigured }) => isConfigured && hasPartitionDirectory)
   if (found !== undefined) return found.batches
   const isDropped =
     assigned?.isConfigured === false && assigned.batches.length > 0 && broker.remembersDirectories

@@ -7,7 +7,7 @@ import {
   RECOVERY_TIMEOUT_MS,
   shuffled,
 } from './disaster-world.ts'
-import type { Disks } from './disks.ts'
+import type { DiskTamperer } from './disks.ts'
 
 export const roundActions = {
   killAll: 'kill all nodes at once',
@@ -17,12 +17,12 @@ export const roundActions = {
   reassign: 'remove and re-add a replica',
   reassignDown: 'remove and re-add a replica while its broker is down',
   move: 'move replicas between log directories',
-  keepAway: 'keep a node down beyond the recovery timeout',
+  keepDown: 'keep a node down beyond the recovery timeout',
   crashAgain: 'crash again during the recovery',
   returnDirectory: 'add a removed directory back to log.dirs',
 } as const
 
-const WHOLE_MS_MAX = 60_000
+const HEALTHY_MS_MAX = 60_000
 /** Time for the brokers to register after the quorum has elected a leader. */
 const START_MS = 2500
 const shutdowns: readonly Shutdown[] = ['kill', 'cutPower', 'stop']
@@ -31,14 +31,14 @@ const shutdowns: readonly Shutdown[] = ['kill', 'cutPower', 'stop']
  * One disaster: normal operations, an outage, changes to the disks, a disorderly restart, and recovery to a healthy
  * cluster.
  */
-export class Round {
+export class DisasterRound {
   readonly #world: DisasterWorld
   readonly #admin: Administrator
-  readonly #disks: Disks
+  readonly #disks: DiskTamperer
   /** Admin requests that have not been awaited yet. */
   readonly #pending: Promise<void>[] = []
 
-  constructor(world: DisasterWorld, admin: Administrator, disks: Disks) {
+  constructor(world: DisasterWorld, admin: Administrator, disks: DiskTamperer) {
     this.#world = world
     this.#admin = admin
     this.#disks = disks
@@ -54,7 +54,7 @@ export class Round {
     if (random.chance(0.4)) await this.#moveReplicas()
     await this.#outage()
     await this.#changeDisks(random.integer(4))
-    await this.#comeBack()
+    await this.#restartNodes()
     await this.#heal()
   }
 
@@ -66,7 +66,7 @@ export class Round {
     await this.#admin.shutDown(node, world.random.pick(shutdowns))
     world.act(roundActions.lag, node.name)
     if (world.random.chance(0.3)) this.#disks.takeSnapshot(node)
-    await world.operator.pass(world.random.between(2, 4) * DELETE_RETENTION_MS)
+    await world.operator.sleep(world.random.between(2, 4) * DELETE_RETENTION_MS)
     if (world.random.chance(0.5)) await this.#reassign(node)
     if (world.random.chance(0.5)) this.#admin.start(node)
   }
@@ -152,32 +152,32 @@ export class Round {
       await this.#disks.change(random.pick(down))
   }
 
-  async #comeBack(): Promise<void> {
+  async #restartNodes(): Promise<void> {
     const world = this.#world
     const { random } = world
     const down = shuffled(random, world.nodes).filter((node) => !this.#admin.isUp(node))
     const away = random.chance(0.5) ? down.find((node) => world.brokers.includes(node)) : undefined
     const returning = down.filter((node) => node !== away)
-    await this.#startInTurn(returning)
+    await this.#startOneByOne(returning)
     if (random.chance(0.35)) {
       await world.pause(START_MS)
       const victims = world.nodes.filter((node) => node !== away && random.chance(0.6))
       world.act(roundActions.crashAgain, victims.map(({ name }) => name).join())
       await Promise.all(victims.map((node) => this.#admin.shutDown(node, random.pick(shutdowns))))
       await this.#changeDisks(random.integer(2))
-      await this.#startInTurn(shuffled(random, victims))
+      await this.#startOneByOne(shuffled(random, victims))
     }
     if (away !== undefined) {
-      world.act(roundActions.keepAway, away.name)
-      await world.operator.pass(START_MS + RECOVERY_TIMEOUT_MS)
+      world.act(roundActions.keepDown, away.name)
+      await world.operator.sleep(START_MS + RECOVERY_TIMEOUT_MS)
     }
     await world.pause(START_MS)
     for (const node of world.brokers)
-      if (random.chance(0.4)) await this.#admin.giveUpDirectories(node)
+      if (random.chance(0.4)) await this.#admin.declareDirectoriesLost(node)
     if (random.chance(0.3)) await this.#admin.electUncleanly()
   }
 
-  async #startInTurn(nodes: readonly ClusterNode[]): Promise<void> {
+  async #startOneByOne(nodes: readonly ClusterNode[]): Promise<void> {
     for (const node of nodes) {
       await this.#world.pause(this.#world.random.pick([20, 1000]))
       this.#admin.start(node)
@@ -199,13 +199,13 @@ export class Round {
     await Promise.all(this.#pending)
     await world.eventually(
       'all partitions have a leader and a full ISR',
-      WHOLE_MS_MAX,
+      HEALTHY_MS_MAX,
       async () => {
-        for (const node of world.brokers) await this.#admin.giveUpDirectories(node)
-        return world.whatIsMissing()
+        for (const node of world.brokers) await this.#admin.declareDirectoriesLost(node)
+        return world.findProblem()
       },
     )
-    this.#disks.onWhole()
-    world.tell('ADMIN the cluster is healthy')
+    this.#disks.onClusterHealthy()
+    world.trace('ADMIN the cluster is healthy')
   }
 }

@@ -3,7 +3,7 @@ import { type BatchTools, BatchView, BatchWalker, records } from '@samsa/protoco
 import { DATA } from '../../support/simulated-node.ts'
 import type { NodeFiles } from '../operated-node.ts'
 
-export const METADATA_FOLDER: string = `${DATA}/__cluster_metadata-0`
+export const METADATA_DIRECTORY: string = `${DATA}/__cluster_metadata-0`
 
 export interface StoredRecord {
   readonly offset: number
@@ -23,19 +23,21 @@ export function textOf(bytes: Uint8Array | null | undefined): string {
   return Buffer.from(bytes ?? []).toString()
 }
 
-export function segmentsIn(files: NodeFiles, folder: string): string[] {
-  return files.filePaths().filter((path) => path.startsWith(`${folder}/`) && path.endsWith('.log'))
+export function segmentsIn(files: NodeFiles, partitionPath: string): string[] {
+  return files
+    .filePaths()
+    .filter((path) => path.startsWith(`${partitionPath}/`) && path.endsWith('.log'))
 }
 
 /** Reads the batches of a partition directory up to the first corrupt one. */
 export function readBatches(
   files: NodeFiles,
-  folder: string,
+  partitionPath: string,
   { checksum }: BatchTools,
 ): BatchView[] {
   const batches: BatchView[] = []
   try {
-    for (const path of segmentsIn(files, folder)) {
+    for (const path of segmentsIn(files, partitionPath)) {
       const walker = new BatchWalker(files.bytesOf(path)!)
       while (walker.next()) {
         if (!walker.batch.isValid(checksum)) return batches

@@ -9,16 +9,16 @@ import {
   type DisasterWorld,
   shuffled,
 } from './disaster-world.ts'
-import { diskActions, Disks, DURING_MOVE } from './disks.ts'
+import { diskActions, DiskTamperer, DURING_MOVE } from './disks.ts'
 import { ElectionWatch } from './election-watch.ts'
 import { checkRecoveries, recoveryKinds } from './recoveries.ts'
-import { Round, roundActions } from './round.ts'
+import { DisasterRound, roundActions } from './round.ts'
 import { type StoredLog, type StoredRecord, textOf } from './stored-logs.ts'
-import { Ledger, writing } from './writers.ts'
+import { Ledger, ledgerWorkload } from './writers.ts'
 
 /** Probability of another round. Later rounds add older snapshots and the leftovers of earlier rounds on the disks. */
 const NEXT_ROUND_CHANCE = 0.3
-const WHOLE_MS_MAX = 60_000
+const HEALTHY_MS_MAX = 60_000
 const RUN_MS_MAX = 600_000
 const COPIED_AGAIN = 'a follower copies a compacted log again'
 
@@ -34,14 +34,14 @@ export const expectedEvents: readonly string[] = [
 export async function surviveDisasters(world: DisasterWorld): Promise<void> {
   const tools = simulatedTools()
   const watch = new ElectionWatch(world, tools)
-  const disks = new Disks(world, tools)
+  const disks = new DiskTamperer(world, tools)
   const admin = new Administrator(world, disks)
   const { onWarning } = world
   world.onWarning = (node, message) => {
-    if (message.startsWith('copying a compacted partition again')) world.saw(COPIED_AGAIN)
+    if (message.startsWith('copying a compacted partition again')) world.countEvent(COPIED_AGAIN)
     onWarning?.(node, message)
   }
-  const results = await world.simulation.complete(() => live(world, admin, disks), RUN_MS_MAX)
+  const results = await world.simulation.complete(() => runRounds(world, admin, disks), RUN_MS_MAX)
   const allChanges = watch.committedChanges()
   for (const result of results) {
     const changes = allChanges.filter(({ partition }) => partition === result.ledger.partition)
@@ -56,20 +56,26 @@ interface Result {
   readonly replicas: readonly number[]
 }
 
-async function live(world: DisasterWorld, admin: Administrator, disks: Disks): Promise<Result[]> {
+async function runRounds(
+  world: DisasterWorld,
+  admin: Administrator,
+  disks: DiskTamperer,
+): Promise<Result[]> {
   // A simulated host is already running when it is created, so kill it before the first start.
   for (const node of world.nodes) node.kill('process')
   for (const node of world.nodes) admin.start(node, true)
-  await world.whole('after startup', WHOLE_MS_MAX)
+  await world.awaitHealthy('after startup', HEALTHY_MS_MAX)
   await createTopics(world)
   const ledgers = world.partitions.map((partition) => new Ledger(partition))
-  const writers = ledgers.map((ledger) => world.client(ledger.partition.name, writing(ledger)))
-  do await new Round(world, admin, disks).run()
+  const writers = ledgers.map((ledger) =>
+    world.client(ledger.partition.name, ledgerWorkload(ledger)),
+  )
+  do await new DisasterRound(world, admin, disks).run()
   while (world.random.chance(NEXT_ROUND_CHANCE))
   // Wait until tombstones expire, which exposes any value that a cleaner has overlooked.
   await world.pause(3 * DELETE_RETENTION_MS)
   await Promise.all(writers.map((writer) => writer.finish()))
-  await world.whole('at the end', WHOLE_MS_MAX)
+  await world.awaitHealthy('at the end', HEALTHY_MS_MAX)
   const results = await Promise.all(ledgers.map((ledger) => readResult(world, ledger)))
   world.close()
   await Promise.all(world.brokers.map((node) => node.stop()))

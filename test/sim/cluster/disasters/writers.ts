@@ -1,5 +1,5 @@
 import { ClientError, Producer } from '@samsa/client'
-import type { Work } from '../cluster-client.ts'
+import type { ClientWorkload } from '../cluster-client.ts'
 import type { DisasterPartition } from './disaster-world.ts'
 import type { StoredRecord } from './stored-logs.ts'
 
@@ -28,12 +28,12 @@ export class Ledger {
 }
 
 /** Returns a workload that produces with acks=all, one burst at a time. */
-export function writing(ledger: Ledger): Work {
+export function ledgerWorkload(ledger: Ledger): ClientWorkload {
   const { isCompacted, partition, topic } = ledger.partition
-  return async (life) => {
-    const { random } = life
+  return async (incarnation) => {
+    const { random } = incarnation
     const times = { connectMsMax: 1000, requestMsMax: 1500, deliveryMsMax: 3000, lingerMs: 0 }
-    const producer = new Producer({ ...life.options, ...times, isIdempotent: false })
+    const producer = new Producer({ ...incarnation.options, ...times, isIdempotent: false })
     const liveKeys: string[] = []
     let count = 0
     const send = async (): Promise<void> => {
@@ -41,7 +41,7 @@ export function writing(ledger: Ledger): Work {
       const key = isDelete ? liveKeys.splice(random.integer(liveKeys.length), 1)[0]! : `k${count++}`
       const value = isDelete ? null : `value of ${key}`
       if (isDelete) ledger.deletedKeys.add(key)
-      const sentAtMs = life.nowMs()
+      const sentAtMs = incarnation.nowMs()
       try {
         const { offset } = await producer.send({ topic, partition, key, value })
         ledger.acknowledged.push({ offset, key, value, sentAtMs })
@@ -50,9 +50,9 @@ export function writing(ledger: Ledger): Work {
         if (!(error instanceof ClientError)) throw error
       }
     }
-    while (!life.isOver) {
+    while (!incarnation.isOver) {
       await Promise.all(Array.from({ length: random.between(1, BURST_MAX) }, send))
-      await life.pass(random.integer(PAUSE_MS_MAX[isCompacted ? 'compacted' : 'plain']))
+      await incarnation.sleep(random.integer(PAUSE_MS_MAX[isCompacted ? 'compacted' : 'plain']))
     }
     await producer.close()
   }
