@@ -11,7 +11,7 @@ import { eventually } from '@samsa/test/eventually'
 import { newBatchTools } from '../micro/batch-tools.ts'
 import { addressOf } from '../saturate/options.ts'
 
-export const PATIENCE_MS = 600_000
+export const OPERATION_MS_MAX = 600_000
 
 function optionsFor(bootstrap: string): ClusterOptions {
   const { clock, net, random } = createNodeDoors()
@@ -27,12 +27,12 @@ function optionsFor(bootstrap: string): ClusterOptions {
 }
 
 /** Creates a Samsa producer with the Java client's defaults: acks=all, idempotence, 16 KiB batches and 5 ms linger. */
-export function newProducer(bootstrap: string, own: Partial<ProducerOptions> = {}): Producer {
+export function newProducer(bootstrap: string, overrides: Partial<ProducerOptions> = {}): Producer {
   return new Producer({
     ...optionsFor(bootstrap),
     tools: newBatchTools(),
     batchBytesMax: 16_384,
-    ...own,
+    ...overrides,
   })
 }
 
@@ -42,8 +42,8 @@ export async function withAdmin<Result>(
 ): Promise<Result> {
   const admin = new Admin({
     ...optionsFor(bootstrap),
-    operationMsMax: PATIENCE_MS,
-    requestMsMax: PATIENCE_MS,
+    operationMsMax: OPERATION_MS_MAX,
+    requestMsMax: OPERATION_MS_MAX,
   })
   try {
     return await use(admin)
@@ -53,7 +53,7 @@ export async function withAdmin<Result>(
 }
 
 /** Builds a replica assignment that spreads leaders and followers round-robin over the nodes. */
-export function spreadOver(
+export function assignRoundRobin(
   ids: readonly number[],
   partitions: number,
   replicas: number,
@@ -85,12 +85,12 @@ export function withTopic<Result>(
 }
 
 export function whenInSync(admin: Admin, name: string): Promise<KnownTopic> {
-  const look = async (): Promise<KnownTopic | undefined> => {
+  const poll = async (): Promise<KnownTopic | undefined> => {
     const topic = await admin.describeTopic(name)
     const isInSync = topic.partitions.every(
       ({ inSyncReplicas, replicas }) => inSyncReplicas.length === replicas.length,
     )
     return isInSync ? topic : undefined
   }
-  return eventually(`all replicas of ${name} are in sync`, look, PATIENCE_MS)
+  return eventually(`all replicas of ${name} are in sync`, poll, OPERATION_MS_MAX)
 }

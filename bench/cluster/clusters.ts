@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { ClusterProcesses } from '@samsa/test/cluster-processes'
 import { eventually } from '@samsa/test/eventually'
 import { runTool } from '../compare/run-tool.ts'
-import { DELETE_AT_ONCE, peersKit } from '../compare/sides.ts'
+import { DELETE_IMMEDIATELY, peersKit } from '../compare/sides.ts'
 import { cpuSecondsOf, isRunning } from '../saturate/process-stats.ts'
 
 const STOP_MS_MAX = 600_000
@@ -13,19 +13,19 @@ export const NODE_IDS: readonly number[] = [1, 2, 3]
 
 /** Samsa always lets the OS size receive buffers. Apache Kafka's defaults would fix them at a small size. */
 const SETTINGS = [
-  DELETE_AT_ONCE,
+  DELETE_IMMEDIATELY,
   'socket.receive.buffer.bytes=-1',
   'replica.socket.receive.buffer.bytes=-1',
 ]
 
 /** A benchmarked cluster of three nodes. Each node is a combined broker and controller in its own process. */
-export interface Cluster {
+export interface BenchCluster {
   readonly name: string
   readonly bootstrap: string
   /** Returns the process IDs in the order of `NODE_IDS`. Valid only while all nodes are running. */
   pids(): readonly number[]
   /** Restarts a node whose process has exited. Resolves once the node is ready. */
-  startAgain(id: number): Promise<void>
+  restart(id: number): Promise<void>
   kill(): Promise<void>
   /** Kills the nodes and deletes their data. */
   remove(): Promise<void>
@@ -35,9 +35,9 @@ export interface Cluster {
  * Starts a Samsa cluster. With `profileDirectory`, each process writes CPU profiles there on shutdown, and `remove`
  * stops the nodes gracefully so that they can.
  */
-export async function startSamsaCluster(profileFolder?: string): Promise<Cluster> {
+export async function startSamsaCluster(profileDirectory?: string): Promise<BenchCluster> {
   const nodeFlags =
-    profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileFolder}`]
+    profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDirectory}`]
   const cluster = await ClusterProcesses.start(SETTINGS, { nodeFlags })
   const kill = async (): Promise<void> =>
     void (await Promise.all(NODE_IDS.map((id) => cluster.kill(id))))
@@ -45,14 +45,14 @@ export async function startSamsaCluster(profileFolder?: string): Promise<Cluster
     name: 'Samsa',
     bootstrap: cluster.bootstrap,
     pids: () => cluster.pids,
-    startAgain: (id) => cluster.start(id),
+    restart: (id) => cluster.start(id),
     kill,
     remove: () =>
-      (profileFolder === undefined ? kill() : cluster.stop()).then(() => cluster.remove()),
+      (profileDirectory === undefined ? kill() : cluster.stop()).then(() => cluster.remove()),
   }
 }
 
-export async function startApacheCluster(): Promise<Cluster> {
+export async function startApacheCluster(): Promise<BenchCluster> {
   const kafka = join(peersKit(), 'kafka')
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
   const server = (verb: string, ...args: string[]): Promise<string> =>
@@ -68,16 +68,15 @@ export async function startApacheCluster(): Promise<Cluster> {
     name: `Apache Kafka ${started.version}`,
     bootstrap: started.bootstrap,
     pids: () => started.pids,
-    startAgain: async (id) =>
-      void (started = await start('--node', String(id), '--timeout', '600')),
+    restart: async (id) => void (started = await start('--node', String(id), '--timeout', '600')),
     kill: async () => void (await server('kill')),
     remove: async () => void (await server('kill', '--remove')),
   }
 }
 
 /** Runs `use`, then removes the clusters that it added to the list, even if it fails or the process is interrupted. */
-export async function withCleanUp(use: (clusters: Cluster[]) => Promise<void>): Promise<void> {
-  const clusters: Cluster[] = []
+export async function withCleanUp(use: (clusters: BenchCluster[]) => Promise<void>): Promise<void> {
+  const clusters: BenchCluster[] = []
   let removed: Promise<unknown> | undefined
   const remove = (): Promise<unknown> =>
     (removed ??= Promise.all(clusters.map((one) => one.remove())))
@@ -92,8 +91,8 @@ export async function withCleanUp(use: (clusters: Cluster[]) => Promise<void>): 
 }
 
 /** Sends the signal immediately and resolves when the node's process has exited. All nodes must be running. */
-export async function endNode(
-  cluster: Cluster,
+export async function signalNode(
+  cluster: BenchCluster,
   id: number,
   signal: 'SIGKILL' | 'SIGTERM',
 ): Promise<void> {
@@ -103,8 +102,8 @@ export async function endNode(
 }
 
 /** Returns the CPU seconds that each node uses while `work` runs. */
-export async function cpuSecondsDuring(
-  cluster: Cluster,
+export async function measureCpuSeconds(
+  cluster: BenchCluster,
   work: () => Promise<unknown>,
 ): Promise<number[]> {
   const before = cluster.pids().map(cpuSecondsOf)

@@ -1,21 +1,21 @@
 import { parseArgs } from 'node:util'
-import { machineText, writeSection } from '../compare/markdown.ts'
+import { describeMachine, writeSection } from '../compare/markdown.ts'
 import { runTool } from '../compare/run-tool.ts'
 import { progress } from '../progress.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
-import { spreadOver, withTopic } from './clients.ts'
+import { assignRoundRobin, withTopic } from './clients.ts'
 import {
-  type Cluster,
+  type BenchCluster,
   NODE_IDS,
   startApacheCluster,
   startSamsaCluster,
   withCleanUp,
 } from './clusters.ts'
 import { freezeLeader, killLeader } from './fail-over.ts'
-import { Figures } from './figures.ts'
+import { Measurements } from './figures.ts'
 import { produceAtFixedRate } from './fixed-rate.ts'
 import { type LeaderLoadResult, loadLeaders } from './leader-load.ts'
-import { makeManyTopics } from './many-topics.ts'
+import { createManyTopics } from './many-topics.ts'
 
 const USAGE = `usage: pnpm bench compare-cluster [load] [fail-over] [topics]   (needs SAMSA_PEERS_KIT)
 Compares three-node clusters of Samsa and Apache Kafka (three replicas, acks=all). All parts take about 25 minutes.
@@ -26,15 +26,15 @@ Compares three-node clusters of Samsa and Apache Kafka (three replicas, acks=all
   --alone            measure only Samsa
   --markdown FILE    write the tables between their markers in FILE`
 
-interface Plan {
-  readonly starts: readonly (() => Promise<Cluster>)[]
+interface ClusterBenchPlan {
+  readonly starts: readonly (() => Promise<BenchCluster>)[]
   readonly rounds: number
   readonly kills: number
   readonly seconds: number
   readonly warmSeconds: number
 }
 
-const ASSIGNMENT = spreadOver(NODE_IDS, 12, 3)
+const ASSIGNMENT = assignRoundRobin(NODE_IDS, 12, 3)
 const parts = new Map([
   ['load', compareLoad],
   ['fail-over', compareFailOver],
@@ -67,23 +67,23 @@ export async function compareCluster(args: readonly string[]): Promise<void> {
   }
   for (const [name, compare] of parts) {
     if (positionals.length > 0 && !positionals.includes(name)) continue
-    const figures = new Figures()
+    const figures = new Measurements()
     await compare(plan, figures)
-    const text = `${figures.table()}\n\n${machineText()}.`
+    const text = `${figures.table()}\n\n${describeMachine()}.`
     process.stdout.write(`${text}\n\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, `cluster ${name}`, text)
   }
 }
 
 function compareLoad(
-  { rounds, seconds, starts, warmSeconds }: Plan,
-  figures: Figures,
+  { rounds, seconds, starts, warmSeconds }: ClusterBenchPlan,
+  figures: Measurements,
 ): Promise<void> {
-  const saturate = (cluster: Cluster): Promise<LeaderLoadResult> =>
+  const saturate = (cluster: BenchCluster): Promise<LeaderLoadResult> =>
     withTopic(cluster.bootstrap, ASSIGNMENT, (topic, admin) =>
       loadLeaders(topic, admin, { pids: cluster.pids(), seconds }),
     )
-  const atFixedRate = ({ bootstrap }: Cluster) =>
+  const atFixedRate = ({ bootstrap }: BenchCluster) =>
     withTopic(bootstrap, ASSIGNMENT, ({ name }) => produceAtFixedRate(bootstrap, name, seconds))
   return withCleanUp(async (clusters) => {
     for (const start of starts) clusters.push(await start())
@@ -115,24 +115,27 @@ function compareLoad(
   })
 }
 
-async function compareFailOver({ kills, rounds, starts }: Plan, figures: Figures): Promise<void> {
+async function compareFailOver(
+  { kills, rounds, starts }: ClusterBenchPlan,
+  figures: Measurements,
+): Promise<void> {
   for (const start of starts) {
     await withCleanUp(async (clusters) => {
       const cluster = await start()
       clusters.push(cluster)
       for (const leader of ['other node', 'active controller'] as const) {
-        const who = leader === 'other node' ? 'leader' : 'leader and active controller'
+        const label = leader === 'other node' ? 'leader' : 'leader and active controller'
         for (let round = 0; round < rounds; round++) {
           figures.add(
             cluster.name,
-            `${who} frozen: ms until replaced`,
+            `${label} frozen: ms until replaced`,
             await freezeLeader(cluster, leader),
           )
         }
         for (let kill = 0; kill < (start === startSamsaCluster ? kills : rounds); kill++) {
           figures.add(
             cluster.name,
-            `${who} killed: ms until produce resumes`,
+            `${label} killed: ms until produce resumes`,
             await killLeader(cluster, leader),
           )
         }
@@ -145,15 +148,18 @@ async function compareFailOver({ kills, rounds, starts }: Plan, figures: Figures
  * Measures topic creation on new clusters in each round. Their data is kept until the end, because ext4 creates
  * files slowly for a while after many were deleted.
  */
-async function compareTopics({ rounds, starts }: Plan, figures: Figures): Promise<void> {
-  const turns = Array.from({ length: rounds }, () => starts).flat()
+async function compareTopics(
+  { rounds, starts }: ClusterBenchPlan,
+  figures: Measurements,
+): Promise<void> {
+  const runs = Array.from({ length: rounds }, () => starts).flat()
   await withCleanUp(async (clusters) => {
-    for (const start of turns) {
+    for (const start of runs) {
       const cluster = await start()
       clusters.push(cluster)
-      const { answeredMs, ledMs, writtenMs } = await makeManyTopics(cluster.bootstrap)
-      figures.add(cluster.name, 'CreateTopics completed, s', answeredMs / 1000)
-      figures.add(cluster.name, 'all leaders ready, s', ledMs / 1000)
+      const { createdMs, leadersReadyMs, writtenMs } = await createManyTopics(cluster.bootstrap)
+      figures.add(cluster.name, 'CreateTopics completed, s', createdMs / 1000)
+      figures.add(cluster.name, 'all leaders ready, s', leadersReadyMs / 1000)
       figures.add(cluster.name, 'one record committed in each partition, s', writtenMs / 1000)
       await cluster.kill()
       await runTool('sync', [])

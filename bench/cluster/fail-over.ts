@@ -4,10 +4,10 @@ import { connectTo } from '../starts/served-topic.ts'
 import { addressOf } from '../saturate/options.ts'
 import { metadataApi, metadataRequest, metadataRequestTopic } from '@samsa/protocol'
 import { newProducer, whenInSync, withAdmin, withTopic } from './clients.ts'
-import { type Cluster, NODE_IDS } from './clusters.ts'
+import { type BenchCluster, NODE_IDS } from './clusters.ts'
 
 /** The kind of node that leads the partition in a failover measurement. */
-export type Leader = 'active controller' | 'other node'
+export type LeaderKind = 'active controller' | 'other node'
 
 /** The default `broker.heartbeat.interval.ms`. Faults are injected at a random point of this interval. */
 const HEARTBEAT_MS = 2000
@@ -15,7 +15,7 @@ const METADATA_VERSION = 9
 const REPLACED_MS_MAX = 120_000
 
 /** Milliseconds from the SIGKILL of a partition's leader until a running producer's next record is acknowledged. */
-export function killLeader(cluster: Cluster, leader: Leader): Promise<number> {
+export function killLeader(cluster: BenchCluster, leader: LeaderKind): Promise<number> {
   return withLedPartition(cluster, leader, async (topic, id, pid) => {
     const producer = newProducer(cluster.bootstrap)
     await producer.send({ topic, value: 'before' })
@@ -24,7 +24,7 @@ export function killLeader(cluster: Cluster, leader: Leader): Promise<number> {
     await producer.send({ topic, value: 'after' })
     const tookMs = performance.now() - killedMs
     await producer.close()
-    await cluster.startAgain(id)
+    await cluster.restart(id)
     return tookMs
   })
 }
@@ -33,13 +33,13 @@ export function killLeader(cluster: Cluster, leader: Leader): Promise<number> {
  * Milliseconds from the SIGSTOP of a partition's leader until another node's metadata shows a new leader. A
  * producer would also wait for its own request timeout.
  */
-export function freezeLeader(cluster: Cluster, leader: Leader): Promise<number> {
+export function freezeLeader(cluster: BenchCluster, leader: LeaderKind): Promise<number> {
   return withLedPartition(cluster, leader, async (name, id, pid) => {
     const { host, port } = addressOf(cluster.bootstrap.split(',')[id % NODE_IDS.length]!)
-    const witness = await connectTo(port, host)
+    const observer = await connectTo(port, host)
     const request = metadataRequest({ topics: [metadataRequestTopic({ name })] })
     const isReplaced = async (): Promise<true | undefined> => {
-      const { topics } = await witness.send(metadataApi, METADATA_VERSION, request)
+      const { topics } = await observer.send(metadataApi, METADATA_VERSION, request)
       const leaderId = topics[0]?.partitions[0]?.leaderId ?? -1
       return (leaderId >= 0 && leaderId !== id) || undefined
     }
@@ -50,7 +50,7 @@ export function freezeLeader(cluster: Cluster, leader: Leader): Promise<number> 
       return performance.now() - frozenMs
     } finally {
       process.kill(pid, 'SIGCONT')
-      witness.close()
+      observer.close()
     }
   })
 }
@@ -60,8 +60,8 @@ export function freezeLeader(cluster: Cluster, leader: Leader): Promise<number> 
  * the ISR.
  */
 async function withLedPartition(
-  cluster: Cluster,
-  leader: Leader,
+  cluster: BenchCluster,
+  leader: LeaderKind,
   measure: (topic: string, id: number, pid: number) => Promise<number>,
 ): Promise<number> {
   const { leaderId } = await withAdmin(cluster.bootstrap, (admin) => admin.describeQuorum())

@@ -10,7 +10,7 @@ export interface Goal {
 }
 
 /** Collects the measurements of each compared broker over all rounds. */
-export class Figures {
+export class Measurements {
   readonly #values = new Map<string, Map<string, number[]>>()
   readonly #sides = new Set<string>()
   readonly #goals = new Map<string, Goal>()

@@ -1,6 +1,6 @@
-import { Tally } from '../saturate/tally.ts'
+import { LoadStats } from '../saturate/tally.ts'
 import { newProducer } from './clients.ts'
-import { paced } from './paced.ts'
+import { callAtFixedRate } from './paced.ts'
 
 const RECORDS_PER_SECOND = 5000
 const RECORD_BYTES = 1024
@@ -12,10 +12,10 @@ export async function produceAtFixedRate(
   bootstrap: string,
   topic: string,
   seconds: number,
-): Promise<Tally> {
+): Promise<LoadStats> {
   const producer = newProducer(bootstrap)
   const value = Buffer.alloc(RECORD_BYTES, 'x')
-  const tally = new Tally()
+  const tally = new LoadStats()
   let failure: Error | undefined
   const send = (): void => {
     const sentMs = performance.now()
@@ -24,10 +24,10 @@ export async function produceAtFixedRate(
       (error: Error) => (failure ??= error),
     )
   }
-  await paced(RECORDS_PER_SECOND, WARM_UP_SECONDS, send)
+  await callAtFixedRate(RECORDS_PER_SECOND, WARM_UP_SECONDS, send)
   await producer.flush()
   tally.begin()
-  await paced(RECORDS_PER_SECOND, seconds, send)
+  await callAtFixedRate(RECORDS_PER_SECOND, seconds, send)
   await producer.close()
   if (failure !== undefined) throw failure
   return tally

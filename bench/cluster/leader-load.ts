@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Admin, KnownTopic } from '@samsa/client'
-import { batchOf } from '../saturate/payload.ts'
+import { buildShapeBatch } from '../saturate/payload.ts'
 import { cpuSecondsOf } from '../saturate/process-stats.ts'
 import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
 import { SHAPES } from '../saturate/shapes.ts'
-import { Tally } from '../saturate/tally.ts'
-import { paced } from './paced.ts'
+import { LoadStats } from '../saturate/tally.ts'
+import { callAtFixedRate } from './paced.ts'
 
 const SHAPE = SHAPES.find(({ name }) => name === 'produce 1KiB p12')!
 const CONNECTIONS = 4
@@ -35,8 +35,8 @@ export async function loadLeaders(
   admin: Admin,
   options: LeaderLoadOptions,
 ): Promise<LeaderLoadResult> {
-  const batch = batchOf(SHAPE, 0)
-  const tally = new Tally()
+  const batch = buildShapeBatch(SHAPE, 0)
+  const tally = new LoadStats()
   const failure = Promise.withResolvers<never>()
   const { brokers } = await admin.describeCluster()
   const leaders = [...Map.groupBy(topic.partitions, ({ leaderId }) => leaderId)].map(
@@ -61,7 +61,7 @@ export async function loadLeaders(
       const perSecond =
         (options.megabytesPerSecond * 1e6) / (batch.length * topic.partitions.length)
       let round = 0
-      await paced(perSecond, options.seconds, () => {
+      await callAtFixedRate(perSecond, options.seconds, () => {
         for (const { loads } of leaders) loads[round % CONNECTIONS]!.sendOne()
         round++
       })

@@ -1,23 +1,23 @@
 import { allOf, valueOf } from '@samsa/client'
-import { newProducer, PATIENCE_MS, withAdmin } from './clients.ts'
+import { newProducer, OPERATION_MS_MAX, withAdmin } from './clients.ts'
 
 const TOPICS = 100
 const PARTITIONS = 100
 /** Apache Kafka rejects a request that generates more than 10,000 metadata records. */
-const TOPICS_A_REQUEST = 10
+const TOPICS_PER_REQUEST = 10
 
 /** Milestones of topic creation, in milliseconds since the first request. */
-export interface TopicsMade {
+export interface TopicCreationTimes {
   /** Time until the controller has responded to all CreateTopics requests. */
-  readonly answeredMs: number
+  readonly createdMs: number
   /** Time until the leader of every partition responds to ListOffsets. */
-  readonly ledMs: number
+  readonly leadersReadyMs: number
   /** Time until every partition has acknowledged a record with acks=all. */
   readonly writtenMs: number
 }
 
 /** Creates 100 topics with 100 partitions and three replicas each. Does not delete them. */
-export function makeManyTopics(bootstrap: string): Promise<TopicsMade> {
+export function createManyTopics(bootstrap: string): Promise<TopicCreationTimes> {
   const names = Array.from({ length: TOPICS }, (_, index) => `many-${index}`)
   const partitions = names.flatMap((topic) =>
     Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition })),
@@ -25,26 +25,26 @@ export function makeManyTopics(bootstrap: string): Promise<TopicsMade> {
   return withAdmin(bootstrap, async (admin) => {
     await admin.connect()
     const beganMs = performance.now()
-    for (let at = 0; at < TOPICS; at += TOPICS_A_REQUEST) {
-      const some = names.slice(at, at + TOPICS_A_REQUEST)
+    for (let at = 0; at < TOPICS; at += TOPICS_PER_REQUEST) {
+      const some = names.slice(at, at + TOPICS_PER_REQUEST)
       allOf(
         await admin.createTopics(
           some.map((name) => ({ name, partitions: PARTITIONS, replicationFactor: 3 })),
         ),
       )
     }
-    const answeredMs = performance.now() - beganMs
+    const createdMs = performance.now() - beganMs
     await admin.describeTopic(names.at(-1)!)
     const ends = await admin.listOffsets(partitions.map((one) => ({ ...one, at: 'latest' })))
     for (const end of ends) valueOf(end)
-    const ledMs = performance.now() - beganMs
+    const leadersReadyMs = performance.now() - beganMs
     const producer = newProducer(bootstrap, {
-      deliveryMsMax: PATIENCE_MS,
-      operationMsMax: PATIENCE_MS,
+      deliveryMsMax: OPERATION_MS_MAX,
+      operationMsMax: OPERATION_MS_MAX,
     })
     try {
       await producer.sendAll(partitions.map((one) => ({ ...one, value: 'first' })))
-      return { answeredMs, ledMs, writtenMs: performance.now() - beganMs }
+      return { createdMs, leadersReadyMs, writtenMs: performance.now() - beganMs }
     } finally {
       await producer.close()
     }

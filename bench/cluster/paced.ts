@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
 /** Calls `send` at a fixed rate without waiting for earlier calls to complete. Catches up after a delay. */
-export async function paced(
+export async function callAtFixedRate(
   perSecond: number,
   seconds: number,
   send: () => void,

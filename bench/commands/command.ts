@@ -43,11 +43,11 @@ export async function commands(args: readonly string[]): Promise<void> {
   const { host, port } = node.addresses.get('PLAINTEXT')!
   try {
     for (const line of lines) {
-      const times = await measured(line, `${host}:${port}`, Number(values.runs))
-      const [lowest = 0, middle = 0] = [times[0], times[times.length >> 1]]
+      const times = await measureRunTimes(line, `${host}:${port}`, Number(values.runs))
+      const [lowest = 0, medianMs = 0] = [times[0], times[times.length >> 1]]
       const name = ['samsa', ...line.slice(1)].join(' ').replace('samsa 0', 'node')
       process.stdout.write(
-        `${name.padEnd(18)} ${lowest.toFixed(0).padStart(5)} ms, median ${middle.toFixed(0)} ms\n`,
+        `${name.padEnd(18)} ${lowest.toFixed(0).padStart(5)} ms, median ${medianMs.toFixed(0)} ms\n`,
       )
     }
   } finally {
@@ -57,7 +57,7 @@ export async function commands(args: readonly string[]): Promise<void> {
 }
 
 /** Returns the run times in ms, sorted. The first run fills the code cache and is not counted. */
-async function measured(
+async function measureRunTimes(
   line: readonly string[],
   bootstrap: string,
   runs: number,

@@ -55,13 +55,13 @@ export async function withNode<Result>(
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, KAFKA_HEAP_OPTS: '-Xms1g -Xmx1g', KIT_LOG_LEVEL: 'INFO' },
   })
-  const endWithUs = (): void => void child.kill('SIGKILL')
-  process.once('exit', endWithUs)
+  const killChild = (): void => void child.kill('SIGKILL')
+  process.once('exit', killChild)
   // Samsa logs to stderr; the kit's Apache Kafka logs to stdout.
   const [log, rest] =
     node.name === 'Samsa' ? [child.stderr, child.stdout] : [child.stdout, child.stderr]
   rest.resume()
-  const timer = setTimeout(endWithUs, START_MS_MAX)
+  const timer = setTimeout(killChild, START_MS_MAX)
   try {
     return await use(linesOf(log, () => clearTimeout(timer)))
   } finally {
@@ -72,7 +72,7 @@ export async function withNode<Result>(
       child.kill('SIGTERM')
       await exited
     }
-    process.removeListener('exit', endWithUs)
+    process.removeListener('exit', killChild)
   }
 }
 
@@ -84,7 +84,7 @@ async function* linesOf(log: NodeJS.ReadableStream, onFirst: () => void): AsyncG
   throw new Error('the broker exited unexpectedly')
 }
 
-function ownCleaning(line: string): Cleaning {
+function parseSamsaCleaning(line: string): Cleaning {
   const { partition, tookMs, bytesRead } = JSON.parse(line) as {
     readonly partition: string
     readonly tookMs: number
@@ -94,10 +94,12 @@ function ownCleaning(line: string): Cleaning {
 }
 
 /** Yields each log cleaner run as the broker logs it. */
-export async function* cleanings(lines: AsyncIterable<string>): AsyncGenerator<Cleaning, never> {
+export async function* parseCleanings(
+  lines: AsyncIterable<string>,
+): AsyncGenerator<Cleaning, never> {
   let partition = ''
   for await (const line of lines) {
-    if (line.includes('"log cleaned"')) yield ownCleaning(line)
+    if (line.includes('"log cleaned"')) yield parseSamsaCleaning(line)
     // Apache Kafka logs the partition and the statistics on separate lines.
     partition = /cleaned log (\S+) \(dirty section/.exec(line)?.[1] ?? partition
     const theirs = /([\d.,]+) MB of log processed in ([\d.,]+) seconds/.exec(line)
@@ -110,13 +112,13 @@ export async function* cleanings(lines: AsyncIterable<string>): AsyncGenerator<C
 }
 
 /** Waits for the next `count` log cleaner runs on partitions of `topic`. */
-export async function cleaningsIn(
+export async function waitForCleanings(
   lines: AsyncIterable<string>,
   topic: string,
   count: number,
 ): Promise<readonly Cleaning[]> {
   const found: Cleaning[] = []
-  for await (const cleaning of cleanings(lines)) {
+  for await (const cleaning of parseCleanings(lines)) {
     if (cleaning.partition.startsWith(`${topic}-`)) found.push(cleaning)
     if (found.length === count) break
   }

@@ -7,10 +7,10 @@ import { parseArgs } from 'node:util'
 import { CODEC_NONE } from '@samsa/protocol'
 import { median } from '../median.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
-import { whenServing } from '../starts/served-topic.ts'
-import { type BrokerName, type Cleaning, cleanings, withNode } from './cleaning-broker.ts'
+import { waitUntilServing } from '../starts/served-topic.ts'
+import { type BrokerName, type Cleaning, parseCleanings, withNode } from './cleaning-broker.ts'
 import { copyDirectory, fillDirectory } from './compacted-directory.ts'
-import { machineText, markdownTable, writeSection } from './markdown.ts'
+import { describeMachine, markdownTable, writeSection } from './markdown.ts'
 import { type Arrival, SteadyFlow } from './steady-flow.ts'
 
 const USAGE = `usage: pnpm bench cleaning-latency   (also measures Apache Kafka if SAMSA_PEERS_KIT is set)
@@ -78,7 +78,7 @@ export async function compareCleaningLatency(args: readonly string[]): Promise<v
       return started
     })
     const what = `Medians of ${rounds} rounds, ${values.megabytes} MB cleaned in each`
-    const text = `${what}. ${machineText()}.\n\n${tableOf(sides)}`
+    const text = `${what}. ${describeMachine()}.\n\n${tableOf(sides)}`
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'cleaning-latency', text)
   } finally {
@@ -115,9 +115,9 @@ async function withSides<Result>(
   const overrides = ['log.cleaner.backoff.ms=100']
   const node = { name, directory: directoryOf(folder, name), port, overrides }
   return withNode(node, async (lines) => {
-    const nextCleaning = readAhead(cleanings(lines))
+    const nextCleaning = readAhead(parseCleanings(lines))
     const topics = await BenchTopics.openOnceStarted({ host: '127.0.0.1', port })
-    await whenServing(port, FLOW, 1, () => true)
+    await waitUntilServing(port, FLOW, 1, () => true)
     const flow = await SteadyFlow.open(port, FLOW)
     const side: Side = { name, topics, flow, nextCleaning, rounds: [] }
     try {
@@ -130,9 +130,9 @@ async function withSides<Result>(
 }
 
 /** Keeps reading the broker's log output in the background, because a broker blocks once the pipe is full. */
-function readAhead(told: AsyncIterator<Cleaning, never>): () => Promise<Cleaning> {
+function readAhead(cleaningIterator: AsyncIterator<Cleaning, never>): () => Promise<Cleaning> {
   const read = (): Promise<Cleaning> => {
-    const next = told.next().then(({ value }) => value)
+    const next = cleaningIterator.next().then(({ value }) => value)
     // Avoid an unhandled rejection when the broker exits. A caller that awaits `next` still gets the error.
     next.catch(() => undefined)
     return next

@@ -5,7 +5,7 @@ import { createNodeDoors } from '@samsa/base/node'
 import { defaultLogConfig, openLogManager, type PartitionLog, readMetaProperties } from '@samsa/log'
 import { BatchBuilder, type BatchTools } from '@samsa/protocol'
 import { newBatchTools } from '../micro/batch-tools.ts'
-import { numbers } from '../saturate/payload.ts'
+import { createRandomInts } from '../saturate/payload.ts'
 
 const SEGMENT_BYTES = 104_857_600
 /** The Java producer's default `batch.size`. */
@@ -14,7 +14,7 @@ const BATCH_BYTES = 16_384
 const PIECE_BYTES = 1_000_000
 
 /** Describes the records to write to each partition of a topic. */
-export interface Filling {
+export interface FillOptions {
   readonly topic: string
   readonly partitions: number
   readonly bytes: number
@@ -24,7 +24,7 @@ export interface Filling {
 }
 
 /** Writes records with random keys directly into the partition logs of a stopped node. */
-export async function fillDirectory(directory: string, filling: Filling): Promise<void> {
+export async function fillDirectory(directory: string, filling: FillOptions): Promise<void> {
   const doors = createNodeDoors()
   const tools = newBatchTools()
   const meta = (await readMetaProperties(doors.disk, directory))!
@@ -48,8 +48,8 @@ export async function fillDirectory(directory: string, filling: Filling): Promis
   await doors.compute.close()
 }
 
-async function fill(log: PartitionLog, filling: Filling, tools: BatchTools): Promise<void> {
-  const next = numbers(0x51ed + log.partition)
+async function fill(log: PartitionLog, filling: FillOptions, tools: BatchTools): Promise<void> {
+  const next = createRandomInts(0x51ed + log.partition)
   const value = Buffer.from(Array.from({ length: 4096 + filling.valueBytes }, () => next(256)))
   const digits = String(filling.keys).length
   const builder = new BatchBuilder(tools, { codec: filling.codec })

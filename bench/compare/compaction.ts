@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { codecOfName } from '@samsa/protocol'
-import { type BrokerName, type Cleaning, cleaningsIn, withNode } from './cleaning-broker.ts'
+import { type BrokerName, type Cleaning, waitForCleanings, withNode } from './cleaning-broker.ts'
 import { copyDirectory, fillDirectory } from './compacted-directory.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
-import { machineText, markdownTable, writeSection } from './markdown.ts'
+import { describeMachine, markdownTable, writeSection } from './markdown.ts'
 
 const USAGE = `usage: pnpm bench compaction   (also measures Apache Kafka if SAMSA_PEERS_KIT is set)
   --partitions N     partitions, cleaned one at a time; the first is a warm-up (3)
@@ -63,7 +63,7 @@ export async function compareCompaction(args: readonly string[]): Promise<void> 
     }
     const { megabytes, keys, 'value-bytes': valueBytes } = values
     const what = `${megabytes} MB, ${keys} keys, values of ${valueBytes} bytes, codec ${values.codec}`
-    const text = `${what}. ${machineText()}.\n\n${tableOf(results)}`
+    const text = `${what}. ${describeMachine()}.\n\n${tableOf(results)}`
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'compaction', text)
   } finally {
@@ -92,7 +92,7 @@ function cleanAll(
 ): Promise<readonly Cleaning[]> {
   const overrides = ['log.cleaner.backoff.ms=1000']
   return withNode({ name, directory, port, overrides }, async (lines) => {
-    const cleanings = await cleaningsIn(lines, TOPIC, partitions)
+    const cleanings = await waitForCleanings(lines, TOPIC, partitions)
     for (const { partition, megabytes, seconds } of cleanings) {
       progress(`${name}: ${partition}, ${(megabytes / seconds).toFixed(0)} MB/s`)
     }

@@ -4,12 +4,12 @@ import { once } from 'node:events'
 /** Runs a program to completion and returns its stdout. Its stderr is passed through. */
 export async function runTool(program: string, args: readonly string[]): Promise<string> {
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] })
-  const endWithUs = (): void => void child.kill()
-  process.once('exit', endWithUs)
+  const killChild = (): void => void child.kill()
+  process.once('exit', killChild)
   let output = ''
   child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text))
   const [code] = (await once(child, 'close')) as [number | null]
-  process.removeListener('exit', endWithUs)
+  process.removeListener('exit', killChild)
   if (code !== 0)
     throw new Error(`${program} ${args.join(' ')} exited with code ${code}:\n${output}`)
   return output

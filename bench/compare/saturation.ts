@@ -5,9 +5,9 @@ import { median } from '../median.ts'
 import { progress } from '../progress.ts'
 import type { ShapeResult } from '../saturate/run-shape.ts'
 import { SHAPES } from '../saturate/shapes.ts'
-import { machineText, markdownTable, writeSection } from './markdown.ts'
+import { describeMachine, markdownTable, writeSection } from './markdown.ts'
 import { runTool } from './run-tool.ts'
-import { startSides, type Side } from './sides.ts'
+import { startBrokers, type ComparedBroker } from './sides.ts'
 
 const USAGE = `usage: pnpm bench compare-saturation   (needs SAMSA_PEERS_KIT)
   --rounds N         number of rounds; brokers and workload shapes are interleaved (3)
@@ -48,7 +48,7 @@ export async function compareSaturation(args: readonly string[]): Promise<void> 
     new RegExp(values.shape).test(name),
   )
   if (shapes.length === 0) throw new Error(`no shape matches ${values.shape}`)
-  const sides = await startSides()
+  const sides = await startBrokers()
   try {
     for (const side of [sides.apache, sides.samsa]) {
       progress(`${side.name}: ${values['warm-seconds']} s of load to warm up`)
@@ -66,13 +66,17 @@ export async function compareSaturation(args: readonly string[]): Promise<void> 
   }
 }
 
-async function warmUp(side: Side, shapes: readonly string[], seconds: number): Promise<void> {
+async function warmUp(
+  side: ComparedBroker,
+  shapes: readonly string[],
+  seconds: number,
+): Promise<void> {
   if (seconds <= 0) return
   for (const shape of shapes) await runSaturate(side, shape, String(seconds / shapes.length), '0')
 }
 
 async function runRounds(
-  sides: { readonly samsa: Side; readonly apache: Side },
+  sides: { readonly samsa: ComparedBroker; readonly apache: ComparedBroker },
   shapes: readonly string[],
   rounds: number,
   seconds: string,
@@ -94,7 +98,7 @@ async function runRounds(
 
 /** Runs `pnpm bench saturate` in a new process, so that every measurement starts from the same client state. */
 export async function runSaturate(
-  side: Pick<Side, 'bootstrap' | 'pid'>,
+  side: Pick<ComparedBroker, 'bootstrap' | 'pid'>,
   shape: string,
   seconds: string,
   warmUpSeconds: string,
@@ -137,5 +141,5 @@ function reportOf(
     rows.push([shape, ...cells])
   }
   const about = `Medians of ${rounds} interleaved rounds of ${seconds} s each; ratio: Samsa ÷ Apache.`
-  return `${about} ${machineText()}.\n\n${markdownTable(rows)}`
+  return `${about} ${describeMachine()}.\n\n${markdownTable(rows)}`
 }

@@ -10,10 +10,10 @@ import { runTool } from './run-tool.ts'
 const stallWatch = new URL('stall-watch.ts', import.meta.url).href
 const START_MS_MAX = 60_000
 /** Makes both brokers delete files immediately, so that one round's data is gone before the next round. */
-export const DELETE_AT_ONCE = 'log.segment.delete.delay.ms=0'
+export const DELETE_IMMEDIATELY = 'log.segment.delete.delay.ms=0'
 
 /** One side of a comparison: a single-node Samsa or Apache Kafka cluster. */
-export interface Side {
+export interface ComparedBroker {
   readonly name: string
   readonly bootstrap: string
   readonly pid: number
@@ -21,14 +21,14 @@ export interface Side {
 }
 
 /** The Samsa side of a comparison, which also reports event loop stalls. */
-export interface SamsaSide extends Side {
+export interface ComparedSamsa extends ComparedBroker {
   /** Summarizes the event loop stalls in one sentence. Call it after `stop`. */
   stallsText(): string
 }
 
-export interface Sides {
-  readonly samsa: SamsaSide
-  readonly apache: Side
+export interface ComparedBrokers {
+  readonly samsa: ComparedSamsa
+  readonly apache: ComparedBroker
   stop(): Promise<void>
 }
 
@@ -44,10 +44,10 @@ export function peersKit(): string {
 }
 
 /** Starts both brokers. Stops them again if one fails to start or this process is interrupted. */
-export async function startSides(): Promise<Sides> {
+export async function startBrokers(): Promise<ComparedBrokers> {
   const kit = peersKit()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
-  const started: Side[] = []
+  const started: ComparedBroker[] = []
   const stop = async (): Promise<void> => {
     for (const side of started.splice(0)) await side.stop()
     rmSync(folder, { recursive: true, force: true })
@@ -73,7 +73,7 @@ export async function startSamsa(
   readyFile: string,
   nodeFlags: readonly string[],
   env: NodeJS.ProcessEnv = process.env,
-): Promise<Side> {
+): Promise<ComparedBroker> {
   const entry = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url))
   const child = spawn(
     process.execPath,
@@ -107,10 +107,10 @@ export async function startSamsa(
   return { name: 'Samsa', bootstrap, pid: ready.pid, stop }
 }
 
-async function startWatchedSamsa(folder: string): Promise<SamsaSide> {
+async function startWatchedSamsa(folder: string): Promise<ComparedSamsa> {
   const stallsFile = `${folder}.stalls.json`
   const side = await startSamsa(
-    ['dev', '--port', '0', '--data', folder, '-o', DELETE_AT_ONCE],
+    ['dev', '--port', '0', '--data', folder, '-o', DELETE_IMMEDIATELY],
     `${folder}.ready.json`,
     [`--import=${stallWatch}`],
     { ...process.env, SAMSA_STALLS_FILE: stallsFile },
@@ -134,9 +134,9 @@ export async function startApache(
   kit: string,
   folder: string,
   more: readonly string[] = [],
-): Promise<Side> {
+): Promise<ComparedBroker> {
   const kafka = join(kit, 'kafka')
-  const start = ['server', 'start', '--dir', folder, '--heap', '1g', '--config', DELETE_AT_ONCE]
+  const start = ['server', 'start', '--dir', folder, '--heap', '1g', '--config', DELETE_IMMEDIATELY]
   const { bootstrap, pids, version } = JSON.parse(await runTool(kafka, [...start, ...more])) as {
     bootstrap: string
     pids: number[]

@@ -65,20 +65,20 @@ export class SteadyFlow {
     during: () => Promise<Result>,
   ): Promise<{ readonly result: Result; readonly arrivals: readonly Arrival[] }> {
     this.#arrivals = []
-    const answers: Promise<void>[] = []
+    const pendingSends: Promise<void>[] = []
     let isSending = true
     const timer = setInterval(() => {
-      const answer = this.#send()
+      const pendingSend = this.#send()
       // Avoid an unhandled rejection. The `Promise.all` below reports the error.
-      answer.catch(() => undefined)
-      answers.push(answer)
+      pendingSend.catch(() => undefined)
+      pendingSends.push(pendingSend)
     }, INTERVAL_MS)
     const consuming = this.#consumeWhile(() => isSending || this.#offset < this.#sentMs.length)
     consuming.catch(() => undefined)
     try {
       const result = await during()
       clearInterval(timer)
-      await Promise.all(answers)
+      await Promise.all(pendingSends)
       isSending = false
       await consuming
       return { result, arrivals: this.#arrivals }

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { machineText, writeSection } from './markdown.ts'
+import { describeMachine, writeSection } from './markdown.ts'
 import { runTool } from './run-tool.ts'
-import { peersKit, startSides } from './sides.ts'
+import { peersKit, startBrokers } from './sides.ts'
 
 const USAGE = `usage: pnpm bench compare-tools   (needs SAMSA_PEERS_KIT)
 Runs Apache Kafka's Java performance tools against both brokers, using the kit. Takes about 25 minutes.
@@ -32,7 +32,7 @@ export async function compareTools(args: readonly string[]): Promise<void> {
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
   const bench = join(peersKit(), 'bench')
   const folder = mkdtempSync(join(tmpdir(), 'samsa-tools-'))
-  const sides = await startSides()
+  const sides = await startBrokers()
   try {
     const { apache, samsa } = sides
     const table = join(folder, 'table.md')
@@ -45,7 +45,7 @@ export async function compareTools(args: readonly string[]): Promise<void> {
       ...(values.cells === undefined ? [] : ['--cells', values.cells]),
     ])
     await sides.stop()
-    const text = `${readFileSync(table, 'utf8').trim()}\n\n${machineText()}. ${samsa.stallsText()}`
+    const text = `${readFileSync(table, 'utf8').trim()}\n\n${describeMachine()}. ${samsa.stallsText()}`
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'tools', text)
   } finally {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
-import { machineText, markdownTable, writeSection } from '../compare/markdown.ts'
+import { describeMachine, markdownTable, writeSection } from '../compare/markdown.ts'
 
 const USAGE = `usage: pnpm bench embed
 Measures the time from calling startKafka of the published package until the first record is acknowledged,
@@ -74,7 +74,7 @@ function measureAll(starts: number, entry: string): string {
       ),
     )
   }
-  return `${markdownTable(rows)}\n\n${starts} processes each. ${machineText()}\n`
+  return `${markdownTable(rows)}\n\n${starts} processes each. ${describeMachine()}\n`
 }
 
 function row(storage: string, what: string, figures: readonly number[]): string[] {

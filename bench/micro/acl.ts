@@ -12,7 +12,7 @@ import {
   aclPermissions,
   aclResourceTypes,
 } from '@samsa/protocol'
-import { nanosecondsOf, printTable } from './measure.ts'
+import { measureNanoseconds, printTable } from './measure.ts'
 
 type Request = Parameters<StandardAuthorizer['allows']>[0]
 
@@ -84,7 +84,7 @@ for (const [name, shape] of Object.entries(shapes)) {
   }
   // Warm up: the first authorizations build the lookup tables.
   for (let round = 0; round < 10 * COUNT; round++) decide(round & 1 ? 'read' : 'twoPhaseCommit')
-  const times = nanosecondsOf([
+  const times = measureNanoseconds([
     { name: 'allowed', run: () => decide('read') },
     { name: 'denied', run: () => decide('twoPhaseCommit') },
   ])
@@ -92,7 +92,7 @@ for (const [name, shape] of Object.entries(shapes)) {
     authorizer.follow(images.reverse()[0]!)
     decide('read')
   }
-  const [changeNs] = nanosecondsOf([{ name: 'change', run: change }])
+  const [changeNs] = measureNanoseconds([{ name: 'change', run: change }])
   rows.push([name, ...times.map((time) => time.toFixed(0)), (changeNs! / 1e6).toFixed(1)])
 }
 printTable(rows)

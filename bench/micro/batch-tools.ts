@@ -24,7 +24,7 @@ export function newBatchTools(): BatchTools {
 }
 
 /** Generates text that compresses like JSON logs, to 20–25% of its size. */
-export function textOf(length: number, seed: number = 1): Buffer {
+export function generateText(length: number, seed: number = 1): Buffer {
   const words = [
     '"user":',
     '"action":"view"',

@@ -17,8 +17,8 @@ import {
   RecordWalk,
   walkRecords,
 } from '@samsa/protocol'
-import { newBatchTools, textOf } from './batch-tools.ts'
-import { nanosecondsOf, printTable, type Subject } from './measure.ts'
+import { newBatchTools, generateText } from './batch-tools.ts'
+import { measureNanoseconds, printTable, type Subject } from './measure.ts'
 
 const NOW_MS = 1_750_000_000_000
 const tools = newBatchTools()
@@ -31,7 +31,7 @@ interface Shape {
 function shape(name: string, count: number, bytes: number, headers: number = 0): Shape {
   const records = Array.from({ length: count }, (_, at) => ({
     key: Buffer.from(`key-${at}`),
-    value: textOf(bytes, at + 1),
+    value: generateText(bytes, at + 1),
     timestamp: NOW_MS + at,
     headers: Array.from({ length: headers }, (_header, header) => ({
       key: Buffer.from(`header-${header}`),
@@ -94,7 +94,7 @@ for (const codec of [0, 1, 2, 3, 4]) {
   for (const one of shapes) {
     const plainBytes = buildBatch(tools, {}, one.records).length
     const subjects = subjectsOf(one, codec)
-    for (const [at, nanoseconds] of nanosecondsOf(subjects).entries()) {
+    for (const [at, nanoseconds] of measureNanoseconds(subjects).entries()) {
       rows.push([
         one.name,
         codecName(codec)!,

@@ -26,7 +26,7 @@ const PORT = 9092
  * Lets a benchmark run the end-of-turn callbacks early. Otherwise they run at the end of the event loop turn, as
  * usual.
  */
-class BenchTurns {
+class ManualTurns {
   readonly #waiting: (() => void)[] = []
 
   clockOn(clock: Clock): Clock {
@@ -54,7 +54,7 @@ export class BenchNode {
   readonly #net: LoopbackNet
   readonly #node: RunningNode
   readonly #directory: string
-  readonly #turns: BenchTurns
+  readonly #turns: ManualTurns
   #lastId: number
 
   static async start(overrides: readonly string[] = []): Promise<BenchNode> {
@@ -77,7 +77,7 @@ export class BenchNode {
     await formatStorage({ config, clusterId: undefined })
     const net = new LoopbackNet()
     const doors = createNodeDoors()
-    const turns = new BenchTurns()
+    const turns = new ManualTurns()
     const node = await startNode({
       config,
       doors: { ...doors, net, clock: turns.clockOn(doors.clock) },
@@ -88,7 +88,7 @@ export class BenchNode {
     return new BenchNode(net, node, directory, turns)
   }
 
-  private constructor(net: LoopbackNet, node: RunningNode, directory: string, turns: BenchTurns) {
+  private constructor(net: LoopbackNet, node: RunningNode, directory: string, turns: ManualTurns) {
     this.#turns = turns
     this.#net = net
     this.#node = node
@@ -101,8 +101,8 @@ export class BenchNode {
     this.#turns.end()
   }
 
-  dial(port: number = PORT): LoopbackSocket {
-    return this.#net.dial(port)
+  connectClient(port: number = PORT): LoopbackSocket {
+    return this.#net.connectClient(port)
   }
 
   frame<Request>(api: Api<Request, unknown>, version: number, request: Request): Uint8Array {
@@ -124,18 +124,18 @@ export class BenchNode {
     version: number,
     request: Request,
   ): Promise<Response> {
-    socket.answer = []
+    socket.responsePieces = []
     socket.send(this.frame(api, version, request))
-    while (socket.answer.length === 0) await new Promise((resolve) => setImmediate(resolve))
+    while (socket.responsePieces.length === 0) await new Promise((resolve) => setImmediate(resolve))
     socket.drain()
-    const reader = new Reader(Buffer.concat(socket.answer), { position: 8 })
+    const reader = new Reader(Buffer.concat(socket.responsePieces), { position: 8 })
     if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
     return api.response.decode(reader, version)
   }
 
   /** Creates a topic and waits until all its partitions are online. */
   async createTopic(name: string, numPartitions: number): Promise<void> {
-    const socket = this.dial()
+    const socket = this.connectClient()
     const topic = createTopicsRequestTopic({ name, numPartitions, replicationFactor: 1 })
     const request = createTopicsRequest({ topics: [topic], timeoutMs: 10_000 })
     await this.call(socket, createTopicsApi, 7, request)

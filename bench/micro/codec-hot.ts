@@ -63,7 +63,7 @@ function decodeCase<Message>(
   }
 }
 
-function fetchAnswer(topics: number, partitions: number, records: Records | null) {
+function buildFetchResponse(topics: number, partitions: number, records: Records | null) {
   return fetchResponse({
     sessionId: 5,
     responses: range(topics, (topic) =>
@@ -85,7 +85,7 @@ function fetchAnswer(topics: number, partitions: number, records: Records | null
   })
 }
 
-function produceCall(topics: number, partitions: number, bytes: number) {
+function buildProduceRequest(topics: number, partitions: number, bytes: number) {
   return produceRequest({
     acks: -1,
     timeoutMs: 30_000,
@@ -101,7 +101,7 @@ function produceCall(topics: number, partitions: number, bytes: number) {
   })
 }
 
-function fetchCall(partitions: number) {
+function buildFetchRequest(partitions: number) {
   return fetchRequest({
     topics: [
       fetchRequestTopic({
@@ -116,41 +116,56 @@ function fetchCall(partitions: number) {
 
 /** Returns benchmark cases for the messages that a broker encodes and decodes most often. */
 export function hotCases(): readonly HotCase[] {
-  const answer = fetchApi.response
-  const call = produceApi.request
+  const responseCodec = fetchApi.response
+  const requestCodec = produceApi.request
   return [11, 17].flatMap((version) => [
     encodeCase(
       'Fetch response, 1 topic × 50 partitions',
-      answer,
-      fetchAnswer(1, 50, null),
+      responseCodec,
+      buildFetchResponse(1, 50, null),
       version,
     ),
-    encodeCase('Fetch response, 50 topics × 1', answer, fetchAnswer(50, 1, null), version),
+    encodeCase(
+      'Fetch response, 50 topics × 1',
+      responseCodec,
+      buildFetchResponse(50, 1, null),
+      version,
+    ),
     encodeCase(
       'Fetch response, 1 × 50, 10 kB of records each',
-      answer,
-      fetchAnswer(1, 50, recordsOf(Buffer.alloc(10_000))),
+      responseCodec,
+      buildFetchResponse(1, 50, recordsOf(Buffer.alloc(10_000))),
       version,
     ),
-    decodeCase('Fetch response, 1 × 50', answer, fetchAnswer(1, 50, null), version),
+    decodeCase('Fetch response, 1 × 50', responseCodec, buildFetchResponse(1, 50, null), version),
     decodeCase(
       'Produce request, 1 topic × 20 partitions',
-      call,
-      produceCall(1, 20, 100),
+      requestCodec,
+      buildProduceRequest(1, 20, 100),
       version - 4,
     ),
-    decodeCase('Produce request, 20 topics × 1', call, produceCall(20, 1, 100), version - 4),
-    encodeCase('Produce request, 1 × 20', call, produceCall(1, 20, 100), version - 4),
+    decodeCase(
+      'Produce request, 20 topics × 1',
+      requestCodec,
+      buildProduceRequest(20, 1, 100),
+      version - 4,
+    ),
+    encodeCase(
+      'Produce request, 1 × 20',
+      requestCodec,
+      buildProduceRequest(1, 20, 100),
+      version - 4,
+    ),
     ...(version < 13
       ? []
       : [
           decodeCase(
             'Fetch request, 1 topic × 50 partitions',
             fetchApi.request,
-            fetchCall(50),
+            buildFetchRequest(50),
             version,
           ),
-          encodeCase('Fetch request, 1 × 50', fetchApi.request, fetchCall(50), version),
+          encodeCase('Fetch request, 1 × 50', fetchApi.request, buildFetchRequest(50), version),
         ]),
   ])
 }

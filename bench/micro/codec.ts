@@ -34,7 +34,7 @@ interface Subject {
   best: number
 }
 
-async function spend(subject: Subject): Promise<number> {
+async function timeBatch(subject: Subject): Promise<number> {
   const { run, isAsync, batch } = subject
   const start = performance.now()
   for (let index = 0; index < batch; index++) {
@@ -58,12 +58,12 @@ async function measure(runs: readonly (() => unknown)[]): Promise<readonly numbe
   for (const subject of subjects) {
     const until = performance.now() + WARM_MS
     while (performance.now() < until) {
-      if ((await spend(subject)) < SAMPLE_MS) subject.batch *= 2
+      if ((await timeBatch(subject)) < SAMPLE_MS) subject.batch *= 2
     }
   }
   for (let sample = 0; sample < SAMPLES; sample++) {
     for (const subject of subjects) {
-      const microseconds = ((await spend(subject)) * 1_000) / subject.batch
+      const microseconds = ((await timeBatch(subject)) * 1_000) / subject.batch
       subject.best = Math.min(subject.best, microseconds)
     }
   }
@@ -126,18 +126,18 @@ interface Ratio {
  * Whether a peer's decoded result contains every string of the message, which shows that the peer decoded all of
  * it.
  */
-function holdsTexts(decoded: unknown, message: object): boolean {
-  const found = textsIn(decoded)
-  return [...textsIn(message)].every((text) => found.has(text.toLowerCase()))
+function containsAllStrings(decoded: unknown, message: object): boolean {
+  const found = collectStrings(decoded)
+  return [...collectStrings(message)].every((text) => found.has(text.toLowerCase()))
 }
 
-function textsIn(value: unknown, found: Set<string> = new Set()): Set<string> {
+function collectStrings(value: unknown, found: Set<string> = new Set()): Set<string> {
   if (typeof value === 'string' && value !== ZERO_UUID && !isTopicId(value)) {
     found.add(value.toLowerCase())
   } else if (value instanceof Map) {
-    for (const pair of value) textsIn(pair, found)
+    for (const pair of value) collectStrings(pair, found)
   } else if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)) {
-    for (const of of Object.values(value)) textsIn(of, found)
+    for (const of of Object.values(value)) collectStrings(of, found)
   }
   return found
 }
@@ -157,7 +157,7 @@ async function compare(peer: PeerCodec): Promise<Ratio | null> {
     const theirs = await peer.bytes()
     if (theirs !== null && Buffer.compare(theirs, bytes) !== 0) return null
     const decoded = await peer.run()
-    if (side === 'response' && !holdsTexts(decoded, message)) return null
+    if (side === 'response' && !containsAllStrings(decoded, message)) return null
   } catch {
     return null
   }

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { machineText, writeSection } from '../compare/markdown.ts'
+import { describeMachine, writeSection } from '../compare/markdown.ts'
 import { runTool } from '../compare/run-tool.ts'
 
 interface Micro {
@@ -54,5 +54,5 @@ export async function micro(args: readonly string[]): Promise<void> {
     sections.push(`### ${title}\n\n\`\`\`text\n${output}\n\`\`\``)
   }
   if (values.markdown === undefined) return
-  writeSection(values.markdown, 'micro', [`${machineText()}.`, ...sections].join('\n\n'))
+  writeSection(values.markdown, 'micro', [`${describeMachine()}.`, ...sections].join('\n\n'))
 }

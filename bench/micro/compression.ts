@@ -3,12 +3,12 @@
  * validation (with reused and with new native contexts), decompression into one array, and compression.
  */
 import { codecName, createCompression, type Compression } from '@samsa/protocol'
-import { newBatchTools, textOf } from './batch-tools.ts'
-import { nanosecondsOf, printTable } from './measure.ts'
+import { newBatchTools, generateText } from './batch-tools.ts'
+import { measureNanoseconds, printTable } from './measure.ts'
 
 const OUTPUT_BYTES_MAX = 100_000_000
-const kept = newBatchTools().compression
-const anew = createCompression()
+const withReusedContexts = newBatchTools().compression
+const withNewContexts = createCompression()
 
 function drain(compression: Compression, codec: number, packed: Uint8Array): void {
   const source = compression.open(codec, packed, OUTPUT_BYTES_MAX)
@@ -31,13 +31,13 @@ const rows = [
 ]
 for (const codec of [1, 2, 3, 4]) {
   for (const length of [1024, 16_384, 65_536, 1_048_576]) {
-    const text = textOf(length)
-    const packed = kept.compress(codec, text)
-    const [pieces, fresh, array, compress] = nanosecondsOf([
-      { name: 'pieces', run: () => drain(kept, codec, packed) },
-      { name: 'new context', run: () => drain(anew, codec, packed) },
-      { name: 'array', run: () => kept.decompress(codec, packed, OUTPUT_BYTES_MAX) },
-      { name: 'compress', run: () => kept.compress(codec, text) },
+    const text = generateText(length)
+    const packed = withReusedContexts.compress(codec, text)
+    const [pieces, fresh, array, compress] = measureNanoseconds([
+      { name: 'pieces', run: () => drain(withReusedContexts, codec, packed) },
+      { name: 'new context', run: () => drain(withNewContexts, codec, packed) },
+      { name: 'array', run: () => withReusedContexts.decompress(codec, packed, OUTPUT_BYTES_MAX) },
+      { name: 'compress', run: () => withReusedContexts.compress(codec, text) },
     ])
     const micros = (nanoseconds: number): string => (nanoseconds / 1000).toFixed(1)
     const rate = (nanoseconds: number): string => ((length * 1000) / nanoseconds).toFixed(0)

@@ -35,8 +35,8 @@ const FILE_BYTES_MAX = 256 * KIB * KIB
 const PRESSURE_MS_MAX = 20_000
 const sizes = [1, 4, 16, 64, 128, 256, 512, 1024].map((kib) => kib * KIB)
 const sizesUnderPressure = [1, 16, 64, 256, 1024].map((kib) => kib * KIB)
-const ways = ['sync', 'pool'] as const
-type Way = (typeof ways)[number] | 'paced'
+const writeModes = ['sync', 'pool'] as const
+type WriteMode = (typeof writeModes)[number] | 'paced'
 
 /**
  * Limits from `packages/log`: when a write counts as slow, and the maximum time for synchronous writes per event
@@ -61,7 +61,7 @@ function newFigures(): Figures {
 async function appendFor(
   disk: Disk,
   file: FileDescriptor,
-  wanted: Way,
+  wanted: WriteMode,
   pieces: readonly Uint8Array[],
   figures: Figures,
 ): Promise<void> {
@@ -75,8 +75,8 @@ async function appendFor(
       position = 0
     }
     const startMs = performance.now()
-    const isAtOnce = wanted === 'sync' || (wanted === 'paced' && figures.pace.begin())
-    if (isAtOnce) {
+    const isSync = wanted === 'sync' || (wanted === 'paced' && figures.pace.begin())
+    if (isSync) {
       disk.writevNow(file, pieces, position)
     } else {
       await new Promise<void>((resolve) => {
@@ -86,7 +86,7 @@ async function appendFor(
     const endMs = performance.now()
     figures.wallUs.push((endMs - startMs) * 1000)
     // Only synchronous writes stall the event loop.
-    if (isAtOnce) {
+    if (isSync) {
       if (wanted === 'paced') figures.pace.end()
       if (endMs - startMs > 5) figures.stallsMs.push(endMs - startMs)
     }
@@ -111,12 +111,12 @@ async function measureAll(directory: string, title: string): Promise<void> {
   const disk = new NodeDisk()
   const rows = [[title, ...COLUMNS]]
   for (const bytes of sizes) {
-    const figures = new Map<Way, Figures>(ways.map((way) => [way, newFigures()]))
+    const figures = new Map<WriteMode, Figures>(writeModes.map((way) => [way, newFigures()]))
     const files = await Promise.all(
-      ways.map((_, index) => disk.open(join(directory, `f${index}`), 'create')),
+      writeModes.map((_, index) => disk.open(join(directory, `f${index}`), 'create')),
     )
     for (let round = 0; round < ROUNDS; round++) {
-      for (const [index, way] of ways.entries()) {
+      for (const [index, way] of writeModes.entries()) {
         const spent = figures.get(way)
         const file = files[index]
         if (spent === undefined || file === undefined) continue
@@ -132,7 +132,7 @@ async function measureAll(directory: string, title: string): Promise<void> {
   printTable(rows)
 }
 
-function rowOf(way: Way, bytes: number, { wallUs, stallsMs, cpuUs }: Figures): string[] {
+function rowOf(way: WriteMode, bytes: number, { wallUs, stallsMs, cpuUs }: Figures): string[] {
   const sorted = wallUs.toSorted((a, b) => a - b)
   const at = (q: number): string =>
     (sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? NaN).toFixed(0)
@@ -151,7 +151,7 @@ function rowOf(way: Way, bytes: number, { wallUs, stallsMs, cpuUs }: Figures): s
 }
 
 /** Runs in a child process: dirties pages as fast as possible for up to 20 s. */
-function press(path: string): void {
+function dirtyPageCache(path: string): void {
   const bytes = Buffer.alloc(4 * KIB * KIB, 3)
   const untilMs = performance.now() + PRESSURE_MS_MAX
   const file = openSync(path, 'w')
@@ -167,7 +167,7 @@ function press(path: string): void {
   process.stdout.write(`\nthe background process wrote ${(position / 1e9).toFixed(1)} GB\n`)
 }
 
-async function pressed(directory: string): Promise<void> {
+async function measureUnderPressure(directory: string): Promise<void> {
   const child: ChildProcess = fork(fileURLToPath(import.meta.url), [], {
     env: { ...process.env, BENCH_PRESS: join(directory, 'pressure') },
   })
@@ -180,7 +180,7 @@ async function pressed(directory: string): Promise<void> {
 async function stallsUnder(directory: string, exited: Promise<unknown>): Promise<void> {
   const disk = new NodeDisk()
   const subjects = sizesUnderPressure.flatMap((bytes) =>
-    [...ways, 'paced' as const].map((way) => ({ way, bytes })),
+    [...writeModes, 'paced' as const].map((way) => ({ way, bytes })),
   )
   const figures = subjects.map(newFigures)
   const files = await Promise.all(
@@ -209,10 +209,10 @@ if (pressurePath === undefined) {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-bench-disk-'))
   try {
     await measureAll(directory, 'quiet')
-    if (process.argv.includes('--pressure')) await pressed(directory)
+    if (process.argv.includes('--pressure')) await measureUnderPressure(directory)
   } finally {
     rmSync(directory, { recursive: true })
   }
 } else {
-  press(pressurePath)
+  dirtyPageCache(pressurePath)
 }

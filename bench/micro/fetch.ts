@@ -17,11 +17,11 @@ import {
   recordsOf,
   type FetchRequest,
 } from '@samsa/protocol'
-import { newBatchTools, textOf } from './batch-tools.ts'
+import { newBatchTools, generateText } from './batch-tools.ts'
 import { BenchNode } from './bench-node.ts'
 import type { LoopbackSocket } from './loopback-net.ts'
 import { printTable } from './measure.ts'
-import { costOf } from './request-cost.ts'
+import { measureRequestCost } from './request-cost.ts'
 
 const VERSION = 12
 const PARTITIONS = 1000
@@ -29,11 +29,11 @@ const PARTITIONS = 1000
 const MARKER = 0x5a_5a5a_5a5a
 const MARKER_BYTES = Buffer.from([0, 0, 0, 0x5a, 0x5a, 0x5a, 0x5a, 0x5a])
 const batch = buildBatch(newBatchTools(), { codec: CODEC_NONE }, [
-  { key: null, value: textOf(1024), timestamp: Date.now() },
+  { key: null, value: generateText(1024), timestamp: Date.now() },
 ])
 
 function requestOf(partitions: number, more: Partial<FetchRequest>): FetchRequest {
-  const asked = Array.from({ length: partitions }, (_, partition) =>
+  const requested = Array.from({ length: partitions }, (_, partition) =>
     fetchRequestTopicPartition({ partition, fetchOffset: 0, partitionMaxBytes: 1_048_576 }),
   )
   return fetchRequest({
@@ -44,7 +44,7 @@ function requestOf(partitions: number, more: Partial<FetchRequest>): FetchReques
     sessionId: 0,
     sessionEpoch: -1,
     ...more,
-    topics: partitions === 0 ? [] : [fetchRequestTopic({ topic: 't', partitions: asked })],
+    topics: partitions === 0 ? [] : [fetchRequestTopic({ topic: 't', partitions: requested })],
   })
 }
 
@@ -53,7 +53,7 @@ async function sessionPoll(
   node: BenchNode,
   partitions: number,
 ): Promise<{ socket: LoopbackSocket; poll: () => void }> {
-  const socket = node.dial()
+  const socket = node.connectClient()
   const opened = await node.call(
     socket,
     fetchApi,
@@ -84,15 +84,15 @@ function produceFrameTo(name: string): Uint8Array {
 
 /** Builds a sessionless Fetch request for partition 0 at `fetchOffset` that waits for up to a minute. */
 function pollAt(topic: string, fetchOffset: number): FetchRequest {
-  const asked = { partition: 0, fetchOffset, partitionMaxBytes: 1_048_576 }
-  const partitions = [fetchRequestTopicPartition(asked)]
+  const requested = { partition: 0, fetchOffset, partitionMaxBytes: 1_048_576 }
+  const partitions = [fetchRequestTopicPartition(requested)]
   const topics = [fetchRequestTopic({ topic, partitions })]
   return { ...requestOf(0, { maxWaitMs: 60_000 }), topics }
 }
 
 const rows = [['Fetch', 'µs', 'heap B']]
 async function measure(name: string, socket: LoopbackSocket, send: () => void): Promise<void> {
-  const { nanoseconds, heapBytes } = await costOf(socket, send)
+  const { nanoseconds, heapBytes } = await measureRequestCost(socket, send)
   rows.push([name, (nanoseconds / 1000).toFixed(1), heapBytes.toFixed(0)])
 }
 
@@ -101,7 +101,7 @@ for (const partitions of [1, 50, PARTITIONS]) {
   await measure(`incremental, ${partitions} partitions, no data`, socket, poll)
 }
 for (const partitions of [1, 50]) {
-  const socket = node.dial()
+  const socket = node.connectClient()
   const frame = node.frame(fetchApi, VERSION, requestOf(partitions, {}))
   await measure(`sessionless, ${partitions} partitions, no data`, socket, () => socket.send(frame))
 }
@@ -109,7 +109,7 @@ for (const partitions of [1, 50]) {
 /** Measures the time from a Produce to the response of the parked fetch, over the faster half of the rounds. */
 async function wakeMicroseconds(): Promise<number> {
   await node.createTopic('w', 1)
-  const [socket, writer] = [node.dial(), node.dial()]
+  const [socket, writer] = [node.connectClient(), node.connectClient()]
   const frame = Buffer.from(node.frame(fetchApi, VERSION, pollAt('w', MARKER)))
   const offsetAt = frame.indexOf(MARKER_BYTES)
   const produceToIt = produceFrameTo('w')
@@ -117,17 +117,18 @@ async function wakeMicroseconds(): Promise<number> {
   for (let round = 0; round < 2000; round++) {
     frame.writeBigInt64BE(BigInt(round), offsetAt)
     socket.send(frame)
-    const answers = socket.answerCount
+    const responsesBefore = socket.responseCount
     const start = performance.now()
     writer.send(produceToIt)
     // An append at the end of one event loop turn may wake the parked fetch only at the end of the next.
-    for (let turn = 0; turn < 3 && socket.answerCount === answers; turn++) {
+    for (let turn = 0; turn < 3 && socket.responseCount === responsesBefore; turn++) {
       node.endTurn()
       await Promise.resolve()
     }
     const took = performance.now() - start
-    if (socket.answerCount > answers) times.push(took * 1000)
-    while (socket.answerCount === answers) await new Promise((resolve) => setImmediate(resolve))
+    if (socket.responseCount > responsesBefore) times.push(took * 1000)
+    while (socket.responseCount === responsesBefore)
+      await new Promise((resolve) => setImmediate(resolve))
     socket.drain()
     writer.drain()
     await new Promise((resolve) => setImmediate(resolve))
@@ -136,8 +137,8 @@ async function wakeMicroseconds(): Promise<number> {
   return quick.reduce((sum, took) => sum + took, 0) / quick.length
 }
 
-const single = node.dial()
-const before = node.dial()
+const single = node.connectClient()
+const before = node.connectClient()
 before.send(produceFrame)
 const readFrame = node.frame(fetchApi, VERSION, requestOf(1, {}))
 await measure('sessionless, one batch of 1 KiB', single, () => single.send(readFrame))

@@ -7,7 +7,7 @@ const RUNS = 200
  * Returns the heap bytes that one call of `run` allocates: the median of the samples without a garbage collection.
  * Off-heap memory, such as buffer contents, is not counted.
  */
-export async function heapBytesOf(run: () => unknown): Promise<number> {
+export async function measureHeapBytes(run: () => unknown): Promise<number> {
   let collections = 0
   const observer = new PerformanceObserver((list) => (collections += list.getEntries().length))
   observer.observe({ entryTypes: ['gc'] })

@@ -27,9 +27,9 @@ import {
   writeMetaProperties,
 } from '@samsa/log'
 import { buildBatch } from '@samsa/protocol'
-import { newBatchTools, textOf } from './batch-tools.ts'
-import { heapBytesOf } from './heap.ts'
-import { nanosecondsOf, printTable } from './measure.ts'
+import { newBatchTools, generateText } from './batch-tools.ts'
+import { measureHeapBytes } from './heap.ts'
+import { measureNanoseconds, printTable } from './measure.ts'
 
 const TOPIC_ID = uuid('EjRWeJCrze9-3LoJh2VDIQ')
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
@@ -39,7 +39,7 @@ const tools = newBatchTools()
 function batchOf(count: number, valueBytes: number, baseSequence: number = -1): Uint8Array {
   const records = Array.from({ length: count }, (_, at) => ({
     key: null,
-    value: textOf(valueBytes, at + 1),
+    value: generateText(valueBytes, at + 1),
     timestamp: Date.now() + at,
   }))
   const isIdempotent = baseSequence >= 0
@@ -48,7 +48,7 @@ function batchOf(count: number, valueBytes: number, baseSequence: number = -1): 
 }
 
 /** Wraps a disk so that it discards synchronous writes. */
-function forgetfulDisk(below: Disk): Disk {
+function discardingDisk(below: Disk): Disk {
   return {
     ...methodsOf(below),
     writevNow: (_file, pieces) => pieces.reduce((sum, piece) => sum + piece.length, 0),
@@ -106,15 +106,15 @@ function appendOnce(log: OwnedPartitionLog, bytes: Uint8Array): Promise<void> {
 /** Measures Samsa's own cost of an append (planning, assigning offsets, indexing, completion) on a no-op disk. */
 async function benchOwnCost(doors: Doors): Promise<void> {
   const { clock } = doors
-  const still = {
+  const frozenClock = {
     wallMs: () => clock.wallMs(),
     monotonicMs: () => 0,
     setTimer: clock.setTimer.bind(clock),
     endOfTurn: clock.endOfTurn.bind(clock),
     afterIo: clock.afterIo.bind(clock),
   }
-  const disk = forgetfulDisk(doors.disk)
-  const opened = await openLog({ ...doors, clock: still }, disk, {}, 2_000_000_000)
+  const disk = discardingDisk(doors.disk)
+  const opened = await openLog({ ...doors, clock: frozenClock }, disk, {}, 2_000_000_000)
   const { log } = opened
   const rows = [['append, no-op disk', 'ns', 'heap bytes']]
   for (const [name, bytes] of [
@@ -124,8 +124,8 @@ async function benchOwnCost(doors: Doors): Promise<void> {
     await appendOnce(log, bytes)
     const entry = { origin: 'client', leaderEpoch: leaderEpoch(0), bytes } as const
     const run = () => log.append(entry, () => {})
-    const [nanoseconds] = nanosecondsOf([{ name, run }])
-    rows.push([name, nanoseconds!.toFixed(0), (await heapBytesOf(run)).toFixed(0)])
+    const [nanoseconds] = measureNanoseconds([{ name, run }])
+    rows.push([name, nanoseconds!.toFixed(0), (await measureHeapBytes(run)).toFixed(0)])
   }
   printTable(rows)
   await dispose(opened)
@@ -339,8 +339,8 @@ async function benchStart(): Promise<void> {
   printTable(rows)
 }
 
-const asked = process.argv.slice(2)
-const wants = (name: string): boolean => asked.length === 0 || asked.includes(name)
+const selected = process.argv.slice(2)
+const wants = (name: string): boolean => selected.length === 0 || selected.includes(name)
 const doors = createNodeDoors()
 if (wants('append')) {
   await benchOwnCost(doors)

@@ -14,9 +14,9 @@ export class LoopbackSocket implements Socket {
   readonly remote: Address = { host: '127.0.0.1', port: 50_000 }
   unsentBytes = 0
   /** Number of writes by the node. With one request in flight at a time, each write is one response. */
-  answerCount = 0
+  responseCount = 0
   /** The buffers of the node's most recent responses. */
-  answer: readonly Uint8Array[] = []
+  responsePieces: readonly Uint8Array[] = []
   /** Whether the node has closed the connection. */
   hasEnded = false
   #handlers: SocketHandlers | undefined
@@ -31,8 +31,8 @@ export class LoopbackSocket implements Socket {
   }
 
   write(pieces: readonly Uint8Array[], done: (error: NetError | null) => void): void {
-    this.answerCount++
-    this.answer = pieces
+    this.responseCount++
+    this.responsePieces = pieces
     this.#done.push(done)
   }
 
@@ -81,7 +81,7 @@ export class LoopbackNet implements Net {
   }
 
   /** Opens a client connection to the listener on `port`. */
-  dial(port: number): LoopbackSocket {
+  connectClient(port: number): LoopbackSocket {
     const socket = new LoopbackSocket({ host: '127.0.0.1', port })
     const accept = this.#listening.get(port)
     if (accept === undefined) throw new Error(`no listener on port ${port}`)

@@ -7,7 +7,7 @@ export interface Subject {
   readonly run: () => unknown
 }
 
-function spend(run: () => unknown, times: number): number {
+function timeRuns(run: () => unknown, times: number): number {
   const start = performance.now()
   for (let time = 0; time < times; time++) run()
   return performance.now() - start
@@ -17,17 +17,17 @@ function spend(run: () => unknown, times: number): number {
  * Returns the nanoseconds per call of each subject. Samples are interleaved and the minimum counts, so that other
  * processes and garbage collection do not penalize just one subject.
  */
-export function nanosecondsOf(subjects: readonly Subject[]): readonly number[] {
+export function measureNanoseconds(subjects: readonly Subject[]): readonly number[] {
   const timed = subjects.map(({ run }) => ({ run, times: 1, best: Number.POSITIVE_INFINITY }))
   for (const one of timed) {
     const until = performance.now() + WARM_MS
     while (performance.now() < until) {
-      if (spend(one.run, one.times) < SAMPLE_MS) one.times *= 2
+      if (timeRuns(one.run, one.times) < SAMPLE_MS) one.times *= 2
     }
   }
   for (let sample = 0; sample < SAMPLES; sample++) {
     for (const one of timed) {
-      one.best = Math.min(one.best, (spend(one.run, one.times) * 1e6) / one.times)
+      one.best = Math.min(one.best, (timeRuns(one.run, one.times) * 1e6) / one.times)
     }
   }
   return timed.map(({ best }) => best)

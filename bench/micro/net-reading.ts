@@ -95,7 +95,7 @@ async function serveStreams(shape: Shape, pieces: readonly Buffer[]): Promise<nu
 }
 
 /** Copies bytes into the frame, as a broker does, and calls `respond` for each complete frame. */
-function take(bytes: Uint8Array, frame: Uint8Array, pending: number, answer: () => void): number {
+function take(bytes: Uint8Array, frame: Uint8Array, pending: number, respond: () => void): number {
   let filled = pending
   let at = 0
   while (at < bytes.length) {
@@ -105,7 +105,7 @@ function take(bytes: Uint8Array, frame: Uint8Array, pending: number, answer: () 
     at += count
     if (filled < frame.length) continue
     filled = 0
-    answer()
+    respond()
   }
   return filled
 }

@@ -12,10 +12,10 @@ import {
   produceRequestTopicPartition,
   recordsOf,
 } from '@samsa/protocol'
-import { newBatchTools, textOf } from './batch-tools.ts'
+import { newBatchTools, generateText } from './batch-tools.ts'
 import { BenchNode } from './bench-node.ts'
 import { printTable } from './measure.ts'
-import { costOf } from './request-cost.ts'
+import { measureRequestCost } from './request-cost.ts'
 
 const VERSION = 12
 const tools = newBatchTools()
@@ -23,7 +23,7 @@ const tools = newBatchTools()
 function batchOf(count: number, bytes: number, codec: number): Uint8Array {
   const records = Array.from({ length: count }, (_, index) => ({
     key: null,
-    value: textOf(bytes, index + 1),
+    value: generateText(bytes, index + 1),
     timestamp: Date.now(),
   }))
   return buildBatch(tools, { codec }, records)
@@ -47,9 +47,9 @@ const shapes = [
 ]
 const rows = [['Produce', 'bytes', 'µs', 'heap B', 'MB/s']]
 for (const { name, partitions, batch } of shapes) {
-  const socket = node.dial()
+  const socket = node.connectClient()
   const frame = framesOf(node, partitions, batch)
-  const { nanoseconds, heapBytes } = await costOf(socket, () => {
+  const { nanoseconds, heapBytes } = await measureRequestCost(socket, () => {
     socket.send(frame)
     node.endTurn()
   })

@@ -23,7 +23,7 @@ import { printTable } from './measure.ts'
 
 const CALLS = 10_000
 const ROUNDS = 5
-const terms = { clusterId: uuid('Xn4T2NfGSnq7zQqTzP3uWg'), listenerName: 'CONTROLLER' }
+const transportOptions = { clusterId: uuid('Xn4T2NfGSnq7zQqTzP3uWg'), listenerName: 'CONTROLLER' }
 const logEnd = { offset: offset(100), epoch: leaderEpoch(4) }
 
 const request: FetchRequest = {
@@ -52,13 +52,18 @@ type NetDoors = Pick<Doors, 'clock' | 'net'>
 
 function listen({ clock, net }: NetDoors, host: string): Promise<QuorumListener> {
   const raft = { handle: (_: unknown, answer: (it: FetchResponse) => void) => answer(response) }
-  const place = { host, port: 0, ...terms }
+  const place = { host, port: 0, ...transportOptions }
   return QuorumListener.open({ ...place, clock, net, logger: silentLogger, raft })
 }
 
 function transportOf({ clock, net }: NetDoors): RaftTransport {
   const wheel = new Wheel(clock)
-  const options = { logger: silentLogger, nodeId: nodeId(1), terms, requestTimeoutMs: 2000 }
+  const options = {
+    logger: silentLogger,
+    nodeId: nodeId(1),
+    terms: transportOptions,
+    requestTimeoutMs: 2000,
+  }
   return new NetRaftTransport({ clock, net, wheel, ...options })
 }
 

@@ -16,7 +16,7 @@ import {
   step,
   type Voter,
 } from '@samsa/raft/core'
-import { nanosecondsOf, printTable } from './measure.ts'
+import { measureNanoseconds, printTable } from './measure.ts'
 
 const WAIT_MS = 500
 const EPOCH = leaderEpoch(1)
@@ -71,7 +71,7 @@ function elected(voterCount: number): RaftState {
 function heartbeats(
   voters: number,
   observers: number,
-  look: (state: RaftState, nowMs: number) => void,
+  inspect: (state: RaftState, nowMs: number) => void,
 ) {
   let state = elected(voters)
   let nowMs = config.electionTimeoutMs
@@ -101,7 +101,7 @@ function heartbeats(
       nowMs,
     )
     ;({ state } = taken)
-    look(state, nowMs)
+    inspect(state, nowMs)
     return taken.effects.length
   }
 }
@@ -112,7 +112,7 @@ for (const [voters, observers] of [
   [3, 20],
   [5, 100],
 ] as const) {
-  const times = nanosecondsOf([
+  const times = measureNanoseconds([
     { name: 'step', run: heartbeats(voters, observers, () => undefined) },
     {
       name: 'with the next deadline',

@@ -14,7 +14,7 @@ const WARM_TURNS = 400
 const TIMED_TURNS = 300
 const HEAP_TURNS = 60
 /** Maximum total number of turns in which a response was not immediate. Beyond it, the benchmark fails. */
-const SPOILED_TURNS_MAX = 2000
+const DISCARDED_TURNS_MAX = 2000
 
 /** Waits for one full event loop turn, including I/O and timers. */
 function turnPassed(): Promise<void> {
@@ -28,21 +28,24 @@ function turnPassed(): Promise<void> {
  * As in a real node, each turn handles only a few requests. A turn in which a slow disk delayed a response is
  * discarded. The time is the mean over the faster half of the turns.
  */
-export async function costOf(socket: LoopbackSocket, send: () => void): Promise<RequestCost> {
-  const turn = new Turn(socket, send)
+export async function measureRequestCost(
+  socket: LoopbackSocket,
+  send: () => void,
+): Promise<RequestCost> {
+  const turn = new RequestTurn(socket, send)
   for (let count = 0; count < WARM_TURNS; count++) await turn.run()
   const times: number[] = []
   while (times.length < TIMED_TURNS) {
     const start = performance.now()
     const requests = await turn.send()
     const took = performance.now() - start
-    if (await turn.isAnswered()) times.push((took * 1e6) / requests)
+    if (await turn.finish()) times.push((took * 1e6) / requests)
   }
   return { nanoseconds: lowerHalf(times), heapBytes: await heapBytesOf(turn) }
 }
 
 /** Returns the heap bytes per request, from turns without a garbage collection. GC entries arrive between turns. */
-async function heapBytesOf(turn: Turn): Promise<number> {
+async function heapBytesOf(turn: RequestTurn): Promise<number> {
   let collections = 0
   const observer = new PerformanceObserver((list) => (collections += list.getEntries().length))
   observer.observe({ entryTypes: ['gc'] })
@@ -52,66 +55,66 @@ async function heapBytesOf(turn: Turn): Promise<number> {
     const before = process.memoryUsage().heapUsed
     const requests = await turn.send()
     const bytes = process.memoryUsage().heapUsed - before
-    const isAnswered = await turn.isAnswered()
-    if (isAnswered && collections === collectionsBefore) samples.push(bytes / requests)
+    const finish = await turn.finish()
+    if (finish && collections === collectionsBefore) samples.push(bytes / requests)
   }
   observer.disconnect()
   return samples.sort((one, other) => one - other)[HEAP_TURNS >> 1]!
 }
 
-class Turn {
+class RequestTurn {
   readonly #socket: LoopbackSocket
   readonly #send: () => void
-  #asked: number
-  #answersBefore: number
-  #spoiled: number
+  #sentCount: number
+  #responsesBefore: number
+  #discardedTurns: number
 
   constructor(socket: LoopbackSocket, send: () => void) {
     this.#socket = socket
     this.#send = send
-    this.#asked = 0
-    this.#answersBefore = 0
-    this.#spoiled = 0
+    this.#sentCount = 0
+    this.#responsesBefore = 0
+    this.#discardedTurns = 0
   }
 
   async run(): Promise<void> {
     await this.send()
-    await this.isAnswered()
+    await this.finish()
   }
 
   /** Sends as many requests as fit into one event loop turn, and returns their number. */
   async send(): Promise<number> {
     const start = performance.now()
-    this.#answersBefore = this.#socket.answerCount
-    this.#asked = 0
+    this.#responsesBefore = this.#socket.responseCount
+    this.#sentCount = 0
     do {
       this.#send()
-      this.#asked++
+      this.#sentCount++
       // Responses are written after the current synchronous code has finished.
       await Promise.resolve()
     } while (
-      this.#asked < REQUESTS_PER_TURN_MAX &&
+      this.#sentCount < REQUESTS_PER_TURN_MAX &&
       this.#missing === 0 &&
       performance.now() - start < TURN_MS_MAX
     )
-    return this.#asked
+    return this.#sentCount
   }
 
   /** Ends the turn and waits for outstanding responses. Returns whether all responses were immediate. */
-  async isAnswered(): Promise<boolean> {
-    const isAtOnce = this.#missing === 0
+  async finish(): Promise<boolean> {
+    const wasImmediate = this.#missing === 0
     do {
       await turnPassed()
       this.#socket.drain()
     } while (this.#missing > 0)
-    if (!isAtOnce) this.#spoiled++
-    if (this.#spoiled > SPOILED_TURNS_MAX)
+    if (!wasImmediate) this.#discardedTurns++
+    if (this.#discardedTurns > DISCARDED_TURNS_MAX)
       throw new Error('the disk is too slow for this benchmark')
-    return isAtOnce
+    return wasImmediate
   }
 
   get #missing(): number {
-    return this.#answersBefore + this.#asked - this.#socket.answerCount
+    return this.#responsesBefore + this.#sentCount - this.#socket.responseCount
   }
 }
 

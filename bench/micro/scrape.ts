@@ -16,7 +16,7 @@ interface Scrape {
 }
 
 async function scrape(node: BenchNode): Promise<Scrape> {
-  const socket = node.dial(HTTP_PORT)
+  const socket = node.connectClient(HTTP_PORT)
   const startMs = performance.now()
   let [bytes, lastMs, longestTurnMs] = [0, startMs, 0]
   socket.send(REQUEST)
@@ -25,8 +25,8 @@ async function scrape(node: BenchNode): Promise<Scrape> {
     const nowMs = performance.now()
     longestTurnMs = Math.max(longestTurnMs, nowMs - lastMs)
     lastMs = nowMs
-    for (const piece of socket.answer) bytes += piece.length
-    socket.answer = []
+    for (const piece of socket.responsePieces) bytes += piece.length
+    socket.responsePieces = []
     socket.drain()
   }
   return { tookMs: lastMs - startMs, bytes, longestTurnMs }

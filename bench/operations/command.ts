@@ -1,15 +1,15 @@
 import { parseArgs } from 'node:util'
 import { startApacheCluster, startSamsaCluster, withCleanUp } from '../cluster/clusters.ts'
-import { Figures } from '../cluster/figures.ts'
-import { machineText, writeSection } from '../compare/markdown.ts'
+import { Measurements } from '../cluster/figures.ts'
+import { describeMachine, writeSection } from '../compare/markdown.ts'
 import { runTool } from '../compare/run-tool.ts'
-import { numberOf } from '../number-option.ts'
+import { parseNumberOption } from '../number-option.ts'
 import { emptyBroker } from './empty.ts'
 import { failOver } from './fail-over.ts'
 import { idle } from './idle.ts'
-import { roll } from './roll.ts'
-import { moveThrottled } from './throttle.ts'
-import type { Trial } from './trial.ts'
+import { measureRollingRestart } from './roll.ts'
+import { measureThrottledReassignment } from './throttle.ts'
+import type { OperationsContext } from './trial.ts'
 
 const USAGE = `usage: pnpm bench compare-operations [empty] [throttle] [roll] [idle] [fail-over]   (needs SAMSA_PEERS_KIT)
 Measures a three-node Apache Kafka cluster, then a Samsa cluster. Needs twice --gigabytes of free disk space.
@@ -25,9 +25,9 @@ Measures a three-node Apache Kafka cluster, then a Samsa cluster. Needs twice --
  * The cases share one cluster, so their order matters: the first ones warm it up, and the last two keep their
  * partitions.
  */
-const cases = new Map<string, (trial: Trial) => Promise<void>>([
-  ['roll', roll],
-  ['throttle', moveThrottled],
+const cases = new Map<string, (trial: OperationsContext) => Promise<void>>([
+  ['roll', measureRollingRestart],
+  ['throttle', measureThrottledReassignment],
   ['empty', emptyBroker],
   ['idle', idle],
   ['fail-over', failOver],
@@ -56,15 +56,15 @@ export async function compareOperations(args: readonly string[]): Promise<void> 
   }).filter(([kind]) => kind === (values.side ?? kind))
   if (starts.length === 0 || positionals.some((name) => !cases.has(name))) throw new Error(USAGE)
   const sizes = {
-    gigabytes: numberOf('--gigabytes', values.gigabytes, 0.01),
-    seconds: numberOf('--seconds', values.seconds, 1),
+    gigabytes: parseNumberOption('--gigabytes', values.gigabytes, 0.01),
+    seconds: parseNumberOption('--seconds', values.seconds, 1),
     idlePartitions: values['idle-partitions']
       .split(',')
-      .map((text) => numberOf('--idle-partitions', text, 1))
+      .map((text) => parseNumberOption('--idle-partitions', text, 1))
       .toSorted((one, other) => one - other),
-    failOverPartitions: numberOf('--partitions', values.partitions, 1),
+    failOverPartitions: parseNumberOption('--partitions', values.partitions, 1),
   }
-  const figures = new Figures()
+  const figures = new Measurements()
   // Data is removed only at the end, because ext4 creates files slowly for a while after many were deleted.
   await withCleanUp(async (clusters) => {
     for (const [, start] of starts) {
@@ -72,14 +72,14 @@ export async function compareOperations(args: readonly string[]): Promise<void> 
       await runTool('sync', [])
       const cluster = await start()
       clusters.push(cluster)
-      const note: Trial['note'] = (...figure) => figures.add(cluster.name, ...figure)
+      const note: OperationsContext['record'] = (...figure) => figures.add(cluster.name, ...figure)
       for (const [name, measure] of cases) {
         if (positionals.length === 0 || positionals.includes(name))
-          await measure({ ...sizes, cluster, note })
+          await measure({ ...sizes, cluster, record: note })
       }
     }
   })
-  const text = `${figures.table()}\n\n${machineText()}.`
+  const text = `${figures.table()}\n\n${describeMachine()}.`
   process.stdout.write(`${text}\n`)
   if (values.markdown !== undefined) writeSection(values.markdown, 'operations', text)
 }

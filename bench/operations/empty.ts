@@ -1,18 +1,25 @@
-import { cpuSecondsDuring } from '../cluster/clusters.ts'
-import { type FilledTopic, moveAway, withFilledTopic } from './moves.ts'
+import { measureCpuSeconds } from '../cluster/clusters.ts'
+import { type FilledTopic, reassignFromSource, withFilledTopic } from './moves.ts'
 import { produceDuring } from './steady-producer.ts'
-import type { Trial } from './trial.ts'
+import type { OperationsContext } from './trial.ts'
 
 const PARTITIONS = 100
 /** Fraction of the data size that is reassigned first as a warm-up. */
 const WARM_UP_SHARE = 0.1
 
 /** Measures an unthrottled reassignment of all partitions off one broker while a producer writes to them. */
-export async function emptyBroker({ cluster, gigabytes, note }: Trial): Promise<void> {
+export async function emptyBroker({
+  cluster,
+  gigabytes,
+  record,
+}: OperationsContext): Promise<void> {
   const measure = async (filled: FilledTopic) => {
     let [seconds, cpuSeconds] = [0, 0]
     const produced = await produceDuring(cluster.bootstrap, filled.topic, async () => {
-      const byNode = await cpuSecondsDuring(cluster, async () => (seconds = await moveAway(filled)))
+      const byNode = await measureCpuSeconds(
+        cluster,
+        async () => (seconds = await reassignFromSource(filled)),
+      )
       cpuSeconds = byNode.reduce((sum, one) => sum + one)
     })
     return { ...produced, seconds, cpuSeconds }
@@ -22,9 +29,9 @@ export async function emptyBroker({ cluster, gigabytes, note }: Trial): Promise<
   await empty(gigabytes * 1e9 * WARM_UP_SHARE)
   const { cpuSeconds, failed, latencies, seconds } = await empty(gigabytes * 1e9)
   const what = `emptying ${gigabytes} GB`
-  note(`${what}: s`, seconds, { of: 'ratio', max: 1 })
-  note(`${what}: CPU s, all nodes`, cpuSeconds, { of: 'ratio', max: 0.6 })
-  note(`${what}: producer's p99 ms`, latencies.quantile(0.99), { of: 'ratio', max: 1 })
-  note(`${what}: producer's max ms`, latencies.quantile(1))
-  note(`${what}: failed records`, failed, { of: 'value', max: 0 })
+  record(`${what}: s`, seconds, { of: 'ratio', max: 1 })
+  record(`${what}: CPU s, all nodes`, cpuSeconds, { of: 'ratio', max: 0.6 })
+  record(`${what}: producer's p99 ms`, latencies.quantile(0.99), { of: 'ratio', max: 1 })
+  record(`${what}: producer's max ms`, latencies.quantile(1))
+  record(`${what}: failed records`, failed, { of: 'value', max: 0 })
 }

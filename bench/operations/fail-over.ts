@@ -2,14 +2,14 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { ClientConnection } from '@samsa/client'
 import { metadataApi, metadataRequest, metadataRequestTopic } from '@samsa/protocol'
 import { eventually } from '@samsa/test/eventually'
-import { PATIENCE_MS, withAdmin } from '../cluster/clients.ts'
-import { type Cluster, endNode, NODE_IDS } from '../cluster/clusters.ts'
+import { OPERATION_MS_MAX, withAdmin } from '../cluster/clients.ts'
+import { type BenchCluster, signalNode, NODE_IDS } from '../cluster/clusters.ts'
 import { progress } from '../progress.ts'
 import { addressOf } from '../saturate/options.ts'
 import { type Stall, STALL_MS_MIN, StallProbe } from '../saturate/stall-probe.ts'
 import { connectTo } from '../starts/served-topic.ts'
-import { growTo, leadAllBy, whenServed } from './many-partitions.ts'
-import type { Trial } from './trial.ts'
+import { growTo, moveLeadershipTo, waitForLeaders } from './many-partitions.ts'
+import type { OperationsContext } from './trial.ts'
 
 const METADATA_VERSION = 9
 /**
@@ -26,56 +26,63 @@ const ENDS = [
  * Measures failover from a node that leads every partition and is not the active controller: first after a
  * controlled shutdown, then after a kill.
  */
-export async function failOver({ cluster, failOverPartitions, note }: Trial): Promise<void> {
+export async function failOver({
+  cluster,
+  failOverPartitions,
+  record,
+}: OperationsContext): Promise<void> {
   const names = await withAdmin(cluster.bootstrap, (admin) => growTo(admin, failOverPartitions))
   let ended: number | undefined
   for (const [how, signal] of ENDS) {
-    if (ended !== undefined) await cluster.startAgain(ended)
+    if (ended !== undefined) await cluster.restart(ended)
     const id = await withAdmin(cluster.bootstrap, async (admin) => {
       const { leaderId } = await admin.describeQuorum()
       const victim = NODE_IDS.find((one) => one !== leaderId)!
-      await leadAllBy(admin, names, victim)
-      await whenServed(admin, names)
+      await moveLeadershipTo(admin, names, victim)
+      await waitForLeaders(admin, names)
       return victim
     })
     await delay(SETTLE_MS)
-    const { ledMs, longestWaitMs } = await endLeader(cluster, names, id, signal)
+    const { leadersReadyMs, longestWaitMs } = await endLeader(cluster, names, id, signal)
     const what = `${failOverPartitions.toLocaleString('en')} partitions, ${how}`
-    note(`${what}: longest stall ms`, longestWaitMs, { of: 'value', max: STALL_MS_MIN })
-    note(`${what}: ms until all have leaders`, ledMs)
+    record(`${what}: longest stall ms`, longestWaitMs, { of: 'value', max: STALL_MS_MIN })
+    record(`${what}: ms until all have leaders`, leadersReadyMs)
     ended = id
   }
 }
 
 async function endLeader(
-  cluster: Cluster,
+  cluster: BenchCluster,
   names: readonly string[],
   id: number,
   signal: 'SIGKILL' | 'SIGTERM',
-): Promise<{ readonly ledMs: number; readonly longestWaitMs: number }> {
+): Promise<{ readonly leadersReadyMs: number; readonly longestWaitMs: number }> {
   const survivors = await Promise.all(
     NODE_IDS.filter((other) => other !== id).map(async (other) => {
       const address = addressOf(cluster.bootstrap.split(',')[other - 1]!)
       const probe = await StallProbe.open(address, cluster.pids()[other - 1])
-      return { id: other, probe, witness: await connectTo(address.port, address.host) }
+      return { id: other, probe, observer: await connectTo(address.port, address.host) }
     }),
   )
   try {
     const beganMs = performance.now()
-    const gone = endNode(cluster, id, signal)
-    const led = Promise.all(survivors.map(({ witness }) => whenReplaced(witness, names, id))).then(
-      () => performance.now() - beganMs,
-    )
+    const gone = signalNode(cluster, id, signal)
+    const led = Promise.all(
+      survivors.map(({ observer }) => whenReplaced(observer, names, id)),
+    ).then(() => performance.now() - beganMs)
     const work = Promise.all([gone, led.then(() => delay(SETTLE_MS))])
     const waits = await Promise.all(survivors.map(({ probe }) => probe.during(work)))
     for (const [at, { stalls }] of waits.entries()) {
       for (const stall of stalls) progress(`node ${survivors[at]!.id}: ${stallText(stall)}`)
     }
-    return { ledMs: await led, longestWaitMs: Math.max(...waits.map((one) => one.longestWaitMs)) }
+    return {
+      leadersReadyMs: await led,
+      longestWaitMs: Math.max(...waits.map((one) => one.longestWaitMs)),
+    }
   } finally {
-    for (const { probe, witness } of survivors) {
+    for (const { probe, observer } of survivors) {
       probe.close()
-      witness.close()
+      observer.close()
     }
   }
 }
@@ -85,19 +92,19 @@ async function endLeader(
  * significant load.
  */
 async function whenReplaced(
-  witness: ClientConnection,
+  observer: ClientConnection,
   names: readonly string[],
   id: number,
 ): Promise<void> {
   for (const name of names) {
     const request = metadataRequest({ topics: [metadataRequestTopic({ name })] })
     const isReplaced = async (): Promise<true | undefined> => {
-      const { topics } = await witness.send(metadataApi, METADATA_VERSION, request)
+      const { topics } = await observer.send(metadataApi, METADATA_VERSION, request)
       const { partitions } = topics[0]!
       const areLed = partitions.every(({ leaderId }) => leaderId >= 0 && leaderId !== id)
       return (partitions.length > 0 && areLed) || undefined
     }
-    await eventually(`${name} has new leaders`, isReplaced, PATIENCE_MS)
+    await eventually(`${name} has new leaders`, isReplaced, OPERATION_MS_MAX)
   }
 }
 

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, allOf, valueOf } from '@samsa/client'
-import { PATIENCE_MS, spreadOver } from '../cluster/clients.ts'
+import { OPERATION_MS_MAX, assignRoundRobin } from '../cluster/clients.ts'
 import { NODE_IDS } from '../cluster/clusters.ts'
 
-const PARTITIONS_A_TOPIC = 100
+const PARTITIONS_PER_TOPIC = 100
 /** Apache Kafka limits the number of metadata records and of elections per request. */
-const TOPICS_A_REQUEST = 10
+const TOPICS_PER_REQUEST = 10
 const POLL_MS = 250
 
 /**
@@ -14,21 +14,21 @@ const POLL_MS = 250
  */
 export async function growTo(admin: Admin, count: number): Promise<readonly string[]> {
   const names = Array.from(
-    { length: Math.ceil(count / PARTITIONS_A_TOPIC) },
+    { length: Math.ceil(count / PARTITIONS_PER_TOPIC) },
     (_, at) => `many-${at}`,
   )
   const present = new Set((await admin.listTopics()).map(({ name }) => name))
-  const assignment = spreadOver(NODE_IDS, PARTITIONS_A_TOPIC, NODE_IDS.length)
+  const assignment = assignRoundRobin(NODE_IDS, PARTITIONS_PER_TOPIC, NODE_IDS.length)
   for (const some of inRequests(names.filter((name) => !present.has(name)))) {
     allOf(await admin.createTopics(some.map((name) => ({ name, assignment }))))
   }
   await admin.describeTopic(names.at(-1)!)
-  await whenServed(admin, names)
+  await waitForLeaders(admin, names)
   return names
 }
 
 /** Resolves once the leader of every partition responds to ListOffsets. */
-export async function whenServed(admin: Admin, names: readonly string[]): Promise<void> {
+export async function waitForLeaders(admin: Admin, names: readonly string[]): Promise<void> {
   for (const some of inRequests(names)) {
     const partitions = await partitionsOf(admin, some)
     const ends = await admin.listOffsets(
@@ -39,40 +39,44 @@ export async function whenServed(admin: Admin, names: readonly string[]): Promis
 }
 
 /** Makes node `id` the leader of all partitions. The other two nodes alternate as the second replica. */
-export async function leadAllBy(admin: Admin, names: readonly string[], id: number): Promise<void> {
+export async function moveLeadershipTo(
+  admin: Admin,
+  names: readonly string[],
+  id: number,
+): Promise<void> {
   const others = NODE_IDS.filter((other) => other !== id)
   for (const some of inRequests(names)) {
-    const moves = (await partitionsOf(admin, some)).map(({ topic, partition }) => ({
+    const reassignments = (await partitionsOf(admin, some)).map(({ topic, partition }) => ({
       topic,
       partition,
       replicas: [id, ...(partition % 2 === 0 ? others : others.toReversed())],
     }))
-    for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
+    for (const outcome of await admin.alterPartitionReassignments(reassignments)) valueOf(outcome)
   }
-  await givePreferredLeaders(admin, names, id)
+  await restorePreferredLeaders(admin, names, id)
 }
 
 /**
  * Elects preferred leaders and resolves once all ISRs are full and each partition is led by its first replica. Pass
  * the expected leader as `firstId` to guard against stale metadata that still lists another first replica.
  */
-export async function givePreferredLeaders(
+export async function restorePreferredLeaders(
   admin: Admin,
   names: readonly string[],
   firstId?: number,
 ): Promise<void> {
-  const deadlineMs = performance.now() + PATIENCE_MS
+  const deadlineMs = performance.now() + OPERATION_MS_MAX
   for (const some of inRequests(names)) {
     for (; ; await delay(POLL_MS)) {
       if (performance.now() > deadlineMs)
         throw new Error('timed out waiting for the preferred leaders to be elected')
       const partitions = await partitionsOf(admin, some)
       if (partitions.some((one) => one.inSyncReplicas.length < one.replicas.length)) continue
-      const misled = partitions.filter(
+      const wronglyLed = partitions.filter(
         ({ leaderId, replicas }) => leaderId !== (firstId ?? replicas[0]),
       )
-      if (misled.length === 0) break
-      await admin.electPreferredLeaders(misled)
+      if (wronglyLed.length === 0) break
+      await admin.electPreferredLeaders(wronglyLed)
     }
   }
 }
@@ -85,6 +89,6 @@ async function partitionsOf(admin: Admin, names: readonly string[]) {
 }
 
 function* inRequests(names: readonly string[]): Generator<readonly string[]> {
-  for (let at = 0; at < names.length; at += TOPICS_A_REQUEST)
-    yield names.slice(at, at + TOPICS_A_REQUEST)
+  for (let at = 0; at < names.length; at += TOPICS_PER_REQUEST)
+    yield names.slice(at, at + TOPICS_PER_REQUEST)
 }

@@ -1,14 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, type KnownTopic, valueOf } from '@samsa/client'
 import { eventually } from '@samsa/test/eventually'
-import { PATIENCE_MS, withTopic } from '../cluster/clients.ts'
-import type { Cluster } from '../cluster/clusters.ts'
+import { OPERATION_MS_MAX, withTopic } from '../cluster/clients.ts'
+import type { BenchCluster } from '../cluster/clusters.ts'
 import { runTool } from '../compare/run-tool.ts'
 import { addressOf } from '../saturate/options.ts'
-import { batchOf } from '../saturate/payload.ts'
+import { buildShapeBatch } from '../saturate/payload.ts'
 import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
 import { SHAPES } from '../saturate/shapes.ts'
-import { Tally } from '../saturate/tally.ts'
+import { LoadStats } from '../saturate/tally.ts'
 
 /** The broker that partitions are reassigned from. */
 export const SOURCE_ID = 3
@@ -28,12 +28,12 @@ export interface FilledTopic {
  * the topic.
  */
 export function withFilledTopic<Result>(
-  { bootstrap }: Cluster,
+  { bootstrap }: BenchCluster,
   size: { readonly partitions: number; readonly bytes: number },
   use: (filled: FilledTopic) => Promise<Result>,
 ): Promise<Result> {
   const assignment = Array.from({ length: size.partitions }, () => [SOURCE_ID])
-  const batch = batchOf(SHAPE, 0)
+  const batch = buildShapeBatch(SHAPE, 0)
   const requestBytes = batch.length * size.partitions
   const requests = Math.ceil(size.bytes / requestBytes)
   const fillAndUse = async (topic: KnownTopic, admin: Admin): Promise<Result> => {
@@ -44,11 +44,14 @@ export function withFilledTopic<Result>(
     )
     const address = addressOf(bootstrap.split(',')[SOURCE_ID - 1]!)
     const failure = Promise.withResolvers<never>()
-    const load = new ProduceLoad(address, frame, requestBytes, new Tally(), failure.reject)
+    const load = new ProduceLoad(address, frame, requestBytes, new LoadStats(), failure.reject)
     const isFull = (): true | undefined => load.accepted === requests || undefined
     load.startCounted(requests, IN_FLIGHT)
     try {
-      await Promise.race([eventually('the topic is filled', isFull, PATIENCE_MS), failure.promise])
+      await Promise.race([
+        eventually('the topic is filled', isFull, OPERATION_MS_MAX),
+        failure.promise,
+      ])
     } finally {
       load.destroy()
     }
@@ -64,16 +67,16 @@ export function withFilledTopic<Result>(
  * Reassigns all partitions to the other two brokers concurrently. Returns the seconds until no reassignment is in
  * progress.
  */
-export async function moveAway({ admin, topic }: FilledTopic): Promise<number> {
-  const moves = topic.partitions.map(({ partition }) => ({
+export async function reassignFromSource({ admin, topic }: FilledTopic): Promise<number> {
+  const reassignments = topic.partitions.map(({ partition }) => ({
     topic: topic.name,
     partition,
     replicas: [1 + (partition % 2)],
   }))
   const beganMs = performance.now()
-  for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
+  for (const outcome of await admin.alterPartitionReassignments(reassignments)) valueOf(outcome)
   while ((await admin.listPartitionReassignments()).length > 0) {
-    if (performance.now() - beganMs > PATIENCE_MS)
+    if (performance.now() - beganMs > OPERATION_MS_MAX)
       throw new Error('timed out waiting for the reassignments to complete')
     await delay(POLL_MS)
   }

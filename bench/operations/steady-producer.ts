@@ -1,8 +1,8 @@
 import type { KnownTopic } from '@samsa/client'
 import { newProducer } from '../cluster/clients.ts'
-import { paced } from '../cluster/paced.ts'
+import { callAtFixedRate } from '../cluster/paced.ts'
 import { progress } from '../progress.ts'
-import { Tally } from '../saturate/tally.ts'
+import { LoadStats } from '../saturate/tally.ts'
 
 const RECORDS_PER_SECOND = 1000
 const RECORD_BYTES = 1024
@@ -10,9 +10,9 @@ const WARM_UP_SECONDS = 2
 
 export interface Produced {
   /** Latencies from `send` to the acknowledgement. */
-  readonly latencies: Tally
+  readonly latencies: LoadStats
   /** Latencies of the records that were sent while `isCritical` returned true. */
-  readonly criticalLatencies: Tally
+  readonly criticalLatencies: LoadStats
   /** Number of acknowledged records, including the warm-up. */
   readonly acknowledged: number
   readonly failed: number
@@ -30,7 +30,7 @@ export async function produceDuring(
 ): Promise<Produced> {
   const producer = newProducer(bootstrap)
   const value = Buffer.alloc(RECORD_BYTES, 'x')
-  const [latencies, criticalLatencies] = [new Tally(), new Tally()]
+  const [latencies, criticalLatencies] = [new LoadStats(), new LoadStats()]
   let [sent, acknowledged, failed] = [0, 0, 0]
   const send = (): void => {
     const sentMs = performance.now()
@@ -43,12 +43,12 @@ export async function produceDuring(
       (error: Error) => void (failed++ === 0 && progress(error.message)),
     )
   }
-  await paced(RECORDS_PER_SECOND, WARM_UP_SECONDS, send)
+  await callAtFixedRate(RECORDS_PER_SECOND, WARM_UP_SECONDS, send)
   await producer.flush()
   latencies.begin()
   criticalLatencies.begin()
   const done = new AbortController()
-  const sending = paced(RECORDS_PER_SECOND, Infinity, send, done.signal)
+  const sending = callAtFixedRate(RECORDS_PER_SECOND, Infinity, send, done.signal)
   try {
     await work()
   } finally {

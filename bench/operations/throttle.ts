@@ -1,7 +1,7 @@
 import { type ConfigChange, valueOf } from '@samsa/client'
 import { NODE_IDS } from '../cluster/clusters.ts'
-import { type FilledTopic, moveAway, withFilledTopic } from './moves.ts'
-import type { Trial } from './trial.ts'
+import { type FilledTopic, reassignFromSource, withFilledTopic } from './moves.ts'
+import type { OperationsContext } from './trial.ts'
 
 const PARTITIONS = 12
 const MEGABYTES_PER_SECOND = [5, 50]
@@ -12,18 +12,22 @@ const REPLICAS_KEYS = [
 ]
 
 /** Measures reassignments with leader and follower throttles, set as `kafka-reassign-partitions --throttle` does. */
-export async function moveThrottled({ cluster, note, seconds }: Trial): Promise<void> {
+export async function measureThrottledReassignment({
+  cluster,
+  record,
+  seconds,
+}: OperationsContext): Promise<void> {
   for (const megabytes of MEGABYTES_PER_SECOND) {
     const rate = megabytes * 1e6
     const size = { partitions: PARTITIONS, bytes: rate * seconds }
-    const reached = await withFilledTopic(cluster, size, (filled) => rateReached(filled, rate))
+    const reached = await withFilledTopic(cluster, size, (filled) => measureRate(filled, rate))
     const goal = { of: 'value', min: 90, max: 110 } as const
-    note(`throttled to ${megabytes} MB/s: % of that rate`, (100 * reached) / rate, goal)
+    record(`throttled to ${megabytes} MB/s: % of that rate`, (100 * reached) / rate, goal)
   }
 }
 
 /** Runs a throttled reassignment and returns the achieved rate in bytes per second. */
-async function rateReached(filled: FilledTopic, rate: number): Promise<number> {
+async function measureRate(filled: FilledTopic, rate: number): Promise<number> {
   const { admin, bytes, topic } = filled
   const alter = async (changes: readonly ConfigChange[]): Promise<void> => {
     for (const change of changes) valueOf((await admin.alterConfigs([change]))[0]!)
@@ -35,7 +39,7 @@ async function rateReached(filled: FilledTopic, rate: number): Promise<number> {
     ...brokers.map((broker) => ({ ...broker, set: allSetTo(RATE_KEYS, String(rate)) })),
     { type: 'topic', name: topic.name, set: allSetTo(REPLICAS_KEYS, '*') },
   ])
-  const seconds = await moveAway(filled)
+  const seconds = await reassignFromSource(filled)
   await alter(brokers.map((broker) => ({ ...broker, remove: RATE_KEYS })))
   return bytes / seconds
 }

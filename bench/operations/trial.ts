@@ -1,9 +1,9 @@
-import type { Cluster } from '../cluster/clusters.ts'
+import type { BenchCluster } from '../cluster/clusters.ts'
 import type { Goal } from '../cluster/figures.ts'
 
 /** The inputs of a benchmark case: the cluster, the size parameters, and the callback that records results. */
-export interface Trial {
-  readonly cluster: Cluster
+export interface OperationsContext {
+  readonly cluster: BenchCluster
   /** Amount of data on the broker that is emptied. */
   readonly gigabytes: number
   /** Duration of each throttled reassignment and each idle measurement. */
@@ -11,5 +11,5 @@ export interface Trial {
   /** Partition counts per node for the idle measurement, in ascending order. */
   readonly idlePartitions: readonly number[]
   readonly failOverPartitions: number
-  readonly note: (figure: string, value: number, goal?: Goal) => void
+  readonly record: (figure: string, value: number, goal?: Goal) => void
 }

@@ -16,7 +16,7 @@ Times small records through samsa produce and samsa consume, and through kcat if
 
 const samsa = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url))
 
-interface Way {
+interface CliTool {
   readonly name: string
   readonly program: string
   readonly produce: (topic: string) => readonly string[]
@@ -43,7 +43,7 @@ export async function records(args: readonly string[]): Promise<void> {
   const node = await startRealNode({ config, logger: silentLogger })
   const { host, port } = node.addresses.get('PLAINTEXT')!
   try {
-    for (const way of waysTo(`${host}:${port}`)) {
+    for (const way of listTools(`${host}:${port}`)) {
       const times = { produce: Infinity, consume: Infinity }
       for (let run = 0; run < Number(values.runs); run++) {
         const topic = `${way.name}-${run}`
@@ -59,15 +59,15 @@ export async function records(args: readonly string[]): Promise<void> {
   }
 }
 
-function waysTo(bootstrap: string): readonly Way[] {
+function listTools(bootstrap: string): readonly CliTool[] {
   const node = process.execPath
-  const ours: Way = {
+  const ours: CliTool = {
     name: 'samsa',
     program: node,
     produce: (topic) => [samsa, 'produce', topic, '-b', bootstrap],
     consume: (topic) => [samsa, 'consume', topic, '-e', '-b', bootstrap],
   }
-  const kcat: Way = {
+  const kcat: CliTool = {
     name: 'kcat',
     program: 'kcat',
     produce: (topic) => ['-P', '-t', topic, '-b', bootstrap],

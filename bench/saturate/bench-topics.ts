@@ -18,7 +18,7 @@ import {
   listOffsetsRequestTopic,
   listOffsetsRequestTopicPartition,
 } from '@samsa/protocol'
-import { securityOf, type Target } from './target.ts'
+import { securityOf, type LoadTarget } from './target.ts'
 
 const REQUEST_MS_MAX = 30_000
 const START_MS_MAX = 120_000
@@ -33,7 +33,7 @@ export class BenchTopics {
   readonly #closeDoors: () => void
 
   /** Connects to the broker, retrying until it has started. */
-  static async openOnceStarted(address: Target): Promise<BenchTopics> {
+  static async openOnceStarted(address: LoadTarget): Promise<BenchTopics> {
     const deadline = performance.now() + START_MS_MAX
     for (;;) {
       try {
@@ -45,7 +45,7 @@ export class BenchTopics {
     }
   }
 
-  static async open(address: Target): Promise<BenchTopics> {
+  static async open(address: LoadTarget): Promise<BenchTopics> {
     const { net, clock, compute } = createNodeDoors()
     const connection = await ClientConnection.open(address, {
       net,
@@ -113,17 +113,17 @@ export class BenchTopics {
 
   /** Returns the log end offset of each partition, or undefined if any partition is not online. */
   async endOffsets(name: string, partitions: number): Promise<readonly number[] | undefined> {
-    const asked = Array.from({ length: partitions }, (_, partitionIndex) =>
+    const requested = Array.from({ length: partitions }, (_, partitionIndex) =>
       listOffsetsRequestTopicPartition({ partitionIndex, timestamp: -1n }),
     )
-    const topics = [listOffsetsRequestTopic({ name, partitions: asked })]
+    const topics = [listOffsetsRequestTopic({ name, partitions: requested })]
     const request = listOffsetsRequest({ replicaId: -1, topics })
     const version = this.#connection.versionOf(listOffsetsApi, 7)
     const response = await this.#connection.send(listOffsetsApi, version, request)
-    const answers = response.topics[0]?.partitions ?? []
-    if (answers.length < partitions) return undefined
-    if (answers.some(({ errorCode }) => errorCode !== 0)) return undefined
-    return answers.map(({ offset }) => offset)
+    const results = response.topics[0]?.partitions ?? []
+    if (results.length < partitions) return undefined
+    if (results.some(({ errorCode }) => errorCode !== 0)) return undefined
+    return results.map(({ offset }) => offset)
   }
 
   async drop(name: string): Promise<void> {

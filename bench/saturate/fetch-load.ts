@@ -6,10 +6,10 @@ import {
   fetchRequestTopicPartition,
 } from '@samsa/protocol'
 import { FetchScanner } from './fetch-scanner.ts'
-import { frameOf } from './frame.ts'
+import { encodeFrame } from './frame.ts'
 import { rawSocket } from './raw-socket.ts'
-import type { Tally } from './tally.ts'
-import type { Target } from './target.ts'
+import type { LoadStats } from './tally.ts'
+import type { LoadTarget } from './target.ts'
 
 /** The newest non-flexible Fetch version, in which every field has a fixed position. */
 const VERSION = 11
@@ -31,7 +31,7 @@ export interface FetchTarget {
  */
 export class FetchLoad {
   readonly #target: FetchTarget
-  readonly #tally: Tally
+  readonly #tally: LoadStats
   readonly #socket: Socket
   readonly #frame: Buffer
   /** Position of each partition's fetch offset in the frame. */
@@ -43,16 +43,16 @@ export class FetchLoad {
   #onDrained: (() => void) | undefined
 
   constructor(
-    address: Target,
+    address: LoadTarget,
     target: FetchTarget,
-    tally: Tally,
+    tally: LoadStats,
     onFailure: (error: Error) => void,
   ) {
     this.#target = target
     this.#tally = tally
     this.#frame = requestFrame(target)
     this.#offsets = Array.from({ length: target.partitions }, () => 0)
-    this.#offsetAt = offsetPlaces(target)
+    this.#offsetAt = findOffsetPositions(target)
     this.#onFailure = onFailure
     this.#sentAtMs = 0
     this.#isStopping = false
@@ -144,11 +144,11 @@ function requestFrame(target: FetchTarget, firstOffset: number = 0): Buffer {
     sessionEpoch: -1,
     topics: [fetchRequestTopic({ topic: target.topic, partitions })],
   })
-  return frameOf(fetchApi, VERSION, request)
+  return encodeFrame(fetchApi, VERSION, request)
 }
 
 /** Finds the position of each fetch offset in the frame by encoding unique marker offsets. */
-function offsetPlaces(target: FetchTarget): readonly number[] {
+function findOffsetPositions(target: FetchTarget): readonly number[] {
   const marker = 0x5a5a_5a5a_0000
   const frame = requestFrame(target, marker)
   return Array.from({ length: target.partitions }, (_, partition) => {

@@ -1,7 +1,7 @@
 import { type Api, Writer } from '@samsa/protocol'
 
 /** Encodes a request with its size prefix and header. All requests use the same correlation ID. */
-export function frameOf<Request>(
+export function encodeFrame<Request>(
   api: Api<Request, unknown>,
   version: number,
   request: Request,

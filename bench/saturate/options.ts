@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util'
 import type { Address } from '@samsa/base'
-import { SHAPES, type Shape } from './shapes.ts'
+import { SHAPES, type WorkloadShape } from './shapes.ts'
 import type { SaturateOptions } from './run-shape.ts'
 
 export const SATURATE_USAGE: string = `usage: pnpm bench saturate --bootstrap HOST:PORT [--pid PID]
@@ -14,7 +14,7 @@ export const SATURATE_USAGE: string = `usage: pnpm bench saturate --bootstrap HO
 
 export interface SaturateCommand {
   readonly options: SaturateOptions
-  readonly shapes: readonly Shape[]
+  readonly shapes: readonly WorkloadShape[]
   readonly commandConfig: string | undefined
   readonly isJson: boolean
 }

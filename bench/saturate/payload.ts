@@ -1,6 +1,6 @@
 import { buildBatch } from '@samsa/protocol'
 import { newBatchTools } from '../micro/batch-tools.ts'
-import type { Shape } from './shapes.ts'
+import type { WorkloadShape } from './shapes.ts'
 
 const WORDS = [
   'order customer shipped pending address invoice total amount currency street city country',
@@ -11,7 +11,7 @@ const WORDS = [
   .split(' ')
 
 /** Creates a deterministic generator of pseudo-random integers below a given limit. */
-export function numbers(seed: number): (below: number) => number {
+export function createRandomInts(seed: number): (below: number) => number {
   let state = seed | 1
   return (below) => {
     state ^= state << 13
@@ -22,7 +22,7 @@ export function numbers(seed: number): (below: number) => number {
 }
 
 /** Generates a JSON-like line of exactly `bytes` characters that compresses like real JSON. */
-function lineOf(bytes: number, next: (below: number) => number): string {
+function generateLine(bytes: number, next: (below: number) => number): string {
   const word = (): string => WORDS[next(WORDS.length)]!
   let line = `{"id":"${next(2 ** 31).toString(16)}${next(2 ** 31).toString(16)}"`
   while (line.length < bytes) {
@@ -32,12 +32,12 @@ function lineOf(bytes: number, next: (below: number) => number): string {
 }
 
 /** Builds one batch for the shape. It has no producer ID, so a broker accepts it any number of times. */
-export function batchOf(shape: Shape, partition: number): Uint8Array {
-  const next = numbers(0x9e37 + partition)
+export function buildShapeBatch(shape: WorkloadShape, partition: number): Uint8Array {
+  const next = createRandomInts(0x9e37 + partition)
   const timestamp = Date.now()
   const records = Array.from({ length: shape.recordsPerBatch }, () => ({
     key: null,
-    value: Buffer.from(lineOf(shape.recordBytes, next)),
+    value: Buffer.from(generateLine(shape.recordBytes, next)),
     timestamp,
   }))
   return buildBatch(newBatchTools(), { codec: shape.codec }, records)

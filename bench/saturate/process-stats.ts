@@ -58,7 +58,7 @@ export function loopTimeBetween(before: LoopTime, after: LoopTime): LoopTime {
 }
 
 /** Returns the kernel function in which the main thread sleeps (wchan), or undefined if it is running. */
-export function sleepingPlaceOf(pid: number): string | undefined {
+export function readWaitChannel(pid: number): string | undefined {
   const name = readFileSync(`/proc/${pid}/wchan`, 'utf8')
   return name === '0' ? undefined : name
 }

@@ -7,10 +7,10 @@ import {
   Reader,
   recordsOf,
 } from '@samsa/protocol'
-import { frameOf } from './frame.ts'
+import { encodeFrame } from './frame.ts'
 import { rawSocket } from './raw-socket.ts'
-import type { Tally } from './tally.ts'
-import type { Target } from './target.ts'
+import type { LoadStats } from './tally.ts'
+import type { LoadTarget } from './target.ts'
 
 /** The newest Produce version that identifies topics by name. */
 const VERSION = 12
@@ -26,7 +26,7 @@ export function produceFrame(
     produceRequestTopicPartition({ index, records: recordsOf(batch) }),
   )
   const topicData = [produceRequestTopic({ name: topic, partitionData })]
-  return frameOf(produceApi, VERSION, produceRequest({ acks, timeoutMs: 30_000, topicData }))
+  return encodeFrame(produceApi, VERSION, produceRequest({ acks, timeoutMs: 30_000, topicData }))
 }
 
 /**
@@ -38,7 +38,7 @@ export class ProduceLoad {
   accepted: number
   readonly #frame: Buffer
   readonly #payloadBytes: number
-  readonly #tally: Tally
+  readonly #tally: LoadStats
   readonly #socket: Socket
   readonly #sentAtMs: number[]
   readonly #onFailure: (error: Error) => void
@@ -49,10 +49,10 @@ export class ProduceLoad {
   #onDrained: (() => void) | undefined
 
   constructor(
-    address: Target,
+    address: LoadTarget,
     frame: Buffer,
     payloadBytes: number,
-    tally: Tally,
+    tally: LoadStats,
     onFailure: (error: Error) => void,
   ) {
     this.accepted = 0

@@ -1,13 +1,13 @@
 import { connect, type Socket, type TcpNetConnectOpts } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { tlsClientOptions } from '@samsa/base/node'
-import type { Target } from './target.ts'
+import type { LoadTarget } from './target.ts'
 
 const READ_BYTES = 1024 * 1024
 
 /** Opens a connection that reads into one reused buffer. `onData` must copy any bytes that it keeps. */
 export function rawSocket(
-  address: Target,
+  address: LoadTarget,
   onData: (bytes: Buffer) => void,
   onEnd: (reason: string) => void,
 ): Socket {

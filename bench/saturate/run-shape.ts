@@ -1,6 +1,6 @@
 import type { BenchTopics } from './bench-topics.ts'
 import { FetchLoad } from './fetch-load.ts'
-import { batchOf } from './payload.ts'
+import { buildShapeBatch } from './payload.ts'
 import {
   cpuSecondsOf,
   type LoopTime,
@@ -10,13 +10,13 @@ import {
   residentMegabytesOf,
 } from './process-stats.ts'
 import { produceFrame, ProduceLoad } from './produce-load.ts'
-import type { Shape } from './shapes.ts'
-import { StallProbe, type Waits } from './stall-probe.ts'
-import { Tally } from './tally.ts'
-import type { Target } from './target.ts'
+import type { WorkloadShape } from './shapes.ts'
+import { StallProbe, type StallReport } from './stall-probe.ts'
+import { LoadStats } from './tally.ts'
+import type { LoadTarget } from './target.ts'
 
 export interface SaturateOptions {
-  readonly address: Target
+  readonly address: LoadTarget
   /** The broker's process ID. Without it, the broker's CPU time is not reported. */
   readonly pid: number | undefined
   readonly seconds: number
@@ -29,7 +29,7 @@ export interface SaturateOptions {
 }
 
 /** The result of one workload shape. MB and GB are 10^6 and 10^9 bytes of record batches on the wire. */
-export interface ShapeResult extends Waits {
+export interface ShapeResult extends StallReport {
   readonly shape: string
   readonly seconds: number
   readonly requests: number
@@ -53,14 +53,16 @@ interface Load {
 
 /** Runs one workload shape against a temporary topic. Rejects if a request fails. */
 export async function runShape(
-  shape: Shape,
+  shape: WorkloadShape,
   options: SaturateOptions,
   topics: BenchTopics,
 ): Promise<ShapeResult> {
   const topic = `saturate-${process.pid}-${shape.name.replaceAll(' ', '-')}`
   await topics.create(topic, shape.partitions)
   try {
-    const batches = Array.from({ length: shape.partitions }, (_, index) => batchOf(shape, index))
+    const batches = Array.from({ length: shape.partitions }, (_, index) =>
+      buildShapeBatch(shape, index),
+    )
     return shape.kind === 'produce'
       ? await runProduce(shape, options, topics, topic, batches)
       : await runConsume(shape, options, topics, topic, batches[0]!)
@@ -70,7 +72,7 @@ export async function runShape(
 }
 
 async function runProduce(
-  shape: Shape,
+  shape: WorkloadShape,
   options: SaturateOptions,
   topics: BenchTopics,
   topic: string,
@@ -90,7 +92,7 @@ function produceLoads(
   options: SaturateOptions,
   topic: string,
   batches: readonly Uint8Array[],
-  tally: Tally,
+  tally: LoadStats,
   onFailure: (error: Error) => void,
 ): ProduceLoad[] {
   const frame = produceFrame(topic, batches.entries(), 1)
@@ -103,7 +105,7 @@ function produceLoads(
 
 /** Verifies that the logs contain exactly the acknowledged records. */
 async function checkEndOffsets(
-  shape: Shape,
+  shape: WorkloadShape,
   topics: BenchTopics,
   topic: string,
   accepted: number,
@@ -116,7 +118,7 @@ async function checkEndOffsets(
 }
 
 async function runConsume(
-  shape: Shape,
+  shape: WorkloadShape,
   options: SaturateOptions,
   topics: BenchTopics,
   topic: string,
@@ -148,7 +150,7 @@ async function fill(
     { ...options, connections: 1 },
     topic,
     batches,
-    new Tally(),
+    new LoadStats(),
     (error) => (failure ??= error),
   )
   load!.startCounted(rounds, options.inFlight)
@@ -160,12 +162,12 @@ async function fill(
 }
 
 async function measured(
-  shape: Shape,
+  shape: WorkloadShape,
   options: SaturateOptions,
   batchBytes: number,
-  open: (tally: Tally, onFailure: (error: Error) => void) => readonly Load[],
+  open: (tally: LoadStats, onFailure: (error: Error) => void) => readonly Load[],
 ): Promise<ShapeResult> {
-  const tally = new Tally()
+  const tally = new LoadStats()
   let fail: (error: Error) => void = () => {}
   const failed = new Promise<never>((_, reject) => (fail = reject))
   const probe = await StallProbe.open(options.address, options.pid)
@@ -209,12 +211,12 @@ function snapshot(pid: number | undefined): Snapshot {
 }
 
 function resultOf(
-  shape: Shape,
-  tally: Tally,
+  shape: WorkloadShape,
+  tally: LoadStats,
   batchBytes: number,
   before: Snapshot,
   after: Snapshot,
-): Omit<ShapeResult, keyof Waits> {
+): Omit<ShapeResult, keyof StallReport> {
   const seconds = (after.atMs - before.atMs) / 1000
   const serverCpu = after.serverCpuSeconds - before.serverCpuSeconds
   const known = (value: number): number | null => (Number.isNaN(value) ? null : value)

@@ -1,7 +1,7 @@
 import { CODEC_LZ4, CODEC_NONE, CODEC_ZSTD } from '@samsa/protocol'
 
 /** A workload shape: the request that a load generator sends repeatedly. */
-export interface Shape {
+export interface WorkloadShape {
   readonly name: string
   readonly kind: 'produce' | 'consume'
   readonly recordBytes: number
@@ -15,7 +15,7 @@ export interface Shape {
  * Workloads modeled on a Java producer with the default `batch.size` of 16 KiB: each request has one full batch per
  * partition.
  */
-export const SHAPES: readonly Shape[] = [
+export const SHAPES: readonly WorkloadShape[] = [
   shape('produce 1KiB p12', 'produce', 1024, 12, CODEC_NONE, 15),
   shape('produce 1KiB p1', 'produce', 1024, 1, CODEC_NONE, 15),
   shape('produce 100B p12', 'produce', 100, 12, CODEC_NONE, 150),
@@ -26,11 +26,11 @@ export const SHAPES: readonly Shape[] = [
 
 function shape(
   name: string,
-  kind: Shape['kind'],
+  kind: WorkloadShape['kind'],
   recordBytes: number,
   partitions: number,
   codec: number,
   recordsPerBatch: number,
-): Shape {
+): WorkloadShape {
   return { name, kind, recordBytes, partitions, codec, recordsPerBatch }
 }

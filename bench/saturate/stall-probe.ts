@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { ClientConnection } from '@samsa/client'
 import { apiVersionsApi, apiVersionsRequest } from '@samsa/protocol'
 import { connectTo } from '../starts/served-topic.ts'
-import { type LoopTime, loopTimeBetween, loopTimeOf, sleepingPlaceOf } from './process-stats.ts'
-import { securityOf, type Target } from './target.ts'
+import { type LoopTime, loopTimeBetween, loopTimeOf, readWaitChannel } from './process-stats.ts'
+import { securityOf, type LoadTarget } from './target.ts'
 
 export const STALL_MS_MIN = 50
 const INTERVAL_MS = 10
@@ -21,7 +21,7 @@ export interface Stall {
   readonly ownPauseMs: number
 }
 
-export interface Waits {
+export interface StallReport {
   readonly stalls: readonly Stall[]
   readonly longestWaitMs: number
 }
@@ -36,12 +36,12 @@ export class StallProbe {
     this.#pid = pid
   }
 
-  static async open(target: Target, pid?: number): Promise<StallProbe> {
+  static async open(target: LoadTarget, pid?: number): Promise<StallProbe> {
     return new StallProbe(await connectTo(target.port, target.host, securityOf(target)), pid)
   }
 
   /** Probes the broker until `work` settles. Rejects if `work` rejects. */
-  async during(work: Promise<unknown>): Promise<Waits> {
+  async during(work: Promise<unknown>): Promise<StallReport> {
     const state = { isDone: false }
     const done = (): void => void (state.isDone = true)
     work.then(done, done)
@@ -49,7 +49,7 @@ export class StallProbe {
     const stalls: Stall[] = []
     let longestWaitMs = 0
     while (!state.isDone) {
-      const wait = await this.#ask(beganMs)
+      const wait = await this.#probe(beganMs)
       longestWaitMs = Math.max(longestWaitMs, wait.tookMs)
       if (wait.tookMs > STALL_MS_MIN) stalls.push(wait)
       await delay(INTERVAL_MS)
@@ -62,7 +62,7 @@ export class StallProbe {
     this.#connection.close()
   }
 
-  async #ask(beganMs: number): Promise<Stall> {
+  async #probe(beganMs: number): Promise<Stall> {
     const pid = this.#pid
     const before = pid === undefined ? null : loopTimeOf(pid)
     const sentMs = performance.now()
@@ -74,7 +74,7 @@ export class StallProbe {
     }
     const timer = setInterval(() => {
       awake()
-      if (pid !== undefined) sleptIn = sleepingPlaceOf(pid) ?? sleptIn
+      if (pid !== undefined) sleptIn = readWaitChannel(pid) ?? sleptIn
     }, INTERVAL_MS)
     try {
       await this.#connection.send(apiVersionsApi, 0, apiVersionsRequest())

@@ -1,7 +1,7 @@
 const LATENCIES_MAX = 1_000_000
 
 /** Counts a load's requests, bytes and latencies. Only those between `begin` and `end` are counted. */
-export class Tally {
+export class LoadStats {
   payloadBytes: number
   requests: number
   #isCounting: boolean

@@ -4,7 +4,7 @@ import { createNodeDoors } from '@samsa/base/node'
 import { type ClientSecurity, readClientSecurity } from '@samsa/security'
 
 /** The address and TLS settings of the listener under load. */
-export interface Target extends Address {
+export interface LoadTarget extends Address {
   readonly tls?: TlsSettings | undefined
 }
 
@@ -12,7 +12,7 @@ export interface Target extends Address {
 export async function readTarget(
   address: Address,
   commandConfig: string | undefined,
-): Promise<Target> {
+): Promise<LoadTarget> {
   if (commandConfig === undefined) return address
   const parsed = parseProperties(await readFile(commandConfig, 'utf8'))
   if (!parsed.ok) throw new Error(`${commandConfig}: ${parsed.failure}`)
@@ -24,6 +24,6 @@ export async function readTarget(
   return { ...address, tls: tls?.() }
 }
 
-export function securityOf({ tls }: Target): ClientSecurity | undefined {
+export function securityOf({ tls }: LoadTarget): ClientSecurity | undefined {
   return tls && { tls: () => tls }
 }

@@ -3,12 +3,12 @@ import tls, { type EphemeralKeyInfo } from 'node:tls'
 import { parseArgs } from 'node:util'
 import { tlsClientOptions } from '@samsa/base/node'
 import { apiVersionsApi, apiVersionsRequest } from '@samsa/protocol'
-import { Figures } from '../cluster/figures.ts'
-import { machineText, writeSection } from '../compare/markdown.ts'
-import { numberOf } from '../number-option.ts'
-import { frameOf } from '../saturate/frame.ts'
+import { Measurements } from '../cluster/figures.ts'
+import { describeMachine, writeSection } from '../compare/markdown.ts'
+import { parseNumberOption } from '../number-option.ts'
+import { encodeFrame } from '../saturate/frame.ts'
 import { compareLogin } from './login.ts'
-import { type SecuredSide, withSecuredSides } from './secured-sides.ts'
+import { type SecuredBroker, withSecuredBrokers } from './secured-sides.ts'
 import { compareStorm } from './storm.ts'
 import { compareTraffic } from './traffic.ts'
 
@@ -53,11 +53,11 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
   const kinds = (['apache', 'samsa'] as const).filter((kind) => kind === (values.side ?? kind))
   if (kinds.length === 0 || positionals.some((name) => !cases.has(name))) throw new Error(USAGE)
   const amounts = {
-    rounds: numberOf('--rounds', values.rounds, 1),
-    roundSeconds: numberOf('--round-seconds', values['round-seconds'], 0.1),
-    warmSeconds: numberOf('--warm-seconds', values['warm-seconds'], 0),
-    stormSeconds: numberOf('--seconds', values.seconds, 1),
-    stormPerSecond: numberOf('--rate', values.rate, 1),
+    rounds: parseNumberOption('--rounds', values.rounds, 1),
+    roundSeconds: parseNumberOption('--round-seconds', values['round-seconds'], 0.1),
+    warmSeconds: parseNumberOption('--warm-seconds', values['warm-seconds'], 0),
+    stormSeconds: parseNumberOption('--seconds', values.seconds, 1),
+    stormPerSecond: parseNumberOption('--rate', values.rate, 1),
   }
   // Offer only X25519, which Java clients prefer. With Node's default list, the brokers would choose key exchanges
   // of different cost.
@@ -67,17 +67,19 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
     texts.push(text)
     process.stdout.write(`${text}\n\n`)
   }
-  const options = { kinds, overrides: values.override, profileFolder: values.profile }
-  await withSecuredSides(options, async (sides) => {
+  const options = { kinds, overrides: values.override, profileDirectory: values.profile }
+  await withSecuredBrokers(options, async (sides) => {
     const settings = values.override.map((one) => `With \`${one}\`.`)
     report(
-      [`${machineText()}.`, ...settings, ...(await Promise.all(sides.map(negotiatedText)))].join(
-        '\n',
-      ),
+      [
+        `${describeMachine()}.`,
+        ...settings,
+        ...(await Promise.all(sides.map(negotiatedText))),
+      ].join('\n'),
     )
     for (const [name, compare] of cases) {
       if (positionals.length > 0 && !positionals.includes(name)) continue
-      const figures = new Figures()
+      const figures = new Measurements()
       const caption = await compare({ ...amounts, sides }, figures)
       report(`${caption}\n\n${figures.table()}`)
     }
@@ -89,7 +91,7 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
  * Describes the TLS parameters that the broker negotiates with the login client. The traffic case gets the same
  * cipher.
  */
-async function negotiatedText({ name, ssl }: SecuredSide): Promise<string> {
+async function negotiatedText({ name, ssl }: SecuredBroker): Promise<string> {
   const socket = tls.connect({ host: ssl.host, port: ssl.port, ...tlsClientOptions(ssl.tls!) })
   const signal = AbortSignal.timeout(30_000)
   try {
@@ -101,7 +103,7 @@ async function negotiatedText({ name, ssl }: SecuredSide): Promise<string> {
       group ?? 'a key exchange that Node.js does not report',
     ]
     // Wait for a response, so that the server also finishes its handshake and does not log a failure.
-    socket.write(frameOf(apiVersionsApi, 0, apiVersionsRequest()))
+    socket.write(encodeFrame(apiVersionsApi, 0, apiVersionsRequest()))
     await once(socket, 'data', { signal })
     return `${name} negotiates ${parts.join(', ')}.`
   } finally {

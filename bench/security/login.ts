@@ -5,12 +5,12 @@ import { ClientConnection } from '@samsa/client'
 import { readClientSecurity } from '@samsa/security'
 import { eventually } from '@samsa/test/eventually'
 import { withAdmin } from '../cluster/clients.ts'
-import type { Figures } from '../cluster/figures.ts'
+import type { Measurements } from '../cluster/figures.ts'
 import { progress } from '../progress.ts'
 import { cpuSecondsOf } from '../saturate/process-stats.ts'
-import { Tally } from '../saturate/tally.ts'
-import { securityOf, type Target } from '../saturate/target.ts'
-import { type Plan, turnsOf } from './plan.ts'
+import { LoadStats } from '../saturate/tally.ts'
+import { securityOf, type LoadTarget } from '../saturate/target.ts'
+import { type SecurityBenchPlan, interleaveRounds } from './plan.ts'
 import { MECHANISM, SCRAM_MODULE } from './secured-sides.ts'
 
 const USER = 'bench'
@@ -20,10 +20,13 @@ const LISTENERS = [
 ] as const
 
 /** Connects and authenticates, and resolves with the elapsed milliseconds. */
-type LogIn = (target: Target) => Promise<number>
+type LogIn = (target: LoadTarget) => Promise<number>
 
 /** Measures repeated SCRAM logins, without and with TLS. Resolves with the table's caption. */
-export async function compareLogin(plan: Plan, figures: Figures): Promise<string> {
+export async function compareLogin(
+  plan: SecurityBenchPlan,
+  figures: Measurements,
+): Promise<string> {
   const password = randomUUID()
   const logIn = await newClient(password)
   for (const side of plan.sides) {
@@ -43,7 +46,7 @@ export async function compareLogin(plan: Plan, figures: Figures): Promise<string
       )
       progress(`${side.name}: ${protocol}: warmed up with ${requests} logins`)
     }
-    for (const side of turnsOf(plan)) {
+    for (const side of interleaveRounds(plan)) {
       const cpuBefore = cpuSecondsOf(side.pid)
       const tally = await repeat(logIn, side[listener], plan.roundSeconds / 2)
       const cpuMs = (cpuSecondsOf(side.pid) - cpuBefore) * 1000
@@ -80,8 +83,8 @@ async function newClient(password: string): Promise<LogIn> {
   }
 }
 
-async function repeat(logIn: LogIn, target: Target, seconds: number): Promise<Tally> {
-  const tally = new Tally()
+async function repeat(logIn: LogIn, target: LoadTarget, seconds: number): Promise<LoadStats> {
+  const tally = new LoadStats()
   tally.begin()
   const endMs = performance.now() + seconds * 1000
   while (performance.now() < endMs) tally.addLatency(await logIn(target))

@@ -1,7 +1,7 @@
-import type { SecuredSide } from './secured-sides.ts'
+import type { SecuredBroker } from './secured-sides.ts'
 
-export interface Plan {
-  readonly sides: readonly SecuredSide[]
+export interface SecurityBenchPlan {
+  readonly sides: readonly SecuredBroker[]
   readonly rounds: number
   readonly roundSeconds: number
   readonly warmSeconds: number
@@ -10,7 +10,7 @@ export interface Plan {
 }
 
 /** Returns the brokers in run order. The order is reversed in every other round. */
-export function turnsOf({ rounds, sides }: Plan): readonly SecuredSide[] {
+export function interleaveRounds({ rounds, sides }: SecurityBenchPlan): readonly SecuredBroker[] {
   return Array.from({ length: rounds }, (_, round) =>
     round % 2 === 0 ? sides : sides.toReversed(),
   ).flat()

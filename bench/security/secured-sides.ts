@@ -5,9 +5,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Address } from '@samsa/base'
 import { createCa, issueCertificate } from '@samsa/security/issuing'
-import { DELETE_AT_ONCE, peersKit, type Side, startApache, startSamsa } from '../compare/sides.ts'
+import {
+  DELETE_IMMEDIATELY,
+  peersKit,
+  type ComparedBroker,
+  startApache,
+  startSamsa,
+} from '../compare/sides.ts'
 import { progress } from '../progress.ts'
-import { readTarget, type Target } from '../saturate/target.ts'
+import { readTarget, type LoadTarget } from '../saturate/target.ts'
 
 export const HOST = '127.0.0.1'
 export const MECHANISM = 'SCRAM-SHA-512'
@@ -18,33 +24,33 @@ const LISTENERS = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL
 const PORTS = { first: 21_000, last: 22_000 }
 
 /** A broker with TLS and SASL listeners. `bootstrap` is its PLAINTEXT listener. */
-export interface SecuredSide extends Side {
+export interface SecuredBroker extends ComparedBroker {
   readonly isJvm: boolean
-  readonly ssl: Target
-  readonly saslPlaintext: Target
-  readonly saslSsl: Target
+  readonly ssl: LoadTarget
+  readonly saslPlaintext: LoadTarget
+  readonly saslSsl: LoadTarget
   /** Path of a client properties file for the `ssl` listener. */
   readonly commandConfig: string
 }
 
-export interface SidesOptions {
+export interface SecuredBrokerOptions {
   readonly kinds: readonly ('apache' | 'samsa')[]
   /** Server properties for every broker, as `KEY=VALUE`. */
   readonly overrides: readonly string[]
   /** Directory to which Samsa writes CPU profiles on shutdown. */
-  readonly profileFolder: string | undefined
+  readonly profileDirectory: string | undefined
 }
 
 /**
  * Starts one node of each kind with the same certificate and runs `use`. Removes the nodes afterwards, even if
  * `use` fails or the process is interrupted.
  */
-export async function withSecuredSides(
-  options: SidesOptions,
-  use: (sides: readonly SecuredSide[]) => Promise<void>,
+export async function withSecuredBrokers(
+  options: SecuredBrokerOptions,
+  use: (sides: readonly SecuredBroker[]) => Promise<void>,
 ): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
-  const starts: Promise<SecuredSide>[] = []
+  const starts: Promise<SecuredBroker>[] = []
   let removed: Promise<void> | undefined
   const remove = (): Promise<void> =>
     (removed ??= Promise.allSettled(starts.map(async (start) => (await start).stop())).then(() =>
@@ -69,14 +75,14 @@ export async function withSecuredSides(
 
 function writeCertificates(folder: string): void {
   const common = { nowMs: Date.now(), keyType: 'rsa' } as const
-  const authority = createCa({ ...common, subject: { CN: 'bench CA' } })
-  const { chain, key } = issueCertificate(authority, {
+  const ca = createCa({ ...common, subject: { CN: 'bench CA' } })
+  const { chain, key } = issueCertificate(ca, {
     ...common,
     subject: { CN: 'bench' },
     hosts: [HOST],
   })
   writeFileSync(join(folder, 'node.pem'), key + chain[0]!)
-  writeFileSync(join(folder, 'ca.pem'), authority.chain.join(''))
+  writeFileSync(join(folder, 'ca.pem'), ca.chain.join(''))
   const client = [
     'security.protocol=SSL',
     'ssl.truststore.type=PEM',
@@ -88,8 +94,8 @@ function writeCertificates(folder: string): void {
 async function startSide(
   kind: 'apache' | 'samsa',
   folder: string,
-  options: SidesOptions,
-): Promise<SecuredSide> {
+  options: SecuredBrokerOptions,
+): Promise<SecuredBroker> {
   const port = await firstOfFreePorts()
   const at = (name: (typeof LISTENERS)[number]): Address => ({
     host: HOST,
@@ -109,7 +115,7 @@ async function startSide(
         join(folder, kind),
         at('CONTROLLER').port,
         properties,
-        options.profileFolder,
+        options.profileDirectory,
       )
   return {
     ...side,
@@ -144,8 +150,8 @@ function startSamsaBroker(
   folder: string,
   controllerPort: number,
   properties: readonly string[],
-  profileFolder: string | undefined,
-): Promise<Side> {
+  profileDirectory: string | undefined,
+): Promise<ComparedBroker> {
   const file = `${folder}.properties`
   const own = [
     'process.roles=broker,controller',
@@ -153,13 +159,13 @@ function startSamsaBroker(
     'controller.listener.names=CONTROLLER',
     `controller.quorum.voters=1@${HOST}:${controllerPort}`,
     `log.dirs=${folder}`,
-    DELETE_AT_ONCE,
+    DELETE_IMMEDIATELY,
   ]
   writeFileSync(file, [...own, ...properties].join('\n'))
   return startSamsa(
     ['broker', 'start', file, '--format', `--cluster-id=${randomBytes(16).toString('base64url')}`],
     `${folder}.ready.json`,
-    profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileFolder}`],
+    profileDirectory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileDirectory}`],
   )
 }
 

@@ -4,19 +4,19 @@
  */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
-import { paced } from '../cluster/paced.ts'
+import { callAtFixedRate } from '../cluster/paced.ts'
 import { ownCpuSeconds } from '../saturate/process-stats.ts'
 import { LightHandshake } from './light-handshake.ts'
 
 const HOST = '127.0.0.1'
 
-export interface StormOrder {
+export interface StormOptions {
   /** A loopback port, or 'sink' for a server in this process that closes each connection after the ClientHello. */
   readonly port: number | 'sink'
   readonly perSecond: number
   readonly seconds: number
   /** A handshake that takes longer than this is abandoned. */
-  readonly patienceMs: number
+  readonly handshakeMsMax: number
 }
 
 type Outcome = 'completed' | 'closed' | 'abandoned'
@@ -40,7 +40,7 @@ async function openSink(): Promise<number> {
 
 const handshake = new LightHandshake()
 
-function shakeHands(port: number, patienceMs: number): Promise<Outcome> {
+function runHandshake(port: number, handshakeMsMax: number): Promise<Outcome> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: HOST, port, noDelay: true })
     const exchange = handshake.exchange()
@@ -49,7 +49,7 @@ function shakeHands(port: number, patienceMs: number): Promise<Outcome> {
     const timer = setTimeout(() => {
       resolve('abandoned')
       socket.destroy()
-    }, patienceMs)
+    }, handshakeMsMax)
     socket.on('data', (bytes: Buffer) => {
       const finished = exchange.next(bytes).value
       if (finished === undefined) return
@@ -70,17 +70,17 @@ function shakeHands(port: number, patienceMs: number): Promise<Outcome> {
 
 async function storm(
   port: number,
-  { patienceMs, perSecond, seconds }: StormOrder,
+  { handshakeMsMax, perSecond, seconds }: StormOptions,
 ): Promise<StormResult> {
   const counts = { completed: 0, closed: 0, abandoned: 0 }
   const handshakes: Promise<unknown>[] = []
   const [beganMs, cpuBefore] = [performance.now(), ownCpuSeconds()]
   let lateMs = 0
-  await paced(perSecond, seconds, () => {
+  await callAtFixedRate(perSecond, seconds, () => {
     const atMs = performance.now() - beganMs
     if (atMs > seconds * 1000) return
     lateMs = Math.max(lateMs, atMs - (handshakes.length * 1000) / perSecond)
-    handshakes.push(shakeHands(port, patienceMs).then((outcome) => counts[outcome]++))
+    handshakes.push(runHandshake(port, handshakeMsMax).then((outcome) => counts[outcome]++))
   })
   const cores = (ownCpuSeconds() - cpuBefore) / seconds
   await Promise.all(handshakes)
@@ -88,7 +88,7 @@ async function storm(
 }
 
 process.once('disconnect', () => process.exit())
-const [order] = (await once(process, 'message')) as [StormOrder]
-const aim = order.port === 'sink' ? await openSink() : order.port
+const [order] = (await once(process, 'message')) as [StormOptions]
+const targetPort = order.port === 'sink' ? await openSink() : order.port
 process.send!('begins')
-process.send!(await storm(aim, order))
+process.send!(await storm(targetPort, order))

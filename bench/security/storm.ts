@@ -1,26 +1,29 @@
 import { fork } from 'node:child_process'
 import { on } from 'node:events'
 import { eventually } from '@samsa/test/eventually'
-import type { Figures } from '../cluster/figures.ts'
-import { paced } from '../cluster/paced.ts'
+import type { Measurements } from '../cluster/figures.ts'
+import { callAtFixedRate } from '../cluster/paced.ts'
 import { progress } from '../progress.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
-import { batchOf } from '../saturate/payload.ts'
+import { buildShapeBatch } from '../saturate/payload.ts'
 import { cpuSecondsOf, residentMegabytesOf } from '../saturate/process-stats.ts'
 import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
 import { SHAPES } from '../saturate/shapes.ts'
-import { Tally } from '../saturate/tally.ts'
-import type { Plan } from './plan.ts'
-import type { SecuredSide } from './secured-sides.ts'
-import type { StormOrder, StormResult } from './storm-process.ts'
+import { LoadStats } from '../saturate/tally.ts'
+import type { SecurityBenchPlan } from './plan.ts'
+import type { SecuredBroker } from './secured-sides.ts'
+import type { StormOptions, StormResult } from './storm-process.ts'
 
 const TOPIC = 'healthy'
 const REQUESTS_PER_SECOND = 500
-const PATIENCE_MS = 5000
-const ANSWERS_MS_MAX = 120_000
+const HANDSHAKE_MS_MAX = 5000
+const RESPONSES_MS_MAX = 120_000
 
 /** Measures a normal client's latency before and during a TLS handshake storm. Resolves with the table's caption. */
-export async function compareStorm(plan: Plan, figures: Figures): Promise<string> {
+export async function compareStorm(
+  plan: SecurityBenchPlan,
+  figures: Measurements,
+): Promise<string> {
   for (const side of plan.sides) {
     const topics = await BenchTopics.open(side.ssl)
     await topics.create(TOPIC, 1).finally(() => topics.close())
@@ -28,20 +31,20 @@ export async function compareStorm(plan: Plan, figures: Figures): Promise<string
   }
   return [
     `A storm of ${plan.stormPerSecond} TLS 1.3 connections (X25519, AES-128-GCM) per second for ` +
-      `${plan.stormSeconds} s; a handshake is abandoned after ${PATIENCE_MS / 1000} s.`,
+      `${plan.stormSeconds} s; a handshake is abandoned after ${HANDSHAKE_MS_MAX / 1000} s.`,
     `The times are round trips of a client that sends ${REQUESTS_PER_SECOND} Produce requests of 1 KiB per second to the same listener.`,
     'In the control phase, the storm targets a dummy server that closes each connection after the ClientHello.',
   ].join('\n')
 }
 
 async function measureSide(
-  side: SecuredSide,
-  plan: Plan,
+  side: SecuredBroker,
+  plan: SecurityBenchPlan,
   add: (figure: string, value: number) => void,
 ): Promise<void> {
   const { stormPerSecond: perSecond, stormSeconds: seconds, warmSeconds } = plan
-  const order = { port: side.ssl.port, perSecond, seconds, patienceMs: PATIENCE_MS }
-  const addTimes = (phase: string, tally: Tally): void => {
+  const order = { port: side.ssl.port, perSecond, seconds, handshakeMsMax: HANDSHAKE_MS_MAX }
+  const addTimes = (phase: string, tally: LoadStats): void => {
     add(`${phase}: p50 ms`, tally.quantile(0.5))
     add(`${phase}: p99 ms`, tally.quantile(0.99))
     add(`${phase}: max ms`, tally.quantile(1))
@@ -75,13 +78,13 @@ async function measureSide(
 }
 
 interface Timed<Result> {
-  readonly tally: Tally
+  readonly tally: LoadStats
   readonly result: Result
 }
 
 function underStorm(
-  side: SecuredSide,
-  order: StormOrder,
+  side: SecuredBroker,
+  order: StormOptions,
 ): Promise<Timed<StormResult & { readonly serverCores: number }>> {
   return roundTrips(side, async (send) => {
     const child = fork(new URL('storm-process.ts', import.meta.url))
@@ -109,11 +112,11 @@ function underStorm(
  * responses.
  */
 async function roundTrips<Result>(
-  side: SecuredSide,
+  side: SecuredBroker,
   use: (send: (seconds: number) => Promise<void>) => Promise<Result>,
 ): Promise<Timed<Result>> {
-  const batch = batchOf({ ...SHAPES[0]!, recordBytes: 1024, recordsPerBatch: 1 }, 0)
-  const tally = new Tally()
+  const batch = buildShapeBatch({ ...SHAPES[0]!, recordBytes: 1024, recordsPerBatch: 1 }, 0)
+  const tally = new LoadStats()
   let failure: Error | undefined
   const load = new ProduceLoad(
     side.ssl,
@@ -127,16 +130,16 @@ async function roundTrips<Result>(
     sent++
     load.sendOne()
   }
-  const isAnswered = (): true | undefined => {
+  const hasAllResponses = (): true | undefined => {
     if (failure !== undefined) throw failure
     return load.accepted === sent || undefined
   }
   try {
     sendOne()
-    await eventually(`${side.name} responds to the first request`, isAnswered)
+    await eventually(`${side.name} responds to the first request`, hasAllResponses)
     tally.begin()
-    const result = await use((seconds) => paced(REQUESTS_PER_SECOND, seconds, sendOne))
-    await eventually(`${side.name} responds to all requests`, isAnswered, ANSWERS_MS_MAX)
+    const result = await use((seconds) => callAtFixedRate(REQUESTS_PER_SECOND, seconds, sendOne))
+    await eventually(`${side.name} responds to all requests`, hasAllResponses, RESPONSES_MS_MAX)
     return { tally, result }
   } finally {
     load.destroy()

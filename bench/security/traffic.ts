@@ -1,20 +1,23 @@
-import type { Figures } from '../cluster/figures.ts'
+import type { Measurements } from '../cluster/figures.ts'
 import { runSaturate } from '../compare/saturation.ts'
 import { progress } from '../progress.ts'
 import type { ShapeResult } from '../saturate/run-shape.ts'
-import { type Plan, turnsOf } from './plan.ts'
-import type { SecuredSide } from './secured-sides.ts'
+import { type SecurityBenchPlan, interleaveRounds } from './plan.ts'
+import type { SecuredBroker } from './secured-sides.ts'
 
 const KINDS = ['produce', 'consume'] as const
 /** Each load's topic is deleted afterwards, so short warm-up loads keep the disk from filling up. */
 const WARM_LOAD_SECONDS_MAX = 7.5
 
 /** Saturates the SSL listeners. Resolves with the table's caption. */
-export async function compareTraffic(plan: Plan, figures: Figures): Promise<string> {
+export async function compareTraffic(
+  plan: SecurityBenchPlan,
+  figures: Measurements,
+): Promise<string> {
   const { roundSeconds, warmSeconds } = plan
   for (const side of plan.sides) await warmUp(side, side.isJvm ? warmSeconds : warmSeconds / 6)
   for (const kind of KINDS) {
-    for (const side of turnsOf(plan)) {
+    for (const side of interleaveRounds(plan)) {
       const result = await load(side, kind, roundSeconds, roundSeconds / 4)
       // A round without responses yields NaN, which arrives as null in JSON.
       const add = (figure: string, value: number | null): void =>
@@ -28,7 +31,7 @@ export async function compareTraffic(plan: Plan, figures: Figures): Promise<stri
   return `TLS traffic at saturation: records of 1 KiB, 12 partitions, interleaved rounds of ${roundSeconds} s.`
 }
 
-async function warmUp(side: SecuredSide, seconds: number): Promise<void> {
+async function warmUp(side: SecuredBroker, seconds: number): Promise<void> {
   const count = Math.ceil(seconds / KINDS.length / WARM_LOAD_SECONDS_MAX)
   for (let turn = 1; turn <= count; turn++) {
     for (const kind of KINDS) {
@@ -40,7 +43,7 @@ async function warmUp(side: SecuredSide, seconds: number): Promise<void> {
 }
 
 function load(
-  { commandConfig, pid, ssl }: SecuredSide,
+  { commandConfig, pid, ssl }: SecuredBroker,
   kind: string,
   seconds: number,
   leadInSeconds: number,

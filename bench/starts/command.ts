@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util'
 import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage } from '@samsa/broker/server'
 import { median } from '../median.ts'
-import { machineText, markdownTable, writeSection } from '../compare/markdown.ts'
+import { describeMachine, markdownTable, writeSection } from '../compare/markdown.ts'
 import { createTopic, fill, freePort } from './served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from './started-broker.ts'
 
@@ -75,7 +75,7 @@ export async function starts(args: readonly string[]): Promise<void> {
       row('resident memory per idle partition, KB', resident, kilobytes),
       ['heap and buffers per idle partition, KB', '', kilobytes(held), ''],
     ]
-    const text = `Medians of ${rounds} rounds. ${machineText()}.\n\n${markdownTable(rows)}`
+    const text = `Medians of ${rounds} rounds. ${describeMachine()}.\n\n${markdownTable(rows)}`
     process.stdout.write(`${text}\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, 'starts', text)
   } finally {
@@ -91,7 +91,7 @@ async function afterKills(
   partitions: number,
 ): Promise<StartFigures> {
   const directory = await format(folder, 'killed')
-  const writer = await makeTopic(directory, partitions)
+  const writer = await startWithTopic(directory, partitions)
   const bytesEach = (gigabytes * 1e9) / partitions
   const batchesEach = Math.ceil(bytesEach / (BATCH_RECORDS * RECORD_BYTES))
   await fill(directory.port, TOPIC, partitions, batchesEach, RECORD_BYTES)
@@ -104,7 +104,7 @@ async function afterKills(
       await broker.kill()
       start[side].push(broker.startMs)
       load[side].push(broker.loadMs)
-      tell(`after a kill, ${round + 1}/${rounds}`, side, broker)
+      reportProgress(`after a kill, ${round + 1}/${rounds}`, side, broker)
     }
   }
   rmSync(directory.path, { recursive: true, force: true })
@@ -120,10 +120,10 @@ interface CleanFigures {
 
 async function afterStops(folder: string, rounds: number, idle: number): Promise<CleanFigures> {
   const [full, small] = [await format(folder, 'idle'), await format(folder, 'small')]
-  const writer = await makeTopic(full, idle)
+  const writer = await startWithTopic(full, idle)
   await fill(full.port, TOPIC, idle, 1, 10)
   await writer.stop()
-  await (await makeTopic(small, 1)).stop()
+  await (await startWithTopic(small, 1)).stop()
   const [start, load, resident] = [none(), none(), none()]
   const held: number[] = []
   for (let round = 0; round < rounds; round++) {
@@ -134,7 +134,7 @@ async function afterStops(folder: string, rounds: number, idle: number): Promise
       load[side].push(after.loadMs)
       resident[side].push(after.resident - before.resident)
       if (side === 'samsa') held.push(after.held - before.held)
-      tell(`after a stop, ${round + 1}/${rounds}`, side, after)
+      reportProgress(`after a stop, ${round + 1}/${rounds}`, side, after)
     }
   }
   return { clean: { start, load }, resident, held: median(held) }
@@ -169,7 +169,10 @@ async function format(folder: string, name: string): Promise<DataDirectory> {
 }
 
 /** Starts Samsa on a new directory and creates the empty topic. */
-async function makeTopic(directory: DataDirectory, partitions: number): Promise<StartedBroker> {
+async function startWithTopic(
+  directory: DataDirectory,
+  partitions: number,
+): Promise<StartedBroker> {
   const broker = await StartedBroker.start('samsa', directory, TOPIC, 0)
   await createTopic(directory.port, TOPIC, partitions)
   return broker
@@ -180,7 +183,7 @@ function row(what: string, figures: Figures, show: (value: number) => string): s
   return [what, show(theirs), show(ours), (ours / theirs).toFixed(2)]
 }
 
-function tell(
+function reportProgress(
   what: string,
   side: BrokerName,
   { startMs, loadMs }: Pick<StartedBroker, 'startMs' | 'loadMs'>,

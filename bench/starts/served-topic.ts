@@ -47,7 +47,7 @@ export function connectTo(
 }
 
 /** Resolves once Metadata reports a leader for every partition. Rejects if `isAlive` returns false first. */
-export async function whenServing(
+export async function waitUntilServing(
   port: number,
   topic: string,
   partitions: number,
@@ -89,7 +89,7 @@ export async function createTopic(port: number, name: string, partitions: number
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }
   connection.close()
-  await whenServing(port, name, partitions, () => true)
+  await waitUntilServing(port, name, partitions, () => true)
 }
 
 /** Writes `batchesEach` batches to every partition. Each batch has 16 records of `recordBytes`. */

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { peersKit } from '../compare/sides.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
-import { whenServing } from './served-topic.ts'
+import { waitUntilServing } from './served-topic.ts'
 
 export type BrokerName = 'samsa' | 'apache'
 
@@ -49,8 +49,8 @@ export class StartedBroker {
   readonly #child: ChildProcess
   readonly #memoryFile: string
 
-  private constructor(startMs: number, said: string, child: ChildProcess, memoryFile: string) {
-    const [, theirs, ours] = LOADED.exec(said) ?? []
+  private constructor(startMs: number, output: string, child: ChildProcess, memoryFile: string) {
+    const [, theirs, ours] = LOADED.exec(output) ?? []
     this.startMs = startMs
     this.loadMs = Number(theirs ?? ours)
     this.#child = child
@@ -86,18 +86,18 @@ export class StartedBroker {
     const end = (): void => endGroup(child, 'SIGKILL')
     process.once('exit', end)
     child.once('exit', () => process.removeListener('exit', end))
-    let said = ''
+    let output = ''
     for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (text: string) => (said += text))
+      stream.setEncoding('utf8').on('data', (text: string) => (output += text))
     }
     try {
-      await whenServing(directory.port, topic, partitions, () => child.exitCode === null)
+      await waitUntilServing(directory.port, topic, partitions, () => child.exitCode === null)
     } catch (error) {
-      throw new Error(`${name} failed to start. Its last output: ${said.slice(-2000)}`, {
+      throw new Error(`${name} failed to start. Its last output: ${output.slice(-2000)}`, {
         cause: error,
       })
     }
-    return new StartedBroker(performance.now() - startMs, said, child, memoryFile)
+    return new StartedBroker(performance.now() - startMs, output, child, memoryFile)
   }
 
   get residentMegabytes(): number {

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { spreadOver, withAdmin, withTopic } from '../cluster/clients.ts'
-import { Figures } from '../cluster/figures.ts'
+import { assignRoundRobin, withAdmin, withTopic } from '../cluster/clients.ts'
+import { Measurements } from '../cluster/figures.ts'
 import { loadLeaders } from '../cluster/leader-load.ts'
-import { machineText, writeSection } from '../compare/markdown.ts'
+import { describeMachine, writeSection } from '../compare/markdown.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { StallProbe } from '../saturate/stall-probe.ts'
 import { type DevProcess, withDevProcess } from './dev-process.ts'
@@ -33,7 +33,7 @@ export async function threads(args: readonly string[]): Promise<void> {
     },
   })
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
-  const figures = new Figures()
+  const figures = new Measurements()
   const add: Add = (figure, value) => figures.add('Samsa', figure, value)
   // An unmeasured first start builds the bundle if necessary and fills the code cache.
   await withDevProcess(3, () => delay(IDLE_MS))
@@ -54,7 +54,7 @@ export async function threads(args: readonly string[]): Promise<void> {
     }
     await withDevProcess(2, (dev) => blockOne(dev, add), [`--import=${blocker}`])
   }
-  const text = `${figures.table()}\n\n${machineText()}.`
+  const text = `${figures.table()}\n\n${describeMachine()}.`
   process.stdout.write(`${text}\n`)
   if (values.markdown !== undefined) writeSection(values.markdown, 'threads', text)
 }
@@ -66,7 +66,7 @@ async function warmCost(
   megabytesPerSecond: number,
 ): Promise<number> {
   const load = () =>
-    withTopic(bootstrap, spreadOver(ids, 12, 1), (topic, admin) =>
+    withTopic(bootstrap, assignRoundRobin(ids, 12, 1), (topic, admin) =>
       loadLeaders(topic, admin, { pids: [pid], seconds: LOAD_SECONDS, megabytesPerSecond }),
     )
   await load()
