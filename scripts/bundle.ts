@@ -36,19 +36,19 @@ const settings = ['pnpm-lock.yaml', 'scripts/bundle.ts', 'scripts/bundle/options
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** Writes a file atomically. `modified` becomes its mtime and is the time when the inputs were read. */
-function put(path: string, contents: string | Uint8Array, modified: Date): void {
-  const draft = join(dirname(path), `.${basename(path)}.${process.pid}`)
-  writeFileSync(draft, contents)
-  utimesSync(draft, modified, modified)
-  renameSync(draft, path)
+function writeAtomically(path: string, contents: string | Uint8Array, modified: Date): void {
+  const temporaryPath = join(dirname(path), `.${basename(path)}.${process.pid}`)
+  writeFileSync(temporaryPath, contents)
+  utimesSync(temporaryPath, modified, modified)
+  renameSync(temporaryPath, path)
 }
 
-function inputsOf(sources: readonly string[]): string {
+function formatInputList(sources: readonly string[]): string {
   const ours = sources.filter((path) => !path.includes('node_modules/'))
   const manifests = new Set(
     ours
       .flatMap((path) => /^packages\/[^/]+\//.exec(path)?.[0] ?? [])
-      .map((folder) => `${folder}package.json`),
+      .map((directory) => `${directory}package.json`),
   )
   return [...settings, ...manifests, ...ours].join('\n')
 }
@@ -68,11 +68,15 @@ async function bundleOne({ entry, bundle, companions }: Binary): Promise<void> {
     sourcemap: 'linked',
   })
   mkdirSync(dirname(out), { recursive: true })
-  put(out.replace(/\.cjs$/, '.inputs'), inputsOf(Object.keys(metafile.inputs)), started)
+  writeAtomically(
+    out.replace(/\.cjs$/, '.inputs'),
+    formatInputList(Object.keys(metafile.inputs)),
+    started,
+  )
   // Write the source maps first and the main bundle last, so that all files it needs exist once it does.
   const rank = ({ path }: OutputFile) => (path === out ? 2 : path.endsWith('.map') ? 0 : 1)
   for (const file of outputFiles.toSorted((one, other) => rank(one) - rank(other))) {
-    put(file.path, file.contents, started)
+    writeAtomically(file.path, file.contents, started)
   }
   process.stdout.write(`${bundle}: ${Math.round(statSync(out).size / 1024)} KiB\n`)
 }

@@ -22,7 +22,7 @@ const RUN_MS_MAX = 1_000
 const FAILURES_MAX = 5
 
 /** Mulberry32 PRNG: good enough for choosing bytes, and deterministic across platforms. */
-function generator(seed: number): () => number {
+function createRandom(seed: number): () => number {
   let state = seed
   return () => {
     state = (state + 0x6d2b79f5) | 0
@@ -32,7 +32,7 @@ function generator(seed: number): () => number {
   }
 }
 
-const next = generator(seed)
+const next = createRandom(seed)
 const samples = goldenSamples()
 
 function pick<Item>(items: readonly Item[]): Item {
@@ -48,7 +48,7 @@ function mutations(): readonly Mutation[] {
 }
 
 /** Returns a fuzz input: random bytes (1 in 16), two messages spliced together (1 in 16), or a mutated message. */
-function bytesFor({ bytes }: Sample): Uint8Array {
+function createInput({ bytes }: Sample): Uint8Array {
   const kind = next() & 15
   if (kind === 0) return Uint8Array.from({ length: next() % 200 }, () => next())
   if (kind > 1) return mutate(bytes, mutations())
@@ -64,15 +64,15 @@ let failures = 0
 let slowestMs = 0
 for (let run = 0; run < runs && failures < FAILURES_MAX; run++) {
   const sample = pick(samples)
-  const bytes = bytesFor(sample)
+  const bytes = createInput(sample)
   const began = performance.now()
-  const why = checkHostile(sample.codec, sample.version, bytes)
+  const failure = checkHostile(sample.codec, sample.version, bytes)
   const ms = performance.now() - began
   slowestMs = Math.max(slowestMs, ms)
-  if (why === null && ms <= RUN_MS_MAX) continue
+  if (failure === null && ms <= RUN_MS_MAX) continue
   failures++
   process.stdout.write(
-    `FAIL run ${run} of seed ${seedText}, ${sample.name}: ${why ?? `took ${ms.toFixed(0)} ms`}\n` +
+    `FAIL run ${run} of seed ${seedText}, ${sample.name}: ${failure ?? `took ${ms.toFixed(0)} ms`}\n` +
       `${Buffer.from(bytes).toString('hex').slice(0, 4_000)}\n`,
   )
 }

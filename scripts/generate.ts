@@ -39,34 +39,34 @@ async function generate(target: string): Promise<number> {
     { cwd: target, encoding: 'utf8' },
   )
   if (format.status !== 0) {
-    const said = `${format.stdout}${format.stderr}`
-    throw new Error(`oxfmt could not format the generated code:\n${said}`)
+    const output = `${format.stdout}${format.stderr}`
+    throw new Error(`oxfmt could not format the generated code:\n${output}`)
   }
   return files.size
 }
 
 /** Compares freshly generated files with the committed ones; returns 1 if they differ. */
 async function check(): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-generated-'))
+  const directory = mkdtempSync(join(tmpdir(), 'samsa-generated-'))
   try {
-    const fresh = join(folder, 'generated')
+    const fresh = join(directory, 'generated')
     await generate(fresh)
     const stale = differences(contents(fresh), contents(committed))
     for (const path of stale) process.stderr.write(`${path} is stale: run pnpm generate\n`)
     return stale.length === 0 ? 0 : 1
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   }
 }
 
 /** Reads all files below a directory into a map from relative path to text. */
-function contents(folder: string): ReadonlyMap<string, string> {
-  const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
+function contents(directory: string): ReadonlyMap<string, string> {
+  const entries = readdirSync(directory, { recursive: true, withFileTypes: true })
   return new Map(
     entries
       .filter((entry) => entry.isFile())
       .map((entry) => join(entry.parentPath, entry.name))
-      .map((path) => [path.slice(folder.length + 1), readFileSync(path, 'utf8')]),
+      .map((path) => [path.slice(directory.length + 1), readFileSync(path, 'utf8')]),
   )
 }
 

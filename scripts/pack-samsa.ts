@@ -6,16 +6,16 @@ import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildPackage } from './package/build-package.ts'
-import { tarball } from './package/tarball.ts'
+import { createTarball } from './package/tarball.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const called = process.env['INIT_CWD'] ?? process.cwd()
-const folder = resolve(called, process.argv[2] ?? '.')
+const callerDirectory = process.env['INIT_CWD'] ?? process.cwd()
+const directory = resolve(callerDirectory, process.argv[2] ?? '.')
 
 const files = await buildPackage(root)
 const { version } = JSON.parse(String(files.get('package.json'))) as { version: string }
-const path = join(folder, `samsa-${version}.tgz`)
-const packed = tarball(files)
+const path = join(directory, `samsa-${version}.tgz`)
+const packed = createTarball(files)
 writeFileSync(path, packed)
 const unpackedBytes = [...files.values()].reduce((sum, file) => sum + Buffer.byteLength(file), 0)
 const kib = (bytes: number): string => `${Math.round(bytes / 1024)} KiB`

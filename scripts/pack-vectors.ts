@@ -7,17 +7,17 @@ import { dirname, join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { constants, zstdCompressSync } from 'node:zlib'
 
-const [folder] = process.argv.slice(2)
-if (folder === undefined) {
+const [directory] = process.argv.slice(2)
+if (directory === undefined) {
   process.stderr.write('Missing directory. Usage: node scripts/pack-vectors.ts DIR\n')
   process.exit(2)
 }
-const files = readdirSync(folder, { recursive: true, withFileTypes: true })
+const files = readdirSync(directory, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile())
   .map((entry) => join(entry.parentPath, entry.name))
   .toSorted()
 const texts = files.map((file) => [
-  file.slice(join(folder, sep).length).replaceAll(sep, '/'),
+  file.slice(join(directory, sep).length).replaceAll(sep, '/'),
   readFileSync(file, 'utf8'),
 ])
 const target = fileURLToPath(

@@ -9,47 +9,61 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { closing, noOutcome, OUTCOME_FILE, sum, type Outcome } from './test/outcome.ts'
+import {
+  formatSummary,
+  zeroCounts,
+  OUTCOME_FILE,
+  addCounts,
+  type TestCounts,
+} from './test/outcome.ts'
 import { runCommand, TIMED_OUT } from './test/run-command.ts'
-import { checkMinutesMax, checks, groups, type Check, type Group } from './test/stages.ts'
+import {
+  checkMinutesMax,
+  listChecks,
+  listGroups,
+  type StaticCheck,
+  type TestGroup,
+} from './test/stages.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-function say(line: string): void {
+function print(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-async function runCheck({ name, command }: Check): Promise<Outcome> {
+async function runCheck({ name, command }: StaticCheck): Promise<TestCounts> {
   const options = { root, minutesMax: checkMinutesMax, output: 'capture' } as const
   const { exitCode, output, seconds } = await runCommand(command, options)
   const passed = exitCode === 0
-  say(`${passed ? 'ok  ' : 'FAIL'} ${name} (${seconds.toFixed(1)} s)`)
-  if (!passed) say(output.trimEnd())
-  return { ...noOutcome, passed: passed ? 1 : 0, failed: passed ? 0 : 1 }
+  print(`${passed ? 'ok  ' : 'FAIL'} ${name} (${seconds.toFixed(1)} s)`)
+  if (!passed) print(output.trimEnd())
+  return { ...zeroCounts, passed: passed ? 1 : 0, failed: passed ? 0 : 1 }
 }
 
 /**
  * Reads the outcome file that the group's reporter wrote. A non-zero exit code without a reported failure counts as
  * one failure.
  */
-function outcomeOf(group: Group, file: string, exitCode: number): Outcome {
-  const left = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Outcome) : noOutcome
-  if (exitCode === 0 || left.failed > 0) return left
-  const why =
+function readOutcome(group: TestGroup, file: string, exitCode: number): TestCounts {
+  const reported = existsSync(file)
+    ? (JSON.parse(readFileSync(file, 'utf8')) as TestCounts)
+    : zeroCounts
+  if (exitCode === 0 || reported.failed > 0) return reported
+  const reason =
     exitCode === TIMED_OUT ? `timed out after ${group.minutesMax} minutes` : `exit ${exitCode}`
-  say(`FAIL ${group.name}: ${why}`)
-  return { ...left, failed: 1 }
+  print(`FAIL ${group.name}: ${reason}`)
+  return { ...reported, failed: 1 }
 }
 
 /** A background group runs at the lowest priority, and prints its output once `foreground` has finished. */
 async function runGroup(
-  group: Group,
-  folder: string,
+  group: TestGroup,
+  directory: string,
   foreground?: Promise<unknown>,
-): Promise<Outcome> {
+): Promise<TestCounts> {
   const isBackground = foreground !== undefined
-  if (!isBackground) say(`\n-- ${group.name}`)
-  const file = join(folder, `${group.name}.json`)
+  if (!isBackground) print(`\n-- ${group.name}`)
+  const file = join(directory, `${group.name}.json`)
   const command = ['vitest', 'run', '--project', group.name] as const
   const { exitCode, output, seconds } = await runCommand(command, {
     root,
@@ -59,46 +73,46 @@ async function runGroup(
     environment: { [OUTCOME_FILE]: file },
   })
   await foreground
-  if (isBackground) say(`\n-- ${group.name}\n${output}`)
-  const outcome = outcomeOf(group, file, exitCode)
+  if (isBackground) print(`\n-- ${group.name}\n${output}`)
+  const outcome = readOutcome(group, file, exitCode)
   const { passed, failed, skipped } = outcome
-  say(`${group.name}: ${passed}/${failed}/${skipped} in ${seconds.toFixed(1)} s`)
+  print(`${group.name}: ${passed}/${failed}/${skipped} in ${seconds.toFixed(1)} s`)
   return outcome
 }
 
-async function runInOrder(stages: readonly (() => Promise<Outcome>)[]): Promise<Outcome> {
-  let total = noOutcome
-  for (const run of stages) total = sum(total, await run())
+async function runInOrder(stages: readonly (() => Promise<TestCounts>)[]): Promise<TestCounts> {
+  let total = zeroCounts
+  for (const run of stages) total = addCounts(total, await run())
   return total
 }
 
 async function main(wanted: readonly string[]): Promise<void> {
-  const known = ['check', ...groups(root).map(({ name }) => name)]
+  const known = ['check', ...listGroups(root).map(({ name }) => name)]
   const unknown = wanted.find((name) => !known.includes(name))
   if (unknown !== undefined) {
     process.stderr.write(`Unknown test group ${unknown}. The groups are: ${known.join(', ')}.\n`)
     process.exit(2)
   }
   const isWanted = (name: string) => wanted.length === 0 || wanted.includes(name)
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-test-'))
-  const selected = groups(root).filter(({ name }) => isWanted(name))
+  const directory = mkdtempSync(join(tmpdir(), 'samsa-test-'))
+  const selected = listGroups(root).filter(({ name }) => isWanted(name))
   const background = wanted.length === 1 ? [] : selected.filter(({ isSimulated }) => isSimulated)
   try {
     const foreground = runInOrder([
-      ...(isWanted('check') ? checks(root) : []).map((check) => () => runCheck(check)),
+      ...(isWanted('check') ? listChecks(root) : []).map((check) => () => runCheck(check)),
       ...selected
         .filter((group) => !background.includes(group))
-        .map((group) => () => runGroup(group, folder)),
+        .map((group) => () => runGroup(group, directory)),
     ])
     const outcomes = await Promise.all([
       foreground,
-      ...background.map((group) => runGroup(group, folder, foreground)),
+      ...background.map((group) => runGroup(group, directory, foreground)),
     ])
-    const total = outcomes.reduce(sum)
-    process.stdout.write(`\n${closing(total)}`)
+    const total = outcomes.reduce(addCounts)
+    process.stdout.write(`\n${formatSummary(total)}`)
     process.exitCode = total.failed > 0 ? 1 : 0
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   }
 }
 

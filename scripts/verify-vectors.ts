@@ -10,23 +10,23 @@ import { newOutcome, verifyFile } from '@samsa/protocol/vectors'
 const FAILURES_SHOWN = 20
 const WHY_LENGTH_MAX = 1_500
 
-const [folder] = process.argv.slice(2).filter((word) => word !== '--')
-if (folder === undefined) {
+const [directory] = process.argv.slice(2).filter((word) => word !== '--')
+if (directory === undefined) {
   process.stderr.write('Missing directory. Usage: pnpm verify:vectors DIR\n')
   process.exit(2)
 }
-if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
-  process.stderr.write(`${folder} is not a directory. Usage: pnpm verify:vectors DIR\n`)
+if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
+  process.stderr.write(`${directory} is not a directory. Usage: pnpm verify:vectors DIR\n`)
   process.exit(2)
 }
-const files = readdirSync(folder, { recursive: true, withFileTypes: true })
+const files = readdirSync(directory, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile())
-  .map((entry) => join(entry.parentPath, entry.name).slice(join(folder, sep).length))
+  .map((entry) => join(entry.parentPath, entry.name).slice(join(directory, sep).length))
   .toSorted()
 
 const outcome = newOutcome()
 for (const file of files) {
-  verifyFile(outcome, file.replaceAll(sep, '/'), readFileSync(join(folder, file), 'utf8'))
+  verifyFile(outcome, file.replaceAll(sep, '/'), readFileSync(join(directory, file), 'utf8'))
 }
 for (const { where, why } of outcome.failures.slice(0, FAILURES_SHOWN)) {
   process.stdout.write(`FAIL ${where}: ${why.slice(0, WHY_LENGTH_MAX)}\n`)

@@ -43,22 +43,22 @@ function writeField(model: FieldModel, struct: StructModel, version: number): st
   const value = `message.${name}`
   const isNullable = includesVersion(field.nullable, version)
   const isFlexible = version >= struct.flexibleSince && !field.plain
-  const refuseNull =
+  const nullCheck =
     field.nullable !== null && !isNullable
       ? `if (${value} === null) throwFieldNull('${struct.typeName}', '${name}', version)\n`
       : ''
   if (isArray(field)) {
     const array = isFlexible ? 'compactArray' : 'array'
     const write = `writer.${array}(${value}.length)\n${writeItems(model, value, isFlexible)}`
-    if (!isNullable) return refuseNull + write
+    if (!isNullable) return nullCheck + write
     return `if (${value} === null) writer.${array}(-1)\nelse {\n${write}\n}`
   }
   if (model.struct === null) {
     const method = methodOf(scalarOf(field) ?? 'bytes', isFlexible, isNullable)
-    return `${refuseNull}writer.${method}(${value})`
+    return `${nullCheck}writer.${method}(${value})`
   }
   const write = `encode${model.struct.typeName}(writer, ${value}, version)`
-  if (!isNullable) return refuseNull + write
+  if (!isNullable) return nullCheck + write
   return `if (${value} === null) writer.int8(-1)\nelse {\nwriter.int8(1)\n${write}\n}`
 }
 
@@ -71,7 +71,7 @@ function writeItems(model: FieldModel, value: string, isFlexible: boolean): stri
 
 function tagsStatement(struct: StructModel, tagged: readonly FieldModel[]): string {
   if (!hasTags(struct)) return ''
-  const refuse =
+  const absentCheck =
     `if (message.unknownTaggedFields !== null) ` +
     `throwFieldAbsent('${struct.typeName}', 'unknownTaggedFields', version)`
   const write =
@@ -79,7 +79,9 @@ function tagsStatement(struct: StructModel, tagged: readonly FieldModel[]): stri
       ? 'writer.onlyUnknownTags(message.unknownTaggedFields)'
       : `encode${struct.typeName}Tags(writer, message, version)`
   return statementOf(
-    groupVersions(struct.versions, (version) => (version >= struct.flexibleSince ? write : refuse)),
+    groupVersions(struct.versions, (version) =>
+      version >= struct.flexibleSince ? write : absentCheck,
+    ),
   )
 }
 

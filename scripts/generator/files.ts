@@ -5,7 +5,7 @@ import { defaultOfStruct, initFunction, interfaceOf } from './messages.ts'
 import { isDefaultFunction, structsCompared, structsWithDefault } from './messages.ts'
 import { modelOf } from './model.ts'
 import { camelCase } from './names.ts'
-import { refusalFunction } from './refusal.ts'
+import { errorResponseFunction } from './refusal.ts'
 import { isHeader, scalarOf } from './types.ts'
 
 /** Names that generated code may import, by module below `src`. */
@@ -62,7 +62,7 @@ export function apiFile(api: ApiSchema): string {
     `response: { ${codecMembers(api.response)} }`,
     `requestHeaderVersion: ${headerVersion(flexibleSince, api.versions, 1)}`,
     `responseHeaderVersion: ${headerVersion(api.responseHeaderPlain ? null : flexibleSince, api.versions, 0)}`,
-    `refusal: ${refusalFunction(api.response, modelOf(api.response).root)}`,
+    `refusal: ${errorResponseFunction(api.response, modelOf(api.response).root)}`,
   ]
   const code =
     `${bodies}\nexport const ${name}Api: Api<${api.request.name}, ${api.response.name}> = {\n` +

@@ -9,10 +9,13 @@ const ERROR = /^(\w+E|e)rrorCode$/
  * Generates the function that builds an API's error-only response. The code goes in the top-level error field if
  * the version has one, else in the first nested structure that has one.
  */
-export function refusalFunction({ name, versions }: MessageSchema, root: StructModel): string {
+export function errorResponseFunction(
+  { name, versions }: MessageSchema,
+  root: StructModel,
+): string {
   const cases: { readonly since: number; readonly code: string }[] = []
   for (let version = versions.min; version <= versions.max; version++) {
-    const code = refusalIn(root, version)
+    const code = errorResponseIn(root, version)
     if (code === null) throw new Error(`${name} v${version} has no error code field`)
     if (cases.at(-1)?.code !== code) cases.push({ since: version, code })
   }
@@ -25,10 +28,10 @@ export function refusalFunction({ name, versions }: MessageSchema, root: StructM
 }
 
 /** Returns null if the structure has no error code field in this version. */
-function refusalIn({ typeName, fields }: StructModel, version: number): string | null {
+function errorResponseIn({ typeName, fields }: StructModel, version: number): string | null {
   const present = fields.filter(({ field }) => includesVersion(field.versions, version))
   const own = present.find(({ name, struct }) => struct === null && ERROR.test(name))
-  const inner = own === undefined ? innerRefusal(present, version) : setterOf(own)
+  const inner = own === undefined ? nestedErrorResponse(present, version) : setterOf(own)
   if (inner === null) return null
   return `${initName(typeName)}({ ${[inner, ...valuesFor(present, version)].join(', ')} })`
 }
@@ -36,10 +39,10 @@ function refusalIn({ typeName, fields }: StructModel, version: number): string |
 const setterOf = ({ name }: FieldModel): string =>
   name === 'errorCode' ? name : `${name}: errorCode`
 
-function innerRefusal(fields: readonly FieldModel[], version: number): string | null {
+function nestedErrorResponse(fields: readonly FieldModel[], version: number): string | null {
   for (const { name, field, struct } of fields) {
-    const refusal = struct === null ? null : refusalIn(struct, version)
-    if (refusal !== null) return `${name}: ${isArray(field) ? `[${refusal}]` : refusal}`
+    const response = struct === null ? null : errorResponseIn(struct, version)
+    if (response !== null) return `${name}: ${isArray(field) ? `[${response}]` : response}`
   }
   return null
 }

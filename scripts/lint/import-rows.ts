@@ -17,13 +17,13 @@ export interface ImportRow {
 }
 
 /** Third-party Kafka clients. Only tests may import them, not shipped code or benchmark load generators. */
-export const foreignClients: RegExp =
+export const thirdPartyClients: RegExp =
   /^(kafkajs|kafka-node|node-rdkafka|franz|no-kafka|@platformatic\/(kafka|wasm-utils)|@confluentinc\/[^/]+|@redpanda-data\/[^/]+)(\/|$)/
 
 const realDoors = '@samsa/base/node'
 const nothing = /^(?!)/
 const anything = /./
-const anythingButForeignClients = new RegExp(`^(?!${foreignClients.source.slice(1)})`)
+const anythingButThirdPartyClients = new RegExp(`^(?!${thirdPartyClients.source.slice(1)})`)
 
 /**
  * Matches the listed Samsa packages, including their subpaths, and the listed other modules. The real doors
@@ -44,7 +44,7 @@ export const importRows: readonly ImportRow[] = [
   { files: /^((packages\/[^/]+|bench)\/(.+\/)?)?test\//, may: anything },
   // The examples are standalone projects that use the published package and a third-party client.
   { files: /^examples\//, may: anything },
-  { files: /^(scripts|bench)\/|^[^/]+\.config\.ts$/, may: anythingButForeignClients },
+  { files: /^(scripts|bench)\/|^[^/]+\.config\.ts$/, may: anythingButThirdPartyClients },
 
   { files: /^packages\/base\/src\/(node\.ts$|doors\/node-[^/]+$)/, may: /^node:/ },
   { files: /^packages\/base\/src\/(.+\/)?pino-[^/]+$/, may: /^pino$/ },

@@ -1,9 +1,9 @@
 import { posix } from 'node:path'
-import type { Rule } from './oxlint.ts'
-import { foreignClients, importRows, type ImportRow } from './import-rows.ts'
+import type { LintRule } from './oxlint.ts'
+import { thirdPartyClients, importRows, type ImportRow } from './import-rows.ts'
 
 /** An AST node that imports a module, reduced to the fields that this rule reads. */
-interface Importing {
+interface ImportNode {
   readonly type: string
   readonly importKind?: string
   readonly exportKind?: string
@@ -16,11 +16,11 @@ function unitOf(path: string): string {
   return /^packages\/[^/]+\//.exec(path)?.[0] ?? /^[^/]+\//.exec(path)?.[0] ?? ''
 }
 
-function isTypeOnly(node: Importing): boolean {
+function isTypeOnly(node: ImportNode): boolean {
   return node.type === 'TSImportType' || (node.importKind ?? node.exportKind) === 'type'
 }
 
-function complaintAboutPath(file: string, source: string, row: ImportRow, types: boolean) {
+function validateRelativeImport(file: string, source: string, row: ImportRow, types: boolean) {
   const target = posix.join(posix.dirname(file), source)
   if (unitOf(target) !== unitOf(file)) {
     return `${file} imports from another package by path (${source}). Import the package by name, or a subpath that its package.json exports.`
@@ -30,7 +30,7 @@ function complaintAboutPath(file: string, source: string, row: ImportRow, types:
   return `${file} may not import ${source}: relative imports must stay within ${within.source}.`
 }
 
-function complaintAboutModule(file: string, source: string, row: ImportRow, types: boolean) {
+function validateModuleImport(file: string, source: string, row: ImportRow, types: boolean) {
   if (/^@samsa\/[^/]+\/(src|test)(\/|$)/.test(source)) {
     return `${source} is internal to another package. Import the package by name, or a subpath that its package.json exports.`
   }
@@ -38,39 +38,39 @@ function complaintAboutModule(file: string, source: string, row: ImportRow, type
   if (row.mayTypes?.test(source) === true) {
     return `${file} may import only types from ${source}: write "import type".`
   }
-  if (foreignClients.test(source)) {
+  if (thirdPartyClients.test(source)) {
     return (
       `${file} may not import ${source}: third-party clients are allowed only under a test directory (for ` +
       'benchmark comparisons, bench/micro/test/).'
     )
   }
-  const why = source.startsWith('node:') ? 'Use a door (an injected I/O interface) instead. ' : ''
-  return `${file} may not import ${source}. ${why}See scripts/lint/import-rows.ts for the imports allowed in this file.`
+  const hint = source.startsWith('node:') ? 'Use a door (an injected I/O interface) instead. ' : ''
+  return `${file} may not import ${source}. ${hint}See scripts/lint/import-rows.ts for the imports allowed in this file.`
 }
 
 /**
  * Enforces the import allow-list on `import`, `export … from`, `import()`, `import('…')` in types and `import x =
  * require()`. A computed module name cannot be checked, so it is rejected unless the row allows everything.
  */
-export const importsRule: Rule = {
+export const importsRule: LintRule = {
   create(context) {
     const file = context.filename.slice(context.cwd.length + 1).replaceAll('\\', '/')
     const row = importRows.find(({ files }) => files.test(file))
 
-    function check(node: Importing): void {
+    function check(node: ImportNode): void {
       const named = node.source ?? node.expression
       if (row === undefined || named === null || named === undefined) return
       const source = named.value
-      const complaint =
+      const violation =
         typeof source === 'string'
-          ? (source.startsWith('.') ? complaintAboutPath : complaintAboutModule)(
+          ? (source.startsWith('.') ? validateRelativeImport : validateModuleImport)(
               file,
               source,
               row,
               isTypeOnly(node),
             )
-          : complaintAboutModule(file, 'a module whose name is computed', row, false)
-      if (complaint !== undefined) context.report({ node, message: complaint })
+          : validateModuleImport(file, 'a module whose name is computed', row, false)
+      if (violation !== undefined) context.report({ node, message: violation })
     }
 
     return {

@@ -1,4 +1,4 @@
-import type { Rule } from './oxlint.ts'
+import type { LintRule } from './oxlint.ts'
 
 interface Named {
   readonly type: string
@@ -10,7 +10,7 @@ interface TypeName {
   readonly typeName?: { readonly name?: string }
 }
 
-interface Initial {
+interface Initializer {
   readonly type: string
   readonly callee?: Named
   readonly arguments?: readonly unknown[]
@@ -21,13 +21,13 @@ interface Declaration {
   readonly kind?: string
   readonly declare?: boolean
   readonly declaration?: Declaration | null
-  readonly declarations?: readonly { readonly id: Named; readonly init: Initial | null }[]
+  readonly declarations?: readonly { readonly id: Named; readonly init: Initializer | null }[]
 }
 
 const containers = new Set(['Map', 'Set', 'WeakMap', 'WeakSet'])
 
 /** Whether the variable is an empty Map or Set that is not declared `Readonly…`, and so is meant to be mutated. */
-function isToBeFilled(id: Named, init: Initial | null): boolean {
+function isMutableContainer(id: Named, init: Initializer | null): boolean {
   if (init?.type !== 'NewExpression' || init.arguments?.length !== 0) return false
   if (!containers.has(init.callee?.name ?? '')) return false
   const declared = id.typeAnnotation?.typeAnnotation.typeName?.name ?? ''
@@ -35,7 +35,7 @@ function isToBeFilled(id: Named, init: Initial | null): boolean {
 }
 
 /** Forbids mutable module-level state, which would be shared by all nodes that run in one process. */
-export const moduleStateRule: Rule = {
+export const moduleStateRule: LintRule = {
   create(context) {
     return {
       Program(program: { readonly body: readonly Declaration[] }) {
@@ -43,7 +43,7 @@ export const moduleStateRule: Rule = {
           const declared = statement.declaration ?? statement
           if (declared.type !== 'VariableDeclaration' || declared.declare === true) continue
           for (const { id, init } of declared.declarations ?? []) {
-            if (declared.kind === 'const' && !isToBeFilled(id, init)) continue
+            if (declared.kind === 'const' && !isMutableContainer(id, init)) continue
             const message =
               `${id.name ?? 'This'} is module-level state, which all nodes in one process would share. Keep ` +
               'it in an object that a node owns.'

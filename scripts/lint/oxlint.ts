@@ -6,12 +6,12 @@ export interface RuleContext {
   report(problem: { readonly node: object; readonly message: string }): void
 }
 
-export interface Rule {
+export interface LintRule {
   /** Returns visitors keyed by AST node type. Nodes are ESTree or TS-ESTree objects. */
   create(context: RuleContext): Record<string, (node: never) => void>
 }
 
-export interface Plugin {
+export interface LintPlugin {
   readonly meta: { readonly name: string }
-  readonly rules: Readonly<Record<string, Rule>>
+  readonly rules: Readonly<Record<string, LintRule>>
 }

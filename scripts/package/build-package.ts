@@ -3,10 +3,10 @@ import { createRequire } from 'node:module'
 import { basename, join } from 'node:path'
 import { build, type OutputFile } from 'esbuild'
 import { scriptOptions } from '../bundle/options.ts'
-import { forRequire } from './declarations.ts'
-import { type Manifest, publishedManifest } from './manifest.ts'
-import { handOver, nodeCommandsIn } from './node-commands.ts'
-import { workspaceModules } from './workspace-modules.ts'
+import { toCommonJsDeclarations } from './declarations.ts'
+import { type PackageManifest, buildPublishedManifest } from './manifest.ts'
+import { delegateCommandsPlugin, findNodeCommands } from './node-commands.ts'
+import { workspaceModulesPlugin } from './workspace-modules.ts'
 
 /** Entry points of the package. Each gets an ES module, a CommonJS module and type declarations. */
 const entries: readonly string[] = ['index', 'testing']
@@ -19,22 +19,25 @@ export type PackageFiles = ReadonlyMap<string, string | Uint8Array>
 
 /** Builds the published package from the repository at `root`. */
 export async function buildPackage(root: string): Promise<PackageFiles> {
-  const folder = join(root, 'packages/samsa')
-  const read = (path: string): string => readFileSync(join(folder, path), 'utf8')
-  const manifest = publishedManifest(JSON.parse(read('package.json')) as Manifest, entries)
+  const directory = join(root, 'packages/samsa')
+  const read = (path: string): string => readFileSync(join(directory, path), 'utf8')
+  const manifest = buildPublishedManifest(
+    JSON.parse(read('package.json')) as PackageManifest,
+    entries,
+  )
   const files = new Map<string, string | Uint8Array>([
     ['package.json', `${JSON.stringify(manifest, null, 2)}\n`],
     ['README.md', read('README.md')],
     ['LICENSE', read('../../LICENSE')],
-    ['lz4_wasm_bg.wasm', lz4Module(root)],
+    ['lz4_wasm_bg.wasm', readLz4Module(root)],
     ['node-worker.cjs', "'use strict'\nrequire('./library.cjs').runNodeThread()\n"],
   ])
-  for (const file of await scripts(root)) files.set(basename(file.path), file.contents)
+  for (const file of await buildScripts(root)) files.set(basename(file.path), file.contents)
   for (const name of entries) {
     const declarations = read(`types/${name}.d.ts`)
     files.set(`${name}.d.ts`, declarations)
-    files.set(`${name}.d.cts`, forRequire(declarations))
-    for (const [file, text] of await entryModules(folder, name)) files.set(file, text)
+    files.set(`${name}.d.cts`, toCommonJsDeclarations(declarations))
+    for (const [file, text] of await buildEntryModules(directory, name)) files.set(file, text)
   }
   return files
 }
@@ -43,14 +46,14 @@ export async function buildPackage(root: string): Promise<PackageFiles> {
  * Builds the package's scripts. `samsa.cjs` contains everything. `client.cjs` contains only the client commands, so
  * that they start quickly. The launcher `samsa.mjs` chooses between the two.
  */
-async function scripts(root: string): Promise<readonly OutputFile[]> {
+async function buildScripts(root: string): Promise<readonly OutputFile[]> {
   const common = {
     absWorkingDir: root,
     outdir: 'packages/samsa/dist',
     write: false,
     target,
   } as const
-  const modules = workspaceModules(root)
+  const modules = workspaceModulesPlugin(root)
   const whole = await build({
     ...scriptOptions,
     ...common,
@@ -65,7 +68,7 @@ async function scripts(root: string): Promise<readonly OutputFile[]> {
     ...scriptOptions,
     ...common,
     entryPoints: { client: 'packages/cli/src/main.ts' },
-    plugins: [modules, handOver(nodeCommandsIn(whole.metafile), 'samsa.cjs')],
+    plugins: [modules, delegateCommandsPlugin(findNodeCommands(whole.metafile), 'samsa.cjs')],
   })
   const launcher = await build({
     ...common,
@@ -84,13 +87,13 @@ async function scripts(root: string): Promise<readonly OutputFile[]> {
 }
 
 /** Builds the CommonJS and ES module wrappers of an entry point. They list each export by name, for static analysis. */
-async function entryModules(
-  folder: string,
+async function buildEntryModules(
+  directory: string,
   name: string,
 ): Promise<readonly (readonly [string, string])[]> {
   const { metafile } = await build({
-    entryPoints: [join(folder, `src/${name}.ts`)],
-    outdir: folder,
+    entryPoints: [join(directory, `src/${name}.ts`)],
+    outdir: directory,
     write: false,
     metafile: true,
     format: 'esm',
@@ -106,7 +109,7 @@ async function entryModules(
   ]
 }
 
-function lz4Module(root: string): Uint8Array {
+function readLz4Module(root: string): Uint8Array {
   const { resolve } = createRequire(join(root, 'packages/protocol/package.json'))
   return readFileSync(resolve('lz4-wasm/lz4_wasm_bg.wasm'))
 }

@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { buildPackage } from './build-package.ts'
 
 /** Builds the package into packages/samsa/dist, for installs from git. Must run in the repository root. */
-const folder = 'packages/samsa/dist'
+const directory = 'packages/samsa/dist'
 
 const files = await buildPackage(process.cwd())
-rmSync(folder, { recursive: true, force: true })
-mkdirSync(folder, { recursive: true })
+rmSync(directory, { recursive: true, force: true })
+mkdirSync(directory, { recursive: true })
 for (const [path, contents] of files) {
-  writeFileSync(join(folder, path), contents, { mode: path === 'samsa.mjs' ? 0o755 : 0o644 })
+  writeFileSync(join(directory, path), contents, { mode: path === 'samsa.mjs' ? 0o755 : 0o644 })
 }

@@ -1,4 +1,4 @@
 /** Converts ES module type declarations to CommonJS by changing `.js` to `.cjs` in relative imports. */
-export function forRequire(declarations: string): string {
+export function toCommonJsDeclarations(declarations: string): string {
   return declarations.replaceAll(/(from '\.\/[^']+)\.js'/g, "$1.cjs'")
 }

@@ -1,5 +1,5 @@
 /** The contents of `packages/samsa/package.json`. The fields listed in `published` are published unchanged. */
-export interface Manifest {
+export interface PackageManifest {
   readonly name: string
   readonly version: string
   readonly [field: string]: unknown
@@ -24,32 +24,35 @@ export interface EntryExports {
 }
 
 /** Builds the `exports` field of package.json for entry point files in the given directory. */
-export function exportsOf(
+export function buildExports(
   entries: readonly string[],
-  folder: string,
+  directory: string,
 ): Readonly<Record<string, EntryExports | string>> {
   const subpaths = entries.map((name): [string, EntryExports] => [
     name === 'index' ? '.' : `./${name}`,
     {
-      import: { types: `${folder}/${name}.d.ts`, default: `${folder}/${name}.js` },
-      require: { types: `${folder}/${name}.d.cts`, default: `${folder}/${name}.cjs` },
+      import: { types: `${directory}/${name}.d.ts`, default: `${directory}/${name}.js` },
+      require: { types: `${directory}/${name}.d.cts`, default: `${directory}/${name}.cjs` },
     },
   ])
   return { ...Object.fromEntries(subpaths), './package.json': './package.json' }
 }
 
 /** Builds the published `package.json`, which has no scripts, dependencies or workspace references. */
-export function publishedManifest(manifest: Manifest, entries: readonly string[]): Manifest {
+export function buildPublishedManifest(
+  manifest: PackageManifest,
+  entries: readonly string[],
+): PackageManifest {
   const { name, version, ...fields } = Object.fromEntries(
     published.map((field) => [field, manifest[field]]),
-  ) as unknown as Manifest
+  ) as unknown as PackageManifest
   return {
     name,
     version,
     ...fields,
     main: './index.cjs',
     types: './index.d.cts',
-    exports: exportsOf(entries, '.'),
+    exports: buildExports(entries, '.'),
     bin: { samsa: './samsa.mjs' },
   }
 }

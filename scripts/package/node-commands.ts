@@ -2,16 +2,16 @@ import type { Metafile, Plugin } from 'esbuild'
 
 const commandTables = ['packages/cli/src/command-tree.ts', 'packages/cli/src/operator-processes.ts']
 /** Sources that client-only commands never import. Any command that starts a node or reads its files imports `log`. */
-const beyondClient = /^packages\/(log|operator)\/src\//
+const nonClientSources = /^packages\/(log|operator)\/src\//
 
 /** Returns the files of the commands that need more than a client, based on their transitive imports. */
-export function nodeCommandsIn({ inputs }: Metafile): ReadonlySet<string> {
+export function findNodeCommands({ inputs }: Metafile): ReadonlySet<string> {
   const reaches = (from: string): boolean => {
     const seen = new Set([from])
     for (const path of seen) {
       for (const { path: next } of inputs[path]?.imports ?? []) seen.add(next)
     }
-    return [...seen].some((path) => beyondClient.test(path))
+    return [...seen].some((path) => nonClientSources.test(path))
   }
   const commands = commandTables
     .flatMap((table) => inputs[table]?.imports ?? [])
@@ -23,7 +23,7 @@ export function nodeCommandsIn({ inputs }: Metafile): ReadonlySet<string> {
  * An esbuild plugin that replaces each of `commands` with a stub. The stub runs the full `program` with the same
  * arguments, and its own import never resolves.
  */
-export function handOver(commands: ReadonlySet<string>, program: string): Plugin {
+export function delegateCommandsPlugin(commands: ReadonlySet<string>, program: string): Plugin {
   const namespace = 'whole program'
   return {
     name: 'commands of the whole program',

@@ -6,12 +6,12 @@ const BLOCK_BYTES = 512
 const modifiedSeconds = 499_162_500
 
 /** Builds the same format as `npm pack`: a gzipped ustar archive with the files in a `package` directory. */
-export function tarball(files: PackageFiles): Uint8Array {
+export function createTarball(files: PackageFiles): Uint8Array {
   const pieces: Uint8Array[] = []
   for (const [path, contents] of [...files].toSorted(([one], [other]) => (one < other ? -1 : 1))) {
     const bytes = Buffer.from(contents)
     const mode = path === 'samsa.mjs' ? 0o755 : 0o644
-    pieces.push(header(`package/${path}`, mode, bytes.length), bytes)
+    pieces.push(createHeader(`package/${path}`, mode, bytes.length), bytes)
     pieces.push(Buffer.alloc((BLOCK_BYTES - (bytes.length % BLOCK_BYTES)) % BLOCK_BYTES))
   }
   pieces.push(Buffer.alloc(2 * BLOCK_BYTES))
@@ -19,7 +19,7 @@ export function tarball(files: PackageFiles): Uint8Array {
 }
 
 /** Builds a ustar header block. `path` must be shorter than 100 bytes. */
-function header(path: string, mode: number, sizeBytes: number): Uint8Array {
+function createHeader(path: string, mode: number, sizeBytes: number): Uint8Array {
   const block = Buffer.alloc(BLOCK_BYTES)
   const octal = (value: number, at: number, digits: number): void =>
     void block.write(value.toString(8).padStart(digits, '0'), at)

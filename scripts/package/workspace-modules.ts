@@ -6,19 +6,19 @@ import type { Plugin } from 'esbuild'
  * An esbuild plugin that resolves `@samsa/*` imports by directory, because npm does not link workspace packages
  * when it installs the repository from git.
  */
-export function workspaceModules(root: string): Plugin {
+export function workspaceModulesPlugin(root: string): Plugin {
   return {
     name: 'workspace modules',
     setup(build) {
       build.onResolve({ filter: /^@samsa\// }, ({ path }) => {
         const [, name = '', ...subpath] = path.split('/')
-        const folder = join(root, 'packages', name)
-        const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
+        const directory = join(root, 'packages', name)
+        const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as {
           readonly exports: Readonly<Record<string, string>>
         }
         const entry = manifest.exports[['.', ...subpath].join('/')]
         if (entry === undefined) return { errors: [{ text: `${path} is not exported` }] }
-        return { path: join(folder, entry) }
+        return { path: join(directory, entry) }
       })
     },
   }

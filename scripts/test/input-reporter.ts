@@ -1,14 +1,14 @@
 import type { Reporter, TestCase, TestModule } from 'vitest/node'
 
 /** A bad input sent to a broker and the expected and actual results, as a test records them in `meta.input`. */
-export interface ToldInput {
+export interface RecordedInput {
   readonly sent: string
   readonly expected: string
   readonly got: string
 }
 
-const NAME_LETTERS = 72
-const SENT_LETTERS = 44
+const NAME_WIDTH = 72
+const SENT_WIDTH = 44
 
 /**
  * Prints a table of the bad inputs that the tests sent, grouped by suite: test name, input, expected result and
@@ -16,7 +16,7 @@ const SENT_LETTERS = 44
  */
 export default class InputReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
-    const groups = new Map<string, (readonly [name: string, input: ToldInput])[]>()
+    const groups = new Map<string, (readonly [name: string, input: RecordedInput])[]>()
     for (const module of modules) {
       for (const test of module.children.allTests()) {
         const input = inputOf(test)
@@ -26,18 +26,18 @@ export default class InputReporter implements Reporter {
         groups.set(group, [...rows, [test.name, input]])
       }
     }
-    if (groups.size > 0) process.stdout.write(tableOf(groups))
+    if (groups.size > 0) process.stdout.write(formatTable(groups))
   }
 }
 
-function inputOf(test: TestCase): ToldInput | undefined {
-  return (test.meta() as { readonly input?: ToldInput }).input
+function inputOf(test: TestCase): RecordedInput | undefined {
+  return (test.meta() as { readonly input?: RecordedInput }).input
 }
 
-function tableOf(
-  groups: ReadonlyMap<string, readonly (readonly [name: string, input: ToldInput])[]>,
+function formatTable(
+  groups: ReadonlyMap<string, readonly (readonly [name: string, input: RecordedInput])[]>,
 ): string {
-  const lines = [lineOf('INPUT', 'SENT', 'EXPECTED', 'GOT')]
+  const lines = [formatRow('INPUT', 'SENT', 'EXPECTED', 'GOT')]
   let count = 0
   let asExpected = 0
   for (const [group, rows] of groups) {
@@ -46,7 +46,7 @@ function tableOf(
       count++
       if (got === expected) asExpected++
       lines.push(
-        lineOf(name, sent, expected, got === expected ? 'as expected' : `UNEXPECTED: ${got}`),
+        formatRow(name, sent, expected, got === expected ? 'as expected' : `UNEXPECTED: ${got}`),
       )
     }
   }
@@ -54,10 +54,10 @@ function tableOf(
   return `\n${lines.join('\n')}\n`
 }
 
-function lineOf(name: string, sent: string, expected: string, got: string): string {
-  return `  ${cell(name, NAME_LETTERS)} ${cell(sent, SENT_LETTERS)} ${expected} | ${got}`
+function formatRow(name: string, sent: string, expected: string, got: string): string {
+  return `  ${cell(name, NAME_WIDTH)} ${cell(sent, SENT_WIDTH)} ${expected} | ${got}`
 }
 
-function cell(text: string, letters: number): string {
-  return text.length > letters ? `${text.slice(0, letters - 1)}…` : text.padEnd(letters)
+function cell(text: string, width: number): string {
+  return text.length > width ? `${text.slice(0, width - 1)}…` : text.padEnd(width)
 }

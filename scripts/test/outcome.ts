@@ -1,5 +1,5 @@
 /** Test counts of one group or of a whole run. */
-export interface Outcome {
+export interface TestCounts {
   readonly passed: number
   readonly failed: number
   readonly skipped: number
@@ -10,9 +10,9 @@ export interface Outcome {
 /** Environment variable that names the file to which a group started by `pnpm test` writes its outcome as JSON. */
 export const OUTCOME_FILE = 'SAMSA_TEST_OUTCOME_FILE'
 
-export const noOutcome: Outcome = { passed: 0, failed: 0, skipped: 0, skips: [] }
+export const zeroCounts: TestCounts = { passed: 0, failed: 0, skipped: 0, skips: [] }
 
-export function sum(one: Outcome, other: Outcome): Outcome {
+export function addCounts(one: TestCounts, other: TestCounts): TestCounts {
   return {
     passed: one.passed + other.passed,
     failed: one.failed + other.failed,
@@ -22,7 +22,7 @@ export function sum(one: Outcome, other: Outcome): Outcome {
 }
 
 /** Formats the end of a run: each skipped test with its reason, then the counts alone on the last line. */
-export function closing(outcome: Outcome): string {
+export function formatSummary(outcome: TestCounts): string {
   const skips = outcome.skips.map((skip) => `skipped: ${skip}\n`).join('')
   const { passed, failed, skipped } = outcome
   return `${skips}\n${passed} passed, ${failed} failed, ${skipped} skipped\n`

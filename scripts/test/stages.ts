@@ -1,13 +1,13 @@
 import { globSync } from 'node:fs'
 
 /** A command that passes or fails as a whole. */
-export interface Check {
+export interface StaticCheck {
   readonly name: string
   readonly command: readonly [string, ...string[]]
 }
 
 /** A project of vitest.config.ts. Each group runs in its own process, so that it can be timed and killed. */
-export interface Group {
+export interface TestGroup {
   readonly name: string
   /** Glob of the group's test files. A group without tests is not run. */
   readonly tests: string
@@ -17,7 +17,7 @@ export interface Group {
   readonly isSimulated?: true
 }
 
-const allChecks: readonly Check[] = [
+const allChecks: readonly StaticCheck[] = [
   { name: 'types', command: ['tsc', '-b'] },
   { name: 'lint', command: ['oxlint', '--type-aware'] },
   { name: 'format', command: ['oxfmt', '--check'] },
@@ -28,7 +28,7 @@ const allChecks: readonly Check[] = [
 
 export const checkMinutesMax = 10
 
-const allGroups: readonly Group[] = [
+const allGroups: readonly TestGroup[] = [
   { name: 'unit', tests: '{packages/*/test,test/tooling}/**/*.test.ts', minutesMax: 30 },
   { name: 'sim', tests: 'test/sim/**/*.test.ts', minutesMax: 25, isSimulated: true },
   { name: 'e2e', tests: 'test/e2e/**/*.test.ts', minutesMax: 25 },
@@ -36,12 +36,12 @@ const allGroups: readonly Group[] = [
 ]
 
 /** Returns the checks to run, omitting any whose script does not exist under `root`. */
-export function checks(root: string): readonly Check[] {
+export function listChecks(root: string): readonly StaticCheck[] {
   return allChecks.filter(({ command }) =>
     command.every((word) => !word.endsWith('.ts') || globSync(word, { cwd: root }).length > 0),
   )
 }
 
-export function groups(root: string): readonly Group[] {
+export function listGroups(root: string): readonly TestGroup[] {
   return allGroups.filter(({ tests }) => globSync(tests, { cwd: root }).length > 0)
 }

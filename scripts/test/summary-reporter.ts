@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import type { Reporter, TestCase, TestModule } from 'vitest/node'
-import { closing, OUTCOME_FILE, type Outcome } from './outcome.ts'
+import { formatSummary, OUTCOME_FILE, type TestCounts } from './outcome.ts'
 
 /** Counts the errors outside any test, such as a file that fails to load or a suite hook that throws. */
-function failuresAround(module: TestModule): number {
+function countErrorsOutsideTests(module: TestModule): number {
   let failures = module.errors().length
   for (const suite of module.children.allSuites()) failures += suite.errors().length
   return failures
@@ -18,29 +18,29 @@ export default class SummaryReporter implements Reporter {
     const count = { passed: 0, failed: unhandled.length, skipped: 0 }
     const skips: string[] = []
 
-    function countTest(test: TestCase, canBeSilent: boolean): void {
+    function countTest(test: TestCase, maySkipWithoutReason: boolean): void {
       const result = test.result()
       if (result.state === 'passed' || result.state === 'failed') {
         count[result.state]++
         return
       }
       const note = result.state === 'skipped' ? result.note : undefined
-      if (note === undefined && !canBeSilent) count.failed++
+      if (note === undefined && !maySkipWithoutReason) count.failed++
       else count.skipped++
       skips.push(`${test.fullName}: ${note ?? 'NO REASON GIVEN'}`)
     }
 
     for (const module of modules) {
-      const failures = failuresAround(module)
+      const failures = countErrorsOutsideTests(module)
       count.failed += failures
       for (const test of module.children.allTests()) countTest(test, failures > 0)
     }
-    this.#tell({ ...count, skips })
+    this.#report({ ...count, skips })
   }
 
-  #tell(outcome: Outcome): void {
+  #report(outcome: TestCounts): void {
     const file = process.env[OUTCOME_FILE]
-    if (file === undefined) process.stdout.write(closing(outcome))
+    if (file === undefined) process.stdout.write(formatSummary(outcome))
     else writeFileSync(file, JSON.stringify(outcome))
     if (outcome.failed > 0) process.exitCode = 1
   }

@@ -1,41 +1,45 @@
 import { posix } from 'node:path'
-import { manifestsOf, type Manifest } from './packages.ts'
+import { readManifests, type WorkspaceManifest } from './packages.ts'
 import type { TextFile, TidyRule, Tree } from './tree.ts'
 
 /** Files that are loaded by listing their directory instead of by an import. */
 const foundByListing = /^packages\/protocol\/src\/schema\//
 
 /** Files that are run directly. They are entry points, in addition to the exports of packages. */
-const started = /^(packages\/[^/]+\/bin\/|scripts\/[^/]+\.ts$|bench\/|[^/]+\.config\.ts$)/
+const directlyRun = /^(packages\/[^/]+\/bin\/|scripts\/[^/]+\.ts$|bench\/|[^/]+\.config\.ts$)/
 
 /** Module names in `import`, `export … from`, `import()` and files in `new URL('…', import.meta.url)`. */
-function referencesOf(text: string): string[] {
+function findReferences(text: string): string[] {
   const pattern = /(?:\bfrom|\bimport|\bimport\(|new URL\()\s*(['"`])([^'"`\n]+)\1/g
   return [...text.matchAll(pattern)].flatMap(([, , name]) => (name === undefined ? [] : [name]))
 }
 
-function resolve(from: string, name: string, manifests: readonly Manifest[]): string | undefined {
+function resolve(
+  from: string,
+  name: string,
+  manifests: readonly WorkspaceManifest[],
+): string | undefined {
   if (name.startsWith('.')) return posix.join(posix.dirname(from), name)
   const manifest = manifests.find((one) => name === one.name || name.startsWith(`${one.name}/`))
   const entry = manifest?.exports[`.${name.slice(manifest.name.length)}`]
   return manifest === undefined || entry === undefined
     ? undefined
-    : posix.join(manifest.folder, entry)
+    : posix.join(manifest.directory, entry)
 }
 
-function living(tree: Tree): ReadonlySet<string> {
+function findReachableFiles(tree: Tree): ReadonlySet<string> {
   const files = new Map<string, TextFile>(tree.files.map((file) => [file.path, file]))
-  const manifests = manifestsOf(tree)
-  const entries = manifests.flatMap(({ folder, exports }) =>
-    Object.values(exports).map((entry) => posix.join(folder, entry)),
+  const manifests = readManifests(tree)
+  const entries = manifests.flatMap(({ directory, exports }) =>
+    Object.values(exports).map((entry) => posix.join(directory, entry)),
   )
-  const queue = [...entries, ...[...files.keys()].filter((path) => started.test(path))]
+  const queue = [...entries, ...[...files.keys()].filter((path) => directlyRun.test(path))]
   const seen = new Set<string>()
   for (let path = queue.pop(); path !== undefined; path = queue.pop()) {
     const file = files.get(path)
     if (file === undefined || seen.has(path)) continue
     seen.add(path)
-    for (const name of referencesOf(file.text)) {
+    for (const name of findReferences(file.text)) {
       const target = resolve(path, name, manifests)
       if (target !== undefined) queue.push(target)
     }
@@ -47,10 +51,10 @@ function living(tree: Tree): ReadonlySet<string> {
 export const deadFileRule: TidyRule = {
   name: 'dead files',
   check(tree) {
-    const alive = living(tree)
+    const reachable = findReachableFiles(tree)
     return tree.files
       .filter(({ path }) => /^packages\/[^/]+\/src\/.+(?<!\.d)\.ts$/.test(path))
-      .filter(({ path }) => !alive.has(path) && !foundByListing.test(path))
+      .filter(({ path }) => !reachable.has(path) && !foundByListing.test(path))
       .map(({ path }) => ({
         path,
         line: 0,

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { errorsPage, ERRORS_PAGE, ERRORS_TABLE, type ErrorTable } from '../docs/errors-page.ts'
-import type { Problem, TextFile, TidyRule, Tree } from './tree.ts'
+import type { TidyProblem, TextFile, TidyRule, Tree } from './tree.ts'
 
 interface ErrorClass {
   readonly path: string
@@ -15,7 +15,7 @@ interface ErrorClass {
 
 const families = ['BrokerError', 'AssertionError']
 
-function classesOf({ path, text }: TextFile): ErrorClass[] {
+function findClasses({ path, text }: TextFile): ErrorClass[] {
   const heads = [
     ...text.matchAll(/^(?:export )?(?:abstract )?class (\w+)(?:<[^>]*>)? extends (\w+)/gm),
   ]
@@ -34,7 +34,7 @@ function classesOf({ path, text }: TextFile): ErrorClass[] {
 }
 
 /** Returns the string literals of a union type, which is either written inline or the name of a type alias. */
-function literalsOf(type: string, sources: readonly TextFile[]): string[] {
+function findLiterals(type: string, sources: readonly TextFile[]): string[] {
   const declared = new RegExp(
     `^(?:export )?type ${/^\w+$/.test(type) ? type : '(?!)'} =([^]*?)(?:\\n\\n|\\n(?=[^ ]))`,
     'm',
@@ -56,18 +56,18 @@ function isError(one: ErrorClass, classes: readonly ErrorClass[]): boolean {
 }
 
 /** Collects each error code with the class that declares it. A code that is not an upper-case literal is a problem. */
-function codesIn(tree: Tree): {
+function collectCodes(tree: Tree): {
   readonly codes: ReadonlyMap<string, ErrorClass>
-  readonly problems: Problem[]
+  readonly problems: TidyProblem[]
 } {
   const sources = tree.files.filter(({ path }) => /^packages\/[^/]+\/src\/.+\.ts$/.test(path))
-  const classes = sources.flatMap(classesOf)
+  const classes = sources.flatMap(findClasses)
   const codes = new Map<string, ErrorClass>()
-  const problems: Problem[] = []
+  const problems: TidyProblem[] = []
   for (const one of classes) {
     if (one.code === undefined || !isError(one, classes) || one.name === 'BrokerError') continue
     const { type, value } = one.code
-    const literals = value === '' ? literalsOf(type, sources) : literalsOf(value, [])
+    const literals = value === '' ? findLiterals(type, sources) : findLiterals(value, [])
     for (const literal of literals) codes.set(literal, one)
     if (literals.length > 0 && literals.every((literal) => /^[A-Z][A-Z0-9_]*$/.test(literal)))
       continue
@@ -77,8 +77,8 @@ function codesIn(tree: Tree): {
   return { codes, problems }
 }
 
-async function check(tree: Tree): Promise<Problem[]> {
-  const { codes, problems } = codesIn(tree)
+async function check(tree: Tree): Promise<TidyProblem[]> {
+  const { codes, problems } = collectCodes(tree)
   const url = pathToFileURL(join(tree.root, ERRORS_TABLE)).href
   const table = existsSync(join(tree.root, ERRORS_TABLE))
     ? ((await import(url)) as { errorCodes: ErrorTable }).errorCodes

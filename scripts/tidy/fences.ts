@@ -1,4 +1,4 @@
-import type { Problem, TidyRule } from './tree.ts'
+import type { TidyProblem, TidyRule } from './tree.ts'
 
 /** The pages whose commands are run by test/e2e/documents.test.ts. */
 const pages = /^(README|docs\/[^/]+)\.md$/
@@ -7,7 +7,7 @@ const pages = /^(README|docs\/[^/]+)\.md$/
 export const fenceRule: TidyRule = {
   name: 'fences',
   check(tree) {
-    const problems: Problem[] = []
+    const problems: TidyProblem[] = []
     for (const { path, text } of tree.files) {
       if (!pages.test(path)) continue
       let isOpen = false

@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import type { Problem, TidyRule, Tree } from './tree.ts'
+import type { TidyProblem, TidyRule, Tree } from './tree.ts'
 
 interface Link {
   readonly line: number
@@ -7,7 +7,7 @@ interface Link {
 }
 
 /** Finds the Markdown links and images outside code blocks and code spans. */
-function linksOf(text: string): Link[] {
+function findLinks(text: string): Link[] {
   const links: Link[] = []
   let isInFence = false
   for (const [index, content] of text.split('\n').entries()) {
@@ -22,7 +22,7 @@ function linksOf(text: string): Link[] {
 }
 
 /** Returns the anchors that GitHub generates for the headings. */
-function anchorsOf(text: string): ReadonlySet<string> {
+function findAnchors(text: string): ReadonlySet<string> {
   const anchors = new Set<string>()
   for (const [, heading] of text.matchAll(/^#{1,6}\s+(.+?)\s*#*$/gm)) {
     const words = (heading ?? '').toLowerCase().replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1')
@@ -31,25 +31,26 @@ function anchorsOf(text: string): ReadonlySet<string> {
   return anchors
 }
 
-function complaint(tree: Tree, from: string, target: string): string | undefined {
+function validateLink(tree: Tree, from: string, target: string): string | undefined {
   if (/^[a-z][a-z0-9+.-]*:/i.test(target)) return undefined
-  const [place = '', anchor] = target.split('#')
-  const path = place === '' ? from : posix.join(posix.dirname(from), decodeURIComponent(place))
+  const [targetPath = '', anchor] = target.split('#')
+  const path =
+    targetPath === '' ? from : posix.join(posix.dirname(from), decodeURIComponent(targetPath))
   const found = path.replace(/\/$/, '')
   if (found !== '.' && !tree.paths.has(found)) return `broken link: ${target} does not exist`
   if (anchor === undefined) return undefined
   const text = tree.files.find((file) => file.path === found)?.text ?? ''
-  return anchorsOf(text).has(anchor) ? undefined : `${found} has no heading #${anchor}`
+  return findAnchors(text).has(anchor) ? undefined : `${found} has no heading #${anchor}`
 }
 
 export const linkRule: TidyRule = {
   name: 'links',
   check(tree) {
-    const problems: Problem[] = []
+    const problems: TidyProblem[] = []
     for (const { path, text } of tree.files) {
       if (!path.endsWith('.md')) continue
-      for (const { line, target } of linksOf(text)) {
-        const message = complaint(tree, path, target)
+      for (const { line, target } of findLinks(text)) {
+        const message = validateLink(tree, path, target)
         if (message !== undefined) problems.push({ path, line, message })
       }
     }

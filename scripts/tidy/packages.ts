@@ -1,38 +1,38 @@
-import type { Problem, TidyRule, Tree } from './tree.ts'
+import type { TidyProblem, TidyRule, Tree } from './tree.ts'
 
 /** The fields of a package.json that the tidy rules use. */
-export interface Manifest {
+export interface WorkspaceManifest {
   /** The package's directory, such as `packages/log`. */
-  readonly folder: string
+  readonly directory: string
   readonly name: string
   /** The `exports` field as written, such as `./inspect` mapped to `./src/inspect/index.ts`. */
   readonly exports: Readonly<Record<string, string>>
 }
 
 /** Returns the manifests of all workspace packages: `packages/*` and top-level directories with a package.json. */
-export function manifestsOf(tree: Tree): readonly Manifest[] {
+export function readManifests(tree: Tree): readonly WorkspaceManifest[] {
   return tree.files
     .filter(({ path }) => /^(packages\/)?[^/]+\/package\.json$/.test(path))
     .map(({ path, text }) => {
-      const { name = '', exports = {} } = JSON.parse(text) as Partial<Manifest>
-      return { folder: path.slice(0, -'/package.json'.length), name, exports }
+      const { name = '', exports = {} } = JSON.parse(text) as Partial<WorkspaceManifest>
+      return { directory: path.slice(0, -'/package.json'.length), name, exports }
     })
 }
 
 const readmeLines = { min: 5, max: 80 }
 
-function complaintsAbout({ folder }: Manifest, tree: Tree): Problem[] {
-  const problems: Problem[] = []
-  const readme = tree.files.find(({ path }) => path === `${folder}/README.md`)
+function validatePackage({ directory }: WorkspaceManifest, tree: Tree): TidyProblem[] {
+  const problems: TidyProblem[] = []
+  const readme = tree.files.find(({ path }) => path === `${directory}/README.md`)
   const lines = readme?.text.trim().split('\n').length ?? 0
   if (lines < readmeLines.min || lines > readmeLines.max) {
     const message = `a package needs a README.md of ${readmeLines.min} to ${readmeLines.max} lines that covers its purpose, entry points and file layout`
-    problems.push({ path: `${folder}/README.md`, line: 0, message })
+    problems.push({ path: `${directory}/README.md`, line: 0, message })
   }
-  const sources = tree.files.filter(({ path }) => path.startsWith(`${folder}/src/`))
+  const sources = tree.files.filter(({ path }) => path.startsWith(`${directory}/src/`))
   if (!sources.some(({ text }) => hasCode(text))) {
     problems.push({
-      path: folder,
+      path: directory,
       line: 0,
       message: 'the package has no code: add it together with its first code',
     })
@@ -51,7 +51,7 @@ function hasCode(text: string): boolean {
 export const packageRule: TidyRule = {
   name: 'packages',
   check: (tree) =>
-    manifestsOf(tree)
-      .filter(({ folder }) => folder.startsWith('packages/'))
-      .flatMap((manifest) => complaintsAbout(manifest, tree)),
+    readManifests(tree)
+      .filter(({ directory }) => directory.startsWith('packages/'))
+      .flatMap((manifest) => validatePackage(manifest, tree)),
 }

@@ -15,7 +15,7 @@ export interface Tree {
   readonly files: readonly TextFile[]
 }
 
-export interface Problem {
+export interface TidyProblem {
   readonly path: string
   /** 1-based line number; 0 refers to the whole file. */
   readonly line: number
@@ -25,20 +25,28 @@ export interface Problem {
 /** One tidy check. A rule depends only on the tree, although it may import a table module from it. */
 export interface TidyRule {
   readonly name: string
-  check(tree: Tree): readonly Problem[] | Promise<readonly Problem[]>
+  check(tree: Tree): readonly TidyProblem[] | Promise<readonly TidyProblem[]>
 }
 
-const made = new Set(['.git', '.samsa', 'node_modules', '.tsbuild', '.cache', 'dist', 'coverage'])
+const ignoredDirectories = new Set([
+  '.git',
+  '.samsa',
+  'node_modules',
+  '.tsbuild',
+  '.cache',
+  'dist',
+  'coverage',
+])
 const textFileBytesMax = 8 * 1024 * 1024
 
 export function readTree(root: string): Tree {
   const paths = new Set<string>()
   const files: TextFile[] = []
 
-  function walk(folder: string): void {
-    for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
-      if (made.has(entry.name)) continue
-      const path = folder === '' ? entry.name : `${folder}/${entry.name}`
+  function walk(directory: string): void {
+    for (const entry of readdirSync(join(root, directory), { withFileTypes: true })) {
+      if (ignoredDirectories.has(entry.name)) continue
+      const path = directory === '' ? entry.name : `${directory}/${entry.name}`
       paths.add(path)
       if (entry.isDirectory()) walk(path)
       else if (entry.isFile()) readText(path)

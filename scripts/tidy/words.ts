@@ -1,4 +1,4 @@
-import { linesMatching, type Problem, type TextFile, type TidyRule, type Tree } from './tree.ts'
+import { linesMatching, type TidyProblem, type TextFile, type TidyRule, type Tree } from './tree.ts'
 
 interface WordRule {
   readonly name: string
@@ -70,8 +70,8 @@ const words: readonly WordRule[] = [
   },
 ]
 
-function check({ files, except, pattern, message }: WordRule, tree: Tree): Problem[] {
-  const problems: Problem[] = []
+function check({ files, except, pattern, message }: WordRule, tree: Tree): TidyProblem[] {
+  const problems: TidyProblem[] = []
   for (const { path, text } of tree.files) {
     if (files?.test(path) === false || except?.test(path) === true) continue
     for (const { line, found } of linesMatching(text, pattern)) {
@@ -108,7 +108,7 @@ const avoidedWordCounts: Readonly<Record<string, number>> = {}
 /** Splits identifiers too: `hasUnsentHighWatermark` and `PATIENCE_MS` each contain an avoided word. */
 const WORD = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
 
-function findAvoidedWords({ path, text }: TextFile): Problem[] {
+function findAvoidedWords({ path, text }: TextFile): TidyProblem[] {
   if (!/told|whoever|anew|complaint|verdict|patience|fate|mend/i.test(text)) return []
   return text.split('\n').flatMap((content, index) =>
     (content.match(WORD) ?? []).flatMap((word) => {
