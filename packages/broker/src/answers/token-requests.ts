@@ -3,7 +3,7 @@ import type { ControllerOperation, TokenIssuer, TokenResult } from '@samsa/metad
 import { ANONYMOUS } from '@samsa/network'
 import { ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
-import { principalText } from '../security/principal-text.ts'
+import { principalText } from '../security/principal-format.ts'
 
 /** The timestamp that Kafka returns when a delegation token request fails. */
 export const NO_TIMESTAMP: bigint = -1n

@@ -9,7 +9,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import { mayRequestTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
-import { principalText } from '../security/principal-text.ts'
+import { principalText } from '../security/principal-format.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 
 /**

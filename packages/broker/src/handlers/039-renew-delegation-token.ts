@@ -8,7 +8,7 @@ import {
   renewDelegationTokenResponse as response,
 } from '@samsa/protocol'
 import { mayRequestTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
-import { principalText } from '../security/principal-text.ts'
+import { principalText } from '../security/principal-format.ts'
 import type { SharedHandler } from './services.ts'
 
 /** RenewDelegationToken, v1–2 (KIP-48). Handled by the controller; allowed for the token's owner and renewers. */

@@ -11,7 +11,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import { mayRequestTokens } from '../answers/token-requests.ts'
-import { principalOfText, principalText } from '../security/principal-text.ts'
+import { principalOfText, principalText } from '../security/principal-format.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 
 /**

@@ -10,7 +10,7 @@ import type { Handler } from '@samsa/network'
 import { checkClusterAccess } from '../answers/authorized-operations.ts'
 import { InnerConnection } from '../quorum/inner-connection.ts'
 import { hostText } from '../security/host-bytes.ts'
-import { principalOf } from '../security/principal-bytes.ts'
+import { principalOf } from '../security/principal-format.ts'
 import type { ControllerServices } from './services.ts'
 
 /**

@@ -4,7 +4,7 @@ import type { ControllerChannel } from '@samsa/metadata'
 import { type ConnectionInfo, readResponse, type RequestContext } from '@samsa/network'
 import { type Api, DecodeError, envelopeApi, envelopeRequest, Writer } from '@samsa/protocol'
 import { hostBytes } from '../security/host-bytes.ts'
-import { principalBytes } from '../security/principal-bytes.ts'
+import { principalBytes } from '../security/principal-format.ts'
 
 /** Upper bound on an Envelope's overhead: header, lengths and client address. */
 const ENVELOPE_BYTES = 128

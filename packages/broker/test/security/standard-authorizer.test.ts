@@ -26,7 +26,7 @@ import { InnerConnection } from '../../src/quorum/inner-connection.ts'
 import type { Acl } from '../../src/security/acl/acl.ts'
 import { StandardAuthorizer } from '../../src/security/acl/standard-authorizer.ts'
 import { CLUSTER, THIS_NODE, topicResource } from '../../src/security/authorizer.ts'
-import { principalBytes, principalOf } from '../../src/security/principal-bytes.ts'
+import { principalBytes, principalOf } from '../../src/security/principal-format.ts'
 
 const { allow, deny } = aclPermissions
 const { literal, prefixed } = aclPatternTypes

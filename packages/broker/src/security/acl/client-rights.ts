@@ -1,6 +1,6 @@
 import { canonicalIp } from '@samsa/base'
 import type { ConnectionInfo, Principal } from '@samsa/network'
-import { principalText } from '../principal-text.ts'
+import { principalText } from '../principal-format.ts'
 import { type Acl, isAllow, namesOperation, prefixOf, stronger } from './acl.ts'
 import type { AclIndex } from './acl-index.ts'
 import type { AclPatterns } from './acl-patterns.ts'

@@ -7,6 +7,14 @@ import {
   Writer,
 } from '@samsa/protocol'
 
+/** Formats a principal as in metadata records and ACLs, such as `User:alice`. */
+export const principalText = ({ type, name }: Principal): string => `${type}:${name}`
+
+export function principalOfText(text: string): Principal {
+  const colon = text.indexOf(':')
+  return { type: text.slice(0, colon), name: text.slice(colon + 1) }
+}
+
 const VERSION = 0
 
 /** Serializes a principal like Kafka's default principal builder: a version, then the principal data. */
