@@ -11,7 +11,7 @@ import {
   type ProduceResponseTopicPartition,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { NodeRequester } from '../answers/node-requester.ts'
+import { NodeRequester } from '../handler-support/node-requester.ts'
 import {
   ACKS_ALL,
   ACKS_LEADER,

@@ -8,7 +8,7 @@ import {
   type FetchResponse,
 } from '@samsa/protocol'
 import type { NodeHandler } from './services.ts'
-import { NodeRequester } from '../answers/node-requester.ts'
+import { NodeRequester } from '../handler-support/node-requester.ts'
 import { fetchResponseOf, READ_COMMITTED, READ_UNCOMMITTED, TOPIC_ID_VERSION } from '@samsa/replica'
 
 /**

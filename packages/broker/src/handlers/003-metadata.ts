@@ -11,15 +11,15 @@ import {
   topicNameProblem,
 } from '@samsa/protocol'
 import { laterAdmission } from '@samsa/network'
-import { autoCreateTopics, whenTopicsHaveLeaders } from '../answers/auto-create-topics.ts'
+import { autoCreateTopics, whenTopicsHaveLeaders } from '../handler-support/auto-create-topics.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 import {
   clusterAuthorizedOperations,
   NO_AUTHORIZED_OPERATIONS,
   topicAuthorizedOperations,
-} from '../answers/authorized-operations.ts'
-import { ListenerView } from '../answers/listener-view.ts'
-import { topicMetadata } from '../answers/topic-metadata.ts'
+} from '../handler-support/authorized-operations.ts'
+import { ListenerView } from '../handler-support/listener-view.ts'
+import { topicMetadata } from '../handler-support/topic-metadata.ts'
 import type { TopicImage } from '@samsa/metadata'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 

@@ -8,7 +8,7 @@ import {
   type OffsetCommitResponse,
   type OffsetCommitResponseTopic,
 } from '@samsa/protocol'
-import { groupClientOf } from '../answers/group-client.ts'
+import { groupClientOf } from '../handler-support/group-client.ts'
 import { mapAdmission, commitErrorResponse } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'

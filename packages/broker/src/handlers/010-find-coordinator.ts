@@ -8,11 +8,11 @@ import {
   findCoordinatorResponse,
   findCoordinatorResponseCoordinator,
 } from '@samsa/protocol'
-import { autoCreateTopics } from '../answers/auto-create-topics.ts'
+import { autoCreateTopics } from '../handler-support/auto-create-topics.ts'
 import { TRANSACTIONS_UNSERVED } from '@samsa/replica'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { INVALID_REQUEST_MESSAGE } from '@samsa/metadata'
-import { ListenerView } from '../answers/listener-view.ts'
+import { ListenerView } from '../handler-support/listener-view.ts'
 import { CLUSTER, groupResource } from '../security/authorizer.ts'
 
 /** First version that accepts several keys in one request (KIP-699). */

@@ -6,7 +6,7 @@ import {
   type JoinGroupResponse,
 } from '@samsa/protocol'
 import { joinErrorResponse, mapAdmission } from '@samsa/coordinator'
-import { groupClientOf } from '../answers/group-client.ts'
+import { groupClientOf } from '../handler-support/group-client.ts'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 

@@ -8,7 +8,7 @@ import {
   type DescribeGroupsResponseGroup,
 } from '@samsa/protocol'
 import { describeErrorResponse } from '@samsa/coordinator'
-import { groupAuthorizedOperations } from '../answers/authorized-operations.ts'
+import { groupAuthorizedOperations } from '../handler-support/authorized-operations.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 

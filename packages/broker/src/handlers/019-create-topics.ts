@@ -11,7 +11,7 @@ import {
 } from '@samsa/protocol'
 import { createTopics, createTopicsErrorResponse, newTopicRules } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { respondOnceOpen } from '../answers/answer-once-open.ts'
+import { respondOnceOpen } from '../handler-support/respond-once-open.ts'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /**

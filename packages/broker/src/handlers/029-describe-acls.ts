@@ -9,8 +9,8 @@ import {
   describeAclsResponseResourceAcl,
   ErrorCode,
 } from '@samsa/protocol'
-import { isMalformedAclFilter } from '../answers/acl-requests.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { isMalformedAclFilter } from '../handler-support/acl-requests.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
 const disabled: ApiError = {

@@ -1,7 +1,7 @@
 import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
 import { createAcls, createAclsErrorResponse } from '@samsa/metadata'
 import { createAclsApi, type CreateAclsRequest, type CreateAclsResponse } from '@samsa/protocol'
-import { checkAclChangeAllowed, isMalformedAclCreation } from '../answers/acl-requests.ts'
+import { checkAclChangeAllowed, isMalformedAclCreation } from '../handler-support/acl-requests.ts'
 import type { SharedHandler } from './services.ts'
 
 /**

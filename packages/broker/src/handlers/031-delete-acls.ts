@@ -1,7 +1,7 @@
 import { respondWith, CLOSE_CONNECTION } from '@samsa/base'
 import { deleteAcls, deleteAclsErrorResponse } from '@samsa/metadata'
 import { deleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@samsa/protocol'
-import { checkAclChangeAllowed, isMalformedAclFilter } from '../answers/acl-requests.ts'
+import { checkAclChangeAllowed, isMalformedAclFilter } from '../handler-support/acl-requests.ts'
 import type { SharedHandler } from './services.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { respondWith } from '@samsa/base'
 import { describeConfigsApi, describeConfigsResponse } from '@samsa/protocol'
 import type { DescribeConfigsRequest, DescribeConfigsResponse } from '@samsa/protocol'
-import { checkConfigAccess } from '../answers/access.ts'
+import { checkConfigAccess } from '../handler-support/config-access.ts'
 import { describeResources } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 

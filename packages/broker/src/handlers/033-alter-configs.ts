@@ -2,9 +2,9 @@ import { alterConfigsApi, alterConfigsResponse } from '@samsa/protocol'
 import type { AlterConfigsRequest, AlterConfigsResponse } from '@samsa/protocol'
 import { type AlteredResource, alterOperation } from '@samsa/metadata'
 import type { Audited } from '@samsa/network'
-import { resourcesToReplace } from '../answers/requested-resources.ts'
+import { resourcesToReplace } from '../handler-support/requested-resources.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { admitAlteration, isForwardedWhole } from '../answers/split-alteration.ts'
+import { admitAlteration, isForwardedWhole } from '../handler-support/split-alteration.ts'
 
 const SET = alterOperation.set
 

@@ -10,7 +10,7 @@ import {
 } from '@samsa/protocol'
 import { createPartitions } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { respondOnceOpen } from '../answers/answer-once-open.ts'
+import { respondOnceOpen } from '../handler-support/respond-once-open.ts'
 import { topicResource } from '../security/authorizer.ts'
 
 /**

@@ -8,7 +8,7 @@ import {
   createDelegationTokenResponse,
   ErrorCode,
 } from '@samsa/protocol'
-import { mayRequestTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
+import { mayRequestTokens, NO_TIMESTAMP, submitToken } from '../handler-support/token-requests.ts'
 import { principalText } from '../security/principal-format.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 

@@ -7,7 +7,7 @@ import {
   type ExpireDelegationTokenResponse as Response,
   expireDelegationTokenResponse as response,
 } from '@samsa/protocol'
-import { mayRequestTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
+import { mayRequestTokens, NO_TIMESTAMP, submitToken } from '../handler-support/token-requests.ts'
 import { principalText } from '../security/principal-format.ts'
 import type { SharedHandler } from './services.ts'
 

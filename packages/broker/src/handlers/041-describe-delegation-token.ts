@@ -10,7 +10,7 @@ import {
   describeDelegationTokenResponseTokenRenewer,
   ErrorCode,
 } from '@samsa/protocol'
-import { mayRequestTokens } from '../answers/token-requests.ts'
+import { mayRequestTokens } from '../handler-support/token-requests.ts'
 import { principalOfText, principalText } from '../security/principal-format.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { electLeaders, electLeadersErrorResponse } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /** First version with a top-level error code. Version 0 also supports only preferred leader elections. */
 const REQUEST_ERROR_VERSION = 1

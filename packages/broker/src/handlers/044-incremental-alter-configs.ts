@@ -3,9 +3,9 @@ import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
 } from '@samsa/protocol'
-import { resourcesToAlter } from '../answers/requested-resources.ts'
+import { resourcesToAlter } from '../handler-support/requested-resources.ts'
 import type { SharedHandler } from './services.ts'
-import { admitAlteration, isForwardedWhole } from '../answers/split-alteration.ts'
+import { admitAlteration, isForwardedWhole } from '../handler-support/split-alteration.ts'
 
 /**
  * IncrementalAlterConfigs, v0-1, for topics, this broker, the cluster-wide broker defaults, groups, client metrics

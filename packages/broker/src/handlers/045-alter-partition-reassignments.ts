@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { alterPartitionReassignments, reassignmentsErrorResponse } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /**
  * AlterPartitionReassignments, v0-1 (KIP-455, KIP-860). Handled by the controller. A reassignment to a registered

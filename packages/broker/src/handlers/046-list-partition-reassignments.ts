@@ -11,8 +11,8 @@ import {
 } from '@samsa/protocol'
 import { isReassigning, type TopicsImage } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
-import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
+import { hasForwardingTimedOut } from '../handler-support/remote-controller.ts'
 
 /** ListPartitionReassignments, v0 (KIP-455). Lists the reassignments in progress; other partitions are omitted. */
 export const listPartitionReassignmentsHandler: SharedHandler<

@@ -11,7 +11,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import { scramMechanisms } from '@samsa/security'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
 /**

@@ -5,7 +5,7 @@ import {
   type AlterUserScramCredentialsRequest as Request,
   type AlterUserScramCredentialsResponse as Response,
 } from '@samsa/protocol'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
 /** AlterUserScramCredentials, v0 (KIP-554). Handled by the controller. */

@@ -13,8 +13,8 @@ import {
 } from '@samsa/protocol'
 import type { ReplicaState } from '@samsa/raft'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
-import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
+import { hasForwardingTimedOut } from '../handler-support/remote-controller.ts'
 
 /** First version that includes the voters' directory ids and addresses (KIP-853). */
 const DIRECTORY_VERSION = 2

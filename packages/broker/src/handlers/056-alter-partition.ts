@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { alterPartition } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /**
  * AlterPartition, v2-3 (KIP-497). A partition leader requests an ISR change, from v3 with the members' broker

@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { updateFeatures } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /** Last version whose response has per-feature results. Later versions have only a top-level error. */
 const FEATURES_VERSION_MAX = 1

@@ -7,7 +7,7 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import type { Handler } from '@samsa/network'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 import { InnerConnection } from '../quorum/inner-connection.ts'
 import { hostText } from '../security/host-bytes.ts'
 import { principalOf } from '../security/principal-format.ts'

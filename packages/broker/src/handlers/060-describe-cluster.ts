@@ -9,9 +9,9 @@ import type { NodeHandler } from './services.ts'
 import {
   clusterAuthorizedOperations,
   NO_AUTHORIZED_OPERATIONS,
-} from '../answers/authorized-operations.ts'
-import { BROKER_ENDPOINT, checkEndpointType } from '../answers/endpoint-refusal.ts'
-import { ListenerView } from '../answers/listener-view.ts'
+} from '../handler-support/authorized-operations.ts'
+import { BROKER_ENDPOINT, checkEndpointType } from '../handler-support/endpoint-type.ts'
+import { ListenerView } from '../handler-support/listener-view.ts'
 
 /**
  * DescribeCluster, v0-2. Lists the brokers that have this listener; from v2, fenced brokers on request. Endpoint

@@ -12,8 +12,8 @@ import {
   clusterAuthorizedOperations,
   checkClusterAccess,
   NO_AUTHORIZED_OPERATIONS,
-} from '../answers/authorized-operations.ts'
-import { CONTROLLER_ENDPOINT, checkEndpointType } from '../answers/endpoint-refusal.ts'
+} from '../handler-support/authorized-operations.ts'
+import { CONTROLLER_ENDPOINT, checkEndpointType } from '../handler-support/endpoint-type.ts'
 import { hasControllerRegistration } from '@samsa/metadata'
 
 /**

@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import { brokerRegistration, rejectedRegistration } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /**
  * BrokerRegistration, v0-4 (KIP-631). Sent when a broker starts or its registration changes. The response has no

@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { brokerHeartbeat } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /**
  * BrokerHeartbeat, v0-2 (KIP-631). The response says whether the broker is fenced and whether it may shut down. The

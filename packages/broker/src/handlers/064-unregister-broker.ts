@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { unregisterBroker } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /** UnregisterBroker, v0 (KIP-500). Removes a decommissioned broker. Handled by the controller. */
 export const unregisterBrokerHandler: SharedHandler<

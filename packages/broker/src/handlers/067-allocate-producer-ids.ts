@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import { allocateProducerIds, noProducerIds } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /** AllocateProducerIds, v0 (KIP-730). Assigns the next block of 1,000 producer ids to a broker. */
 export const allocateProducerIdsHandler: ControllerHandler<

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { controllerRegistration, type ApiError } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /** ControllerRegistration, v0 (KIP-919). Registers a controller's listeners and supported features. */
 export const controllerRegistrationHandler: ControllerHandler<

@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import { assignReplicasToDirs } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
 /** AssignReplicasToDirs, v0 (KIP-858). A broker reports which log directory holds each of its replicas. */
 export const assignReplicasToDirsHandler: ControllerHandler<

@@ -8,7 +8,7 @@ import {
 import type { ListConfigResourcesRequest, ListConfigResourcesResponse } from '@samsa/protocol'
 import { resourceType } from '@samsa/config'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { ListenerView } from '../answers/listener-view.ts'
+import { ListenerView } from '../handler-support/listener-view.ts'
 import type { MetadataImage } from '@samsa/metadata'
 import { CLUSTER } from '../security/authorizer.ts'
 

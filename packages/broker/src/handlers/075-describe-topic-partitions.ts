@@ -13,9 +13,9 @@ import {
   topicNameProblem,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { topicAuthorizedOperations } from '../answers/authorized-operations.ts'
-import { ListenerView } from '../answers/listener-view.ts'
-import { reportedLeader } from '../answers/topic-metadata.ts'
+import { topicAuthorizedOperations } from '../handler-support/authorized-operations.ts'
+import { ListenerView } from '../handler-support/listener-view.ts'
+import { reportedLeader } from '../handler-support/topic-metadata.ts'
 import type { PartitionImage, TopicImage } from '@samsa/metadata'
 import { topicResource } from '../security/authorizer.ts'
 

@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { addRaftVoterWire } from '@samsa/raft/wire'
 import type { Handler } from '@samsa/network'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 import { quorumHandler, type QuorumServices } from './quorum-handler.ts'
 import type { SharedHandler } from './services.ts'
 import { voterChangeHandler } from './voter-change-handler.ts'

@@ -23,7 +23,7 @@ import type {
   ReplicaManager,
   TruncatedRecords,
 } from '@samsa/replica'
-import type { TopicCreationFailureLog } from '../answers/refused-topics.ts'
+import type { TopicCreationFailureLog } from '../handler-support/topic-creation-failure-log.ts'
 import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
 

@@ -1,8 +1,8 @@
 import { respondWith } from '@samsa/base'
 import type { Handler } from '@samsa/network'
 import { ErrorCode } from '@samsa/protocol'
-import { checkClusterAccess } from '../answers/authorized-operations.ts'
-import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
+import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
+import { hasForwardingTimedOut } from '../handler-support/remote-controller.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 import type { SharedHandler } from './services.ts'
 

@@ -1,7 +1,7 @@
 import type { Clock } from '@samsa/base'
 import type { HttpResponse } from '../http/http-message.ts'
 import type { ProcessStats } from './process-facts.ts'
-import { type Growth, CounterWindow } from './recent.ts'
+import { type Growth, CounterWindow } from './counter-window.ts'
 import type { RecentSum, Scrape } from './scrape.ts'
 import { metricsSections } from './sections/index.ts'
 import { VolumeWatch } from './volume-watch.ts'

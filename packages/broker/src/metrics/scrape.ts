@@ -1,6 +1,6 @@
 import type { VolumeStatus } from '@samsa/base'
 import type { ProcessFacts } from './process-facts.ts'
-import type { Growth } from './recent.ts'
+import type { Growth } from './counter-window.ts'
 import type { WatchedNode } from './watched-node.ts'
 
 /** Counters from which recent rates and averages are computed. */

@@ -19,8 +19,8 @@ import {
   type LocalReplicaManager,
   type RunningFollowers,
 } from '@samsa/replica'
-import { TopicCreationFailureLog } from '../answers/refused-topics.ts'
-import { controllerOfBroker } from '../answers/remote-controller.ts'
+import { TopicCreationFailureLog } from '../handler-support/topic-creation-failure-log.ts'
+import { controllerOfBroker } from '../handler-support/remote-controller.ts'
 import type { NodeServices } from '../handlers/services.ts'
 import { brokerHandlers } from '../handlers/table.ts'
 import type { ServedParts } from '../metrics/watched-node.ts'

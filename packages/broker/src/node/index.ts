@@ -1,5 +1,5 @@
 export { createBatchTools, loadNodeAccelerators, type NodeAccelerators } from './accelerators.ts'
-export { nodeDirectoryIn, countNodesIn, countStoredVoters } from './cluster-folders.ts'
+export { nodeDirectoryIn, countNodesIn, countStoredVoters } from './cluster-directories.ts'
 export { ensurePortsFree, freePorts } from './free-ports.ts'
 export { standaloneNotice } from './initial-quorum.ts'
 export type { RunningNode } from './running-node.ts'

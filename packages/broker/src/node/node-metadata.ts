@@ -9,7 +9,7 @@ import type {
 } from '@samsa/metadata'
 import type { LeaderWatch } from '../quorum/leader-watch.ts'
 import { ImageConditions } from '../registration/image-conditions.ts'
-import type { FailureLatch } from './failure.ts'
+import type { FailureLatch } from './failure-latch.ts'
 
 export interface NodeMetadataParts {
   readonly raft: RaftNode

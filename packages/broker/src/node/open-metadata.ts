@@ -41,7 +41,7 @@ import {
   UncleanElections,
 } from '@samsa/metadata'
 import { LeaderWatch } from '../quorum/leader-watch.ts'
-import { FailureLatch } from './failure.ts'
+import { FailureLatch } from './failure-latch.ts'
 import { levelsAtLogEnd } from './levels-at-log-end.ts'
 import { NodeMetadata } from './node-metadata.ts'
 

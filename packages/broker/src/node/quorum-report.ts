@@ -9,7 +9,7 @@ import {
 import type { StaticConfig } from '@samsa/config'
 import { latestVoters } from '@samsa/raft/core'
 import type { NodeMetadata } from './node-metadata.ts'
-import { PROGRESS_LOG_INTERVAL_MS } from './patience.ts'
+import { PROGRESS_LOG_INTERVAL_MS } from './wait-with-progress.ts'
 
 /** Explains to the operator why this node cannot follow the metadata log. */
 export function explainQuorumWait(

@@ -3,7 +3,7 @@ import type { NodeConfig } from '@samsa/config'
 import type { ControllerChannel } from '@samsa/metadata'
 import type { ConnectionInfo, Forwarder } from '@samsa/network'
 import type { RaftClient } from '@samsa/raft'
-import { sendInEnvelope } from './ask-for-client.ts'
+import { sendInEnvelope } from './forward-request.ts'
 
 /**
  * Forwards a client's request to the active controller in an Envelope (KIP-590), unless this node is the active

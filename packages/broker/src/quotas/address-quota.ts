@@ -3,7 +3,7 @@ import { entityNameOf } from '@samsa/metadata'
 import { type RateWindow, SampledRate } from '@samsa/network'
 import type { ClientQuotaRecord } from '@samsa/protocol'
 import { meterIdleMsMax } from './meter.ts'
-import { IdleLruMap } from './recently-used.ts'
+import { IdleLruMap } from './idle-lru-map.ts'
 
 /** Enforces `connection_creation_rate`, the limit on new connections per second from one IP address (KIP-612). */
 export class AddressQuota {

@@ -2,7 +2,7 @@ import { entityNameOf } from '@samsa/metadata'
 import type { RateWindow } from '@samsa/network'
 import type { ClientQuotaRecord } from '@samsa/protocol'
 import { Meter, meterIdleMsMax } from './meter.ts'
-import { IdleLruMap } from './recently-used.ts'
+import { IdleLruMap } from './idle-lru-map.ts'
 
 export interface Client {
   readonly user: string

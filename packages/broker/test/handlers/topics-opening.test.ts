@@ -17,7 +17,7 @@ import {
   metadataRequestTopic,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { OPENING_WAIT_MS_MAX } from '../../src/answers/answer-once-open.ts'
+import { OPENING_WAIT_MS_MAX } from '../../src/handler-support/respond-once-open.ts'
 import { HeldOpens } from '../replica/support/held-opens.ts'
 import { turn, until } from '@samsa/testkit/by-hand'
 import { TestClient } from '../replica/support/test-client.ts'

@@ -29,7 +29,7 @@ import {
   samples,
   samplesMissing,
 } from './support/samples.ts'
-import { tools, MetadataFixture } from './support/workshop.ts'
+import { tools, MetadataFixture } from './support/metadata-fixture.ts'
 
 const TOPIC = 2
 

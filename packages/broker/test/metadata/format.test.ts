@@ -13,7 +13,7 @@ import {
   MetadataVersionError,
   readBootstrap,
 } from '@samsa/metadata'
-import { CLUSTER_ID, SELF, tools, MetadataFixture } from './support/workshop.ts'
+import { CLUSTER_ID, SELF, tools, MetadataFixture } from './support/metadata-fixture.ts'
 
 const FIRST_SNAPSHOT = '__cluster_metadata-0/00000000000000000000-0000000000.checkpoint'
 

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { uuid } from '@samsa/base'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { formatKnownDirectories, parseKnownDirectories, surveyStorage } from '@samsa/metadata'
-import { CLUSTER_ID, MetadataFixture } from './support/workshop.ts'
+import { CLUSTER_ID, MetadataFixture } from './support/metadata-fixture.ts'
 
 const IDS = ['7WJ-YhEzT66Lqf3izY_5PQ', 'vZkpshDwT8WYDQSkk0Bg5A', 'EjRWeJCrze9-3LoJh2VDIQ'].map(uuid)
 

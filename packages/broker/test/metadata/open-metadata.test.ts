@@ -30,7 +30,7 @@ import {
 } from '@samsa/metadata'
 import { level, plainRules, neverRejected } from '@samsa/metadata/test-support'
 import { batchesIn, replayed } from './support/log-replay.ts'
-import { type Opened, SELF, tools, MetadataFixture } from './support/workshop.ts'
+import { type Opened, SELF, tools, MetadataFixture } from './support/metadata-fixture.ts'
 
 async function create({ metadata }: Opened, ...names: string[]): Promise<CreateTopicsResponse> {
   const operation = createTopics({

@@ -21,7 +21,7 @@ import {
 } from '@samsa/metadata'
 import { FrozenClock, testUuid } from '@samsa/testkit/by-hand'
 import { config, partition, topic, neverRejected } from '@samsa/metadata/test-support'
-import { type Opened, quietSnapshots, tools, MetadataFixture } from './support/workshop.ts'
+import { type Opened, quietSnapshots, tools, MetadataFixture } from './support/metadata-fixture.ts'
 
 const often = { ...quietSnapshots, recordBytesMax: 4000 }
 

@@ -3,7 +3,7 @@ import type { PartitionLog } from '@samsa/log'
 import { BatchWalker } from '@samsa/protocol'
 import { type CommittedBatch, decodeBatch } from '@samsa/raft'
 import { emptyImage, ListInterner, type MetadataImage, MetadataReplay } from '@samsa/metadata'
-import { tools } from './workshop.ts'
+import { tools } from './metadata-fixture.ts'
 
 /** Every batch of the metadata log, read from its files. */
 export async function batchesIn(log: PartitionLog): Promise<CommittedBatch[]> {

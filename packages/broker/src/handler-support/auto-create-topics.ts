@@ -12,7 +12,7 @@ import {
 } from '@samsa/protocol'
 import type { NodeConfig } from '@samsa/config'
 import type { NodeContext, NodeServices } from '../handlers/services.ts'
-import { sendForClient } from '../quorum/ask-for-client.ts'
+import { sendForClient } from '../quorum/forward-request.ts'
 
 const CREATION_MS_MAX = 30_000
 const LEADER_POLL_MS = 5

@@ -14,7 +14,7 @@ import { type Api, ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { remoteController } from './remote-controller.ts'
 import { securityValidation } from './security-alteration.ts'
-import { sendForClient } from '../quorum/ask-for-client.ts'
+import { sendForClient } from '../quorum/forward-request.ts'
 import { InnerConnection } from '../quorum/inner-connection.ts'
 
 /**

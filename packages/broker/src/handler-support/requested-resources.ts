@@ -1,5 +1,5 @@
 import type { SharedContext } from '../handlers/services.ts'
-import { checkConfigAccess } from './access.ts'
+import { checkConfigAccess } from './config-access.ts'
 import { resourceType } from '@samsa/config'
 import { alterLoggers } from './alter-loggers.ts'
 import {

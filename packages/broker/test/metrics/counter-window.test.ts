@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { CounterWindow } from '../../src/metrics/recent.ts'
+import { CounterWindow } from '../../src/metrics/counter-window.ts'
 
 test('the increase covers at least 30 seconds, however often it is sampled', () => {
   const recent = new CounterWindow<'count'>(0, { count: 0 }, 30_000)
