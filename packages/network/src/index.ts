@@ -19,8 +19,7 @@ export { ChunkBuffers, PieceSender } from './connection/piece-sender.ts'
 export { ANONYMOUS, type Principal } from './connection/principal.ts'
 export { RequestTurns } from './connection/request-turns.ts'
 export { type ConnectionTally, type ServedListener, Server } from './connection/server.ts'
-export type { ApiVersionsSource } from './dispatch/api-versions-source.ts'
-export { TableApiVersions } from './dispatch/api-versions.ts'
+export { type ApiVersionsSource, TableApiVersions } from './dispatch/api-versions.ts'
 export type {
   AclOperation,
   Audited,
@@ -36,7 +35,7 @@ export { HandlerTable } from './dispatch/handler-table.ts'
 export type { AnyHandler, Handler } from './dispatch/handler.ts'
 export { InnerRequests, type ForwardedResult } from './dispatch/inner-requests.ts'
 export type { InterceptedRequest, Interceptor } from './dispatch/interceptor.ts'
-export { readResponse } from './dispatch/read-response.ts'
+export { readResponse } from './dispatch/response-codec.ts'
 export { laterAdmission } from './dispatch/later-admission.ts'
 export { ApiMetrics, RequestMetrics, type RequestWait } from './metrics/request-metrics.ts'
 export type { LoginObserver, SaslListener, SaslOffer } from './sasl/sasl-listener.ts'

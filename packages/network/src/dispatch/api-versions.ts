@@ -1,7 +1,14 @@
-import { apiVersionsResponse } from '@samsa/protocol'
-import type { ApiVersionsResponse, ApiVersionsResponseApiKey } from '@samsa/protocol'
-import type { ApiVersionsSource } from './api-versions-source.ts'
+import {
+  type ApiVersionsResponse,
+  apiVersionsResponse,
+  type ApiVersionsResponseApiKey,
+} from '@samsa/protocol'
 import type { HandlerTable } from './handler-table.ts'
+
+/** Builds the ApiVersions response from the handler table and the finalized features. */
+export interface ApiVersionsSource {
+  response(version: number): ApiVersionsResponse
+}
 
 /** A feature and the range of levels that this build supports (KIP-584). */
 export interface SupportedFeature {

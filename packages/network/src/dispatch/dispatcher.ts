@@ -18,12 +18,10 @@ import type { RequestMetrics } from '../metrics/request-metrics.ts'
 import type { RequestQuotas } from '../throttling/request-quotas.ts'
 import { ActiveRequest } from './active-request.ts'
 import { RequestContext } from './context.ts'
-import { forwardedAdmission } from './forwarded-admission.ts'
-import type { Forwarder } from './forwarder.ts'
+import { forwardedAdmission, type Forwarder } from './forwarder.ts'
 import type { HandlerTable, ServedApi } from './handler-table.ts'
 import type { Interceptor } from './interceptor.ts'
-import { readResponse } from './read-response.ts'
-import { writeResponse } from './write-response.ts'
+import { readResponse, writeResponse } from './response-codec.ts'
 
 /** The services that the dispatcher itself needs. */
 interface DispatcherServices {

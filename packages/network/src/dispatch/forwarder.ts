@@ -1,5 +1,8 @@
-import type { Completion } from '@samsa/base'
+import type { Completion, Admission } from '@samsa/base'
+import type { AnyApi } from '@samsa/protocol'
 import type { ConnectionInfo } from '../connection/connection-info.ts'
+import { laterAdmission } from './later-admission.ts'
+import { readResponse } from './response-codec.ts'
 
 /** Forwards client requests to the active controller. */
 export interface Forwarder {
@@ -11,4 +14,20 @@ export interface Forwarder {
     frame: Uint8Array,
     connection: ConnectionInfo,
   ): Completion<Uint8Array | undefined> | undefined
+}
+
+/**
+ * Wraps a forwarded request as an admission. `forwarded` resolves with the controller's response (header and body),
+ * or with undefined, in which case this node handles the request.
+ */
+export function forwardedAdmission(
+  forwarded: Completion<Uint8Array | undefined>,
+  { api, version }: { readonly api: AnyApi; readonly version: number },
+  decideHere: () => Admission<unknown>,
+): Admission<unknown> {
+  return laterAdmission(forwarded, (responseBytes) =>
+    responseBytes === undefined
+      ? decideHere()
+      : { effect: undefined, response: readResponse(api, version, responseBytes) },
+  )
 }

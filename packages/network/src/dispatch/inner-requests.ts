@@ -23,7 +23,7 @@ import { containsError } from '../metrics/error-counts.ts'
 import type { RequestQuotas } from '../throttling/request-quotas.ts'
 import { RequestContext } from './context.ts'
 import type { HandlerTable } from './handler-table.ts'
-import { writeResponse } from './write-response.ts'
+import { writeResponse } from './response-codec.ts'
 
 /** The encoded response to a forwarded request, or the error code for its Envelope. */
 export type ForwardedResult = Result<Uint8Array, number>

@@ -10,7 +10,7 @@ import {
   type ServedVersions,
   type Writer,
 } from '@samsa/protocol'
-import { writeResponse } from '../dispatch/write-response.ts'
+import { writeResponse } from '../dispatch/response-codec.ts'
 
 /** The request header fields needed to encode a response. */
 export interface LoginRequestHeader {
