@@ -2,7 +2,7 @@ import { addressText, LogThrottle } from '@samsa/base'
 import type { Address, Clock, HandshakeFailure, Logger, Socket, Timer } from '@samsa/base'
 import type { TlsHandshake, TlsServing } from '@samsa/base'
 import type { ForeignProtocolLog } from './foreign-protocol.ts'
-import { HandshakeThrottle } from './handshake-pace.ts'
+import { HandshakeThrottle } from './handshake-throttle.ts'
 import type { ListenerTls } from './listener-definition.ts'
 import { ANONYMOUS, type Principal } from './principal.ts'
 

@@ -8,7 +8,7 @@ import {
 } from '@samsa/base'
 import { FakeSocket, ManualClock, turn, until } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import { HandshakeThrottle } from '../../src/connection/handshake-pace.ts'
+import { HandshakeThrottle } from '../../src/connection/handshake-throttle.ts'
 import { AWAITED_MAX, HANDSHAKE_MS_MAX, QUEUED_MAX } from '../../src/connection/handshakes.ts'
 import {
   ANONYMOUS,
