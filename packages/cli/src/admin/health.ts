@@ -7,7 +7,7 @@ import type {
   TopicDescription,
 } from '@samsa/client'
 import { formatCount, formatSize } from '../frame/text.ts'
-import { leaderTimeMs } from './leader-time.ts'
+import { leaderTimeMs } from './quorum-fetch-times.ts'
 
 /** A file system with a smaller share of free space is reported as nearly full: one segment can take 1 GiB. */
 const FREE_SHARE_MIN = 0.05

@@ -6,9 +6,8 @@ import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { optionalWord, word } from '../frame/option.ts'
-import { outputOption } from '../frame/output.ts'
+import { outputOption, show } from '../frame/output.ts'
 import { list, object, string } from '../frame/shape.ts'
-import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
 
 const json = list(

@@ -1,9 +1,8 @@
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { outputOption } from '../frame/output.ts'
+import { outputOption, show } from '../frame/output.ts'
 import { list, nullable, number, object, string } from '../frame/shape.ts'
-import { show } from '../frame/show.ts'
 import { formatPairs, table } from '../frame/table.ts'
 
 const brokerShape = object('', {

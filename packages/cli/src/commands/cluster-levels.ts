@@ -5,9 +5,8 @@ import { brokerOptions } from '../broker-options.ts'
 import { parseFeatureLevels, METADATA_VERSION } from '../feature-levels.ts'
 import { command, ExitCode, type Command, type CommandInput } from '../frame/command.ts'
 import { text, texts, type ValuesOf } from '../frame/option.ts'
-import { outputOption } from '../frame/output.ts'
+import { outputOption, show } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
-import { show } from '../frame/show.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(

@@ -6,9 +6,8 @@ import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, optionalWords, texts } from '../frame/option.ts'
-import { outputOption } from '../frame/output.ts'
+import { outputOption, show } from '../frame/output.ts'
 import { list, map, object, string } from '../frame/shape.ts'
-import { show } from '../frame/show.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(

@@ -1,8 +1,7 @@
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { optionalWord } from '../frame/option.ts'
-import { outputOption } from '../frame/output.ts'
+import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, object, string } from '../frame/shape.ts'
-import { show } from '../frame/show.ts'
 
 const json = list(
   'one entry per scope of the key; without an exact match, all keys that contain KEY',

@@ -1,6 +1,6 @@
 import { ZERO_UUID } from '@samsa/base'
 import type { Admin, NewVoter, QuorumDescription, QuorumReplica } from '@samsa/client'
-import { findReplicaFetchedSince } from '../admin/fetched-since.ts'
+import { findReplicaFetchedSince } from '../admin/quorum-fetch-times.ts'
 import { describeVoters } from '../admin/health.ts'
 import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
 import { parseNodeId } from '../admin/node-id.ts'

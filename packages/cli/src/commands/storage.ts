@@ -4,9 +4,8 @@ import { loadConfigOrThrow } from '../config-of.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { ensureClusterIdOptional, formatOptions, parseFormatOptions } from '../format-options.ts'
 import { flag, text } from '../frame/option.ts'
-import { outputOption } from '../frame/output.ts'
+import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
-import { show } from '../frame/show.ts'
 import { readPropertiesFile } from '../properties-file.ts'
 
 const config = text({

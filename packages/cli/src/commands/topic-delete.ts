@@ -7,9 +7,8 @@ import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag } from '../frame/option.ts'
-import { outputOption } from '../frame/output.ts'
+import { outputOption, show } from '../frame/output.ts'
 import { list, number, object, string } from '../frame/shape.ts'
-import { show } from '../frame/show.ts'
 import { formatCount } from '../frame/text.ts'
 
 const json = list(

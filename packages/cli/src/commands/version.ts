@@ -1,7 +1,6 @@
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { outputOption } from '../frame/output.ts'
+import { outputOption, show } from '../frame/output.ts'
 import { object, string } from '../frame/shape.ts'
-import { show } from '../frame/show.ts'
 import { KAFKA_VERSION, SAMSA_VERSION } from '../versions.ts'
 
 const json = object('', {

@@ -1,7 +1,25 @@
 import { ExitCode } from '../frame/command.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { type Candidates, findCandidates } from './candidates.ts'
-import { splitLine } from './split-line.ts'
+
+/**
+ * Splits a line into words as a shell does, without expansion. The last word may be empty or have an unclosed
+ * quote.
+ */
+export function splitLine(line: string): readonly string[] {
+  const words: string[] = ['']
+  let quote = ''
+  for (let at = 0; at < line.length; at++) {
+    const character = line.charAt(at)
+    if (quote === '' && /\s/.test(character)) {
+      if (words.at(-1) !== '') words.push('')
+    } else if (character === quote) quote = ''
+    else if (quote === '' && (character === '"' || character === "'")) quote = character
+    else if (character === '\\' && quote !== "'") words[words.length - 1] += line.charAt(++at)
+    else words[words.length - 1] += character
+  }
+  return words
+}
 
 /**
  * Handles the call that the completion scripts make on each Tab: `zsh WORD…` or `fish WORD…` (the last word ends at

@@ -1,4 +1,6 @@
 import { oneOf, type Option } from './option.ts'
+import type { Shape } from './shape.ts'
+import type { Terminal } from './terminal.ts'
 
 /** The `-o json` option of every command that prints data. */
 export const outputOption: { readonly output: Option<'text' | 'json'> } = {
@@ -9,4 +11,16 @@ export const outputOption: { readonly output: Option<'text' | 'json'> } = {
     fallback: 'text',
     elsewhere: ['json', 'output-format'],
   }),
+}
+
+/** Prints `value` in the format that `-o` selects. `text` renders the human-readable form. */
+export async function show<Value>(
+  terminal: Terminal,
+  output: 'text' | 'json',
+  _shape: Shape<Value>,
+  value: Value,
+  text: (value: Value) => string,
+): Promise<void> {
+  const isJson = output === 'json'
+  await terminal.print(isJson ? `${JSON.stringify(value, undefined, 2)}\n` : text(value))
 }

@@ -1,5 +1,9 @@
 import type { QuorumDescription, QuorumReplica } from '@samsa/client'
-import { leaderTimeMs } from './leader-time.ts'
+
+/** The leader's clock at the time of the description. The leader reports it as its own last fetch time. */
+export function leaderTimeMs({ voters }: QuorumDescription): number {
+  return Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
+}
 
 /**
  * Finds the voter or observer with this ID that has fetched between two quorum descriptions. The leader keeps
