@@ -166,13 +166,13 @@ export const commands: readonly CommandEntry[] = [
   {
     words: ['broker', 'fill'],
     summary: 'reassign a fair share of the partitions to new brokers',
-    load: async () => (await import('./commands/broker-moves.ts')).brokerFillCommand,
+    load: async () => (await import('./commands/broker-reassign.ts')).brokerFillCommand,
   },
   {
     words: ['broker', 'empty'],
     summary: 'reassign all partitions of a broker, to decommission it',
     elsewhere: ['broker drain', 'broker decommission'],
-    load: async () => (await import('./commands/broker-moves.ts')).brokerEmptyCommand,
+    load: async () => (await import('./commands/broker-reassign.ts')).brokerEmptyCommand,
   },
   {
     words: ['broker', 'unregister'],

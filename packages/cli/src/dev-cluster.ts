@@ -15,10 +15,10 @@ import {
   startNodeThread,
   countStoredVoters,
 } from '@samsa/broker/server'
-import { probeApiVersions } from './ask-api-versions.ts'
+import { probeApiVersions } from './probe-api-versions.ts'
 import { bootstrapText } from './client-listener.ts'
 import { CommandError } from './command-error.ts'
-import { loadConfigOrThrow, loadConfigAndWarn } from './config-of.ts'
+import { loadConfigOrThrow, loadConfigAndWarn } from './load-config.ts'
 import { areFormatted, formatNewDirectories } from './data-directory.ts'
 import type { LocalSecurity } from './local/local-security.ts'
 import type { RunningService } from './run-until-stopped.ts'

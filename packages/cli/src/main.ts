@@ -2,7 +2,7 @@ import { ExitCode } from './frame/command.ts'
 import { processTerminal } from './frame/terminal.ts'
 import { runCommand } from './run-command.ts'
 import { ignoreStraySignals } from './signals.ts'
-import { restoreWorkingDirectory } from './stand-where-called.ts'
+import { restoreWorkingDirectory } from './working-directory.ts'
 
 ignoreStraySignals()
 restoreWorkingDirectory()

@@ -1,7 +1,7 @@
 import type { Logger, LogLevel } from '@samsa/base'
 import type { RunningNode, StaticConfig } from '@samsa/broker'
 import { startRealNode } from '@samsa/broker/server'
-import { probeApiVersions } from './ask-api-versions.ts'
+import { probeApiVersions } from './probe-api-versions.ts'
 import type { ReadyFile } from './ready-file.ts'
 import { runUntilStopped } from './run-until-stopped.ts'
 import { explainStartFailure } from './start-failure.ts'

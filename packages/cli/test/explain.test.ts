@@ -1,6 +1,6 @@
 import { describedKeys } from '@samsa/broker'
 import { expect, test } from 'vitest'
-import { formatKeyList } from '../src/config-of.ts'
+import { formatKeyList } from '../src/load-config.ts'
 import { formatFoundKeys as textOf, findKeys } from '../src/explain-key.ts'
 
 const explained = (word: string): string => textOf(findKeys(word))

@@ -7,7 +7,7 @@ import { FormatReader } from '../src/records/format-reader.ts'
 import { parseFormat } from '../src/records/format.ts'
 import { writeJson } from '../src/records/json-record.ts'
 import { OutputBuffer } from '../src/records/output-buffer.ts'
-import { parsePosition } from '../src/records/place.ts'
+import { parsePosition } from '../src/records/read-position.ts'
 import {
   type CommonFields,
   jsonParser,

@@ -1,7 +1,7 @@
 import type { Admin } from '@samsa/client'
 import type { ConnectionArgs } from '../broker-options.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import { createStallReporter } from '../tell-trouble.ts'
+import { createStallReporter } from '../stall-reporter.ts'
 import { withRemedy } from './failures.ts'
 
 /** A request for hundreds of topics can be slow. A broker that has not responded is reported only after this long. */

@@ -1,6 +1,6 @@
 import { addressText } from '@samsa/base'
 import { standaloneNotice } from '@samsa/broker/server'
-import { loadConfigAndWarn } from '../config-of.ts'
+import { loadConfigAndWarn } from '../load-config.ts'
 import { createLogger } from '../create-logger.ts'
 import { formatNewDirectories } from '../data-directory.ts'
 import { ensureClusterIdOptional, formatOptions, parseFormatOptions } from '../format-options.ts'

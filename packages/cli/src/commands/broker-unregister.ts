@@ -1,6 +1,6 @@
 import { partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
-import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
+import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/poll-until.ts'
 import { parseNodeId } from '../admin/node-id.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'

@@ -78,7 +78,7 @@ directory that this user cannot write to are only warnings, unless --this-machin
       { findStartProblems },
     ] = await Promise.all([
       import('@samsa/broker'),
-      import('../config-of.ts'),
+      import('../load-config.ts'),
       import('../start-checks.ts'),
     ])
     const { path, text: propertiesText } = await readPropertiesFile(words.file)

@@ -6,9 +6,9 @@ import {
   type StaticConfig,
   WAIT_FOR_AUTO_CREATED_TOPICS,
 } from '@samsa/broker'
-import { detectInvocation } from '../called-as.ts'
+import { detectInvocation } from '../invocation.ts'
 import { bootstrapText } from '../client-listener.ts'
-import { loadConfigAndWarn } from '../config-of.ts'
+import { loadConfigAndWarn } from '../load-config.ts'
 import { checkClusterDirectory, DevCluster } from '../dev-cluster.ts'
 import { createLogger } from '../create-logger.ts'
 import { areFormatted, formatNewDirectories, createDataDirectory } from '../data-directory.ts'

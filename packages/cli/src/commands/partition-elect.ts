@@ -6,10 +6,10 @@ import {
   type ReplicaLogEnd,
   type TopicDescription,
 } from '@samsa/client'
-import { resolveTopics, regexOption } from '../admin/choose-topics.ts'
+import { resolveTopics, regexOption } from '../admin/resolve-topics.ts'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
-import { pollUntil } from '../admin/look-until.ts'
+import { pollUntil } from '../admin/poll-until.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'

@@ -20,10 +20,10 @@ import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import type { InputBatch } from '../records/inputs.ts'
 import { openInput } from '../records/produce-input.ts'
-import { StopSignal } from '../records/stop.ts'
-import { createStallReporter } from '../tell-trouble.ts'
+import { StopSignal } from '../records/stop-signal.ts'
+import { createStallReporter } from '../stall-reporter.ts'
 import { throwUnwritten } from '../records/unwritten.ts'
-import { RecordSender } from '../records/writing.ts'
+import { RecordSender } from '../records/record-sender.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 /** How long to wait for a broker to auto-create a missing topic. */

@@ -1,6 +1,6 @@
 import type { StaticConfig } from '@samsa/broker'
 import { describeStorage, formatStorage, randomUuid, standaloneNotice } from '@samsa/broker/server'
-import { loadConfigOrThrow } from '../config-of.ts'
+import { loadConfigOrThrow } from '../load-config.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { ensureClusterIdOptional, formatOptions, parseFormatOptions } from '../format-options.ts'
 import { flag, text } from '../frame/option.ts'

@@ -1,5 +1,5 @@
 import type { Admin, TopicDescription } from '@samsa/client'
-import { resolveTopics, regexOption, topicWords } from '../admin/choose-topics.ts'
+import { resolveTopics, regexOption, topicWords } from '../admin/resolve-topics.ts'
 import { alterConfigs } from '../admin/alter-configs.ts'
 import { Failures } from '../admin/failures.ts'
 import { parseReplicaAssignment, formatConfigChanges, parseConfigs } from '../admin/config-texts.ts'

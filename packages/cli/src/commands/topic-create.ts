@@ -1,4 +1,4 @@
-import { topicWords } from '../admin/choose-topics.ts'
+import { topicWords } from '../admin/resolve-topics.ts'
 import { Failures } from '../admin/failures.ts'
 import { parseReplicaAssignment, parseConfigs } from '../admin/config-texts.ts'
 import { withAdmin } from '../admin/with-admin.ts'

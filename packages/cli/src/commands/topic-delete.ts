@@ -1,5 +1,5 @@
 import type { Admin, TopicDescription } from '@samsa/client'
-import { resolveTopics, regexOption, topicWords } from '../admin/choose-topics.ts'
+import { resolveTopics, regexOption, topicWords } from '../admin/resolve-topics.ts'
 import { confirmationOptions, confirmOrThrow } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
 import { fetchPartitionDetails } from '../admin/partition-details.ts'

@@ -1,5 +1,5 @@
 import type { Admin, TopicDescription } from '@samsa/client'
-import { resolveTopics, regexOption } from '../admin/choose-topics.ts'
+import { resolveTopics, regexOption } from '../admin/resolve-topics.ts'
 import { Failures } from '../admin/failures.ts'
 import { fetchPartitionDetails } from '../admin/partition-details.ts'
 import { withAdmin } from '../admin/with-admin.ts'

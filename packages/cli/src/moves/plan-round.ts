@@ -1,10 +1,10 @@
 import { partitionNameOf } from '@samsa/base'
 import type { Admin, PlannedReassignment } from '@samsa/client'
 import type { Failures } from '../admin/failures.ts'
-import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
+import { pollUntil, METADATA_LAG_MS_MAX } from '../admin/poll-until.ts'
 import { CommandError } from '../command-error.ts'
 import { formatCount } from '../frame/text.ts'
-import type { SizedReassignment } from './mover.ts'
+import type { SizedReassignment } from './reassigner.ts'
 import { type ClusterPlacement, readPlacement, fetchReplicaSizes } from './read-placement.ts'
 import { newReplicas } from './throttle-changes.ts'
 

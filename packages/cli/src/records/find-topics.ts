@@ -2,7 +2,7 @@ import { nearestName } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import type { StopSignal } from './stop.ts'
+import type { StopSignal } from './stop-signal.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 const WAIT_MS = 500

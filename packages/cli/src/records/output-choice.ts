@@ -1,6 +1,6 @@
 import type { Option } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
-import { type ReadPosition, parsePosition, POSITIONS_HELP } from './place.ts'
+import { type ReadPosition, parsePosition, POSITIONS_HELP } from './read-position.ts'
 
 /** The parsed values of `-o`: the output format, and kcat-style start and end positions. */
 export interface OutputChoice {

@@ -2,7 +2,7 @@ import type { Admin } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 import { formatCount } from '../frame/text.ts'
 import { missingTopicText } from './find-topics.ts'
-import type { UnwrittenRecord, RecordSender } from './writing.ts'
+import type { UnwrittenRecord, RecordSender } from './record-sender.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 const MESSAGE_TOO_LARGE = 10

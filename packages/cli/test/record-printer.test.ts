@@ -1,8 +1,8 @@
 import { ClientError, type ConsumedRecord, type Consumer, type OffsetToCommit } from '@samsa/client'
 import { afterEach, expect, test, vi } from 'vitest'
-import { RecordPrinter } from '../src/records/printing.ts'
-import { EndOffsets } from '../src/records/reading.ts'
-import type { StopSignal } from '../src/records/stop.ts'
+import { RecordPrinter } from '../src/records/record-printer.ts'
+import { EndOffsets } from '../src/records/read-bounds.ts'
+import type { StopSignal } from '../src/records/stop-signal.ts'
 
 const UNKNOWN_MEMBER_ID = 25
 /** The time between two polls, long enough that a commit is due after each. */

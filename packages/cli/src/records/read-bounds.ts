@@ -1,6 +1,6 @@
 import { partitionName, partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { ConsumedRecord, Consumer } from '@samsa/client'
-import type { ReadPosition } from './place.ts'
+import type { ReadPosition } from './read-position.ts'
 
 export interface ReadBounds {
   readonly from: ReadPosition

@@ -1,7 +1,7 @@
 import type { ClientError, DeliveryError, Producer, RecordPosition } from '@samsa/client'
 import type { CommandError } from '../command-error.ts'
 import type { InputBatch } from './inputs.ts'
-import type { StopSignal } from './stop.ts'
+import type { StopSignal } from './stop-signal.ts'
 
 /** Reading pauses while this many input batches are in flight. */
 const IN_FLIGHT_MAX = 8

@@ -1,6 +1,6 @@
 import { partitionNameOf } from '@samsa/base'
 import type { Admin, PlannedReassignment } from '@samsa/client'
-import { pollUntil } from '../admin/look-until.ts'
+import { pollUntil } from '../admin/poll-until.ts'
 import { formatCount } from '../frame/text.ts'
 import { readPlacement } from './read-placement.ts'
 import { newReplicas } from './throttle-changes.ts'

@@ -2,8 +2,8 @@ import { partitionName } from '@samsa/base'
 import type { ConsumedRecord, Consumer, OffsetToCommit } from '@samsa/client'
 import type { Terminal } from '../frame/terminal.ts'
 import { OutputBuffer } from './output-buffer.ts'
-import type { EndOffsets } from './reading.ts'
-import type { StopSignal } from './stop.ts'
+import type { EndOffsets } from './read-bounds.ts'
+import type { StopSignal } from './stop-signal.ts'
 import type { RecordWriter } from './writers.ts'
 
 /** The timeout of one poll. */

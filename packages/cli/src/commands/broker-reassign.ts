@@ -12,8 +12,8 @@ import { list, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { formatCount, formatSize } from '../frame/text.ts'
-import { waitForNewReplicas } from '../moves/await-arrival.ts'
-import { bytesToCopy, Reassigner, type SizedReassignment } from '../moves/mover.ts'
+import { waitForNewReplicas } from '../moves/wait-for-new-replicas.ts'
+import { bytesToCopy, Reassigner, type SizedReassignment } from '../moves/reassigner.ts'
 import { type BrokerChange, planRound } from '../moves/plan-round.ts'
 
 const json = list(
