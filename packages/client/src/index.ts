@@ -1,7 +1,7 @@
 export { ClientConnection, type ClientConnectionOptions } from './connection/client-connection.ts'
 export { ClientError, type ClientFailure } from './errors.ts'
 export type { ClusterOptions } from './cluster/options.ts'
-export type { Stall } from './cluster/watch.ts'
+export type { Stall } from './cluster/stall-monitor.ts'
 export type { KnownPartition, KnownTopic } from './cluster/cluster-metadata.ts'
 export * from './admin/index.ts'
 export { Producer } from './producer/producer.ts'

@@ -19,10 +19,10 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
-import { toOutcome, matchByPosition } from './answers.ts'
-import { sendToBrokers, type BatchOperation } from './ask-each.ts'
+import { toOutcome, matchByPosition } from './response-parts.ts'
+import { sendToBrokers, type BatchOperation } from './send-to-brokers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
-import { atAnyBroker, atController } from './places.ts'
+import { atAnyBroker, atController } from './routing.ts'
 
 /** Allows or denies one operation to one principal. */
 export interface Acl {

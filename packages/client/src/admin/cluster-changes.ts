@@ -10,7 +10,7 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { ensureNoError, withRetries } from '../cluster/retry.ts'
-import { toOutcome, matchByPartition, byTopic } from './answers.ts'
+import { toOutcome, matchByPartition, byTopic } from './response-parts.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 

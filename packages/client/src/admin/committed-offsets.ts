@@ -17,10 +17,16 @@ import {
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import type { OffsetToCommit } from '../group/group-offsets.ts'
-import { toOutcome, matchByPartition, byPartition, byTopic, outcomesByName } from './answers.ts'
-import { sendToBrokers } from './ask-each.ts'
+import {
+  toOutcome,
+  matchByPartition,
+  byPartition,
+  byTopic,
+  outcomesByName,
+} from './response-parts.ts'
+import { sendToBrokers } from './send-to-brokers.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
-import { atCoordinators } from './places.ts'
+import { atCoordinators } from './routing.ts'
 
 export interface CommittedOffset extends TopicPartition {
   /** Offset of the next record to read. */

@@ -10,10 +10,10 @@ import {
   incrementalAlterConfigsRequestResourceConfig,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { matchByName } from './answers.ts'
-import { sendToBrokers, type Locate } from './ask-each.ts'
+import { matchByName } from './response-parts.ts'
+import { sendToBrokers, type Locate } from './send-to-brokers.ts'
 import type { Outcome } from './outcome.ts'
-import { atAnyBroker, atBrokers, atController } from './places.ts'
+import { atAnyBroker, atBrokers, atController } from './routing.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 
 const resourceTypes = {

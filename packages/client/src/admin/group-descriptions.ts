@@ -13,10 +13,10 @@ import {
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import { decodeAssignment } from '../group/consumer-protocol.ts'
-import { matchByName, outcomesByName } from './answers.ts'
-import { sendToBrokers } from './ask-each.ts'
+import { matchByName, outcomesByName } from './response-parts.ts'
+import { sendToBrokers } from './send-to-brokers.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
-import { atCoordinators } from './places.ts'
+import { atCoordinators } from './routing.ts'
 
 export interface GroupMember {
   readonly memberId: string

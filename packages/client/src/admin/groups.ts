@@ -7,11 +7,11 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { toOutcome, matchByName, outcomesByName } from './answers.ts'
-import { sendToBrokers, type BatchOperation } from './ask-each.ts'
+import { toOutcome, matchByName, outcomesByName } from './response-parts.ts'
+import { sendToBrokers, type BatchOperation } from './send-to-brokers.ts'
 import { fetchMetadata } from './metadata.ts'
 import { type Outcomes, valueOf } from './outcome.ts'
-import { atBrokers, atCoordinators } from './places.ts'
+import { atBrokers, atCoordinators } from './routing.ts'
 
 export interface GroupListing {
   readonly groupId: string

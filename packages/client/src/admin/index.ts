@@ -31,10 +31,10 @@ export {
   type Placement,
   planReassignments,
   type PlannedReassignment,
-} from './plan-moves.ts'
+} from './plan-reassignments.ts'
 export type { EntityQuotas, QuotaChange, QuotaEntity, QuotaFilter } from './quotas.ts'
 export type { NewReassignment, Reassignment, ReassignmentOptions } from './reassignments.ts'
-export { RejectedError } from './refused-error.ts'
+export { RejectedError } from './rejected-error.ts'
 export type { OffsetChange, PartitionReset, ResetTarget } from './reset-offsets.ts'
 export type { ScramChange, ScramCredentialInfo } from './scram-users.ts'
 export type {

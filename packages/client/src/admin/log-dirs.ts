@@ -12,11 +12,11 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { toOutcome, matchByPartition, byTopic } from './answers.ts'
-import { sendToBrokers } from './ask-each.ts'
+import { toOutcome, matchByPartition, byTopic } from './response-parts.ts'
+import { sendToBrokers } from './send-to-brokers.ts'
 import { fetchMetadata } from './metadata.ts'
 import type { Outcome } from './outcome.ts'
-import { atBrokers } from './places.ts'
+import { atBrokers } from './routing.ts'
 
 export interface ReplicaSize extends TopicPartition {
   readonly sizeBytes: number

@@ -19,10 +19,10 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { type IsolationLevel, isolationCode } from '../consumer/options.ts'
-import { matchByPartition, byTopic } from './answers.ts'
-import { sendToBrokers, type BatchOperation } from './ask-each.ts'
+import { matchByPartition, byTopic } from './response-parts.ts'
+import { sendToBrokers, type BatchOperation } from './send-to-brokers.ts'
 import type { Outcome } from './outcome.ts'
-import { atBrokers, atLeaders } from './places.ts'
+import { atBrokers, atLeaders } from './routing.ts'
 
 /**
  * The offset to look up: `earliest` is the log start offset, `latest` is the offset of the next record, and

@@ -7,10 +7,10 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { toOutcome, matchByName } from './answers.ts'
-import { sendToBrokers } from './ask-each.ts'
+import { toOutcome, matchByName } from './response-parts.ts'
+import { sendToBrokers } from './send-to-brokers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
-import { atController } from './places.ts'
+import { atController } from './routing.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 
 type EntityType = 'user' | 'client-id' | 'ip'

@@ -7,7 +7,7 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { toOutcome, matchByPartition, byPartition, byTopic } from './answers.ts'
+import { toOutcome, matchByPartition, byPartition, byTopic } from './response-parts.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 
 /** A partition's target replicas (KIP-455). */

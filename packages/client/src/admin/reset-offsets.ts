@@ -6,7 +6,7 @@ import { alterGroupOffsets, listGroupOffsets } from './committed-offsets.ts'
 import { describeGroups } from './group-descriptions.ts'
 import { type FoundOffset, listOffsets, type OffsetAt } from './offsets.ts'
 import { type Outcome, valueOf } from './outcome.ts'
-import { RejectedError } from './refused-error.ts'
+import { RejectedError } from './rejected-error.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 
 /**

@@ -9,10 +9,10 @@ import {
 import { type ScramMechanism, scramMechanisms, scramUser } from '@samsa/security'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { toOutcome, matchByName, outcomesByName } from './answers.ts'
-import { sendToBrokers } from './ask-each.ts'
+import { toOutcome, matchByName, outcomesByName } from './response-parts.ts'
+import { sendToBrokers } from './send-to-brokers.ts'
 import { type Outcomes, valueOf } from './outcome.ts'
-import { atController } from './places.ts'
+import { atController } from './routing.ts'
 
 export interface ScramCredentialInfo {
   readonly user: string

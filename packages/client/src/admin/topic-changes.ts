@@ -20,10 +20,10 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
-import { matchByName, matchByPartition, byTopic, outcomesByName } from './answers.ts'
-import { sendToBrokers } from './ask-each.ts'
+import { matchByName, matchByPartition, byTopic, outcomesByName } from './response-parts.ts'
+import { sendToBrokers } from './send-to-brokers.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
-import { atController, atLeaders } from './places.ts'
+import { atController, atLeaders } from './routing.ts'
 
 /** Broker IDs for each partition index, with the preferred leader first. */
 export type ReplicaAssignment = readonly (readonly number[])[]

@@ -3,7 +3,7 @@ import type { KnownPartition, KnownTopic } from '../cluster/cluster-metadata.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
 import { fetchMetadata } from './metadata.ts'
-import { toOutcome } from './answers.ts'
+import { toOutcome } from './response-parts.ts'
 import type { Outcomes } from './outcome.ts'
 
 export interface PartitionDescription extends KnownPartition {

@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { toOutcome } from './answers.ts'
+import { toOutcome } from './response-parts.ts'
 import { valueOf } from './outcome.ts'
 
 /** Identifies a voter or observer, as `describeQuorum` reports it. */

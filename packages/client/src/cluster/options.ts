@@ -3,7 +3,7 @@ import type { ClientSecurity } from '@samsa/security'
 import { ThrottleTime } from '../connection/throttle-time.ts'
 import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
-import { type Stall, StallMonitor } from './watch.ts'
+import { type Stall, StallMonitor } from './stall-monitor.ts'
 
 /** Options common to all clients. The defaults are those of Kafka's own clients. */
 export interface ClusterOptions {

@@ -10,7 +10,7 @@ import {
 import type { OffsetAt } from '../admin/offsets.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { isRetriable, errorFromCode, retryWaitMs } from '../cluster/retry.ts'
-import type { ProgressTracker } from '../cluster/watch.ts'
+import type { ProgressTracker } from '../cluster/stall-monitor.ts'
 import type { ClientError } from '../errors.ts'
 import { AbortedBatches } from './aborted-batches.ts'
 import { FetchedRecords, nextFetchOffset } from './fetched-records.ts'

@@ -1,6 +1,6 @@
 import { partitionName, type TopicPartition } from '@samsa/base'
 import type { OffsetAt } from '../admin/offsets.ts'
-import type { ProgressTracker } from '../cluster/watch.ts'
+import type { ProgressTracker } from '../cluster/stall-monitor.ts'
 
 /** A consumer's state for one partition. A new instance is created each time the partition is assigned. */
 export class PartitionState implements TopicPartition {

@@ -1,6 +1,6 @@
 import { partitionName } from '@samsa/base'
 import { BatchBuilder, type NewRecord } from '@samsa/protocol'
-import type { ProgressTracker } from '../cluster/watch.ts'
+import type { ProgressTracker } from '../cluster/stall-monitor.ts'
 import type { ClientError } from '../errors.ts'
 import { Delivery } from './delivery.ts'
 import type { ProducerSettings } from './options.ts'

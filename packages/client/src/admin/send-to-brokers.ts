@@ -5,7 +5,7 @@ import { isRetriable, withRetries } from '../cluster/retry.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
 import type { Outcome } from './outcome.ts'
-import { RejectedError } from './refused-error.ts'
+import { RejectedError } from './rejected-error.ts'
 
 /** Items to send to one broker, or items that currently have no broker, with the reason as an error code. */
 export type Route<Item> =

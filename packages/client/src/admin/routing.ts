@@ -2,7 +2,7 @@ import type { Address, TopicPartition } from '@samsa/base'
 import { ErrorCode, findCoordinatorApi, findCoordinatorRequest } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ClientConnection } from '../connection/client-connection.ts'
-import type { Locate, Route } from './ask-each.ts'
+import type { Locate, Route } from './send-to-brokers.ts'
 import { fetchMetadata } from './metadata.ts'
 
 /** Routes all items to any broker. */

@@ -1,6 +1,6 @@
 /** Plans reassignments for brokers that leave or join. The planner is deterministic and does no I/O. */
 import type { TopicPartition } from '@samsa/base'
-import { byPartition } from './answers.ts'
+import { byPartition } from './response-parts.ts'
 import { BrokerLoads, type PlacedBroker } from './broker-loads.ts'
 
 export interface PartitionAssignment extends TopicPartition {

@@ -1,7 +1,7 @@
 import { failure, partitionName, partitionNameOf, success, type TopicPartition } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { Outcome, Outcomes } from './outcome.ts'
-import { RejectedError } from './refused-error.ts'
+import { RejectedError } from './rejected-error.ts'
 
 /** The error fields that every part of a response has. */
 interface ResponsePart {
