@@ -1,7 +1,7 @@
 import { partitionName, type Clock, type TopicPartition } from '@samsa/base'
 import { type GroupDescription, type PartitionLag, valueOf } from '@samsa/client'
 import type * as api from '../../types/testing.d.ts'
-import type { InternalClient } from './own-client.ts'
+import type { InternalClient } from './internal-client.ts'
 import { type CheckResult, waitFor } from './wait.ts'
 
 /** Waits for a consumer group to reach a state. */

@@ -2,7 +2,7 @@ import { type Clock, missingPartitionText, type TopicPartition } from '@samsa/ba
 import type { ConsumedRecord, ProducerRecord, TopicDescription } from '@samsa/client'
 import type * as api from '../../types/testing.d.ts'
 import { checkInteger, rejectUnknownOptions } from '../options.ts'
-import type { InternalClient } from './own-client.ts'
+import type { InternalClient } from './internal-client.ts'
 import { TestingError } from './testing-error.ts'
 import { type CheckResult, waitFor } from './wait.ts'
 

@@ -1,7 +1,7 @@
 import { NetError } from '@samsa/base'
 import { clusterIdAmong } from '@samsa/broker/server'
-import type { RestartableNode } from './node-lives.ts'
-import type { NodeAddresses } from './places.ts'
+import type { RestartableNode } from './restartable-node.ts'
+import type { NodeAddresses } from './node-addresses.ts'
 
 /** How often to pick new controller ports if another process takes one first. */
 const TRIES_MAX = 5

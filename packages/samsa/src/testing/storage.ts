@@ -4,7 +4,7 @@ import type { Clock, Disk } from '@samsa/base'
 import { NodeDisk } from '@samsa/base/node'
 import { nodeDirectoryIn, countNodesIn } from '@samsa/broker/server'
 import { MemoryDisk, MemoryVolume } from '@samsa/testkit/memory-disk'
-import type { TemporaryDirectories } from './leftovers.ts'
+import type { TemporaryDirectories } from './temporary-directories.ts'
 import type { TestSettings } from './settings.ts'
 import { UnsyncedDisk } from './unsynced-disk.ts'
 

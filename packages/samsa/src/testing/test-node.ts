@@ -1,7 +1,7 @@
 import { addressText } from '@samsa/base'
 import type * as api from '../../types/testing.d.ts'
 import type { TestCluster } from './cluster.ts'
-import type { RestartableNode } from './node-lives.ts'
+import type { RestartableNode } from './restartable-node.ts'
 
 /** The public handle to one node of a test cluster. */
 export class TestNode implements api.TestNode {

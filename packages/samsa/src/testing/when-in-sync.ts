@@ -1,6 +1,6 @@
 import { partitionName } from '@samsa/base'
-import type { RestartableNode } from './node-lives.ts'
-import type { InternalClient } from './own-client.ts'
+import type { RestartableNode } from './restartable-node.ts'
+import type { InternalClient } from './internal-client.ts'
 import type { TestSettings } from './settings.ts'
 import { type CheckResult, waitFor } from './wait.ts'
 

@@ -11,7 +11,7 @@ import { ErrorCode, produceApi, type ProduceRequest } from '@samsa/protocol'
 import type * as api from '../../../types/testing.d.ts'
 import { checkInteger, rejectUnknownOptions } from '../../options.ts'
 import { isNodeClientId, OWN_CLIENT_ID } from './client-ids.ts'
-import { buildErrorResponse } from './error-answer.ts'
+import { buildErrorResponse } from './error-response.ts'
 import { TopicNames } from './topics.ts'
 
 /** What a fault does to a request. */

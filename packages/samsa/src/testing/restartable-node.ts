@@ -4,7 +4,7 @@ import { formatNode, type Interceptor, type RunningNode, startNode } from '@sams
 import { fetchApi, type FetchRequest } from '@samsa/protocol'
 import { loadEmbeddedConfig } from '../config.ts'
 import { isNodeClientId } from './faults/client-ids.ts'
-import type { NodeAddresses } from './places.ts'
+import type { NodeAddresses } from './node-addresses.ts'
 import { createRandom, type TestSettings } from './settings.ts'
 import type { NodeStorage } from './storage.ts'
 

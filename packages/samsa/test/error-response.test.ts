@@ -10,7 +10,7 @@ import {
 } from '@samsa/protocol'
 import { goldenSamples } from '@samsa/protocol/vectors'
 import { expect, test } from 'vitest'
-import { buildErrorResponse } from '../src/testing/faults/error-answer.ts'
+import { buildErrorResponse } from '../src/testing/faults/error-response.ts'
 
 const error = { name: 'REQUEST_TIMED_OUT', code: ErrorCode.REQUEST_TIMED_OUT }
 
