@@ -10,7 +10,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { eventually } from '../support/eventually.ts'
 import { JavaConsumer, JavaProducer } from './cluster/java-clients.ts'
-import { checkHistories } from './cluster/judge.ts'
+import { checkHistories } from './cluster/check-histories.ts'
 import {
   readToEnd,
   recordOffsets,

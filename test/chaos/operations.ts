@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import type { AnomalyName, HistoryReport } from '@samsa/testkit/history'
 import { canMount } from '../support/broker-process.ts'
-import { checkHistories } from './cluster/judge.ts'
+import { checkHistories } from './cluster/check-histories.ts'
 import { Campaign } from './operations/campaign.ts'
 import { ProcessCluster } from './operations/process-cluster.ts'
 

@@ -17,7 +17,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { callAdmin } from './support/admin-calls.ts'
-import { controllerProbes, brokerProbes } from './support/admin-questions.ts'
+import { controllerProbes, brokerProbes } from './support/admin-probes.ts'
 import {
   maskOutput,
   type ToolOutcome,

@@ -8,7 +8,7 @@ import { batch } from '../support/inputs/batches.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { ApacheServer, combinedNode } from './support/apache-server.ts'
 import { addressOf } from './support/both-brokers.ts'
-import { codecs } from './support/judge.ts'
+import { codecs } from './support/test-client.ts'
 import {
   CODEC_RECORDS,
   ORDERS,
@@ -16,7 +16,7 @@ import {
   TRIMMED_RECORDS,
   writeDirectoryData,
   type DirectoryData,
-} from './support/directory-story.ts'
+} from './support/directory-data.ts'
 import { viewDirectory, type DirectoryView } from './support/directory-view.ts'
 import { type Dump, dumpBy, filesIn } from './support/dump-log.ts'
 import { freePortPair } from '../support/free-ports.ts'

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import {
   recordedAuthorizationResults,
   collectAuthorizationResults,
-} from '../support/rights/answers.ts'
+} from '../support/rights/results.ts'
 import { programs } from '../support/samsa-server.ts'
 import type { TlsAccess } from './judges/support/line-protocol.ts'
 import { ApacheKafka } from './support/apache-tools.ts'
@@ -24,7 +24,7 @@ import {
   securedListeners,
   securedProperties,
   SecurityToolRunner,
-} from './support/secured-side.ts'
+} from './support/security-tool-runner.ts'
 import { securitySteps } from './support/security-steps.table.ts'
 import { ToolShell } from './support/tool-shell.ts'
 import { startBundled } from './support/bundled-node.ts'

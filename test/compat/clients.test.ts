@@ -13,8 +13,8 @@ import {
   type Codec,
   type TestClient,
   type ConsumedRecord,
-} from './support/judge.ts'
-import { testClients, closeTestClients } from './support/judges.ts'
+} from './support/test-client.ts'
+import { testClients, closeTestClients } from './support/test-clients.ts'
 import { Matrix } from './support/matrix.ts'
 import { FORBIDDEN_TOPIC, GRANTED, SecuredNode } from './support/secured-node.ts'
 import { type TlsAccess, headerOf, keyOf, valueOf } from './judges/support/line-protocol.ts'

@@ -11,7 +11,7 @@ import {
 } from './support/cluster-view.ts'
 import { CLEANED_GAP, type Dump, dumpBy, filesIn } from './support/dump-log.ts'
 import { logHashes } from './support/log-hashes.ts'
-import { readRecordedSample } from './support/told-sample.ts'
+import { readRecordedSample } from './support/recorded-sample.ts'
 import {
   bootstrapOf,
   dataOf,

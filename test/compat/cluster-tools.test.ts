@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import type { ToolOutcome } from './support/apache-tools.ts'
-import { runPhase } from './support/cluster-play.ts'
-import { clusterPhases } from './support/cluster-steps.ts'
+import { runPhase } from './support/run-phase.ts'
+import { clusterPhases } from './support/cluster-phases.ts'
 import { copySampleLayout, ThreeServers } from './support/three-servers.ts'
-import { normalizeLines } from './support/told-lines.ts'
+import { normalizeLines } from './support/normalize-lines.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']

@@ -6,7 +6,7 @@ import { ApacheServer, combinedNode } from './support/apache-server.ts'
 import { SCRAM_MODULE } from './support/client-settings.ts'
 import { CLEANED_GAP, type Dump, dumpBy, filesIn } from './support/dump-log.ts'
 import { freePortPair } from '../support/free-ports.ts'
-import { type Ending, runSamsaOn, type SamsaRun } from './support/samsa-turn.ts'
+import { type Ending, runSamsaOn, type SamsaRun } from './support/samsa-run.ts'
 import { createTenant, type ProduceResults, produceAsTenant } from './support/tenants.ts'
 import {
   type SampleServer,
@@ -14,7 +14,7 @@ import {
   endTransaction,
   type ReportedState,
   readReportedState,
-} from './support/told-state.ts'
+} from './support/reported-state.ts'
 import { ToolShell } from './support/tool-shell.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']

@@ -14,7 +14,7 @@ import { ApacheServer } from './support/apache-server.ts'
 import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from '../support/free-ports.ts'
 import { SamsaReplica } from './support/samsa-replica.ts'
-import { probeElections } from './support/vote-questions.ts'
+import { probeElections } from './support/vote-probes.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { inputConfigs, inputs, TargetBroker } from '../support/inputs/index.ts'
-import { leakKinds } from './support/measured-questions.ts'
+import { leakKinds } from './support/measured-messages.ts'
 import { MeasuredNode } from './support/measured-node.ts'
 
 let node: MeasuredNode

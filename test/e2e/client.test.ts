@@ -17,7 +17,7 @@ import {
   CODEC_ZSTD,
   ErrorCode,
 } from '@samsa/protocol'
-import { DisconnectingNet } from './support/cutting-net.ts'
+import { DisconnectingNet } from './support/disconnecting-net.ts'
 import { type InProcessNode, startInProcessNode } from './support/in-process-node.ts'
 
 const { clock, random, net: realNet, compute } = createNodeDoors()

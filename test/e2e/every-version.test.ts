@@ -6,7 +6,7 @@ import { decodeResponse, CLOSED } from '../support/schema-client.ts'
 import { recordableApis } from '../support/versions/recordable.ts'
 import { readRecordedTranscripts } from '../support/versions/recorded.ts'
 import { filledRequest } from '../support/versions/requests.ts'
-import { buildTranscript } from '../support/versions/story.ts'
+import { buildTranscript } from '../support/versions/transcript.ts'
 import { truncatedRequest, tooManyTags } from '../support/versions/odd-frames.ts'
 import { MeasuredNode } from './support/measured-node.ts'
 

@@ -12,8 +12,8 @@ import {
 } from '@samsa/broker/server'
 import { Admin, Consumer, Producer } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { dashboards, type DashboardSeries } from './support/board-series.ts'
-import { parseMetrics, type Sample } from './support/scraped.ts'
+import { dashboards, type DashboardSeries } from './support/dashboard-series.ts'
+import { parseMetrics, type Sample } from './support/parse-metrics.ts'
 
 const RECORDS = 500
 const doors = createNodeDoors()

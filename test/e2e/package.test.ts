@@ -19,7 +19,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SAMSA_VERSION } from '@samsa/cli/versions'
 import { copyExample } from '../install/examples.ts'
-import { runSmokeTest } from '../install/main-job.ts'
+import { runSmokeTest } from '../install/smoke-test.ts'
 import { run, shellIn, type Shell } from '../install/shell.ts'
 import { findTypeErrors } from '../install/types.ts'
 

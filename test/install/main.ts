@@ -8,10 +8,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { examples, testExample } from './examples.ts'
-import { runSmokeTest } from './main-job.ts'
+import { runSmokeTest } from './smoke-test.ts'
 import { run, type Shell, shellIn } from './shell.ts'
 import { findTypeErrors, typedProjects } from './types.ts'
-import { type PackageManager, type Source, type InstallMethod, installMethods } from './ways.ts'
+import { type PackageManager, type Source, type InstallMethod, installMethods } from './methods.ts'
 
 const nodes: readonly string[] = ['22', '24']
 const managers: readonly PackageManager[] = ['npm', 'pnpm']

@@ -9,7 +9,7 @@ import {
 } from '@samsa/operator/test-support'
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { readBrokerConfigs } from './support/ask-brokers.ts'
+import { readBrokerConfigs } from './support/broker-configs.ts'
 import { type CallKind, OperatorProcess } from './support/operator-process.ts'
 import { print } from './support/print.ts'
 import { useCluster } from './support/use-cluster.ts'

@@ -31,7 +31,7 @@ import {
 import { afterAll, beforeEach, expect, test } from 'vitest'
 import { CheckedLoad } from './support/checked-load.ts'
 import { clientPod } from './support/client-pod.ts'
-import { readBrokerConfigs } from './support/ask-brokers.ts'
+import { readBrokerConfigs } from './support/broker-configs.ts'
 import { type OutsideClient, outsideClient } from './support/outside-client.ts'
 import { print, secondsText } from './support/print.ts'
 import { useCluster } from './support/use-cluster.ts'

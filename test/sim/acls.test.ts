@@ -27,7 +27,7 @@ import {
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { getPage } from '../support/http-page.ts'
-import { describeMetadataQuorumRequest } from './support/quorum-question.ts'
+import { describeMetadataQuorumRequest } from './support/describe-quorum-request.ts'
 import { CONTROLLERS, inCluster, type RoleCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 import { connectFrom, formatHost, startSimulatedNode } from './support/simulated-node.ts'
 

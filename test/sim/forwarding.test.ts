@@ -18,7 +18,7 @@ import {
   Writer,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { describeMetadataQuorumRequest } from './support/quorum-question.ts'
+import { describeMetadataQuorumRequest } from './support/describe-quorum-request.ts'
 import { CONTROLLERS, inCluster, type RoleCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 
 const { NONE, INVALID_REQUEST } = ErrorCode

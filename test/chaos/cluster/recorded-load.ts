@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { eventually } from '../../support/eventually.ts'
-import { checkHistories } from './judge.ts'
+import { checkHistories } from './check-histories.ts'
 import { readToEnd, RecordedProducer } from './kafkajs-clients.ts'
 import { Recorder } from './recorder.ts'
 

@@ -10,9 +10,9 @@ import type { Implementation } from '../migration/mixed-cluster.ts'
 import type { ToolOutcome } from '../support/apache-tools.ts'
 import { refreshBundle } from '../support/bundled-node.ts'
 import { ToolShell } from '../support/tool-shell.ts'
-import { commandSteps, runSteps } from './play.ts'
-import { OperationsHarness } from './stage.ts'
-import { compareOutcomes } from './verdict.ts'
+import { commandSteps, runSteps } from './run-steps.ts'
+import { OperationsHarness } from './harness.ts'
+import { compareOutcomes } from './comparison.ts'
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`)

@@ -1,4 +1,4 @@
-import type { OperationsHarness } from './stage.ts'
+import type { OperationsHarness } from './harness.ts'
 
 /**
  * The command line of an Apache Kafka tool. Placeholders: `BOOT` and `QUORUM` are the bootstrap options for the

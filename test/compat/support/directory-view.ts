@@ -1,5 +1,5 @@
 import { PlainClient } from '../../support/plain-client.ts'
-import { appendInSequence, GROUP, type DirectoryData } from './directory-story.ts'
+import { appendInSequence, GROUP, type DirectoryData } from './directory-data.ts'
 import { type LogView, viewLogs } from './log-views.ts'
 import { resourceConfigs } from './resource-configs.ts'
 import type { ToolShell } from './tool-shell.ts'

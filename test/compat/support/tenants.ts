@@ -12,8 +12,8 @@ import { clientProperties, readSaslLogin } from '@samsa/security'
 import { batch } from '../../support/inputs/batches.ts'
 import { PlainClient } from '../../support/plain-client.ts'
 import { loginProperties, type ScramLogin } from './client-settings.ts'
-import { SecurityToolRunner } from './secured-side.ts'
-import type { SampleServer } from './told-state.ts'
+import { SecurityToolRunner } from './security-tool-runner.ts'
+import type { SampleServer } from './reported-state.ts'
 
 /** A SCRAM user with a token and a tiny quota. It may write to `NAME-open`, and is denied `NAME-closed`. */
 export interface Tenant {

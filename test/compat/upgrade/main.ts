@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { refreshBundle } from '../support/bundled-node.ts'
 import { buildRelease } from './earlier-release.ts'
 import { MixedReleases } from './mixed-releases.ts'
-import { upgradeAndGrow, rollingUpgrade } from './scenes.ts'
+import { upgradeAndGrow, rollingUpgrade } from './scenarios.ts'
 
 /** The first commit whose data directories all later ones can open, and an early commit that supports clusters. */
 const REVISIONS = ['f1d8d11f', '3679a6c2']

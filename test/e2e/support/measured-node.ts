@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import type { Address } from '@samsa/base'
 import { eventually } from '../../support/eventually.ts'
 import { sendRequest, CLOSED } from '../../support/schema-client.ts'
-import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-questions.ts'
+import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-messages.ts'
 
 const MIB = 1_048_576
 /** How far each resource may exceed its baseline after the node has handled an input. */

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers'
 import { createMemoryPool } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { startInProcessNode } from './in-process-node.ts'
-import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-questions.ts'
+import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-messages.ts'
 
 /**
  * Child process of `MeasuredNode`, controlled by IPC messages. It runs only a node, so the process's resource usage

@@ -9,7 +9,7 @@ import {
   RandomReassigner,
   type ReplicaAssignment,
   listAssignments,
-} from './moves.ts'
+} from './reassignments.ts'
 import type { OffsetWatch } from './offset-watch.ts'
 import type { OperatedCluster } from './operated-cluster.ts'
 import type { OperatedNode } from './operated-node.ts'

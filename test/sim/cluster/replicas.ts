@@ -1,5 +1,5 @@
 import { BatchView, BatchWalker } from '@samsa/protocol'
-import type { ReplicaAssignment } from './moves.ts'
+import type { ReplicaAssignment } from './reassignments.ts'
 import type { NodeFiles, OperatedNode } from './operated-node.ts'
 import { TOPIC } from './producing.ts'
 

@@ -1,6 +1,6 @@
 import { playScenario, createQuorumWorld } from './play.ts'
 import type { Scenario } from './scenarios.ts'
-import { EventCoverage } from './sightings.ts'
+import { EventCoverage } from './event-coverage.ts'
 
 export interface ScenarioFailure {
   readonly scenario: string

@@ -10,10 +10,10 @@
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { replayCommand, seedsFrom } from './campaign.ts'
-import { WorkerPool } from './crew.ts'
+import { WorkerPool } from './worker-pool.ts'
 import { playScenario, createQuorumWorld } from './play.ts'
 import { scenarios } from './scenarios.ts'
-import { EventCoverage } from './sightings.ts'
+import { EventCoverage } from './event-coverage.ts'
 import { traceTo } from './trace.ts'
 
 const SEEDS = 300

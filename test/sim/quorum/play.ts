@@ -1,6 +1,6 @@
 import type { SimulationSettings } from '@samsa/testkit'
 import { healAndProgress } from './heal.ts'
-import { FAULTS_MS } from './plots.ts'
+import { FAULTS_MS } from './scenario-steps.ts'
 import { QuorumWorld } from './quorum-world.ts'
 import type { Scenario } from './scenarios.ts'
 import { injectRandomFaults } from './swarm.ts'

@@ -27,7 +27,7 @@ import { defaultTimeouts, type RaftConfig, type VoterSet } from '@samsa/raft/cor
 import type { SimHost, VolumeImage } from '@samsa/testkit'
 import { DATA, simulatedTools } from '../support/simulated-node.ts'
 import type { CommittedHistory } from './committed-history.ts'
-import type { VoteChecker } from './kept-word.ts'
+import type { VoteChecker } from './vote-checker.ts'
 import { LISTENER, PORT, serve, transportOf } from './links.ts'
 
 export const METADATA: string = `${DATA}/__cluster_metadata-0`

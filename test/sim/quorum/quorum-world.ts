@@ -3,13 +3,13 @@ import { votersRecordOf, writeSnapshot } from '@samsa/raft'
 import { bootstrapPeers, type RaftConfig, type Voter, type VoterSet } from '@samsa/raft/core'
 import { type KillMode, type Prng, Simulation, type SimulationSettings } from '@samsa/testkit'
 import { simulatedTools } from '../support/simulated-node.ts'
-import { DiskFaults } from './bad-disks.ts'
-import { InvariantChecker } from './checkers.ts'
+import { DiskFaults } from './disk-faults.ts'
+import { InvariantChecker } from './invariant-checker.ts'
 import { CommittedHistory } from './committed-history.ts'
-import { VoteChecker } from './kept-word.ts'
+import { VoteChecker } from './vote-checker.ts'
 import { LISTENER, PORT } from './links.ts'
 import { createDirectories, METADATA, QuorumNode } from './quorum-node.ts'
-import { EventCoverage } from './sightings.ts'
+import { EventCoverage } from './event-coverage.ts'
 
 export interface QuorumWorldOptions {
   readonly seed: number

@@ -11,7 +11,7 @@ import {
   stallTogether,
   stopOneByOne,
   toLeaders,
-} from './plots.ts'
+} from './scenario-steps.ts'
 import type { QuorumWorld, QuorumWorldOptions } from './quorum-world.ts'
 import { addVoter, removeVoter } from './voter-changes.ts'
 

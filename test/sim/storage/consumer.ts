@@ -1,7 +1,7 @@
 import { offset } from '@samsa/base'
 import type { LogRead, PartitionLog } from '@samsa/log'
 import { BatchView } from '@samsa/protocol'
-import type { WrittenBatch } from './promises.ts'
+import type { WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
 
 /** What a consumer receives when it reads a log from the start and checks each batch's CRC. */

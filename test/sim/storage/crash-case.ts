@@ -1,8 +1,8 @@
 import { type SimHost, Simulation } from '@samsa/testkit'
 import type { CrashKind, CrashPoint } from './crash-points.ts'
-import { checkRecoveredLog } from './judge.ts'
+import { checkRecoveredLog } from './check-recovered-log.ts'
 import { checkLookUps, type LogView, fingerprintOf, viewOf } from './log-view.ts'
-import type { TopicGuarantees } from './promises.ts'
+import type { TopicGuarantees } from './guarantees.ts'
 import { configOf, DIRECTORIES, openNode, type StorageNode } from './storage-node.ts'
 import { appendTo, batchAt, nextPosition } from './writer.ts'
 

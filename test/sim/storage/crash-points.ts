@@ -7,8 +7,8 @@ import {
   Simulation,
   type VolumeImage,
 } from '@samsa/testkit'
-import { LogDriver } from './hand.ts'
-import type { TopicGuarantees } from './promises.ts'
+import { LogDriver } from './log-driver.ts'
+import type { TopicGuarantees } from './guarantees.ts'
 import { format } from './storage-node.ts'
 
 /** A sequence of operations on a node's logs. It must cause at least a hundred disk operations. */

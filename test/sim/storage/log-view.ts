@@ -1,7 +1,7 @@
 import { offset, type Uuid } from '@samsa/base'
 import type { AbortedTransaction, ActiveProducer, LogRead, PartitionLog } from '@samsa/log'
 import { BatchView, records } from '@samsa/protocol'
-import type { WrittenBatch } from './promises.ts'
+import type { WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
 
 /** Everything that a log reports through its API. */

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
 import { Simulation, type VolumeImage } from '@samsa/testkit'
-import { LogDriver } from './hand.ts'
+import { LogDriver } from './log-driver.ts'
 import { format } from './storage-node.ts'
 
 /** The kinds of start, by what the node finds of its last shutdown. */

@@ -1,5 +1,5 @@
 import type { CrashScript } from './crash-points.ts'
-import type { LogDriver } from './hand.ts'
+import type { LogDriver } from './log-driver.ts'
 
 /** Runs `step` `count` times, sequentially. */
 async function times(count: number, step: (index: number) => Promise<void>): Promise<void> {

@@ -1,6 +1,6 @@
 import { BatchView, CONTROL_ABORT, controlTypeOf, records } from '@samsa/protocol'
 import type { LogView } from './log-view.ts'
-import type { WrittenBatch } from './promises.ts'
+import type { WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
 
 interface TransactionRange {

@@ -1,7 +1,7 @@
 import { leaderEpoch } from '@samsa/base'
 import type { AppendOrigin, AppendOutcome, PartitionLog } from '@samsa/log'
 import { BatchView, buildBatch, buildEndMarker } from '@samsa/protocol'
-import type { TopicGuarantees, WrittenBatch } from './promises.ts'
+import type { TopicGuarantees, WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
 
 export interface BatchOptions {

@@ -23,7 +23,7 @@ import type {
 } from '@samsa/log'
 import { BatchView, buildBatch, createChecksum, createCompression } from '@samsa/protocol'
 import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
-import { LogGuarantees } from './log-promises.ts'
+import { LogGuarantees } from './log-guarantees.ts'
 
 const DIRECTORIES: readonly string[] = ['/data', '/more']
 /** Longer than the delay before deleted files and directories are removed. */

@@ -13,7 +13,7 @@ import {
 import type { ScramUser } from '@samsa/security'
 import { Simulation } from '@samsa/testkit'
 import { removeRecursively } from '../cluster/cluster-node.ts'
-import { describeMetadataQuorumRequest } from './quorum-question.ts'
+import { describeMetadataQuorumRequest } from './describe-quorum-request.ts'
 import { DATA, simulatedTools } from './simulated-node.ts'
 
 export const CLUSTER_ID: string = uuid('Xn4T2NfGSnq7zQqTzP3uWg')

@@ -11,7 +11,7 @@ import {
   removeRaftVoterApi,
   removeRaftVoterRequest,
 } from '@samsa/protocol'
-import { describeMetadataQuorumRequest } from './quorum-question.ts'
+import { describeMetadataQuorumRequest } from './describe-quorum-request.ts'
 import { CLUSTER_ID, CONTROLLERS, RoleCluster } from './role-cluster.ts'
 import { simulatedTools } from './simulated-node.ts'
 

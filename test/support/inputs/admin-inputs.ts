@@ -1,7 +1,7 @@
 import type { JsonObject } from '@samsa/protocol/schema'
 import { schemaOf } from '../schema-client.ts'
 import type { Input } from './input.ts'
-import type { TargetBroker } from './peer.ts'
+import type { TargetBroker } from './target-broker.ts'
 
 const TIMEOUT_MS = 10_000
 

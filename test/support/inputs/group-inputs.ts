@@ -2,7 +2,7 @@ import type { JsonObject } from '@samsa/protocol/schema'
 import { eventually } from '../eventually.ts'
 import { CLOSED } from '../schema-client.ts'
 import type { Input } from './input.ts'
-import type { TargetBroker } from './peer.ts'
+import type { TargetBroker } from './target-broker.ts'
 
 const SESSION_MS = 10_000
 

@@ -9,7 +9,7 @@ import { readInputs } from './read-inputs.ts'
 import { voterInputs } from './voter-inputs.ts'
 
 export type { Input } from './input.ts'
-export { TargetBroker } from './peer.ts'
+export { TargetBroker } from './target-broker.ts'
 
 /** Broker configs that the inputs require. */
 export const inputConfigs: readonly string[] = [

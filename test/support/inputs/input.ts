@@ -1,4 +1,4 @@
-import type { TargetBroker } from './peer.ts'
+import type { TargetBroker } from './target-broker.ts'
 
 declare module 'vitest' {
   interface TaskMeta {

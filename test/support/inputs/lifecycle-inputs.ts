@@ -1,6 +1,6 @@
 import type { JsonObject } from '@samsa/protocol/schema'
 import type { Input } from './input.ts'
-import type { TargetBroker } from './peer.ts'
+import type { TargetBroker } from './target-broker.ts'
 
 const BROKER_ID = 70
 

@@ -14,7 +14,7 @@ import { CLOSED } from '../schema-client.ts'
 import { batch, batchOf, batchWithPayload, edited, zeroes } from './batches.ts'
 import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
-import type { TargetBroker, ProduceParams } from './peer.ts'
+import type { TargetBroker, ProduceParams } from './target-broker.ts'
 
 /** Returns the only partition of a Produce response. */
 function partitionOf(response: JsonObject | typeof CLOSED): JsonObject {

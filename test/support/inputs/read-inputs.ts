@@ -3,7 +3,7 @@ import { CLOSED } from '../schema-client.ts'
 import { batch } from './batches.ts'
 import type { Input } from './input.ts'
 import { outcomeOf } from './outcome.ts'
-import type { TargetBroker, Target } from './peer.ts'
+import type { TargetBroker, Target } from './target-broker.ts'
 
 const NO_TOPIC = 'MAAAAAAAQ_-AAAAAAAAAAA'
 const MS_MAX = 2_147_483_647

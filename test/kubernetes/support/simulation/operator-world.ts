@@ -19,7 +19,7 @@ import {
   TOPIC,
 } from '../../../sim/cluster/producing.ts'
 import { auditWorkload, tailingWorkload } from '../../../sim/cluster/reading.ts'
-import { SimulationBridge } from './beside.ts'
+import { SimulationBridge } from './simulation-bridge.ts'
 import { PodNodes } from './pod-nodes.ts'
 
 const NAMESPACE = 'kafka'

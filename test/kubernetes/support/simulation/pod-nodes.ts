@@ -18,7 +18,7 @@ import type { SimHost, Simulation } from '@samsa/testkit'
 import { getPage } from '../../../support/http-page.ts'
 import { removeRecursively } from '../../../sim/cluster/cluster-node.ts'
 import { simulatedTools } from '../../../sim/support/simulated-node.ts'
-import type { SimulationBridge } from './beside.ts'
+import type { SimulationBridge } from './simulation-bridge.ts'
 
 const PROBE_PORT = 9404
 

@@ -24,7 +24,7 @@ import {
   unregisterBrokerRequest,
 } from '@samsa/protocol'
 import type { PlainClient } from '../../support/plain-client.ts'
-import type { Probe } from './question.ts'
+import type { Probe } from './probe.ts'
 
 /** The ID of a broker that does not exist. */
 const BROKER_ID = 70

@@ -1,9 +1,9 @@
 import { eventually } from '../../support/eventually.ts'
 import { waitForMetadata } from '../migration/cluster-admin.ts'
 import type { ToolOutcome } from '../support/apache-tools.ts'
-import { reassignments } from './moves.ts'
+import { reassignments } from './reassignments.ts'
 import { releases } from './releases.ts'
-import type { OperationsHarness } from './stage.ts'
+import type { OperationsHarness } from './harness.ts'
 import type { CommandStep, OperationStep } from './steps.ts'
 import { voters } from './voters.ts'
 

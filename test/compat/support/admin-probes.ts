@@ -36,9 +36,9 @@ import {
   updateFeaturesRequest,
   updateFeaturesRequestFeatureUpdate,
 } from '@samsa/protocol'
-import type { Probe } from './question.ts'
-import { lifecycleProbes } from './lifecycle-questions.ts'
-import { quorumProbes } from './quorum-questions.ts'
+import type { Probe } from './probe.ts'
+import { lifecycleProbes } from './lifecycle-probes.ts'
+import { quorumProbes } from './quorum-probes.ts'
 
 function inEveryVersion<Request, Response>(
   api: Api<Request, Response>,

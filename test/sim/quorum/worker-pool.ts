@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { runQuorumCampaign, type CampaignReport, type ScenarioFailure } from './campaign.ts'
 import { scenarios } from './scenarios.ts'
-import { type CoverageEvent, EventCoverage } from './sightings.ts'
+import { type CoverageEvent, EventCoverage } from './event-coverage.ts'
 
 /**
  * Node.js options for the workers: each run allocates a short-lived simulation and thousands of handled errors. Run

@@ -12,7 +12,7 @@ import {
   initProducerIdRequest,
 } from '@samsa/protocol'
 import type { PlainClient, TopicName } from '../../support/plain-client.ts'
-import { codecs } from './judge.ts'
+import { codecs } from './test-client.ts'
 import { alterResources } from './resource-configs.ts'
 
 export const GROUP = 'readers'

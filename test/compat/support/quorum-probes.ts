@@ -18,7 +18,7 @@ import {
   updateRaftVoterRequestListener,
 } from '@samsa/protocol'
 import type { PlainClient } from '../../support/plain-client.ts'
-import type { Probe } from './question.ts'
+import type { Probe } from './probe.ts'
 
 /** The state of the metadata log, which differs between any two clusters. */
 interface Quorum {

@@ -7,7 +7,7 @@ import {
   type TopicGuarantees,
   truncated,
   type WrittenBatch,
-} from './promises.ts'
+} from './guarantees.ts'
 import { configOf, openNode, type StorageNode } from './storage-node.ts'
 import { appendTo, batchAt, type BatchOptions, markerAt, nextPosition } from './writer.ts'
 

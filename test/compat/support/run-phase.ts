@@ -12,7 +12,7 @@ import { eventually } from '../../support/eventually.ts'
 import { PlainClient } from '../../support/plain-client.ts'
 import type { ToolOutcome } from './apache-tools.ts'
 import { addressOf } from './both-brokers.ts'
-import type { ClusterPhase } from './cluster-steps.ts'
+import type { ClusterPhase } from './cluster-phases.ts'
 import { nodeIds, type ClusterLayout, type ThreeServers } from './three-servers.ts'
 import type { ToolShell } from './tool-shell.ts'
 

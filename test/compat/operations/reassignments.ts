@@ -1,5 +1,5 @@
 import { waitForInSync } from '../migration/cluster-admin.ts'
-import type { OperationsHarness } from './stage.ts'
+import type { OperationsHarness } from './harness.ts'
 import { type SetupAction, succeeds, fails, prints, type OperationStep } from './steps.ts'
 
 /**

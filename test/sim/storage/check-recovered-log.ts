@@ -1,7 +1,7 @@
 import { ZERO_UUID } from '@samsa/base'
 import { type BatchRecord, BatchView, records } from '@samsa/protocol'
 import type { LogView } from './log-view.ts'
-import { guaranteedBatches, type TopicGuarantees, type WrittenBatch } from './promises.ts'
+import { guaranteedBatches, type TopicGuarantees, type WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
 import { checkTransactions, isCommittedIn } from './transaction-rules.ts'
 

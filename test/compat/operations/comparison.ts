@@ -1,5 +1,5 @@
 import type { ToolOutcome } from '../support/apache-tools.ts'
-import { normalizeLines } from '../support/told-lines.ts'
+import { normalizeLines } from '../support/normalize-lines.ts'
 import { differences } from './differences.table.ts'
 import type { CommandStep } from './steps.ts'
 

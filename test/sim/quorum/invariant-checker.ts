@@ -1,7 +1,7 @@
 import { latestVoters, type LogView, type RaftState, type VoterSet } from '@samsa/raft/core'
 import type { CommittedHistory } from './committed-history.ts'
 import type { QuorumNode } from './quorum-node.ts'
-import type { EventCoverage } from './sightings.ts'
+import type { EventCoverage } from './event-coverage.ts'
 
 /** Checks the Raft invariants after every event. Only replicas whose state has changed are checked. */
 export class InvariantChecker {

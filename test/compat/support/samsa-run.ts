@@ -24,7 +24,7 @@ import {
   type SampleServer,
   offsetsOf,
   securityOf,
-} from './told-state.ts'
+} from './reported-state.ts'
 import { startBundled } from './bundled-node.ts'
 
 export type Ending = 'stop' | 'kill'

@@ -1,4 +1,4 @@
-import { runSeedBatch, type SeedBatch } from './crew.ts'
+import { runSeedBatch, type SeedBatch } from './worker-pool.ts'
 
 /** Worker process of a quorum campaign: runs each batch of seeds that the parent sends. */
 process.on('message', (order: SeedBatch) => {

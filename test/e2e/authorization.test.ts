@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import {
   recordedAuthorizationResults,
   collectAuthorizationResults,
-} from '../support/rights/answers.ts'
+} from '../support/rights/results.ts'
 import { isRowOf, servedApis } from '../support/rights/matrix.ts'
 import { rows } from '../support/rights/rows.table.ts'
 import { authorizationProperties } from '../support/rights/users.ts'
