@@ -1,6 +1,6 @@
 import { assert } from './errors.ts'
 import type { Lease, MemoryPool } from './memory.ts'
-import { BlockCache, type ScheduleAfter } from './memory-kept.ts'
+import { BlockCache, type ScheduleAfter } from './memory-block-cache.ts'
 import { rawBytes, type Slab, SlabClass } from './memory-slab.ts'
 
 export interface MemoryPoolOptions {

@@ -3,7 +3,7 @@ import process from 'node:process'
 import { assert } from '../errors.ts'
 import { uuid, type Uuid } from '../ids.ts'
 import type { Random } from './random.ts'
-import { uniformInteger, v4UuidText } from './random-shape.ts'
+import { uniformInteger, v4UuidText } from './random-values.ts'
 
 const POOL_BYTES = 4096
 const FRACTION_UNIT = 2 ** -53
