@@ -14,7 +14,7 @@ import {
 } from '../model/names.ts'
 import type { NodePlan } from '../model/plan.ts'
 import type { Listener } from '../resources/kafka.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { CertificateInput } from './certificate-plan.ts'
 import { parseCertificates, identityOf } from './pem.ts'
 import type { TlsIdentity } from '@samsa/base'

@@ -3,7 +3,7 @@
  * month, day of week, and an optional year.
  */
 import { isoTime } from '@samsa/base'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { DAY_MS } from './pem.ts'
 
 interface Field {

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto'
 import type { CaSpec } from '../resources/kafka.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { DAY_MS, expiryMsOf } from './pem.ts'
 
 export interface Renewal {

@@ -1,5 +1,5 @@
 import type { ClusterPlan } from '../model/plan.ts'
-import { type QueryCluster, brokersOf } from './ask-cluster.ts'
+import { type QueryCluster, brokersOf } from './query-cluster.ts'
 import type { PassWait } from './cluster-pass.ts'
 
 /** Waits for all planned brokers to appear in DescribeCluster. Returns undefined once they do. */

@@ -4,7 +4,7 @@ import { isPodCurrent } from '../pod-sets/revision.ts'
 import { label } from '../resources/labels.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import type { PassWait } from './cluster-pass.ts'
-import { describePodProblem } from './pod-trouble.ts'
+import { describePodProblem } from './pod-problem.ts'
 
 const SHOWN_PROBLEMS_MAX = 5
 

@@ -1,10 +1,15 @@
 import { keyOf, type KubeObject, nameOfKey } from '../kube/objects.ts'
-import { controllerOf, isWatched, startEventSources, type EventSource } from '../pod-sets/wakers.ts'
+import {
+  controllerOf,
+  isWatched,
+  startEventSources,
+  type EventSource,
+} from '../pod-sets/event-sources.ts'
 import { kafkaKind, nodePoolKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { type PassResult, WorkQueue } from '../runtime/work-queue.ts'
 import type { PassOptions, CheckSchedule } from './cluster-pass.ts'
 import { clustersWithInitBinding, removeInitBinding } from './init-binding.ts'
@@ -12,7 +17,7 @@ import { type ClusterName, watchedKinds } from './observe.ts'
 import { reportPoolsWithoutKafka } from './pool-status.ts'
 import { RECHECK_MS, reconcileCluster } from './reconcile-cluster.ts'
 import { releaseTopics } from './release-topics.ts'
-import { removeCrossNamespaceRbac } from './rights-elsewhere.ts'
+import { removeCrossNamespaceRbac } from './cross-namespace-rbac.ts'
 
 export type { ClusterAdmin } from './cluster-pass.ts'
 

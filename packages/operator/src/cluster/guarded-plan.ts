@@ -19,7 +19,7 @@ import {
   createClusterQuery,
   type BrokerPod,
   readyNodesOf,
-} from './ask-cluster.ts'
+} from './query-cluster.ts'
 import { knownClusterId } from './cluster-id.ts'
 import type { ClusterPass, Plans } from './cluster-pass.ts'
 import { fetchHealth, brokersWithReplicas } from './health.ts'

@@ -1,6 +1,6 @@
 import { failure, type Result, type TopicPartition } from '@samsa/base'
 import { type PartitionDescription, type QuorumDescription, valueOf } from '@samsa/client'
-import type { QueryCluster, BrokerPod, QueryFailure } from './ask-cluster.ts'
+import type { QueryCluster, BrokerPod, QueryFailure } from './query-cluster.ts'
 import type { ClusterAdmin } from './cluster-pass.ts'
 
 export interface PartitionHealth extends PartitionDescription, TopicPartition {

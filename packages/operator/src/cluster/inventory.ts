@@ -4,8 +4,8 @@ import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
 import type { DesiredObject } from '../model/plan.ts'
 import { managedSelector } from '../resources/labels.ts'
 import { applyChanged } from '../runtime/apply-changed.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
-import { awaitAll } from './all-ended.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
+import { awaitAll } from './await-all.ts'
 import { isOwn } from './observe.ts'
 
 export interface ObjectRef {

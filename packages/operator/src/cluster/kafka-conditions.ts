@@ -3,7 +3,7 @@ import { KubeError } from '../kube/kube-error.ts'
 import type { Condition } from '../kube/objects.ts'
 import { notReady } from '../runtime/conditions.ts'
 import { messageOf } from '../runtime/message-of.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { ClusterPass, PassWait } from './cluster-pass.ts'
 
 const CREATING = 'Creating'

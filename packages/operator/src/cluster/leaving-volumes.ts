@@ -10,7 +10,7 @@ import { claimName, type DataVolume, dataVolumesOf, logDirectory } from '../mode
 import { isPodCurrent } from '../pod-sets/revision.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
-import { type QueryCluster, readyNodesOf } from './ask-cluster.ts'
+import { type QueryCluster, readyNodesOf } from './query-cluster.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 const GIVE_UP = `discard the data by annotating the Kafka with ${annotation.skipScaleDownCheck}=true`

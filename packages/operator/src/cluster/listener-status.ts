@@ -4,7 +4,7 @@ import type { KubeNode } from '../kube/objects.ts'
 import { kubeNodeAddress } from '../model/kube-node-address.ts'
 import type { ClusterFacts, ClusterPlan, ListenerAddresses } from '../model/plan.ts'
 import type { Listener, ListenerStatus } from '../resources/kafka.ts'
-import { awaitAll } from './all-ended.ts'
+import { awaitAll } from './await-all.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 /** Builds `status.listeners`. `certificates` has the certificates that clients must trust, by TLS listener name. */

@@ -7,7 +7,7 @@ import { liveConfigOf } from '../model/live-config.ts'
 import type { ClusterPlan } from '../model/plan.ts'
 import { annotation } from '../resources/labels.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
-import { loadStoredState } from './cluster-note.ts'
+import { loadStoredState } from './stored-state.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 export interface LiveRecord {

@@ -1,7 +1,7 @@
 import { podKind } from '../kube/kinds.ts'
 import type { ClusterPlan, Warn } from '../model/plan.ts'
 import { label } from '../resources/labels.ts'
-import { type QueryCluster, brokersOf } from './ask-cluster.ts'
+import { type QueryCluster, brokersOf } from './query-cluster.ts'
 import type { ClusterPass, PassWait } from './cluster-pass.ts'
 import { applyDefaultQuotas } from './default-quotas.ts'
 import { applyLiveConfigs } from './live-configs.ts'

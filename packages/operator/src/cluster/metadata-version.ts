@@ -1,6 +1,6 @@
 import type { ClusterPlan } from '../model/plan.ts'
 import { featureLevelOf, metadataVersionOf } from '../model/versions.ts'
-import { type QueryCluster, brokersOf } from './ask-cluster.ts'
+import { type QueryCluster, brokersOf } from './query-cluster.ts'
 import type { ClusterPass, PassWait } from './cluster-pass.ts'
 import { rejectionReasonOf } from './live-configs.ts'
 

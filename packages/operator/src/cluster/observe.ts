@@ -19,7 +19,7 @@ import type { DesiredObject } from '../model/plan.ts'
 import { nodePoolKind, podSetKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
-import { awaitAll } from './all-ended.ts'
+import { awaitAll } from './await-all.ts'
 
 export interface ClusterName {
   readonly name: string

@@ -5,7 +5,7 @@ import { LOST_LOG_DIRS } from '../model/node-config.ts'
 import type { ClusterPlan } from '../model/plan.ts'
 import { annotation } from '../resources/labels.ts'
 import type { Warning } from '../runtime/conditions.ts'
-import { type QueryCluster, type BrokerPod, brokersOf, readyNodesOf } from './ask-cluster.ts'
+import { type QueryCluster, type BrokerPod, brokersOf, readyNodesOf } from './query-cluster.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 import { boundedList, warnWithEvent } from './events.ts'
 

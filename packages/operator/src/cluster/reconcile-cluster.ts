@@ -2,7 +2,7 @@ import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import { isPaused, ready } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { PassResult } from '../runtime/work-queue.ts'
 import type {
   ClusterPass,

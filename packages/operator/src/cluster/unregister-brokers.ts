@@ -1,5 +1,5 @@
 import type { ClusterPlan } from '../model/plan.ts'
-import { type QueryCluster, brokersOf } from './ask-cluster.ts'
+import { type QueryCluster, brokersOf } from './query-cluster.ts'
 import type { ClusterPass, PassWait } from './cluster-pass.ts'
 
 /**

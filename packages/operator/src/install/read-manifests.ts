@@ -11,7 +11,7 @@ import {
   parseAllDocuments,
 } from 'yaml'
 import type { KubeObject } from '../kube/objects.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { type FieldPath, isFields } from './field-path.ts'
 import { kubectlScalars } from './kubectl-scalars.ts'
 

@@ -1,5 +1,5 @@
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { type Component, componentCommonName, kafkaName, principalOf } from './names.ts'
 import type { ClusterPlan } from './plan.ts'
 import type { Property } from './properties.ts'

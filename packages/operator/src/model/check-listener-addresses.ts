@@ -1,5 +1,5 @@
 import type { Listener } from '../resources/kafka.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { advertisedOf } from './addresses.ts'
 import { brokerServiceName, listenerBootstrapName } from './names.ts'
 import type { ClusterPlan, Warn } from './plan.ts'

@@ -1,5 +1,5 @@
 import { label } from '../resources/labels.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { componentCommonName } from './names.ts'
 import type { ClusterPlan } from './plan.ts'
 

@@ -1,4 +1,4 @@
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { ClusterPlan, NodePlan, Warn } from './plan.ts'
 import { nodeIdIn, type Remembered } from './remembered-pools.ts'
 import { userConfigOf } from './user-config.ts'

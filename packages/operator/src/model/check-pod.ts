@@ -1,5 +1,5 @@
 import type { Container, Fields, Pod } from '../kube/objects.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 
 const listIn = (owner: Fields, field: string): readonly Fields[] =>
   (owner[field] ?? []) as readonly Fields[]

@@ -1,7 +1,7 @@
 import { parseQuantity } from '../kube/quantity.ts'
 import type { Storage } from '../resources/shared.ts'
 import { canonicalJson } from '../runtime/digest.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { Warn } from './plan.ts'
 import type { RememberedPool } from './remembered-pools.ts'
 import { type DataVolume, dataVolumesOf, isPersistent, metadataVolumeOf } from './volumes.ts'

@@ -1,7 +1,7 @@
 import type { Fields } from '../kube/objects.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
-import { type FieldSupport, supportIn, type GivenField } from './field-fate.ts'
-import { kafkaFieldSupport, nodePoolFieldSupport } from './field-fates.table.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
+import { type FieldSupport, supportIn, type GivenField } from './field-support.ts'
+import { kafkaFieldSupport, nodePoolFieldSupport } from './field-support.table.ts'
 import type { ClusterPlan, Warn } from './plan.ts'
 
 /** A field that is ignored, rejected or unknown. */

@@ -1,5 +1,5 @@
 import { annotation } from '../resources/labels.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { Warn } from './plan.ts'
 import type { WantedPool } from './wanted-pools.ts'
 

@@ -1,5 +1,5 @@
 import type { Warning } from '../runtime/conditions.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { checkAuthorization } from './authorization.ts'
 import { checkListenerAddresses } from './check-listener-addresses.ts'
 import { checkLabels, checkNames } from './check-names.ts'

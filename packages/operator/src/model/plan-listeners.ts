@@ -1,5 +1,5 @@
 import type { Listener } from '../resources/kafka.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { customFaultOf, OAUTH_ADVICE } from './custom-authentication.ts'
 import { ports } from './names.ts'
 import type { Warn } from './plan.ts'

@@ -1,6 +1,6 @@
 import type { Fields } from '../kube/objects.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { fileIn, variableNamed } from './config-providers.ts'
 import { selectorLabels } from './metadata.ts'
 import { initFiles, mountPaths } from './names.ts'

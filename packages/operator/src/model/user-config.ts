@@ -2,7 +2,7 @@
 import { loadStaticConfig } from '@samsa/config'
 import { configText, mayBeRounded } from '../resources/config-text.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { Warn } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 

@@ -1,5 +1,5 @@
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { Warn } from './plan.ts'
 
 /** The Apache Kafka release that the nodes are compatible with, regardless of `spec.kafka.version`. */

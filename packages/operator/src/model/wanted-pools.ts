@@ -1,7 +1,7 @@
 import type { Kafka, KafkaSpec } from '../resources/kafka.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { KafkaNodePool, NodePoolSpec } from '../resources/node-pool.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { ClusterInput, PoolPlan, Warn } from './plan.ts'
 
 export type WantedPool = Omit<PoolPlan, 'nodeIds'>

@@ -6,7 +6,7 @@ import { kubeNodeKind } from '../kube/kinds.ts'
 import type { KubeNode } from '../kube/objects.ts'
 import { kubeNodeAddress, nodeAddressTypes } from '../model/kube-node-address.ts'
 import { initFiles } from '../model/names.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 
 export interface InitNodeOptions {
   /** The name of the Kubernetes Node. */

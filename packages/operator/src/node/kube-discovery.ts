@@ -1,6 +1,6 @@
 import type { Kind } from '../kube/kinds.ts'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
-import { bodyOf } from './kube-answer.ts'
+import { bodyOf } from './kube-response.ts'
 import type { KubeTransport } from './kube-transport.ts'
 
 /** Discovers and caches the API version that the server serves for each kind. */

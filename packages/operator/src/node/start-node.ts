@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type Logger, parseProperties } from '@samsa/base'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { moveMetadataLog, sync } from './start-node-metadata.ts'
 
 export { configFiles, mountPaths } from '../model/names.ts'

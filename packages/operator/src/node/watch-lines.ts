@@ -1,7 +1,7 @@
 import type { WatchEvent } from '../kube/api.ts'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { KubeObject } from '../kube/objects.ts'
-import { jsonOf, type KubeStatus, withoutManagedFields } from './kube-answer.ts'
+import { jsonOf, type KubeStatus, withoutManagedFields } from './kube-response.ts'
 
 /** Maximum length of a watch event. etcd limits objects to 1.5 MiB by default, and their JSON is larger. */
 export const LINE_CHARACTERS_MAX: number = 8 * 1024 * 1024

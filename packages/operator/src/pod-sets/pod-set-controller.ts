@@ -5,7 +5,7 @@ import { label, managedSelector } from '../resources/labels.ts'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { WorkQueue } from '../runtime/work-queue.ts'
 import { reconcilePodSet } from './reconcile-pod-set.ts'
-import { controllerOf, startEventSources } from './wakers.ts'
+import { controllerOf, startEventSources } from './event-sources.ts'
 
 export interface PodSetControllerOptions {
   /** The watched namespaces; an undefined entry means all namespaces. */

@@ -1,6 +1,6 @@
 import { isInWindow } from '../certificates/maintenance-window.ts'
 import { excludedLabelsDefault } from '../model/settings.ts'
-import { InvalidResourceError } from './refused-resource-error.ts'
+import { InvalidResourceError } from './invalid-resource-error.ts'
 import { readResyncMs, type EnvironmentReader } from './settings.ts'
 
 export interface ClientsCaSettings {

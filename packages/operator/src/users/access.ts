@@ -2,7 +2,7 @@
 import type { Acl } from '@samsa/client'
 import { quotaKeys } from '../resources/quota-keys.ts'
 import type { AclRule, KafkaUser } from '../resources/user.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 
 /** The desired ACLs, quotas and password of one user, who authenticates as `name` or `CN=name`. */
 export interface Access {

@@ -9,9 +9,9 @@ import type { Labels, Secret } from '../kube/objects.ts'
 import { secretData, secretText } from '../kube/secret-data.ts'
 import { annotation } from '../resources/labels.ts'
 import type { KafkaUser } from '../resources/user.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
-import { type ClientsCa, CLIENTS_CA_NOT_READY } from './clients-authority.ts'
+import { type ClientsCa, CLIENTS_CA_NOT_READY } from './clients-ca.ts'
 import { jaasOf } from './jaas.ts'
 
 export interface UserCertificateInput {

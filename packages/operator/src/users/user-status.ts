@@ -4,7 +4,7 @@ import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Condition } from '../kube/objects.ts'
 import type { KafkaUser } from '../resources/user.ts'
 import { isPaused, notReady, paused, ready } from '../runtime/conditions.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { KAFKA_UNREACHABLE } from '../topics/kafka-failures.ts'
 import { usernameOf } from './access.ts'
 

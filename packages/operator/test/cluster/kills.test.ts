@@ -3,7 +3,7 @@
  * every state, which takes minutes.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { diesBeforeEveryCall, diesByChance, neverDies } from '../stories/fates.ts'
+import { diesBeforeEveryCall, diesByChance, neverDies } from '../stories/kill-policies.ts'
 import { expectedRestarts, withoutEntityOperator } from '../stories/player.ts'
 import { simulatedPlayer } from '../stories/simulated-stage.ts'
 import { stories } from '../stories/stories.ts'

@@ -8,7 +8,7 @@ import { configFiles } from '../../src/model/names.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import type { Kafka } from '../../src/resources/kafka.ts'
 import { label } from '../../src/resources/labels.ts'
-import { InvalidResourceError } from '../../src/runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.ts'
 import {
   type Example,
   expectedOutcomes,

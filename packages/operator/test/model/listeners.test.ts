@@ -7,7 +7,7 @@ import type { ClusterPlan } from '../../src/model/plan.ts'
 import { portOfTemplate } from '../../src/model/port-template.ts'
 import { servicesOf } from '../../src/model/services.ts'
 import type { Listener } from '../../src/resources/kafka.ts'
-import { InvalidResourceError } from '../../src/runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.ts'
 import { factsOf, kafkaOf, planOf, poolOf } from '../support/resources.ts'
 
 const KAFKA = 'org.apache.kafka.common.security'

@@ -4,7 +4,7 @@ import { podSetsOf } from '../../src/model/pod-sets.ts'
 import type { KafkaClusterSpec, Listener } from '../../src/resources/kafka.ts'
 import type { NodePoolSpec } from '../../src/resources/node-pool.ts'
 import type { Storage, Volume } from '../../src/resources/shared.ts'
-import { InvalidResourceError } from '../../src/runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.ts'
 import { factsOf, kafkaOf, planOf, poolOf } from '../support/resources.ts'
 
 const setsOf = (plan: ClusterPlan) => podSetsOf(plan, factsOf(plan))

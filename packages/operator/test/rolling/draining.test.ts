@@ -1,7 +1,10 @@
 import type { LogDirectory } from '@samsa/client'
 import { describe, expect, test } from 'vitest'
 import { COPIES_MAX, nextCopies } from '../../src/cluster/draining/next-copies.ts'
-import { REASSIGNMENTS_MAX, nextReassignments } from '../../src/cluster/draining/next-moves.ts'
+import {
+  REASSIGNMENTS_MAX,
+  nextReassignments,
+} from '../../src/cluster/draining/next-reassignments.ts'
 import { podKind } from '../../src/kube/kinds.ts'
 import { kafkaKind, nodePoolKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'

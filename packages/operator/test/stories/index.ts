@@ -1,4 +1,4 @@
-export { diesBeforeEveryCall, diesByChance, neverDies } from './fates.ts'
+export { diesBeforeEveryCall, diesByChance, neverDies } from './kill-policies.ts'
 export * from './player.ts'
 export { simulatedPlayer } from './simulated-stage.ts'
 export { brokerPods, CLUSTER, clusterPods, named, readKafka, type Stage } from './stage.ts'

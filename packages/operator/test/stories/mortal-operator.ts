@@ -9,7 +9,7 @@ import type { ObjectName } from '../../src/kube/objects.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
 import type { Controller, OperatorContext } from '../../src/runtime/context.ts'
-import { type Call, type KillPolicy, neverDies } from './fates.ts'
+import { type Call, type KillPolicy, neverDies } from './kill-policies.ts'
 
 type Connect = ClusterOperatorOptions['connect']
 

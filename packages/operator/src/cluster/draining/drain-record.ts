@@ -2,7 +2,7 @@
  * The reassignments and cordons that the operator started. Kafka does not track who started one, so the operator
  * records its own beforehand.
  */
-import type { StoredState } from '../cluster-note.ts'
+import type { StoredState } from '../stored-state.ts'
 
 export interface Drains {
   /** Brokers being drained. If one is no longer to be removed, its reassignments are cancelled. */

@@ -1,6 +1,6 @@
 import { CONTROL_PLANE } from '../../model/listener-config.ts'
 import { podHost, ports } from '../../model/names.ts'
-import { type QueryCluster, readyNodesOf } from '../ask-cluster.ts'
+import { type QueryCluster, readyNodesOf } from '../query-cluster.ts'
 import type { ClusterAdmin, ClusterPass, Plans, PassWait } from '../cluster-pass.ts'
 import { rejectionReasonOf } from '../live-configs.ts'
 import { voterLagMsMaxOf } from './caught-up.ts'

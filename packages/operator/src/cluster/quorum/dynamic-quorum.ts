@@ -1,7 +1,7 @@
 /** Every cluster starts with a static quorum and is upgraded to `kraft.version` 1 once it is running (ADR 0022). */
 import type { ClusterPlan, NodePlan } from '../../model/plan.ts'
 import { keepsMetadata } from '../../model/volumes.ts'
-import { type QueryCluster, brokersOf } from '../ask-cluster.ts'
+import { type QueryCluster, brokersOf } from '../query-cluster.ts'
 import type { ClusterAdmin, ClusterPass, Plans, PassWait } from '../cluster-pass.ts'
 import { rejectionReasonOf } from '../live-configs.ts'
 

@@ -3,7 +3,7 @@ import type { QuorumDescription } from '@samsa/client'
 import type { ClusterInput, ClusterPlan } from '../../model/plan.ts'
 import { nodeIdIn, rememberedPools, rememberedVoters } from '../../model/remembered-pools.ts'
 import { metadataVolumeOf } from '../../model/volumes.ts'
-import { type QueryCluster, readyNodesOf } from '../ask-cluster.ts'
+import { type QueryCluster, readyNodesOf } from '../query-cluster.ts'
 import type { ClusterPass } from '../cluster-pass.ts'
 import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
 

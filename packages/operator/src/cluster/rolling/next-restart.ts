@@ -23,7 +23,7 @@
  *    controller gets a minute to elect a leader. And a replica that may still be elected is never deleted.
  */
 import type { Result } from '@samsa/base'
-import type { QueryFailure } from '../ask-cluster.ts'
+import type { QueryFailure } from '../query-cluster.ts'
 import type { ClusterHealth } from '../health.ts'
 import {
   electionObstacle,

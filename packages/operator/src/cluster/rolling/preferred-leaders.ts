@@ -1,6 +1,6 @@
 import type { ClusterPlan } from '../../model/plan.ts'
 import { userConfigOf } from '../../model/user-config.ts'
-import type { QueryCluster } from '../ask-cluster.ts'
+import type { QueryCluster } from '../query-cluster.ts'
 import type { ClusterHealth } from '../health.ts'
 import type { RollNode } from './roll-nodes.ts'
 

@@ -7,8 +7,8 @@ import { secretData } from '../../src/kube/secret-data.ts'
 import { userKind } from '../../src/resources/kinds.ts'
 import { readUserSettings } from '../../src/runtime/settings-users.ts'
 import { EnvironmentReader } from '../../src/runtime/settings.ts'
-import { readClientsCa } from '../../src/users/clients-authority.ts'
-import { reconcileSecret } from '../../src/users/settle-secret.ts'
+import { readClientsCa } from '../../src/users/clients-ca.ts'
+import { reconcileSecret } from '../../src/users/reconcile-secret.ts'
 import { memoryContext } from '../support/context.ts'
 
 test('a KafkaUser cannot copy a CA key into its Secret as a password', async () => {

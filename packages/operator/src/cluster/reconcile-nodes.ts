@@ -1,6 +1,6 @@
 import { podKind } from '../kube/kinds.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
-import type { QueryCluster } from './ask-cluster.ts'
+import type { QueryCluster } from './query-cluster.ts'
 import { awaitBrokers } from './await-brokers.ts'
 import { awaitNodes } from './await-pods.ts'
 import { type ClusterPass, type Plans, createStepRunner, type PassWait } from './cluster-pass.ts'

@@ -1,12 +1,12 @@
 import type { X509Certificate } from 'node:crypto'
 import type { TlsIdentity } from '@samsa/base'
-import { generationOf } from '../certificates/authority.ts'
+import { generationOf } from '../certificates/ca.ts'
 import { parseCertificates, identityOf, ownCertificateOf } from '../certificates/pem.ts'
 import type { KubeApi } from '../kube/api.ts'
 import { secretKind } from '../kube/kinds.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { annotation } from '../resources/labels.ts'
-import { InvalidResourceError } from '../runtime/refused-resource-error.ts'
+import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { ClientsCaSettings } from '../runtime/settings-users.ts'
 
 export interface ClientsCa {

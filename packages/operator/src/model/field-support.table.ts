@@ -16,7 +16,7 @@ import {
   section,
   unless,
   warned,
-} from './field-fate.ts'
+} from './field-support.ts'
 import { type LogLevels, nodeLogLevels, operatorLogLevels } from './logging.ts'
 import { isOwnVariable } from './own-variables.ts'
 

@@ -1,7 +1,7 @@
 import { partitionNameOf } from '@samsa/base'
 import { setCordons, WHOLE_BROKER } from './cordons.ts'
 import { type DrainContext, MOVING, REFUSED, reportProgress } from './draining.ts'
-import { nextReassignments } from './next-moves.ts'
+import { nextReassignments } from './next-reassignments.ts'
 
 /**
  * Starts the next reassignments off the `leaving` brokers. Nothing is cordoned or reassigned unless every partition

@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod } from '../kube/objects.ts'
-import { extractFailure } from './last-words.ts'
+import { extractFailure } from './termination-message.ts'
 
 /** Explains in one sentence why a pod is not ready. */
 export function describePodProblem({ metadata, spec, status = {} }: Pod): string {
