@@ -63,7 +63,7 @@ export {
 } from './validate/outcome.ts'
 export { type AppendRules, CODEC_OF_PRODUCER, DEFAULT_APPEND_RULES } from './validate/rules.ts'
 export type { RebuiltRecords } from './validate/rebuild.ts'
-export type { KeptRecords, RecordsValidationResult } from './validate/verdict.ts'
+export type { KeptRecords, RecordsValidationResult } from './validate/validate-records.ts'
 export {
   BatchValidator,
   createValidationTask,
@@ -74,7 +74,7 @@ export {
   validateForAppend,
   type ValidationInput,
 } from './validate/validate.ts'
-export type { BatchRetention } from './filter/batch-fate.ts'
+export type { BatchRetention } from './filter/batch-retention.ts'
 export { BatchFilter } from './filter/batch-filter.ts'
 export { ByteSink } from './filter/byte-sink.ts'
 export { type RecordSelector, RecordScan, scanRecords } from './filter/record-scan.ts'

@@ -17,7 +17,7 @@ import {
 } from '../layout.ts'
 import { patchCrc } from '../patch.ts'
 import { decompressPayload } from '../read.ts'
-import type { BatchRetention } from './batch-fate.ts'
+import type { BatchRetention } from './batch-retention.ts'
 import { ByteSink } from './byte-sink.ts'
 import {
   filterSlowPath,
@@ -25,7 +25,7 @@ import {
   decodeLegacyRecords,
   decodeRecords,
   selectRecords,
-} from './filter-carefully.ts'
+} from './filter-slow-path.ts'
 import { type RecordSelector, RecordScan, scanRecords } from './record-scan.ts'
 import { copyKept, rewriteKept } from './write-kept.ts'
 

@@ -16,7 +16,7 @@ import {
   type RecordsValidationResult,
   rejectOversizedOutput,
   targetCodecOf,
-} from './verdict.ts'
+} from './validate-records.ts'
 
 /**
  * Compressed batches up to this size (about 0.2 ms of work) are validated on the event loop, because the round trip

@@ -4,7 +4,7 @@ import { CREATE_TIME, LOG_APPEND_TIME } from '../layout.ts'
 import { LegacyBatchView, readLegacyBatch } from '../legacy.ts'
 import { DECOMPRESSED_BYTES_MAX } from '../read.ts'
 import { RecordCursor } from '../record-cursor.ts'
-import type { BatchRetention } from './batch-fate.ts'
+import type { BatchRetention } from './batch-retention.ts'
 import { ByteSink } from './byte-sink.ts'
 import type { RecordSelector, RecordScan } from './record-scan.ts'
 
