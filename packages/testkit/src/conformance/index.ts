@@ -5,6 +5,6 @@ export { readAt, syncFile, textOf, writeAt, writeOnce, writeText } from './disk-
 export { diskFileCases } from './disk-file-cases.ts'
 export { diskNameCases } from './disk-name-cases.ts'
 export { netDataCases } from './net-data-cases.ts'
-export { netLifecycleCases } from './net-life-cases.ts'
+export { netLifecycleCases } from './net-lifecycle-cases.ts'
 export { acceptOne, pattern, pingPong } from './net-probe.ts'
 export { randomCases } from './random-cases.ts'
