@@ -3,10 +3,14 @@ import { createRequire } from 'node:module'
 import { basename, join } from 'node:path'
 import { build, type OutputFile } from 'esbuild'
 import { scriptOptions } from '../bundle/options.ts'
-import { toCommonJsDeclarations } from './declarations.ts'
 import { type PackageManifest, buildPublishedManifest } from './manifest.ts'
 import { delegateCommandsPlugin, findNodeCommands } from './node-commands.ts'
 import { workspaceModulesPlugin } from './workspace-modules.ts'
+
+/** Converts ES module type declarations to CommonJS by changing `.js` to `.cjs` in relative imports. */
+function toCommonJsDeclarations(declarations: string): string {
+  return declarations.replaceAll(/(from '\.\/[^']+)\.js'/g, "$1.cjs'")
+}
 
 /** Entry points of the package. Each gets an ES module, a CommonJS module and type declarations. */
 const entries: readonly string[] = ['index', 'testing']
