@@ -5,7 +5,7 @@ import { defaultOfStruct, initFunction, interfaceOf } from './messages.ts'
 import { isDefaultFunction, structsCompared, structsWithDefault } from './messages.ts'
 import { modelOf } from './model.ts'
 import { camelCase } from './names.ts'
-import { errorResponseFunction } from './refusal.ts'
+import { errorResponseFunction } from './error-response.ts'
 import { isHeader, scalarOf } from './types.ts'
 
 /** Names that generated code may import, by module below `src`. */
