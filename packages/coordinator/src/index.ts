@@ -16,5 +16,6 @@ export {
   blocksFromController,
   blocksThroughChannel,
   ProducerIdAllocator,
+  type NextProducerId,
+  type ProducerIds,
 } from './transaction/producer-id-allocator.ts'
-export type { NextProducerId, ProducerIds } from './transaction/producer-ids.ts'

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { mostVotes } from '../src/group/classic/most-votes.ts'
 import { formatClientHost } from '../src/group/client-host.ts'
 import { isOtherTopic } from '../src/group/group-records.ts'
-import { recordBytesMax } from '../src/runtime/record-size.ts'
+import { recordBytesMax } from '../src/runtime/batch-parts.ts'
 import { tools, topicIdOf } from './support/group-bench.ts'
 
 test.each([

@@ -7,8 +7,8 @@ import {
   allocateProducerIdsResponse,
   ErrorCode,
 } from '@samsa/protocol'
-import type { NextProducerId } from '../src/transaction/producer-ids.ts'
 import {
+  type NextProducerId,
   blocksThroughChannel,
   ProducerIdAllocator,
 } from '../src/transaction/producer-id-allocator.ts'

@@ -2,7 +2,7 @@ import type { Clock, Completion, LeaderEpoch, Logger } from '@samsa/base'
 import { ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { AppendOutcome } from './coordinator-log.ts'
 import type { BatchTransaction, CoordinatorRecord } from './operation.ts'
-import type { BatchPart } from './parts.ts'
+import type { BatchPart } from './batch-parts.ts'
 
 /** The log that a shard writes its records to. */
 export interface BatchLog {

@@ -20,7 +20,7 @@ import type {
   ShardState,
   WriteOperation,
 } from './operation.ts'
-import { countOffsets, type BatchPart, splitIntoParts } from './parts.ts'
+import { countOffsets, type BatchPart, splitIntoParts } from './batch-parts.ts'
 import { SnapshotRegistry } from './snapshot-registry.ts'
 import { PendingOperations } from './waiting-list.ts'
 

@@ -1,5 +1,4 @@
-import { Completion, NO_PRODUCER_ID, producerId } from '@samsa/base'
-import type { NodeId, ProducerId } from '@samsa/base'
+import { Completion, type ProducerId, NO_PRODUCER_ID, producerId, type NodeId } from '@samsa/base'
 import { allocateProducerIdsApi, allocateProducerIdsRequest, ErrorCode } from '@samsa/protocol'
 import {
   allocateProducerIds,
@@ -9,7 +8,18 @@ import {
   type ProducerIdsBlock,
 } from '@samsa/metadata'
 import { mapCompletion } from '../group/later.ts'
-import type { NextProducerId, ProducerIds } from './producer-ids.ts'
+
+export interface NextProducerId {
+  /** NONE, or COORDINATOR_LOAD_IN_PROGRESS if the controller did not respond. */
+  readonly errorCode: number
+  readonly producerId: ProducerId
+}
+
+/** Hands out producer ids from blocks allocated by the controller (ProducerIdsRecord). */
+export interface ProducerIds {
+  /** Rejects only on a bug. An unreachable controller results in COORDINATOR_LOAD_IN_PROGRESS. */
+  next(): Completion<NextProducerId>
+}
 
 export interface ProducerIdAllocatorOptions {
   /** Requests the next block of producer ids from the controller. May complete immediately. */
