@@ -9,7 +9,7 @@ export type {
   MaybeCompletion,
   RunningGroupCoordinator,
 } from './group/group-coordinator.ts'
-export { allCompletions, mapAdmission, mapCompletion } from './group/later.ts'
+export { allCompletions, mapAdmission, mapCompletion } from './group/completions.ts'
 export { commitErrorResponse } from './group/offsets/commit.ts'
 export { offsetFetchTopicError } from './group/offsets/fetch.ts'
 export {

@@ -30,7 +30,7 @@ import {
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { CoordinatorLog } from '../runtime/coordinator-log.ts'
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts'
-import { toCoordinatorError } from '../runtime/refusal.ts'
+import { toCoordinatorError } from '../runtime/coordinator-error.ts'
 import { joinErrorResponse, syncErrorResponse } from './classic/responses.ts'
 import { countGroups } from './count-groups.ts'
 import { joinCommand, syncCommand } from './commands.ts'
@@ -44,7 +44,7 @@ import type {
   RunningGroupCoordinator,
 } from './group-coordinator.ts'
 import { GroupJobs } from './group-jobs.ts'
-import { allAdmissions, mapAdmission } from './later.ts'
+import { allAdmissions, mapAdmission } from './completions.ts'
 import { commitOffsets, commitErrorResponse } from './offsets/commit.ts'
 import { deleteOffsets } from './offsets/delete.ts'
 import { fetchOffsets } from './offsets/fetch.ts'

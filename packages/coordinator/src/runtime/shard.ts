@@ -22,7 +22,7 @@ import type {
 } from './operation.ts'
 import { countOffsets, type BatchPart, splitIntoParts } from './batch-parts.ts'
 import { SnapshotRegistry } from './snapshot-registry.ts'
-import { PendingOperations } from './waiting-list.ts'
+import { PendingOperations } from './pending-operations.ts'
 
 export interface ShardLog extends BatchLog {
   readonly highWatermark: Offset

@@ -7,7 +7,7 @@ import {
   noProducerIds,
   type ProducerIdsBlock,
 } from '@samsa/metadata'
-import { mapCompletion } from '../group/later.ts'
+import { mapCompletion } from '../group/completions.ts'
 
 export interface NextProducerId {
   /** NONE, or COORDINATOR_LOAD_IN_PROGRESS if the controller did not respond. */

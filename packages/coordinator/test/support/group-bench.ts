@@ -29,7 +29,7 @@ import type {
 import type { NodeConfig } from '@samsa/config'
 import { createGroupCoordinator } from '../../src/group/create-group-coordinator.ts'
 import type { MaybeCompletion, RunningGroupCoordinator } from '../../src/group/group-coordinator.ts'
-import { mapCompletion } from '../../src/group/later.ts'
+import { mapCompletion } from '../../src/group/completions.ts'
 import {
   emptyImage,
   type MetadataDelta,

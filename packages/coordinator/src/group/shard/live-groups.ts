@@ -6,7 +6,7 @@ import { onJoinTimeout, onSessionTimeout, onSyncTimeout } from '../classic/rebal
 import { onStoreCompleted } from '../classic/sync.ts'
 import { unloadGroup } from '../classic/unload.ts'
 import type { WriteResult } from '../../runtime/operation.ts'
-import { toCoordinatorError } from '../../runtime/refusal.ts'
+import { toCoordinatorError } from '../../runtime/coordinator-error.ts'
 import { groupRecord, type StoredGroup } from '../group-records.ts'
 import { GroupTimers } from './group-timers.ts'
 
