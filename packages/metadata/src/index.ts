@@ -130,8 +130,8 @@ export {
   FormatOptionError,
   type FormatOptions,
   type FormatResult,
+  type InitialVoter,
 } from './image/format.ts'
-export type { InitialVoter } from './image/initial-voters.ts'
 export { releaseLevel } from './image/releases.ts'
 export type {
   BrokerRegistrationImage,

@@ -1,14 +1,15 @@
 import {
+  type NodeId,
+  type Uuid,
   BrokerError,
   type Clock,
   type Disk,
   type DiskError,
   leaderEpoch,
-  type NodeId,
   offset,
   type Random,
-  type Uuid,
 } from '@samsa/base'
+import { type VoterEndpoint, firstVoters, writeSnapshot } from '@samsa/raft'
 import {
   LogDirectoryIdentityError,
   type MetaProperties,
@@ -17,17 +18,23 @@ import {
   writeMetaProperties,
 } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
-import { firstVoters, writeSnapshot } from '@samsa/raft'
 import type { ScramUser } from '@samsa/security'
 import { featureRecords, writeBootstrap } from './bootstrap.ts'
 import { checkFeatures, checkFeatureDependency, METADATA_VERSION } from './features.ts'
-import type { InitialVoter } from './initial-voters.ts'
 import { hasScram } from './metadata-version.ts'
 import { holdsMovedMetadata, rejectOwnerlessData } from './ownerless-data.ts'
 import { partitionsWithData } from './partitions-with-data.ts'
 import { scramRecord } from './scram-record.ts'
 import { inspectLogDirectory, METADATA_LOG_DIRECTORY } from './storage-info.ts'
 import { type StorageSurvey, surveyStorage } from './storage-survey.ts'
+
+/** A voter of a quorum that is being formatted (KIP-853). */
+export interface InitialVoter {
+  readonly id: NodeId
+  readonly endpoints: readonly VoterEndpoint[]
+  /** Id of the voter's metadata directory; undefined for the node being formatted, which generates its own. */
+  readonly directoryId: Uuid | undefined
+}
 
 /** The log directory is already formatted. */
 export class AlreadyFormattedError extends BrokerError {
