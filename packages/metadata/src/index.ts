@@ -14,20 +14,20 @@ export {
   incrementalAlteration,
 } from './configs/alter/operations.ts'
 export { forbidNewCordons } from './configs/alter/alter-broker.ts'
-export { INVALID_REQUEST_MESSAGE, invalidConfig, invalidRequest } from './configs/alter/refusal.ts'
+export { INVALID_REQUEST_MESSAGE, invalidConfig, invalidRequest } from './configs/alter/errors.ts'
 export { validateTopicConfigs } from './configs/alter/validate-topic-configs.ts'
 export { describeResources } from './configs/describe/describe-resources.ts'
 export { createdTopicConfigs } from './configs/describe/describe-topic.ts'
 export { ActiveController } from './controller/active-controller.ts'
 export type { Controller, ControllerOperation } from './controller/controller.ts'
 export type { ControllerChannel } from './controller/controller-channel.ts'
-export { type Dial, type DialResult, createDial } from './controller/duties/dial.ts'
+export { type Dial, type DialResult, createDial } from './controller/tasks/dial.ts'
 export {
   periodicTaskRules,
   recoveryRules,
   sessionExpiryRules,
-} from './controller/duties/duty-rules.ts'
-export { BrokerFailureDetector } from './controller/duties/missing-brokers.ts'
+} from './controller/tasks/task-rules.ts'
+export { BrokerFailureDetector } from './controller/tasks/broker-failure-detector.ts'
 export { newTopicRules } from './controller/new-topic-rules.ts'
 export {
   type ActivationInput,
@@ -101,7 +101,7 @@ export {
 export { unregisterBroker } from './controller/operations/unregister-broker.ts'
 export { updateFeatures } from './controller/operations/update-features.ts'
 export { isReassigning } from './controller/reassignment.ts'
-export type { ApiError } from './controller/refusal.ts'
+export type { ApiError } from './controller/api-error.ts'
 export { TokenIssuer } from './controller/token-issuer.ts'
 export { MetadataDeltaBuilder } from './delta/delta-builder.ts'
 export { featureRecords, readBootstrap, writeBootstrap } from './image/bootstrap.ts'
@@ -153,7 +153,7 @@ export {
   checkMetadataLocation,
   MetadataPlaceError,
   type MetadataSettings,
-} from './image/metadata-place.ts'
+} from './image/metadata-location.ts'
 export type { MetadataPublisher, MetadataReader } from './image/metadata-reader.ts'
 export {
   hasControllerRegistration,

@@ -32,11 +32,11 @@ import type {
   PartialDecision,
 } from './controller.ts'
 import { DecisionLog } from './decision-log.ts'
-import { PeriodicTasks, type PeriodicTaskRules } from './duties/duties.ts'
-import type { SessionExpiryRules } from './duties/duty-rules.ts'
-import type { BrokerIncarnation, BrokerFailureDetector } from './duties/missing-brokers.ts'
-import { type RecoveryRules, RecoveryRunner } from './duties/recovery-runner.ts'
-import { SessionWatch } from './duties/session-watch.ts'
+import { PeriodicTasks, type PeriodicTaskRules } from './tasks/periodic-tasks.ts'
+import type { SessionExpiryRules } from './tasks/task-rules.ts'
+import type { BrokerIncarnation, BrokerFailureDetector } from './tasks/broker-failure-detector.ts'
+import { type RecoveryRules, RecoveryRunner } from './tasks/recovery-runner.ts'
+import { SessionWatch } from './tasks/session-watch.ts'
 import { fenceBroker } from './operations/broker-state.ts'
 
 export interface ActiveControllerOptions {

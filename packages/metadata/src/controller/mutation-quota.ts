@@ -1,5 +1,5 @@
 import { ErrorCode } from '@samsa/protocol'
-import type { ApiError } from './refusal.ts'
+import type { ApiError } from './api-error.ts'
 
 /** The client's `controller_mutation_rate` (KIP-599). A request that only validates is charged too. */
 export interface MutationQuota {

@@ -2,7 +2,7 @@ import { createdTopicConfigs, type CreatedTopicConfig } from '../configs/describ
 import { validateTopicConfigs } from '../configs/alter/validate-topic-configs.ts'
 import { layersOf, type NodeConfig } from '@samsa/config'
 import type { MetadataImage } from '../image/image.ts'
-import type { ApiError } from './refusal.ts'
+import type { ApiError } from './api-error.ts'
 
 /** Defaults and config validation for new topics. */
 export interface NewTopicRules {

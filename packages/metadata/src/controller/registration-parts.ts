@@ -1,7 +1,7 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { FeatureRange } from '../image/features.ts'
 import type { EndpointImage } from '../image/image.ts'
-import type { ApiError } from './refusal.ts'
+import type { ApiError } from './api-error.ts'
 
 /** Highest security protocol id: PLAINTEXT is 0, followed by SSL, SASL_PLAINTEXT and SASL_SSL. */
 const SECURITY_PROTOCOL_MAX = 3

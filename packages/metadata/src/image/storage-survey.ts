@@ -1,5 +1,5 @@
 import type { Disk, Uuid } from '@samsa/base'
-import { checkMetadataLocation, wasUsed, type MetadataSettings } from './metadata-place.ts'
+import { checkMetadataLocation, wasUsed, type MetadataSettings } from './metadata-location.ts'
 import { partitionsWithData } from './partitions-with-data.ts'
 import { inspectLogDirectory, type StorageInfo } from './storage-info.ts'
 

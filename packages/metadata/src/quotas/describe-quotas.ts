@@ -4,8 +4,8 @@ import {
   type DescribeClientQuotasResponse,
   ErrorCode,
 } from '@samsa/protocol'
-import { invalidRequest } from '../configs/alter/refusal.ts'
-import type { ApiError } from '../controller/refusal.ts'
+import { invalidRequest } from '../configs/alter/errors.ts'
+import type { ApiError } from '../controller/api-error.ts'
 import type { MetadataImage } from '../image/image.ts'
 import {
   entityKey,

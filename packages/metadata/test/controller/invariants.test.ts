@@ -29,7 +29,7 @@ import { registerBroker } from '../../src/controller/operations/register-broker.
 import {
   electLeaderless,
   electPreferredLeaders,
-} from '../../src/controller/operations/tend-leaders.ts'
+} from '../../src/controller/operations/periodic-elections.ts'
 import { unregisterBroker } from '../../src/controller/operations/unregister-broker.ts'
 import { isActive } from '../../src/controller/placement/new-partition.ts'
 import type { MetadataImage, PartitionImage } from '../../src/image/image.ts'

@@ -4,12 +4,12 @@ import { electionConfigsOf } from '@samsa/config'
 import { CountingRandom, ManualClock, turn } from '@samsa/testkit/by-hand'
 import { ActiveController } from '../../src/controller/active-controller.ts'
 import type { ControllerOperation, MetadataRecord } from '../../src/controller/controller.ts'
-import type { DialResult } from '../../src/controller/duties/dial.ts'
-import type { PeriodicTaskRules } from '../../src/controller/duties/duties.ts'
+import type { DialResult } from '../../src/controller/tasks/dial.ts'
+import type { PeriodicTaskRules } from '../../src/controller/tasks/periodic-tasks.ts'
 import {
   type HeartbeatConnection,
   BrokerFailureDetector,
-} from '../../src/controller/duties/missing-brokers.ts'
+} from '../../src/controller/tasks/broker-failure-detector.ts'
 import { brokerHeartbeat } from '../../src/controller/operations/broker-heartbeat.ts'
 import { registerBroker } from '../../src/controller/operations/register-broker.ts'
 import type { MetadataImage } from '../../src/image/image.ts'

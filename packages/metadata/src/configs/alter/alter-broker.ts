@@ -24,8 +24,8 @@ import {
   type NewConfigValues,
 } from './operations.ts'
 import { validateReconfiguration } from './reconfiguration.ts'
-import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import { invalidConfig, invalidRequest } from './errors.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 const brokerLists: ListRules = {
   keyOf: (name) => staticKeys.get(name) ?? dynamicOnlyKeys.get(name),

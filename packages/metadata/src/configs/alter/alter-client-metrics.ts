@@ -17,8 +17,8 @@ import {
   type ConfigAlteration,
   type NewConfigValues,
 } from './operations.ts'
-import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import { invalidConfig, invalidRequest } from './errors.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 const INTERVAL_MS_MIN = 100
 const INTERVAL_MS_MAX = 3_600_000

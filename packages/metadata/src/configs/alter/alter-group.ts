@@ -9,7 +9,7 @@ import {
   resourceType,
 } from '@samsa/config'
 import type { MetadataImage } from '../../image/image.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 import {
   applyChanges,
   changedValues,
@@ -17,7 +17,7 @@ import {
   type ConfigAlteration,
   type NewConfigValues,
 } from './operations.ts'
-import { invalidConfig, invalidRequest } from './refusal.ts'
+import { invalidConfig, invalidRequest } from './errors.ts'
 
 /** The broker configs that limit the value of a group config. */
 interface GroupBound {

@@ -6,8 +6,8 @@ import { alterClientMetrics } from './alter-client-metrics.ts'
 import { alterGroup } from './alter-group.ts'
 import { alterTopic } from './alter-topic.ts'
 import type { ConfigAlteration, NewConfigValues } from './operations.ts'
-import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import { invalidConfig, invalidRequest } from './errors.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 /** Maximum size of a string in a metadata record. */
 const VALUE_BYTES_MAX = 32_767

@@ -10,9 +10,9 @@ import {
   type ListRules,
   type NewConfigValues,
 } from './operations.ts'
-import { invalidRequest } from './refusal.ts'
+import { invalidRequest } from './errors.ts'
 import { validateTopicConfigs } from './validate-topic-configs.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 const topicLists: ListRules = { ...noLists, keyOf: (name) => topicKeys.get(name) }
 

@@ -1,7 +1,7 @@
 import { failure, success, type Result } from '@samsa/base'
 import { type ConfigKey, javaSplit } from '@samsa/config'
-import { invalidConfig, invalidRequest } from './refusal.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import { invalidConfig, invalidRequest } from './errors.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 /** AlterConfigOp codes (KIP-339). */
 export const alterOperation: {

@@ -5,8 +5,8 @@ import {
   parseValue,
   topicKeys,
 } from '@samsa/config'
-import { invalidConfig } from './refusal.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import { invalidConfig } from './errors.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 /** Looks up a topic's effective config value: its override or the inherited value. */
 type ValueOf = (name: string) => ConfigValue | null

@@ -7,7 +7,7 @@ import {
   topicNameProblem,
 } from '@samsa/protocol'
 import type { MetadataImage } from '../../image/image.ts'
-import { invalidRequest } from '../alter/refusal.ts'
+import { invalidRequest } from '../alter/errors.ts'
 import {
   type ConfigLayers,
   javaInteger,
@@ -25,7 +25,7 @@ import {
 } from './describe-named.ts'
 import { describeTopic } from './describe-topic.ts'
 import type { DescribeOptions } from './entry.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 export type ConfigEntries = DescribeConfigsResponseResultConfig[]
 

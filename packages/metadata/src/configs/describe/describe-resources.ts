@@ -6,8 +6,8 @@ import {
   describeConfigsResponseResult,
   ErrorCode,
 } from '@samsa/protocol'
-import { INVALID_REQUEST_MESSAGE } from '../alter/refusal.ts'
-import { invalidRequest } from '../alter/refusal.ts'
+import { INVALID_REQUEST_MESSAGE } from '../alter/errors.ts'
+import { invalidRequest } from '../alter/errors.ts'
 import { layersOf, resourceType } from '@samsa/config'
 import {
   describeResource,
@@ -15,7 +15,7 @@ import {
   type DescribedNode,
   type DescribeContext,
 } from './describe-resource.ts'
-import type { ApiError } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 /** Limit on the estimated size of the configs in one response, because a request may name any number of resources. */
 const DESCRIBED_BYTES_MAX = 268_435_456

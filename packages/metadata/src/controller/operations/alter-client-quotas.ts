@@ -19,7 +19,7 @@ import {
   quoted,
 } from '../../quotas/quota-entity.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
-import { REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { REQUEST_RECORDS_MAX } from '../api-error.ts'
 
 type Change = AlterClientQuotasRequest['entries'][number]['ops'][number]
 type Outcome = AlterClientQuotasResponse['entries'][number]

@@ -21,8 +21,8 @@ import { usesEligibleLeaderReplicas } from '../../image/features.ts'
 import type { MetadataImage } from '../../image/image.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
 import { mapOperation } from '../parts.ts'
-import { excessiveRecords, REQUEST_RECORDS_MAX, type ApiError } from '../refusal.ts'
-import { electLeaderless } from './tend-leaders.ts'
+import { excessiveRecords, REQUEST_RECORDS_MAX, type ApiError } from '../api-error.ts'
+import { electLeaderless } from './periodic-elections.ts'
 
 /** The per-resource result of AlterConfigs and IncrementalAlterConfigs. */
 export type AlterOutcome = AlterConfigsResponseResource

@@ -12,7 +12,7 @@ import { partitionChange } from '../partition-change.ts'
 import { partitionRules, type PartitionRulesLookup } from '../partition-rules.ts'
 import { validateManualAssignment } from '../placement/manual-assignment.ts'
 import { isReassigning, startReassignment, revertReassignment } from '../reassignment.ts'
-import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../api-error.ts'
 
 type Request = AlterPartitionReassignmentsRequest
 type Response = AlterPartitionReassignmentsResponse

@@ -21,7 +21,7 @@ import { hasScram } from '../../image/metadata-version.ts'
 import { scramKey } from '../../image/record-keys.ts'
 import { scramRecord } from '../../image/scram-record.ts'
 import type { ControllerOperation } from '../controller.ts'
-import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../api-error.ts'
 
 type Change = Deletion | Upsertion
 

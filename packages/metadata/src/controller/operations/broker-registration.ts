@@ -11,7 +11,7 @@ import type {
 import { hasDirectoryAssignment } from '../../image/metadata-version.ts'
 import type { ControllerOperation, DecisionContext } from '../controller.ts'
 import { mapDecision } from '../parts.ts'
-import type { ApiError } from '../refusal.ts'
+import type { ApiError } from '../api-error.ts'
 import {
   endpointsOf,
   validateEndpoints,

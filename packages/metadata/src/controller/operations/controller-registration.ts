@@ -3,7 +3,7 @@ import { type ControllerRegistrationRequest, ErrorCode } from '@samsa/protocol'
 import { hasControllerRegistration } from '../../image/metadata-version.ts'
 import type { ControllerOperation } from '../controller.ts'
 import { mapDecision } from '../parts.ts'
-import type { ApiError } from '../refusal.ts'
+import type { ApiError } from '../api-error.ts'
 import { endpointsOf, validateEndpoints, featuresOf } from '../registration-parts.ts'
 import { registerController } from './register-controller.ts'
 

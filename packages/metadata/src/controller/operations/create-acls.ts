@@ -17,7 +17,7 @@ import {
 } from '@samsa/protocol'
 import { metadataRecord } from '@samsa/raft'
 import type { ControllerOperation } from '../controller.ts'
-import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../api-error.ts'
 
 type Acl = AccessControlEntryRecord
 

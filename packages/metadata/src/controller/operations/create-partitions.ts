@@ -13,7 +13,7 @@ import { type MutationQuota, quotaExceeded } from '../mutation-quota.ts'
 import { validateManualAssignment, checkAnyBrokerActive } from '../placement/manual-assignment.ts'
 import { newPartitionRecord } from '../placement/new-partition.ts'
 import { StripedPlacer } from '../placement/striped-placer.ts'
-import { excessivePartitions, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { excessivePartitions, type ApiError, REQUEST_RECORDS_MAX } from '../api-error.ts'
 import { placeAll } from './new-topic-replicas.ts'
 
 export interface CreatePartitionsInput {

@@ -25,7 +25,7 @@ import {
   excessiveRecords,
   type ApiError,
   REQUEST_RECORDS_MAX,
-} from '../refusal.ts'
+} from '../api-error.ts'
 import { newTopicReplicas } from './new-topic-replicas.ts'
 
 /** Maximum number of partitions that one request may create. */

@@ -19,7 +19,7 @@ import {
 import { metadataRecord } from '@samsa/raft'
 import { type AclFilter, matchesAclFilter } from '../../acls/acl-filter.ts'
 import type { ControllerOperation, Decision } from '../controller.ts'
-import { type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { type ApiError, REQUEST_RECORDS_MAX } from '../api-error.ts'
 
 /** Maximum matches per response. An ACL is listed once for every filter that matches it. */
 const MATCHES_MAX = 10 * REQUEST_RECORDS_MAX

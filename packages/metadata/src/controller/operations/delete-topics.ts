@@ -12,7 +12,7 @@ import { metadataRecord } from '@samsa/raft'
 import type { TopicImage } from '../../image/image.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
 import { type MutationQuota, quotaExceeded } from '../mutation-quota.ts'
-import type { ApiError } from '../refusal.ts'
+import type { ApiError } from '../api-error.ts'
 
 /** Identifies a topic by name or by id. The other field is null. */
 export interface TopicReference {

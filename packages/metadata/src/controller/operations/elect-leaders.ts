@@ -12,7 +12,7 @@ import type { MetadataImage, PartitionImage } from '../../image/image.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
 import { partitionChange } from '../partition-change.ts'
 import { partitionRules, type PartitionRulesLookup } from '../partition-rules.ts'
-import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../api-error.ts'
 import type { RecoveryReplica } from '../unclean-recovery.ts'
 import { reportedReplicas, skipUsedEpochs } from './recover-partitions.ts'
 

@@ -5,7 +5,7 @@ import type { NewTopicRules } from '../new-topic-rules.ts'
 import { validateManualAssignment, checkAnyBrokerActive } from '../placement/manual-assignment.ts'
 import { isActive } from '../placement/new-partition.ts'
 import type { StripedPlacer } from '../placement/striped-placer.ts'
-import type { ApiError } from '../refusal.ts'
+import type { ApiError } from '../api-error.ts'
 
 /** The replica list of each partition, or an error. */
 type Replicas = Result<readonly (readonly NodeId[])[], ApiError>

@@ -1,7 +1,7 @@
 import { type NodeId, nodeId } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { ClusterImage } from '../../image/image.ts'
-import type { ApiError } from '../refusal.ts'
+import type { ApiError } from '../api-error.ts'
 import { isActive } from './new-partition.ts'
 
 const invalidAssignment = (message: string): ApiError => ({

@@ -2,7 +2,7 @@ import { assert, type NodeId } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import { hasUncordonedDirectory } from '../../image/directory-ids.ts'
 import type { BrokerRegistrationImage, ClusterImage } from '../../image/image.ts'
-import type { ApiError } from '../refusal.ts'
+import type { ApiError } from '../api-error.ts'
 
 /** Returns a random integer in `0 … below − 1`. */
 export type RandomInteger = (below: number) => number

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@samsa/protocol'
-import type { ApiError } from '../../controller/refusal.ts'
+import type { ApiError } from '../../controller/api-error.ts'
 
 export const invalidRequest = (message: string): ApiError => ({
   errorCode: ErrorCode.INVALID_REQUEST,

@@ -3,7 +3,7 @@ import type { MetadataImage } from '../../image/image.ts'
 import type { ControllerOperation } from '../controller.ts'
 import { removeExpiredTokens } from '../operations/delegation-tokens.ts'
 import { writeNoOp } from '../operations/no-op.ts'
-import { electLeaderless, electPreferredLeaders } from '../operations/tend-leaders.ts'
+import { electLeaderless, electPreferredLeaders } from '../operations/periodic-elections.ts'
 
 /** Intervals of the active controller's periodic tasks. */
 export interface PeriodicTaskRules {

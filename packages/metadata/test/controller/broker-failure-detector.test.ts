@@ -2,8 +2,11 @@ import { nodeId, silentLogger } from '@samsa/base'
 import { Simulation } from '@samsa/testkit'
 import { ManualClock, testUuid } from '@samsa/testkit/by-hand'
 import { describe, expect, test } from 'vitest'
-import { type DialResult, createDial } from '../../src/controller/duties/dial.ts'
-import { isProvenDead, BrokerFailureDetector } from '../../src/controller/duties/missing-brokers.ts'
+import { type DialResult, createDial } from '../../src/controller/tasks/dial.ts'
+import {
+  isProvenDead,
+  BrokerFailureDetector,
+} from '../../src/controller/tasks/broker-failure-detector.ts'
 import { registerBroker } from '../../src/controller/operations/register-broker.ts'
 import type { ClusterImage } from '../../src/image/image.ts'
 import { brokerImage } from '../support/broker-image.ts'

@@ -1,6 +1,6 @@
 import type { Logger } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
-import type { PeriodicTaskRules } from './duties.ts'
+import type { PeriodicTaskRules } from './periodic-tasks.ts'
 import type { RecoveryRules } from './recovery-runner.ts'
 
 /** Settings for fencing brokers whose heartbeats time out. */
