@@ -99,19 +99,19 @@ export const raftMutants: readonly Mutant[] = [
   },
   {
     name: 'vote-is-not-stored',
-    file: `${core}/turn.ts`,
+    file: `${core}/step-context.ts`,
     find: 'return before.voted !== after.voted',
     replace: 'return false',
   },
   {
     name: 'response-before-the-vote-is-stored',
-    file: `${core}/turn.ts`,
+    file: `${core}/step-context.ts`,
     find: "effects.unshift({ kind: 'persist'",
     replace: "effects.push({ kind: 'persist'",
   },
   {
     name: 'epoch-is-not-stored',
-    file: `${core}/turn.ts`,
+    file: `${core}/step-context.ts`,
     find: 'if (before.epoch !== after.epoch || before.leaderId !== after.leaderId) return true',
     replace: 'if (before.leaderId !== after.leaderId) return true',
   },
@@ -234,7 +234,7 @@ export const raftMutants: readonly Mutant[] = [
   },
   {
     name: 'leader-ignores-later-leaders',
-    file: `${core}/hear.ts`,
+    file: `${core}/leader-discovery.ts`,
     find: 'if (epoch < state.epoch) return\n',
     replace: "if (epoch < state.epoch || state.role.name === 'leader') return\n",
   },

@@ -13,7 +13,7 @@ import {
   type RaftState,
   step,
 } from '../src/core/index.ts'
-import { afterResponse } from './core/support/after-answer.ts'
+import { afterResponse } from './core/support/after-response.ts'
 import { configOf, formattedFor } from './core/support/memory-config.ts'
 
 const config = configOf(1)

@@ -13,7 +13,7 @@ import type {
 import { peerAt } from './peers.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { Leader, PendingVoterChange } from './state.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { latestVoters } from './voter-history.ts'
 import { isReachableAt, type Voter, voterOf, withoutVoter, withVoter } from './voter-set.ts'
 

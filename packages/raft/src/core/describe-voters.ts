@@ -6,7 +6,7 @@ import { trySend } from './links.ts'
 import type { RaftError, UpdateRaftVoterRequest } from './messages.ts'
 import { leaderPeer } from './peers.ts'
 import type { Follower, RaftState } from './state.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { latestVoters } from './voter-history.ts'
 import {
   isReachableAt,

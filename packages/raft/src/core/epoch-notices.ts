@@ -1,5 +1,5 @@
 import type { NodeId } from '@samsa/base'
-import { handleLeaderInfo, isPlausibleEpoch, updateLeader } from './hear.ts'
+import { handleLeaderInfo, isPlausibleEpoch, updateLeader } from './leader-discovery.ts'
 import type { InboundId } from './events.ts'
 import { trySend } from './links.ts'
 import type {
@@ -11,7 +11,7 @@ import type {
 import { voterPeer } from './peers.ts'
 import { isReplica, type ReplicaKey } from './replica-key.ts'
 import type { Leader, Resigned } from './state.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { toFollower } from './transitions.ts'
 import { areValidEndpoints, sameEndpoints } from './voter-set.ts'
 

@@ -1,6 +1,6 @@
 import { type NodeId, type Offset, offset } from '@samsa/base'
 import { FETCH_BYTES_MAX, FETCH_WAIT_MS_MAX, type Peer } from './config.ts'
-import { handleLeaderInfo } from './hear.ts'
+import { handleLeaderInfo } from './leader-discovery.ts'
 import { abandonRequests, backOff, trySend } from './links.ts'
 import {
   endOf,
@@ -14,7 +14,7 @@ import type { FetchResponse, FetchSnapshotResponse } from './messages.ts'
 import type { Follower } from './state.ts'
 import { peerAt } from './peers.ts'
 import { toFollower } from './transitions.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { truncatedVoters } from './voter-history.ts'
 
 /**

@@ -22,7 +22,7 @@ export { isReplica, type ReplicaKey } from './replica-key.ts'
 export { type StoredReplicaState, initialState } from './start.ts'
 export type { Leader, RaftState, ReplicaProgress, RaftRole } from './state.ts'
 export { step } from './step.ts'
-export { leaderOf, type Step } from './turn.ts'
+export { leaderOf, type Step } from './step-context.ts'
 export {
   initialVoters,
   latestVoters,

@@ -6,7 +6,7 @@ import { positionOf } from './log-view.ts'
 import type { FetchRequest, FetchResponse, FetchSnapshotRequest, RaftError } from './messages.ts'
 import { isReplica } from './replica-key.ts'
 import type { Leader, ParkedFetch, RaftState } from './state.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 
 /** The leader side of Raft replication: responding to fetches and tracking each replica's progress. */
 

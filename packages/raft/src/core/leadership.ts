@@ -1,7 +1,7 @@
 import { NO_OFFSET, type Offset, offset } from '@samsa/base'
 import { isReplica, type ReplicaKey } from './replica-key.ts'
 import type { Leader, ReplicaProgress } from './state.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { majorityOf, type VoterSet } from './voter-set.ts'
 
 /** Creates the leader's state, which tracks replica progress and determines what can be committed. */

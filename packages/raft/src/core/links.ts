@@ -3,7 +3,7 @@ import { type Peer, RETRY_BACKOFF_MS_MAX } from './config.ts'
 import type { OutboundId } from './events.ts'
 import type { RaftRequest } from './messages.ts'
 import type { PeerLink } from './state.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 
 /** Each replica has at most one request in flight, with a backoff after a failure. */
 

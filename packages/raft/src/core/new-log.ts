@@ -3,7 +3,7 @@ import type { RaftConfig } from './config.ts'
 import { endOf, isAtLeast, type LogView, type OffsetAndEpoch } from './log-view.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { NewLog, RaftState } from './state.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { latestVoters, type VoterHistory } from './voter-history.ts'
 import { isOnlyVoter, isVoter } from './voter-set.ts'
 

@@ -1,6 +1,6 @@
 import { type NodeId, nodeId } from '@samsa/base'
 import type { Peer, RaftConfig } from './config.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import type { RaftState } from './state.ts'
 import { latestVoters } from './voter-history.ts'
 import { type VoterEndpoint, voterOf } from './voter-set.ts'

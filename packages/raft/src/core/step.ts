@@ -15,7 +15,7 @@ import {
 } from './epoch-notices.ts'
 import type { InboundId, OutboundId, RaftEvent, SendFailure } from './events.ts'
 import { onFetchResponse, onFetchSnapshotResponse } from './follow.ts'
-import { conflictingLeader, handleLeaderInfo } from './hear.ts'
+import { conflictingLeader, handleLeaderInfo } from './leader-discovery.ts'
 import { onFetch, onFetchSnapshot } from './lead.ts'
 import {
   advanceHighWatermark,
@@ -27,10 +27,10 @@ import { onResponded, backOff, linkOf } from './links.ts'
 import { trimmedLog } from './log-view.ts'
 import type { RaftRequest, RaftResponse } from './messages.ts'
 import { proceed } from './proceed.ts'
-import { onPreVoteUnsupported, onVoterGone, onVoteResponse } from './stand.ts'
+import { onPreVoteUnsupported, onVoterGone, onVoteResponse } from './election.ts'
 import type { RaftState } from './state.ts'
 import { toProspective, toResigned } from './transitions.ts'
-import { type Step, StepContext } from './turn.ts'
+import { type Step, StepContext } from './step-context.ts'
 import { truncatedVoters, trimmedVoters, withChanges } from './voter-history.ts'
 import { onVote } from './vote.ts'
 

@@ -12,7 +12,7 @@ import { endOf } from './log-view.ts'
 import { mayVoteForLog } from './new-log.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { RaftState, RaftRole } from './state.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { latestVoters } from './voter-history.ts'
 import { isOnlyVoter, sameEndpoints, type VoterEndpoint, voterOf, withVoter } from './voter-set.ts'
 

@@ -1,11 +1,11 @@
 import type { InboundId } from './events.ts'
-import { isPlausibleEpoch } from './hear.ts'
+import { isPlausibleEpoch } from './leader-discovery.ts'
 import { endOf, isAtLeast } from './log-view.ts'
 import type { RaftError, VoteRequest } from './messages.ts'
 import { isReplica } from './replica-key.ts'
 import { mayVoteForLog, recordLogEnd } from './new-log.ts'
 import { toProspective, toUnattached, toVoted } from './transitions.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 
 /** Handles a Vote request for a vote or pre-vote. */
 export function onVote(context: StepContext, from: InboundId, request: VoteRequest): void {

@@ -10,7 +10,7 @@ import {
 } from '@samsa/protocol'
 import type * as core from '../core/index.ts'
 import { nodeEndpointsOf, readEndpoints, writeEndpoints } from './endpoints.ts'
-import { readLeaderInfo, writeLeaderInfo } from './leader-answer.ts'
+import { readLeaderInfo, writeLeaderInfo } from './leader-info.ts'
 import {
   keyOf,
   METADATA_PARTITION,

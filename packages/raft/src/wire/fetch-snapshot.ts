@@ -16,7 +16,7 @@ import {
 import type * as core from '../core/index.ts'
 import { leaderEndpointsOf, leaderIdOf, nodeEndpointsOf } from './endpoints.ts'
 import { codeOf, raftErrorOf } from './errors.ts'
-import { emptyLeaderInfo } from './leader-answer.ts'
+import { emptyLeaderInfo } from './leader-info.ts'
 import { responseBytesMax, isOfCluster, keyOf, METADATA_PARTITION } from './partition.ts'
 import type { WireApi } from './wire-api.ts'
 

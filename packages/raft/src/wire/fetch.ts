@@ -19,7 +19,7 @@ import {
   writeRequestPartition,
   writeResponsePartition,
 } from './fetch-partition.ts'
-import { emptyLeaderInfo } from './leader-answer.ts'
+import { emptyLeaderInfo } from './leader-info.ts'
 import { responseBytesMax, keyOf, validateTarget } from './partition.ts'
 import type { WireApi } from './wire-api.ts'
 

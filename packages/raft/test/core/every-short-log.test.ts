@@ -2,7 +2,7 @@ import { type Offset, offset } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { emptyLog, endOf, type LogView, type OffsetAndEpoch } from '../../src/core/index.ts'
 import { type FetchPositionResult, positionOf, truncatedLog } from '../../src/core/log-view.ts'
-import { afterResponse } from './support/after-answer.ts'
+import { afterResponse } from './support/after-response.ts'
 import {
   type Epochs,
   logsUpTo,

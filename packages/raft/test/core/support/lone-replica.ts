@@ -14,7 +14,7 @@ import {
   type VotersChange,
 } from '../../../src/core/index.ts'
 import { truncatedLog } from '../../../src/core/log-view.ts'
-import { HostileMessages } from './hostile-words.ts'
+import { HostileMessages } from './hostile-messages.ts'
 import { configOf, formattedFor } from './memory-config.ts'
 
 /** The effects that keep the log busy until the `settled` event. */

@@ -1,7 +1,7 @@
 import { type LeaderEpoch, NO_NODE_ID, type NodeId } from '@samsa/base'
 import type { LeaderInfo, RaftResponse } from './messages.ts'
 import { toFollower, toUnattached } from './transitions.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { voterOf } from './voter-set.ts'
 
 /** An epoch that real elections never reach: it would take one per second for 34 years. */

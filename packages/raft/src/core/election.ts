@@ -1,5 +1,5 @@
 import { type NodeId, NO_NODE_ID } from '@samsa/base'
-import { handleLeaderInfo } from './hear.ts'
+import { handleLeaderInfo } from './leader-discovery.ts'
 import { trySend } from './links.ts'
 import { endOf, lastEpochOf } from './log-view.ts'
 import type { VoteResponse } from './messages.ts'
@@ -7,7 +7,7 @@ import { mayVoteForLog } from './new-log.ts'
 import { voterPeer } from './peers.ts'
 import type { Candidate, Prospective } from './state.ts'
 import { toCandidate, toFollower, toLeader, toProspective, toUnattached } from './transitions.ts'
-import type { StepContext } from './turn.ts'
+import type { StepContext } from './step-context.ts'
 import { majorityOf, voterOf } from './voter-set.ts'
 
 /** The candidate side of a Raft election: first pre-votes, then votes. */
