@@ -67,7 +67,7 @@ export const operationsMutants: readonly Mutant[] = [
   },
   {
     name: 'old-directory-keeps-the-partition',
-    file: `${log}/manager/swap-names.ts`,
+    file: `${log}/manager/future-logs.ts`,
     find: 'await disk.rename(left.path, aside)',
     replace: 'await disk.makeDirectory(aside)',
   },

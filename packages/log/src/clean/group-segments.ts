@@ -1,4 +1,6 @@
 import type { Offset } from '@samsa/base'
+import type { LogCore } from '../partition/log-core.ts'
+import type { Segment } from '../segment/segment.ts'
 
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 
@@ -27,7 +29,7 @@ export interface GroupLimits {
  * limited by the segments' sizes before cleaning, by their index sizes, and by the offset range, because an index
  * stores offsets relative to the base offset in 31 bits.
  */
-export function groupSegments<Grouped extends GroupedSegment>(
+function groupSegments<Grouped extends GroupedSegment>(
   segments: readonly Grouped[],
   limits: GroupLimits,
   indexBytesOf: (segment: Grouped) => IndexBytes,
@@ -60,4 +62,38 @@ export function groupSegments<Grouped extends GroupedSegment>(
     ;({ offsetIndexBytes, timeIndexBytes } = indexBytes)
   }
   return groups
+}
+
+/**
+ * Splits closed segments into the groups in which they are cleaned. A damaged segment gets a group of its own.
+ * Rejects with `DiskError`.
+ */
+export async function buildCleaningGroups(
+  core: LogCore,
+  segments: readonly Segment[],
+  endOffset: Offset,
+): Promise<Segment[][]> {
+  const { disk } = core.environment
+  const bytesOf = async (path: string): Promise<number> => (await disk.status(path))?.sizeBytes ?? 0
+  const indexBytes = new Map<Segment, IndexBytes>()
+  for (const segment of segments) {
+    indexBytes.set(segment, {
+      offsetIndexBytes: await bytesOf(segment.offsetIndex.entries.file.path),
+      timeIndexBytes: await bytesOf(segment.timeIndex.entries.file.path),
+    })
+  }
+  const { segmentBytes, segmentIndexBytes } = core.config
+  const limits = { segmentBytes, segmentIndexBytes, endOffset }
+  const groups = groupSegments(segments, limits, (segment) => indexBytes.get(segment)!)
+  return groups.flatMap(splitAtDamage)
+}
+
+function splitAtDamage(group: readonly Segment[]): Segment[][] {
+  const parts: Segment[][] = []
+  for (const segment of group) {
+    const last = parts.at(-1)
+    if (last === undefined || last[0]!.isDamaged || segment.isDamaged) parts.push([segment])
+    else last.push(segment)
+  }
+  return parts
 }

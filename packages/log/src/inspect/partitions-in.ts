@@ -6,7 +6,7 @@ import {
   offsetOfFileName,
   partitionOfDirectoryName,
 } from '../files/names.ts'
-import { listPartitionFiles } from '../files/partition-folder.ts'
+import { listPartitionFiles } from '../files/partition-files.ts'
 
 /** Partitions of one log directory. */
 export interface FoundPartitions {

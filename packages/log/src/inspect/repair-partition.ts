@@ -12,7 +12,7 @@ import {
   partitionOfDirectoryName,
   SEGMENT_SUFFIXES,
 } from '../files/names.ts'
-import { findSegmentBaseOffsets } from '../files/segment-bases.ts'
+import { findSegmentBaseOffsets } from '../files/partition-files.ts'
 import { openPartitionLog } from '../manager/open-partition-log.ts'
 import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import type { LogDependencies } from '../options.ts'

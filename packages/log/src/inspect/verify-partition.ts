@@ -20,7 +20,7 @@ import {
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
-import { findSegmentBaseOffsets } from '../files/segment-bases.ts'
+import { findSegmentBaseOffsets } from '../files/partition-files.ts'
 import { parsePartitionMetadata } from '../meta/partition-metadata.ts'
 import { endTransactionMarkerOf } from '../producer/control-marker.ts'
 import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'

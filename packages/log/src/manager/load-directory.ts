@@ -10,7 +10,7 @@ import {
   type PartitionDirectory,
   parsePartitionDirectory,
 } from '../files/names.ts'
-import { listPartitionFiles } from '../files/partition-folder.ts'
+import { listPartitionFiles } from '../files/partition-files.ts'
 import { markRunning, RUNNING_FILE } from '../meta/clean-shutdown.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log, LogOwner } from '../partition/log.ts'

@@ -6,7 +6,7 @@ import {
   suffixedDirectoryName,
   STRAY_DIRECTORY_SUFFIX,
 } from '../files/names.ts'
-import { listPartitionFiles } from '../files/partition-folder.ts'
+import { listPartitionFiles } from '../files/partition-files.ts'
 import { relocate } from '../partition/adopt-files.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log } from '../partition/log.ts'

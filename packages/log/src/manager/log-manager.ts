@@ -40,7 +40,7 @@ import type {
   PartitionAssignments,
   WithheldReplica,
 } from '../types.ts'
-import { FutureLogs } from './copy-keeper.ts'
+import { FutureLogs } from './future-logs.ts'
 import { DirectoryFiles } from './directory-files.ts'
 import { runOrFailDirectory, logDirectoryFailure } from './fail-directory.ts'
 import { finishLoading, loadDirectories, type LoadedDirectory } from './load-directory.ts'

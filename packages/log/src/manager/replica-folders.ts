@@ -14,7 +14,7 @@ import type {
   AssignedPartition,
   WithheldReplica,
 } from '../types.ts'
-import type { FutureLogs } from './copy-keeper.ts'
+import type { FutureLogs } from './future-logs.ts'
 import { runOrFailDirectory } from './fail-directory.ts'
 import type { LoadedDirectory, LoadedPartition } from './load-directory.ts'
 import type { PartitionDirectories } from './log-folders.ts'

@@ -5,7 +5,7 @@ import { type MoveEnd, ReplicaMove } from '../move/replica-move.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log } from '../partition/log.ts'
 import { SerialExecutor } from '../partition/serial.ts'
-import type { FutureLogs } from './copy-keeper.ts'
+import type { FutureLogs } from './future-logs.ts'
 
 export interface MoveLimits {
   /** Maximum number of partitions copied concurrently. */

@@ -1,12 +1,52 @@
-import { offset, type Offset } from '@samsa/base'
-import { BatchView } from '@samsa/protocol'
+import { BrokerError, offset, type Offset } from '@samsa/base'
+import { BatchView, openRecords } from '@samsa/protocol'
+import { LogCorruptBatchError } from '../errors.ts'
 import { cursorAt } from '../segment/locate.ts'
 import type { HeaderCursor } from '../segment/header-cursor.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { TimestampOffset } from '../types.ts'
 import type { LogCore } from './log-core.ts'
-import { type RecordTime, recordWithTimestamp } from './record-times.ts'
 import { makeReadable, makeSearchable } from './segment-readiness.ts'
+
+/** A record's offset and timestamp. */
+export interface RecordTime {
+  readonly offset: number
+  /** The exact timestamp, not rounded. */
+  readonly timestamp: number | bigint
+}
+
+/** A batch's file and byte position, for error messages. */
+export interface BatchLocation {
+  readonly path: string
+  readonly position: number
+}
+
+/**
+ * Returns the first record of a batch at or after offset `from` with a timestamp ≥ `timestamp`, or null if there is
+ * none. Throws `LogCorruptBatchError`.
+ */
+function recordWithTimestamp(
+  core: LogCore,
+  batch: BatchView,
+  timestamp: number | bigint,
+  from: number,
+  location: BatchLocation,
+): RecordTime | null {
+  try {
+    const record = openRecords(batch, core.environment.compression)
+    while (record.next()) {
+      if (record.offset < from) continue
+      const { exactTimestamp } = record
+      if (exactTimestamp >= timestamp) return { offset: record.offset, timestamp: exactTimestamp }
+    }
+    return null
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error
+    throw new LogCorruptBatchError(location.path, location.position, error.message, {
+      cause: error,
+    })
+  }
+}
 
 /**
  * Finds the earliest record between the log start offset and `upTo` with a timestamp ≥ `timestamp`. Segments and

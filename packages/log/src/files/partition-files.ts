@@ -1,6 +1,11 @@
 import type { Disk } from '@samsa/base'
 import { isNotFound } from './atomic-file.ts'
-import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from './names.ts'
+import {
+  LEADER_EPOCH_FILE,
+  PARTITION_METADATA_FILE,
+  LOG_SUFFIX,
+  offsetOfFileName,
+} from './names.ts'
 
 /**
  * Matches a partition's own files: names that start with an offset, a few fixed names, and the KRaft quorum state
@@ -26,4 +31,23 @@ export async function listPartitionFiles(
     if (isNotFound(error)) return undefined
     throw error
   }
+}
+
+/**
+ * Returns the base offsets of the segments among the file names of a partition directory. Subdirectories are
+ * ignored, whatever their names.
+ */
+export async function findSegmentBaseOffsets(
+  disk: Disk,
+  path: string,
+  names: readonly string[],
+): Promise<readonly number[]> {
+  const bases: number[] = []
+  for (const name of names) {
+    const base = offsetOfFileName(name, LOG_SUFFIX)
+    if (base < 0) continue
+    const status = await disk.status(`${path}/${name}`)
+    if (status?.isDirectory !== true) bases.push(base)
+  }
+  return bases
 }
