@@ -110,7 +110,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'deleted-topic-comes-back',
-    file: `${log}/manager/log-folders.ts`,
+    file: `${log}/manager/partition-directories.ts`,
     find: 'await disk.rename(path, aside)\n    await disk.syncDirectory(directory.path)',
     replace: 'await disk.rename(path, aside)',
   },
@@ -122,26 +122,26 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'last-sequence-lost-in-compaction',
-    file: `${log}/clean/batch-fates.ts`,
+    file: `${log}/clean/batch-actions.ts`,
     find: 'const keepIfEmpty = batch.nextOffset === rules.endOffset || isLastOfProducer(batch, rules)',
     replace:
       'const keepIfEmpty = batch.nextOffset === rules.endOffset && isLastOfProducer(batch, rules)',
   },
   {
     name: 'tombstone-dropped-too-soon',
-    file: `${log}/clean/key-judges.ts`,
+    file: `${log}/clean/key-passes.ts`,
     find: 'else if (this.dropsTombstones && hasValue[index] === 0) isRetained[index] = 0',
     replace: 'else if (hasValue[index] === 0) isRetained[index] = 0',
   },
   {
     name: 'open-transactions-are-compacted',
-    file: `${log}/clean/cleanable-part.ts`,
+    file: `${log}/clean/cleanable-range.ts`,
     find: 'Math.min(stable, length - 1)',
     replace: 'Math.max(Math.min(stable, 0), length - 1)',
   },
   {
     name: 'newest-value-compacted-away',
-    file: `${log}/clean/key-judges.ts`,
+    file: `${log}/clean/key-passes.ts`,
     find: 'isRetained[index] = offset >= map.get(index - from) ? 1 : 0',
     replace: 'isRetained[index] = offset > map.get(index - from) ? 1 : 0',
   },
@@ -153,7 +153,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'move-ends-before-the-rename-is-synced',
-    file: `${log}/manager/log-folders.ts`,
+    file: `${log}/manager/partition-directories.ts`,
     find: 'await disk.rename(path, place)\n      await disk.syncDirectory(directory.path)',
     replace: 'await disk.rename(path, place)',
   },

@@ -16,7 +16,7 @@ import {
   samplesMissing,
 } from './support/samples.ts'
 import { readCommitted } from './support/transactions.ts'
-import { tools, LogFixture } from './support/workshop.ts'
+import { tools, LogFixture } from './support/log-fixture.ts'
 
 async function identityOf(fixture: LogFixture): Promise<{ clusterId: string; nodeId: number }> {
   const meta = await readMetaProperties(fixture.disk, fixture.directory)

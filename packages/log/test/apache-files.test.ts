@@ -16,7 +16,7 @@ import {
   sampleNodes,
   samplesMissing,
 } from './support/samples.ts'
-import { tools } from './support/workshop.ts'
+import { tools } from './support/log-fixture.ts'
 
 /** Returns the files with a suffix, each with its kafka-dump-log output. */
 function filesOf(node: SampleNode, suffix: string) {

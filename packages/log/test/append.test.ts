@@ -5,7 +5,7 @@ import { BatchView, ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf, sequenced } from './support/batches.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
-import { tools, LogFixture } from './support/workshop.ts'
+import { tools, LogFixture } from './support/log-fixture.ts'
 
 const LOG = '00000000000000000000.log'
 

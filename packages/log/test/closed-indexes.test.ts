@@ -4,7 +4,7 @@ import type { PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { append } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const BATCHES = 40
 /** Seven batches fill a segment. */

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
 import { compactedConfig, contentOf, write } from './support/compacted.ts'
 import { Directories, assignmentsOf } from './support/directories.ts'
-import { TOPIC_ID } from './support/workshop.ts'
+import { TOPIC_ID } from './support/log-fixture.ts'
 
 const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
 const FIRST_DIRTY_OFFSETS = 'cleaner-offset-checkpoint'

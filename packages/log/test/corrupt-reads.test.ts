@@ -4,7 +4,7 @@ import { defaultCheckConfig, type LogRead, type PartitionLog } from '@samsa/log'
 import { BatchView } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const BATCHES = 6
 const VALUE_BYTES = 100_000

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { append } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const isContiguous = true
 const FIRST = '00000000000000000000.log'

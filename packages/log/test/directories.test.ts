@@ -4,14 +4,14 @@ import { createMetrics, type LogFields, offset, Wheel } from '@samsa/base'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import type { LogEnvironment } from '../src/environment.ts'
-import { ConcurrencyLimiter } from '../src/job/slots.ts'
+import { ConcurrencyLimiter } from '../src/job/concurrency-limiter.ts'
 import { LoadProgress } from '../src/manager/load-progress.ts'
 import { Volumes } from '../src/manager/volumes.ts'
 import { LogMetrics } from '../src/metrics.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { config, Directories } from './support/directories.ts'
 import { append, read } from './support/log-calls.ts'
-import { TOPIC_ID } from './support/workshop.ts'
+import { TOPIC_ID } from './support/log-fixture.ts'
 
 /** Creates `t-0` to `t-2`, one in each log directory. */
 async function makeThree(manager: LogManager): Promise<PartitionLog[]> {

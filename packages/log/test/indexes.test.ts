@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { createLogEnvironment } from '../src/environment.ts'
 import { OffsetIndex } from '../src/index/offset-index.ts'
 import { TimeIndex } from '../src/index/time-index.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const BASE = 1_000_000_000_000
 

@@ -3,7 +3,7 @@ import { offset } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { HugeSegmentDisk } from './support/huge-segment.ts'
 import { batchRanges, read } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const GIBIBYTE = 1_073_741_824
 const INTERVAL_BYTES = 4096

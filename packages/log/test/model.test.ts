@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
 import { findingsIn } from './support/findings.ts'
 import { command, type Command, LogModel, type ModelHost } from './support/model.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 /** Casts to the implementation, which exposes retention. */
 const asLog = (log: PartitionLog): Log => log as Log

@@ -10,7 +10,7 @@ import { replayProducers } from '../src/recovery/replay-producers.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { countingDisk } from './support/counting-disk.ts'
 import { append } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const SEGMENTS = 300
 /** Batches per segment, enough for its index to have entries. */

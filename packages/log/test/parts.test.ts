@@ -9,13 +9,13 @@ import { FileTable, LogFile } from '../src/files/file-table.ts'
 import { InlineIoBudget } from '../src/files/pace.ts'
 import { type Job, JobRunner } from '../src/job/job-runner.ts'
 import { CheckpointWriter } from '../src/manager/checkpoint-writer.ts'
-import { forEachConcurrently } from '../src/manager/side-by-side.ts'
+import { forEachConcurrently } from '../src/manager/for-each-concurrently.ts'
 import { AppendQueue } from '../src/partition/append-queue.ts'
 import { piecesAfter } from '../src/partition/group-write.ts'
 import { ReadHints } from '../src/partition/read-hints.ts'
 import type { Segment } from '../src/segment/segment.ts'
 import { SettableClock } from './support/clock.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 test('a block that a reader holds is not recycled, and nothing is cached when all are held', () => {
   const cache = new TailCache(2 * TAIL_BLOCK_BYTES)

@@ -4,7 +4,7 @@ import { ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { append, batchRanges, read, readAll } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 /** Creates a log of `count` batches with two records each. */
 async function filledLog(fixture: LogFixture, count: number, valueBytes: number = 100) {

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { batchOf, sequenced } from './support/batches.ts'
 import { CountingDisk } from './support/counting-disk.ts'
 import { append, batchRanges, read, readAll } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 /** Record timestamps are close to this time, because older producers expire at startup. */
 const NOW = 2000

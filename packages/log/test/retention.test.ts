@@ -6,7 +6,7 @@ import type { Log } from '../src/partition/log.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { Directories } from './support/directories.ts'
 import { append, read, readAll } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const NOW = 1_750_000_000_000
 

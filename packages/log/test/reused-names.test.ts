@@ -6,7 +6,7 @@ import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { batchOf, sequenced } from './support/batches.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
-import { CLUSTER_ID, DIRECTORY_ID, TOPIC_ID, LogFixture } from './support/workshop.ts'
+import { CLUSTER_ID, DIRECTORY_ID, TOPIC_ID, LogFixture } from './support/log-fixture.ts'
 
 const NEXT_ID = uuid('vZkpshDwT8WYDQSkk0Bg5A')
 const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'

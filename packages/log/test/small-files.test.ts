@@ -24,7 +24,7 @@ import {
 import { formatPartitionMetadata, parsePartitionMetadata } from '../src/meta/partition-metadata.ts'
 import { ProducerBatch, ProducerEntry } from '../src/producer/producer-entry.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../src/producer/snapshot-format.ts'
-import { tools, TOPIC_ID, LogFixture } from './support/workshop.ts'
+import { tools, TOPIC_ID, LogFixture } from './support/log-fixture.ts'
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('utf8')
 const entries = [

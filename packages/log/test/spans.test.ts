@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf } from './support/batches.ts'
 import { append, batchRanges, read } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const LIMITS = { tailCacheBytesMax: 0, spanBytesMin: 200 }
 

@@ -4,7 +4,7 @@ import { CODEC_GZIP, CODEC_ZSTD } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { append } from './support/log-calls.ts'
-import { LogFixture } from './support/workshop.ts'
+import { LogFixture } from './support/log-fixture.ts'
 
 const lookUp = async (
   log: PartitionLog,

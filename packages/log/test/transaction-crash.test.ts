@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { TransactionModel } from './support/transaction-model.ts'
 import { appendAsCoordinator, markerOf, transactional } from './support/transactions.ts'
-import { TOPIC_ID, tools } from './support/workshop.ts'
+import { TOPIC_ID, tools } from './support/log-fixture.ts'
 
 const DIRECTORY = '/data'
 const STEPS = 40

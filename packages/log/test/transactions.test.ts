@@ -16,7 +16,7 @@ import {
   readCommitted,
   transactional,
 } from './support/transactions.ts'
-import { LogFixture, type LogFixtureOptions } from './support/workshop.ts'
+import { LogFixture, type LogFixtureOptions } from './support/log-fixture.ts'
 
 const small = { config: { segmentBytes: 500, indexIntervalBytes: 100, fileDeleteDelayMs: 1 } }
 

@@ -14,7 +14,7 @@ import { type Finding, repairPartition, segmentParts, verifyDirectory } from '@s
 import { expect, test } from 'vitest'
 import { batchOf, sequenced } from './support/batches.ts'
 import { appendAsCoordinator, markerOf, transactional } from './support/transactions.ts'
-import { tools, LogFixture } from './support/workshop.ts'
+import { tools, LogFixture } from './support/log-fixture.ts'
 
 const BATCHES = 40
 const SEGMENT = '00000000000000000000'

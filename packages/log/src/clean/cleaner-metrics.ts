@@ -1,5 +1,5 @@
 import type { Clock, Counter, Metrics } from '@samsa/base'
-import type { CleanableRange } from './cleanable-part.ts'
+import type { CleanableRange } from './cleanable-range.ts'
 import type { CleaningStats } from './cleaning-stats.ts'
 
 /** Statistics of one cleaner's most recent cleaning. */

@@ -9,8 +9,8 @@ import {
   LegacyBatchView,
   MAGIC_V2,
 } from '@samsa/protocol'
-import { batchAction, lastOffsetOf } from './batch-fates.ts'
-import { KeyCollector, NewestRecordFilter } from './key-judges.ts'
+import { batchAction, lastOffsetOf } from './batch-actions.ts'
+import { KeyCollector, NewestRecordFilter } from './key-passes.ts'
 import { OffsetMap } from './offset-map.ts'
 
 /**

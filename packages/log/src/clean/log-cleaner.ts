@@ -1,6 +1,6 @@
 import type { Metrics, Timer } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import type { CleanableRange } from './cleanable-part.ts'
+import type { CleanableRange } from './cleanable-range.ts'
 import type { CleanerConfig } from './cleaner-config.ts'
 import { type CleanerHost, CleanerWork } from './cleaner-work.ts'
 

@@ -1,6 +1,6 @@
 import type { Metrics } from '@samsa/base'
 import type { Log } from '../partition/log.ts'
-import { uncleanedBytesOf } from './cleanable-part.ts'
+import { uncleanedBytesOf } from './cleanable-range.ts'
 
 /** Logs whose cleaning failed with a permanent error. The cleaner skips them until the node restarts. */
 export class UncleanableLogs {

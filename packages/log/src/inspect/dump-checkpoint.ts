@@ -13,7 +13,7 @@ import {
 } from '../files/names.ts'
 import { parseCleanShutdown } from '../meta/clean-shutdown.ts'
 import { parsePartitionMetadata } from '../meta/partition-metadata.ts'
-import type { DumpItem } from './fact.ts'
+import type { DumpItem } from './dump-item.ts'
 
 /**
  * Parses a small text file of a log directory, choosing the format by file name. Unknown names are parsed as offset

@@ -6,7 +6,7 @@ import type { ProducerEntry } from '../producer/producer-entry.ts'
 import { decodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { dumpCheckpoint } from './dump-checkpoint.ts'
 import { dumpSegment } from './dump-segment.ts'
-import { type Dump, entriesOf, type DumpItem } from './fact.ts'
+import { type Dump, entriesOf, type DumpItem } from './dump-item.ts'
 import { baseOffsetOfFile, contentOfFile, type FileKind } from './file-kind.ts'
 import {
   OFFSET_ENTRY_BYTES,

@@ -6,7 +6,7 @@ import {
   openRecords,
   RecordCursor,
 } from '@samsa/protocol'
-import type { Dump, DumpItem } from './fact.ts'
+import type { Dump, DumpItem } from './dump-item.ts'
 import { type LogContent, recordContent } from './record-content.ts'
 import { segmentParts, type SegmentPart } from './segment-parts.ts'
 

@@ -29,7 +29,7 @@ import {
   votersRecordSchema,
 } from '@samsa/protocol'
 import type { Json, JsonObject } from '@samsa/protocol/schema'
-import type { DumpItem } from './fact.ts'
+import type { DumpItem } from './dump-item.ts'
 import { decodeGroupMembers } from './group-members.ts'
 import { messageJson } from './message-json.ts'
 import { withoutSecrets } from './secrets.ts'

@@ -11,7 +11,7 @@ import {
 import { parseMetaProperties } from '../meta/meta-properties.ts'
 import type { Report } from './finding.ts'
 import type { FoundPartitions } from './partitions-in.ts'
-import { readAndParseFile } from './read-small-file.ts'
+import { readAndParseFile } from './read-and-parse-file.ts'
 import { verifyPartition } from './verify-partition.ts'
 
 export interface VerifiedDirectory {

@@ -33,7 +33,7 @@ import {
   TransactionIndexCheck,
 } from './index-checks.ts'
 import { offsetIndexEntries, timeIndexEntries, transactionIndexEntries } from './index-entries.ts'
-import { parseOrReport, readAndParseFile, smallFileBytes } from './read-small-file.ts'
+import { parseOrReport, readAndParseFile, smallFileBytes } from './read-and-parse-file.ts'
 import { type VerifiedSegment, verifySegment } from './verify-segment.ts'
 
 export interface VerifiedPartition {

@@ -9,7 +9,7 @@ import type { Log, LogOwner } from '../partition/log.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { LogSources } from '../types.ts'
 import { failDirectory } from './fail-directory.ts'
-import type { PartitionDirectories } from './log-folders.ts'
+import type { PartitionDirectories } from './partition-directories.ts'
 import { openNewLog } from './open-new-log.ts'
 
 /** The state of a partition's old directory after a move. */

@@ -24,10 +24,10 @@ import {
 import type { DirectoryFiles } from './directory-files.ts'
 import { runOrFailDirectory } from './fail-directory.ts'
 import type { LoadProgress } from './load-progress.ts'
-import type { PartitionDirectories } from './log-folders.ts'
+import type { PartitionDirectories } from './partition-directories.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { openInDirectory, readTopicId } from './open-partition-log.ts'
-import { forEachConcurrently } from './side-by-side.ts'
+import { forEachConcurrently } from './for-each-concurrently.ts'
 import { collectStrays, type Stray } from './strays.ts'
 
 /** The owner of the loaded logs, and the inputs that loading needs. */

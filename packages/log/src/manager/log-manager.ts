@@ -45,7 +45,7 @@ import { DirectoryFiles } from './directory-files.ts'
 import { runOrFailDirectory, logDirectoryFailure } from './fail-directory.ts'
 import { finishLoading, loadDirectories, type LoadedDirectory } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
-import { PartitionDirectories } from './log-folders.ts'
+import { PartitionDirectories } from './partition-directories.ts'
 import { findLosses, logLosses, resetCleanerCheckpoints } from './log-losses.ts'
 import {
   createMissingDirectory,
@@ -57,10 +57,10 @@ import { NewLogs } from './new-logs.ts'
 import { openInDirectory, type PartitionSpec } from './open-partition-log.ts'
 import { PartitionMap } from './partition-map.ts'
 import { PeriodicWork } from './periodic-work.ts'
-import { ReplicaResolver } from './replica-folders.ts'
+import { ReplicaResolver } from './replica-resolver.ts'
 import { ReplicaMoves } from './replica-moves.ts'
 import { runRetentionRounds } from './retention-rounds.ts'
-import { forEachConcurrently } from './side-by-side.ts'
+import { forEachConcurrently } from './for-each-concurrently.ts'
 import { Volumes } from './volumes.ts'
 
 /** The scan for expired producers yields to the event loop after this many producers. */

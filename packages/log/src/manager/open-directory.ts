@@ -6,7 +6,7 @@ import {
   LogDirectoryUnformattedError,
 } from '../errors.ts'
 import { isDiskFault } from '../files/disk-faults.ts'
-import { ConcurrencyLimiter } from '../job/slots.ts'
+import { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import { newDirectoryId, readMetaProperties, writeMetaProperties } from '../meta/meta-properties.ts'
 import { DirectoryState } from '../partition/directory-state.ts'

@@ -2,7 +2,7 @@ import { offset, type Offset, type SyncClass } from '@samsa/base'
 import { writeLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
-import type { SerialExecutor } from './serial.ts'
+import type { SerialExecutor } from './serial-executor.ts'
 import { undoOnFailure, syncEntries, syncIndexes, syncLogFile } from './sync-files.ts'
 
 /**

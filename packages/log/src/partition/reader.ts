@@ -1,7 +1,11 @@
 import { type DiskError, type Lease, NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { readTail } from '../cache/read-tail.ts'
-import { declaredNextOffset, offsetAfterCorruptBatch, verifyBatchRun } from '../check/sound-run.ts'
+import {
+  declaredNextOffset,
+  offsetAfterCorruptBatch,
+  verifyBatchRun,
+} from '../check/verify-batch-run.ts'
 import { CLOSED } from '../files/file-table.ts'
 import { positionOf } from '../segment/locate.ts'
 import type { Segment } from '../segment/segment.ts'

@@ -14,7 +14,7 @@ import {
   offsetOfFileName,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
-import type { ConcurrencyLimiter } from '../job/slots.ts'
+import type { ConcurrencyLimiter } from '../job/concurrency-limiter.ts'
 import type { LoadedLog, PendingSnapshot } from '../partition/log-core.ts'
 import { makeReadable } from '../partition/segment-readiness.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
@@ -28,7 +28,7 @@ import { INCOMPLETE_BATCH, rebuildIndexes, recoverSegment } from './recover-segm
 import { replayProducers } from './replay-producers.ts'
 import { tidyDirectory } from './tidy-directory.ts'
 import { TransactionIndexes } from './transaction-indexes.ts'
-import { type BadBatch, hasLostWrite, findValidBatchAfter } from './whole-batch-behind.ts'
+import { type BadBatch, hasLostWrite, findValidBatchAfter } from './find-valid-batch.ts'
 
 /** What is known about a partition before it is loaded, mostly from the checkpoints. */
 export interface LoadHints {

@@ -13,7 +13,7 @@ import { LogOldFormatError } from '../errors.ts'
 import { transferred } from '../files/atomic-file.ts'
 import { isFullDisk } from '../files/disk-faults.ts'
 import { NO_FIRST_TIMESTAMP, type Segment } from '../segment/segment.ts'
-import type { BadBatch } from './whole-batch-behind.ts'
+import type { BadBatch } from './find-valid-batch.ts'
 
 /** Bytes checked per step, while the next step's bytes are being read. */
 const STEP_BYTES = 524_288

@@ -5,7 +5,7 @@ import type { BatchesInput } from '../../src/clean/cleaner-tasks.ts'
 import type { Log } from '../../src/partition/log.ts'
 import { compactedConfig, logOf, write } from '../support/compacted.ts'
 import { formatted } from '../support/formatted.ts'
-import type { LogFixture } from '../support/workshop.ts'
+import type { LogFixture } from '../support/log-fixture.ts'
 
 /** Records the inputs of the cleaner's tasks, and can hold the tasks back. */
 class WatchedCompute implements Compute {

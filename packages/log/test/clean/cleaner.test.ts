@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { compactedConfig, contentOf, logOf, openCompacted, write } from '../support/compacted.ts'
 import { Directories } from '../support/directories.ts'
 import { formatted } from '../support/formatted.ts'
-import { tools, type LogFixture } from '../support/workshop.ts'
+import { tools, type LogFixture } from '../support/log-fixture.ts'
 
 const abc = ['a', 'b', 'c']
 

@@ -5,7 +5,7 @@ import type { Log } from '../../src/partition/log.ts'
 import { CompactionModel, type Step } from '../support/compaction-model.ts'
 import { findingsIn } from '../support/findings.ts'
 import { formatted } from '../support/formatted.ts'
-import { TOPIC_ID, type LogFixture } from '../support/workshop.ts'
+import { TOPIC_ID, type LogFixture } from '../support/log-fixture.ts'
 
 const config: LogConfig = {
   ...defaultLogConfig,

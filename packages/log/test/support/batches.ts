@@ -1,5 +1,5 @@
 import { BatchBuilder } from '@samsa/protocol'
-import { tools } from './workshop.ts'
+import { tools } from './log-fixture.ts'
 
 export interface TestBatch {
   /** Number of records; defaults to 1. */

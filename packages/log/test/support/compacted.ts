@@ -4,7 +4,7 @@ import type { LogConfig, LogManager } from '@samsa/log'
 import { BatchBuilder, type BatchFields, BatchWalker, records } from '@samsa/protocol'
 import type { Log } from '../../src/partition/log.ts'
 import { append, readAll } from './log-calls.ts'
-import { TOPIC_ID, tools, type LogFixture } from './workshop.ts'
+import { TOPIC_ID, tools, type LogFixture } from './log-fixture.ts'
 
 /** A segment holds about three batches of a few small records. */
 export const compactedConfig: LogConfig = {

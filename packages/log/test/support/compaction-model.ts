@@ -1,7 +1,7 @@
 import { leaderEpoch, offset } from '@samsa/base'
 import type { AppendOrigin, LogManager, LogRead, PartitionLog } from '@samsa/log'
 import { BatchBuilder, BatchView, buildEndMarker, records } from '@samsa/protocol'
-import { tools } from './workshop.ts'
+import { tools } from './log-fixture.ts'
 
 /** An operation applied to both a compacted log and its model. */
 export type Step =

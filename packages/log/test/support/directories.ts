@@ -12,7 +12,7 @@ import type {
 } from '@samsa/log'
 import { FailingDisk } from '@samsa/testkit/failing-disk'
 import { countingDisk } from './counting-disk.ts'
-import { CLUSTER_ID, TOPIC_ID, LogFixture } from './workshop.ts'
+import { CLUSTER_ID, TOPIC_ID, LogFixture } from './log-fixture.ts'
 
 export const config: LogConfig = {
   ...defaultLogConfig,

@@ -1,5 +1,5 @@
 import { type Finding, partitionsIn, verifyDirectory } from '@samsa/log/inspect'
-import { tools, type LogFixture } from './workshop.ts'
+import { tools, type LogFixture } from './log-fixture.ts'
 
 /** Returns what `samsa log verify` would report for the directory. */
 export async function findingsIn({

@@ -1,5 +1,5 @@
 import { writeMetaProperties } from '@samsa/log'
-import { CLUSTER_ID, DIRECTORY_ID, LogFixture, type LogFixtureOptions } from './workshop.ts'
+import { CLUSTER_ID, DIRECTORY_ID, LogFixture, type LogFixtureOptions } from './log-fixture.ts'
 
 /** Creates a fixture with a formatted directory, which a log manager can open. */
 export async function formatted(options: LogFixtureOptions = {}): Promise<LogFixture> {

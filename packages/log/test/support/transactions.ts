@@ -3,7 +3,7 @@ import type { AbortedTransaction, AppendOutcome, LogRead, PartitionLog } from '@
 import { BatchView, buildEndMarker, records } from '@samsa/protocol'
 import { type TestBatch, batchOf } from './batches.ts'
 import { endTransactionMarkerOf } from '../../src/producer/control-marker.ts'
-import { tools } from './workshop.ts'
+import { tools } from './log-fixture.ts'
 
 /** The timestamp of every record in these tests. */
 const TIMESTAMP = 1000

@@ -12,7 +12,7 @@ import { batchOf } from './support/batches.ts'
 import { config, Directories } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
 import { findingsIn } from './support/findings.ts'
-import { TOPIC_ID } from './support/workshop.ts'
+import { TOPIC_ID } from './support/log-fixture.ts'
 
 /**
  * Foreign files that systems and people leave in a directory. A name that ends in `/` is a directory with one file

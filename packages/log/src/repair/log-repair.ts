@@ -6,7 +6,7 @@ import { LogRepairError } from '../errors.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { ReplicaBatchSource } from '../types.ts'
-import { AbortedTransactionScanner } from './aborts-seen.ts'
+import { AbortedTransactionScanner } from './aborted-transaction-scanner.ts'
 
 /** An index stores positions in 31 bits. */
 const SEGMENT_BYTES_MAX = 0x7fffffff

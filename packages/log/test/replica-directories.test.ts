@@ -14,7 +14,7 @@ import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
 import { config, Directories, assignmentsOf } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
-import { TOPIC_ID } from './support/workshop.ts'
+import { TOPIC_ID } from './support/log-fixture.ts'
 
 const HIGH_WATERMARKS = 'replication-offset-checkpoint'
 const OTHER_ID = uuid('vZkpshDwT8WYDQSkk0Bg5A')

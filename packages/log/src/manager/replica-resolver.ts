@@ -17,7 +17,7 @@ import type {
 import type { FutureLogs } from './future-logs.ts'
 import { runOrFailDirectory } from './fail-directory.ts'
 import type { LoadedDirectory, LoadedPartition } from './load-directory.ts'
-import type { PartitionDirectories } from './log-folders.ts'
+import type { PartitionDirectories } from './partition-directories.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import type { PartitionMap } from './partition-map.ts'
 import type { ReplicaMoves } from './replica-moves.ts'
