@@ -8,7 +8,7 @@ const role = `${replica}/partition/role`
 export const replicationMutants: readonly Mutant[] = [
   {
     name: 'high-watermark-is-the-leaders-end',
-    file: `${role}/committed-end.ts`,
+    file: `${role}/watermarks.ts`,
     find: 'if (isAwaited) end = follower.logEndOffset',
     replace: 'void isAwaited',
   },

@@ -9,7 +9,7 @@ import {
   proposeIsrShrink,
 } from '../in-sync/proposals.ts'
 import type { ReplicaEnvironment } from './partition-environment.ts'
-import { committedEndOf } from './role/committed-end.ts'
+import { committedEndOf, lowWatermarkOf } from './role/watermarks.ts'
 import {
   progressAfterFetch,
   type FollowerIdentity,
@@ -17,7 +17,6 @@ import {
   hasStaleBrokerEpoch,
   caughtUpUntil,
 } from './role/follower-progress.ts'
-import { lowWatermarkOf } from './role/low-watermark.ts'
 import {
   beginLeaderEpoch,
   followerIn,

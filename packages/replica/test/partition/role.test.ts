@@ -9,8 +9,7 @@ import {
   caughtUpUntil,
   initialProgress,
 } from '../../src/partition/role/follower-progress.ts'
-import { committedEndOf } from '../../src/partition/role/committed-end.ts'
-import { lowWatermarkOf } from '../../src/partition/role/low-watermark.ts'
+import { committedEndOf, lowWatermarkOf } from '../../src/partition/role/watermarks.ts'
 import {
   beginLeaderEpoch,
   type Leading,

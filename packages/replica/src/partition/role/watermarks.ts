@@ -1,5 +1,5 @@
 import type { Offset } from '@samsa/base'
-import { type Brokers, isEligible } from './follower-progress.ts'
+import { type Brokers, isEligible, isLive } from './follower-progress.ts'
 import { isMaximallyInSync, type Leading } from './role.ts'
 
 /**
@@ -22,4 +22,13 @@ export function committedEndOf(
     if (isAwaited) end = follower.logEndOffset
   }
   return end
+}
+
+/** Returns the smallest log start offset among the live replicas; −1 while one of them has not fetched yet. */
+export function lowWatermarkOf(role: Leading, logStartOffset: Offset, brokers: Brokers): Offset {
+  let low = logStartOffset
+  for (const follower of role.followers) {
+    if (follower.logStartOffset < low && isLive(brokers, follower.id)) low = follower.logStartOffset
+  }
+  return low
 }
