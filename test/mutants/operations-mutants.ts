@@ -79,13 +79,13 @@ export const operationsMutants: readonly Mutant[] = [
   },
   {
     name: 'throttled-partition-is-never-resumed',
-    file: `${replica}/follower/throttled-turns.ts`,
+    file: `${replica}/follower/throttled-partitions.ts`,
     find: 'if (isFetching) this.#held.add(replication)',
     replace: 'if (isFetching) return',
   },
   {
     name: 'zero-rate-is-permanent',
-    file: `${replica}/throttle/pace.ts`,
+    file: `${replica}/throttle/replication-throttle.ts`,
     find: 'this.#bytesPerMs = bytesPerMs',
     replace: 'this.#bytesPerMs = before === 0 && this.#balancedAtMs > 0 ? 0 : bytesPerMs',
   },
@@ -98,7 +98,7 @@ export const operationsMutants: readonly Mutant[] = [
   },
   {
     name: 'follower-throttle-is-not-charged',
-    file: `${replica}/follower/throttled-turns.ts`,
+    file: `${replica}/follower/throttled-partitions.ts`,
     find: 'throttle.spend(bytes)',
     replace: 'throttle.spend(0)',
     likeliestSuite: RATES_SUITE,

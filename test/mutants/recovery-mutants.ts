@@ -63,7 +63,7 @@ export const recoveryMutants: readonly Mutant[] = [
   },
   {
     name: 'follower-misses-tombstones',
-    file: `${replica}/follower/replication.ts`,
+    file: `${replica}/follower/partition-fetcher.ts`,
     find: "return decision === 'recopy'",
     replace: 'return false',
   },

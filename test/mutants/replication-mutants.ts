@@ -38,13 +38,13 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'consumers-read-what-is-not-committed',
-    file: `${replica}/fetch/look.ts`,
+    file: `${replica}/fetch/examine-partition.ts`,
     find: 'return params.isReadCommitted ? replica.lastStableOffset : replica.highWatermark',
     replace: 'return replica.log.logEndOffset',
   },
   {
     name: 'diverging-epoch-is-not-reported',
-    file: `${replica}/fetch/look.ts`,
+    file: `${replica}/fetch/examine-partition.ts`,
     find: 'partition.divergingEpoch = end',
     replace: 'void end',
   },
@@ -98,13 +98,13 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'fetch-ignores-the-leader-epoch',
-    file: `${replica}/fetch/look.ts`,
+    file: `${replica}/fetch/examine-partition.ts`,
     find: 'if (epochError !== ErrorCode.NONE) return epochError',
     replace: '',
   },
   {
     name: 'follower-truncates-to-its-high-watermark',
-    file: `${replica}/follower/replication.ts`,
+    file: `${replica}/follower/partition-fetcher.ts`,
     find: 'if (isOffline) return this.end()',
     replace:
       'if (isOffline) return this.end()\n    this.#state = FINDING\n    void this.#truncate(this.partition.highWatermark)',

@@ -1,4 +1,4 @@
-export { fetchResponseOf } from './fetch/fetch-answer.ts'
+export { fetchResponseOf } from './fetch/fetch-response-builder.ts'
 export {
   defaultFetchLimits,
   type FetchLimits,
@@ -12,7 +12,7 @@ export {
   READ_UNCOMMITTED,
   replicaIdOf,
   TOPIC_ID_VERSION,
-} from './fetch/fetch-terms.ts'
+} from './fetch/fetch-params.ts'
 export {
   createFollowers,
   type FollowersOptions,
@@ -20,7 +20,7 @@ export {
 } from './follower/create-followers.ts'
 export { fetchSettingsOf } from './follower/settings.ts'
 export type { FollowedPartition, Followers } from './follower/followers.ts'
-export { ResponseCollector } from './partition/gather.ts'
+export { ResponseCollector } from './partition/response-collector.ts'
 export { HostedTopic, type TopicResource } from './partition/hosted-topic.ts'
 export { LocalPartition } from './partition/local-partition.ts'
 export {
@@ -41,7 +41,7 @@ export {
   codeOfLogFailure,
   findLeaderOrError,
   findReplicaOrError,
-} from './partition/read-refusal.ts'
+} from './partition/find-partition.ts'
 export type { ReplicaManager } from './partition/replica-manager.ts'
 export {
   type Following,

@@ -3,7 +3,7 @@ import type { NodeId, Offset, Uuid } from '@samsa/base'
 import type { EpochEndOffset, LogRead } from '@samsa/log'
 import { ErrorCode, type FetchRequestTopicPartition } from '@samsa/protocol'
 import { Watcher, type WatchList } from '../waiting/watch-list.ts'
-import { canServeFetch } from './nearby.ts'
+import { canServeFetch } from './read-replica.ts'
 import { CONSUMER, readsToEnd } from './replica-id.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 

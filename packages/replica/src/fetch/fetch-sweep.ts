@@ -4,7 +4,7 @@ import type { LogRead, ReadOptions } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { FetchPartition } from './fetch-partition.ts'
 import { isFollowerThrottled, type LeaderThrottle } from './leader-throttle.ts'
-import { type FetchParams, hasUnsentHighWatermark, examinePartition } from './look.ts'
+import { type FetchParams, hasUnsentHighWatermark, examinePartition } from './examine-partition.ts'
 
 /** Maximum partitions examined per event loop turn. */
 const TURN_PARTITIONS_MAX = 1024

@@ -2,7 +2,7 @@ import type { NodeId } from '@samsa/base'
 import { isThrottled } from '@samsa/config'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import { isMaximallyInSync } from '../partition/role/role.ts'
-import type { ReplicationThrottle } from '../throttle/pace.ts'
+import type { ReplicationThrottle } from '../throttle/replication-throttle.ts'
 
 /** The throttle for `leader.replication.throttled.rate`, shared by all followers that fetch from this node. */
 export type LeaderThrottle = ReplicationThrottle<NodeId>

@@ -1,12 +1,12 @@
 import { ErrorCode, type FetchRequest } from '@samsa/protocol'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import type { Requester } from '../requester.ts'
-import { fetchResponseOf } from './fetch-answer.ts'
+import { fetchResponseOf } from './fetch-response-builder.ts'
 import { type FetchOwner, FetchPartition } from './fetch-partition.ts'
 import type { FetchOperation } from './fetch-operation.ts'
 import { type FetchSession, FINAL_EPOCH, INITIAL_EPOCH, type SessionPoll } from './fetch-session.ts'
 import type { FetchOutcome } from './fetch-sessions.ts'
-import { replicaIdOf, TOPIC_ID_VERSION } from './fetch-terms.ts'
+import { replicaIdOf, TOPIC_ID_VERSION } from './fetch-params.ts'
 
 const NO_SESSION = 0
 

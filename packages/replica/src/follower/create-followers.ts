@@ -10,13 +10,17 @@ import type { NodeConfig } from '@samsa/config'
 import { type Checksum, javaHash } from '@samsa/protocol'
 import type { ClientSecurity } from '@samsa/security'
 import type { Truncator } from '../recovery/truncator.ts'
-import { ReplicationThrottle } from '../throttle/pace.ts'
+import { ReplicationThrottle } from '../throttle/replication-throttle.ts'
 import { TombstoneWindow } from './core/tombstone-window.ts'
 import { Fetcher, type FetcherOptions } from './fetcher.ts'
 import type { FollowedPartition, Followers } from './followers.ts'
 import { LogUse } from './log-use.ts'
-import { LogRepairer } from './mender.ts'
-import { type FollowerState, PartitionFetcher, type PartitionFetcherTools } from './replication.ts'
+import { LogRepairer } from './log-repairer.ts'
+import {
+  type FollowerState,
+  PartitionFetcher,
+  type PartitionFetcherTools,
+} from './partition-fetcher.ts'
 import { fetchSettingsOf } from './settings.ts'
 
 export interface FollowersOptions extends Pick<

@@ -8,11 +8,11 @@ import {
   type FetchResponse,
 } from '@samsa/protocol'
 import { FollowerSession } from './core/follower-session.ts'
-import { LeaderConnection, type LeaderConnectionOptions } from './leader-line.ts'
+import { LeaderConnection, type LeaderConnectionOptions } from './leader-connection.ts'
 import { requestLeaderRanges } from './leader-ranges.ts'
-import { FetchWatchdog } from './patience.ts'
-import type { PartitionFetcher, PartitionFetcherOwner } from './replication.ts'
-import { ThrottledPartitions, type ThrottledPartitionsOptions } from './throttled-turns.ts'
+import { FetchWatchdog } from './fetch-watchdog.ts'
+import type { PartitionFetcher, PartitionFetcherOwner } from './partition-fetcher.ts'
+import { ThrottledPartitions, type ThrottledPartitionsOptions } from './throttled-partitions.ts'
 
 export interface FetcherOptions extends LeaderConnectionOptions, ThrottledPartitionsOptions {
   /** Returns −1 before the node has registered. */

@@ -9,7 +9,7 @@ import {
   listOffsetsRequestTopicPartition,
   type ListOffsetsResponseTopicPartition,
 } from '@samsa/protocol'
-import type { PartitionFetcher } from './replication.ts'
+import type { PartitionFetcher } from './partition-fetcher.ts'
 
 const LATEST = -1n
 const EARLIEST = -2n

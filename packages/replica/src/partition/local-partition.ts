@@ -14,7 +14,10 @@ import type { TopicConfig } from '@samsa/config'
 import type { PartitionImage } from '@samsa/metadata'
 import type { FollowedPartition } from '../follower/followers.ts'
 import { type CommitWaiter, CommitWaiters } from '../waiting/commit-waiters.ts'
-import { type DeleteRecordsOutcome, DeleteRecordsWaiters } from '../waiting/removals.ts'
+import {
+  type DeleteRecordsOutcome,
+  DeleteRecordsWaiters,
+} from '../waiting/delete-records-waiters.ts'
 import { WatchList } from '../waiting/watch-list.ts'
 import { AppendQueue, type AppendSlot } from './append-queue.ts'
 import { AppendRulesCache } from './append-rules.ts'
@@ -26,7 +29,7 @@ import { PartitionReplicas } from './partition-replicas.ts'
 import type { FollowerIdentity } from './role/follower-progress.ts'
 import { followerIn, minInSyncOf, type ReplicaRole } from './role/role.ts'
 import type { TopicTraffic } from './topic-traffic.ts'
-import { appendLocal } from './written-append.ts'
+import { appendLocal } from './local-append.ts'
 
 /** The state that a topic's partitions on this node share. */
 export interface PartitionTopic {

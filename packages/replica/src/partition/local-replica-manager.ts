@@ -21,7 +21,7 @@ import {
   UNASSIGNED_DIRECTORY,
 } from '@samsa/metadata'
 import type { Followers } from '../follower/followers.ts'
-import { AlterPartitionSender } from '../in-sync/in-sync-changes.ts'
+import { AlterPartitionSender } from '../in-sync/alter-partition-sender.ts'
 import { LagWatch } from '../in-sync/lag-watch.ts'
 import { HostedTopic } from './hosted-topic.ts'
 import { KeyedWork } from './keyed-work.ts'

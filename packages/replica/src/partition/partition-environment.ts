@@ -1,6 +1,6 @@
 import type { Clock, NodeId, Wheel } from '@samsa/base'
 import type { Followers } from '../follower/followers.ts'
-import type { AlterPartitionSender } from '../in-sync/in-sync-changes.ts'
+import type { AlterPartitionSender } from '../in-sync/alter-partition-sender.ts'
 import type { Brokers } from './role/follower-progress.ts'
 
 /** ISR change counters for the partitions that this node leads. */

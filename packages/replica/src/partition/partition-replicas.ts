@@ -1,6 +1,6 @@
 import { NO_OFFSET, type NodeId, type Offset, type Uuid } from '@samsa/base'
 import type { PartitionImage } from '@samsa/metadata'
-import type { ProposingPartition } from '../in-sync/in-sync-changes.ts'
+import type { ProposingPartition } from '../in-sync/alter-partition-sender.ts'
 import {
   proposeIsrExpansion,
   outcomeOf,

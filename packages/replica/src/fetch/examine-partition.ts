@@ -4,7 +4,7 @@ import type { FollowerIdentity } from '../partition/role/follower-progress.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import type { FetchPartition } from './fetch-partition.ts'
-import { canServeFetch } from './nearby.ts'
+import { canServeFetch } from './read-replica.ts'
 
 /** Parameters of a Fetch request that apply to all its partitions. */
 export interface FetchParams {

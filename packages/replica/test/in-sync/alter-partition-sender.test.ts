@@ -8,7 +8,7 @@ import {
 } from '@samsa/protocol'
 import { ManualClock, testUuid, until } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import { AlterPartitionSender } from '../../src/in-sync/in-sync-changes.ts'
+import { AlterPartitionSender } from '../../src/in-sync/alter-partition-sender.ts'
 import { leadingOf } from '../support.ts'
 
 test('thousands of ISR proposals reach the controller in requests of a thousand, each exactly once', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ReplicationThrottle } from '../src/throttle/pace.ts'
+import { ReplicationThrottle } from '../src/throttle/replication-throttle.ts'
 
 const RATE = 100_000
 

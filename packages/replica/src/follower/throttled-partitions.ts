@@ -1,8 +1,8 @@
 import type { Clock, NodeId } from '@samsa/base'
 import { isThrottled } from '@samsa/config'
-import { RECHECK_MS_MAX, type ReplicationThrottle } from '../throttle/pace.ts'
+import { RECHECK_MS_MAX, type ReplicationThrottle } from '../throttle/replication-throttle.ts'
 import type { FollowedPartition } from './followers.ts'
-import type { PartitionFetcher } from './replication.ts'
+import type { PartitionFetcher } from './partition-fetcher.ts'
 import type { FetchSettings } from './settings.ts'
 
 export interface ThrottledPartitionsOptions {

@@ -11,8 +11,8 @@ import {
   fetchRequestTopicPartition,
 } from '@samsa/protocol'
 import { checkFetched } from './core/fetched-batches.ts'
-import { LeaderConnection, type LeaderConnectionOptions } from './leader-line.ts'
-import type { PartitionFetcher } from './replication.ts'
+import { LeaderConnection, type LeaderConnectionOptions } from './leader-connection.ts'
+import type { PartitionFetcher } from './partition-fetcher.ts'
 
 /** Interval between scans for damaged logs. */
 const SCAN_INTERVAL_MS = 15_000

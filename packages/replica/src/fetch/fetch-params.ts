@@ -4,8 +4,8 @@ import type { FetchRequest } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import { type FollowerIdentity, UNKNOWN_BROKER_EPOCH } from '../partition/role/follower-progress.ts'
-import type { FetchParams } from './look.ts'
-import { selectReadReplica } from './nearby.ts'
+import type { FetchParams } from './examine-partition.ts'
+import { selectReadReplica } from './read-replica.ts'
 import { readsToEnd } from './replica-id.ts'
 
 /** First Fetch version with the replica ID in the `replicaState` field (KIP-903). */
