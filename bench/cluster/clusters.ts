@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { ClusterProcesses } from '@samsa/test/cluster-processes'
 import { eventually } from '@samsa/test/eventually'
 import { runTool } from '../compare/run-tool.ts'
-import { DELETE_IMMEDIATELY, peersKit } from '../compare/sides.ts'
+import { DELETE_IMMEDIATELY, peersKit } from '../compare/compared-brokers.ts'
 import { cpuSecondsOf, isRunning } from '../saturate/process-stats.ts'
 
 const STOP_MS_MAX = 600_000

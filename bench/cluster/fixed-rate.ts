@@ -1,6 +1,6 @@
-import { LoadStats } from '../saturate/tally.ts'
+import { LoadStats } from '../saturate/load-stats.ts'
 import { newProducer } from './clients.ts'
-import { callAtFixedRate } from './paced.ts'
+import { callAtFixedRate } from './call-at-fixed-rate.ts'
 
 const RECORDS_PER_SECOND = 5000
 const RECORD_BYTES = 1024

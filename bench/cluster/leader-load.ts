@@ -4,8 +4,8 @@ import { buildShapeBatch } from '../saturate/payload.ts'
 import { cpuSecondsOf } from '../saturate/process-stats.ts'
 import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
 import { SHAPES } from '../saturate/shapes.ts'
-import { LoadStats } from '../saturate/tally.ts'
-import { callAtFixedRate } from './paced.ts'
+import { LoadStats } from '../saturate/load-stats.ts'
+import { callAtFixedRate } from './call-at-fixed-rate.ts'
 
 const SHAPE = SHAPES.find(({ name }) => name === 'produce 1KiB p12')!
 const CONNECTIONS = 4

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { peersKit } from './sides.ts'
+import { peersKit } from './compared-brokers.ts'
 
 const START_MS_MAX = 120_000
 const samsaEntry = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url))

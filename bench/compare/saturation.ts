@@ -7,7 +7,7 @@ import type { ShapeResult } from '../saturate/run-shape.ts'
 import { SHAPES } from '../saturate/shapes.ts'
 import { describeMachine, markdownTable, writeSection } from './markdown.ts'
 import { runTool } from './run-tool.ts'
-import { startBrokers, type ComparedBroker } from './sides.ts'
+import { startBrokers, type ComparedBroker } from './compared-brokers.ts'
 
 const USAGE = `usage: pnpm bench compare-saturation   (needs SAMSA_PEERS_KIT)
   --rounds N         number of rounds; brokers and workload shapes are interleaved (3)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { describeMachine, writeSection } from './markdown.ts'
 import { runTool } from './run-tool.ts'
-import { peersKit, startBrokers } from './sides.ts'
+import { peersKit, startBrokers } from './compared-brokers.ts'
 
 const USAGE = `usage: pnpm bench compare-tools   (needs SAMSA_PEERS_KIT)
 Runs Apache Kafka's Java performance tools against both brokers, using the kit. Takes about 25 minutes.

@@ -7,9 +7,9 @@ import { parseNumberOption } from '../number-option.ts'
 import { emptyBroker } from './empty.ts'
 import { failOver } from './fail-over.ts'
 import { idle } from './idle.ts'
-import { measureRollingRestart } from './roll.ts'
+import { measureRollingRestart } from './rolling-restart.ts'
 import { measureThrottledReassignment } from './throttle.ts'
-import type { OperationsContext } from './trial.ts'
+import type { OperationsContext } from './operations-context.ts'
 
 const USAGE = `usage: pnpm bench compare-operations [empty] [throttle] [roll] [idle] [fail-over]   (needs SAMSA_PEERS_KIT)
 Measures a three-node Apache Kafka cluster, then a Samsa cluster. Needs twice --gigabytes of free disk space.

@@ -1,7 +1,7 @@
 import { measureCpuSeconds } from '../cluster/clusters.ts'
-import { type FilledTopic, reassignFromSource, withFilledTopic } from './moves.ts'
+import { type FilledTopic, reassignFromSource, withFilledTopic } from './reassignment.ts'
 import { produceDuring } from './steady-producer.ts'
-import type { OperationsContext } from './trial.ts'
+import type { OperationsContext } from './operations-context.ts'
 
 const PARTITIONS = 100
 /** Fraction of the data size that is reassigned first as a warm-up. */

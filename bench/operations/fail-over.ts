@@ -9,7 +9,7 @@ import { addressOf } from '../saturate/options.ts'
 import { type Stall, STALL_MS_MIN, StallProbe } from '../saturate/stall-probe.ts'
 import { connectTo } from '../starts/served-topic.ts'
 import { growTo, moveLeadershipTo, waitForLeaders } from './many-partitions.ts'
-import type { OperationsContext } from './trial.ts'
+import type { OperationsContext } from './operations-context.ts'
 
 const METADATA_VERSION = 9
 /**

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { withAdmin } from '../cluster/clients.ts'
 import { measureCpuSeconds } from '../cluster/clusters.ts'
 import { growTo } from './many-partitions.ts'
-import type { OperationsContext } from './trial.ts'
+import type { OperationsContext } from './operations-context.ts'
 
 /** Time for followers to create their logs and for JIT compilation to finish. */
 const SETTLE_MS = 10_000

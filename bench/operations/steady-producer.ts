@@ -1,8 +1,8 @@
 import type { KnownTopic } from '@samsa/client'
 import { newProducer } from '../cluster/clients.ts'
-import { callAtFixedRate } from '../cluster/paced.ts'
+import { callAtFixedRate } from '../cluster/call-at-fixed-rate.ts'
 import { progress } from '../progress.ts'
-import { LoadStats } from '../saturate/tally.ts'
+import { LoadStats } from '../saturate/load-stats.ts'
 
 const RECORDS_PER_SECOND = 1000
 const RECORD_BYTES = 1024

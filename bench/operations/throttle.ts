@@ -1,7 +1,7 @@
 import { type ConfigChange, valueOf } from '@samsa/client'
 import { NODE_IDS } from '../cluster/clusters.ts'
-import { type FilledTopic, reassignFromSource, withFilledTopic } from './moves.ts'
-import type { OperationsContext } from './trial.ts'
+import { type FilledTopic, reassignFromSource, withFilledTopic } from './reassignment.ts'
+import type { OperationsContext } from './operations-context.ts'
 
 const PARTITIONS = 12
 const MEGABYTES_PER_SECOND = [5, 50]

@@ -8,7 +8,7 @@ import {
 import { FetchScanner } from './fetch-scanner.ts'
 import { encodeFrame } from './frame.ts'
 import { rawSocket } from './raw-socket.ts'
-import type { LoadStats } from './tally.ts'
+import type { LoadStats } from './load-stats.ts'
 import type { LoadTarget } from './target.ts'
 
 /** The newest non-flexible Fetch version, in which every field has a fixed position. */

@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import { encodeFrame } from './frame.ts'
 import { rawSocket } from './raw-socket.ts'
-import type { LoadStats } from './tally.ts'
+import type { LoadStats } from './load-stats.ts'
 import type { LoadTarget } from './target.ts'
 
 /** The newest Produce version that identifies topics by name. */

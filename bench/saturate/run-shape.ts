@@ -12,7 +12,7 @@ import {
 import { produceFrame, ProduceLoad } from './produce-load.ts'
 import type { WorkloadShape } from './shapes.ts'
 import { StallProbe, type StallReport } from './stall-probe.ts'
-import { LoadStats } from './tally.ts'
+import { LoadStats } from './load-stats.ts'
 import type { LoadTarget } from './target.ts'
 
 export interface SaturateOptions {

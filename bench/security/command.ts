@@ -8,7 +8,7 @@ import { describeMachine, writeSection } from '../compare/markdown.ts'
 import { parseNumberOption } from '../number-option.ts'
 import { encodeFrame } from '../saturate/frame.ts'
 import { compareLogin } from './login.ts'
-import { type SecuredBroker, withSecuredBrokers } from './secured-sides.ts'
+import { type SecuredBroker, withSecuredBrokers } from './secured-brokers.ts'
 import { compareStorm } from './storm.ts'
 import { compareTraffic } from './traffic.ts'
 

@@ -8,10 +8,10 @@ import { withAdmin } from '../cluster/clients.ts'
 import type { Measurements } from '../cluster/figures.ts'
 import { progress } from '../progress.ts'
 import { cpuSecondsOf } from '../saturate/process-stats.ts'
-import { LoadStats } from '../saturate/tally.ts'
+import { LoadStats } from '../saturate/load-stats.ts'
 import { securityOf, type LoadTarget } from '../saturate/target.ts'
 import { type SecurityBenchPlan, interleaveRounds } from './plan.ts'
-import { MECHANISM, SCRAM_MODULE } from './secured-sides.ts'
+import { MECHANISM, SCRAM_MODULE } from './secured-brokers.ts'
 
 const USER = 'bench'
 const LISTENERS = [

@@ -1,4 +1,4 @@
-import type { SecuredBroker } from './secured-sides.ts'
+import type { SecuredBroker } from './secured-brokers.ts'
 
 export interface SecurityBenchPlan {
   readonly sides: readonly SecuredBroker[]

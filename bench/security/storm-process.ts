@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
-import { callAtFixedRate } from '../cluster/paced.ts'
+import { callAtFixedRate } from '../cluster/call-at-fixed-rate.ts'
 import { ownCpuSeconds } from '../saturate/process-stats.ts'
 import { LightHandshake } from './light-handshake.ts'
 

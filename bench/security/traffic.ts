@@ -3,7 +3,7 @@ import { runSaturate } from '../compare/saturation.ts'
 import { progress } from '../progress.ts'
 import type { ShapeResult } from '../saturate/run-shape.ts'
 import { type SecurityBenchPlan, interleaveRounds } from './plan.ts'
-import type { SecuredBroker } from './secured-sides.ts'
+import type { SecuredBroker } from './secured-brokers.ts'
 
 const KINDS = ['produce', 'consume'] as const
 /** Each load's topic is deleted afterwards, so short warm-up loads keep the disk from filling up. */

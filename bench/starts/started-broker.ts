@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { peersKit } from '../compare/sides.ts'
+import { peersKit } from '../compare/compared-brokers.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { waitUntilServing } from './served-topic.ts'
 

@@ -8,7 +8,7 @@ import { addressOf } from '../saturate/options.ts'
 import { buildShapeBatch } from '../saturate/payload.ts'
 import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
 import { SHAPES } from '../saturate/shapes.ts'
-import { LoadStats } from '../saturate/tally.ts'
+import { LoadStats } from '../saturate/load-stats.ts'
 
 /** The broker that partitions are reassigned from. */
 export const SOURCE_ID = 3

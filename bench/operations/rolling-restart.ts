@@ -3,7 +3,7 @@ import { assignRoundRobin, withTopic } from '../cluster/clients.ts'
 import { signalNode, NODE_IDS } from '../cluster/clusters.ts'
 import { restorePreferredLeaders } from './many-partitions.ts'
 import { produceDuring } from './steady-producer.ts'
-import type { OperationsContext } from './trial.ts'
+import type { OperationsContext } from './operations-context.ts'
 
 const PARTITIONS = 30
 

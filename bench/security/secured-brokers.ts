@@ -11,7 +11,7 @@ import {
   type ComparedBroker,
   startApache,
   startSamsa,
-} from '../compare/sides.ts'
+} from '../compare/compared-brokers.ts'
 import { progress } from '../progress.ts'
 import { readTarget, type LoadTarget } from '../saturate/target.ts'
 
