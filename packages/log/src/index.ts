@@ -75,7 +75,7 @@ export type { FileContent, ReplaceOptions } from './files/atomic-file.ts'
 export { FileShortage } from './files/file-shortage.ts'
 export { parseTruncatedFileName, truncatedFileName } from './files/truncated-file.ts'
 export { SerialExecutor } from './partition/serial-executor.ts'
-export { openLogManager } from './manager/log-manager.ts'
+export { openLogManager } from './manager/open-log-manager.ts'
 export { openPartitionLog } from './manager/open-partition-log.ts'
 export type { OpenPartitionLogOptions } from './manager/open-partition-log.ts'
 export {

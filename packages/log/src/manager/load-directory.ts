@@ -92,12 +92,8 @@ async function loadDirectory(
   const { assignments, progress } = target
   const checkpoints = await readCheckpoints(environment, directory.path)
   const names = await environment.disk.list(directory.path)
-  const found = await findPartitionDirectories(
-    environment,
-    directory,
-    names,
-    assignments !== undefined,
-  )
+  const needsTopicIds = assignments !== undefined
+  const found = await findPartitionDirectories(environment, directory, names, needsTopicIds)
   const toLoad = found.filter((it) => assignments === undefined || isAssigned(it, assignments))
   progress.addFound(toLoad.length)
   // A node cannot have run without its metadata directory, so a new ID means that meta.properties was rewritten.

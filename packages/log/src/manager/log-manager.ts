@@ -15,7 +15,7 @@ import { LogCleaner } from '../clean/log-cleaner.ts'
 import { LogChecker } from '../check/log-checker.ts'
 import type { OffsetCheckpointEntry } from '../checkpoint/offset-checkpoint.ts'
 import type { LogConfig } from '../config.ts'
-import { createLogEnvironment, type LogEnvironment } from '../environment.ts'
+import type { LogEnvironment } from '../environment.ts'
 import { LogDirectoriesLostError, LogTopicIdMismatchError } from '../errors.ts'
 import {
   DELETE_DIRECTORY_SUFFIX,
@@ -47,12 +47,7 @@ import { finishLoading, loadDirectories, type LoadedDirectory } from './load-dir
 import { LoadProgress } from './load-progress.ts'
 import { PartitionDirectories } from './partition-directories.ts'
 import { findLosses, logLosses, resetCleanerCheckpoints } from './log-losses.ts'
-import {
-  createMissingDirectory,
-  type OpenDirectory,
-  openDirectory,
-  openOrMarkOffline,
-} from './open-directory.ts'
+import type { OpenDirectory } from './open-directory.ts'
 import { NewLogs } from './new-logs.ts'
 import { openInDirectory, type PartitionSpec } from './open-partition-log.ts'
 import { PartitionMap } from './partition-map.ts'
@@ -68,36 +63,7 @@ const PRODUCERS_PER_TURN = 10_000
 /** Logs created within this interval share one checkpoint write. */
 const LIST_NEW_LOGS_MS = 250
 
-/**
- * Locks the log directories and reads their `meta.properties`, without loading any logs. Rejects like
- * `openDirectory`, or with `LogDirectoriesLostError` if the metadata directory or all log directories have failed.
- * Nothing stays locked after a rejection.
- */
-export async function openLogManager(options: LogManagerOptions): Promise<LogManager> {
-  const environment = createLogEnvironment(options)
-  const { directories, metadataDirectory = directories[0] } = options
-  const owner = { ...defaultLiveLogLimits, ...options.liveLimits, ...options }
-  const open: OpenDirectory[] = []
-  let metadata: OpenDirectory | undefined
-  try {
-    for (const path of directories) {
-      const missingId = options.away?.get(path)
-      if (path === metadataDirectory) open.push(await openDirectory(environment, path, owner))
-      else if (missingId === undefined) open.push(await openOrMarkOffline(environment, path, owner))
-      else open.push(createMissingDirectory(environment, path, missingId, owner))
-    }
-    metadata = open.find(({ path }) => path === metadataDirectory)
-    metadata ??= await openDirectory(environment, metadataDirectory!, owner)
-    const manager = new Manager(environment, open, metadata, options)
-    if (manager.unusable !== undefined) throw manager.unusable
-    return manager
-  } catch (error) {
-    for (const directory of new Set([...open, metadata])) await directory?.unlock()
-    throw error
-  }
-}
-
-class Manager implements LogManager, LogOwner {
+export class LocalLogManager implements LogManager, LogOwner {
   readonly directories: readonly LogDirectory[]
   readonly metadataDirectory: LogDirectory
   lossesAtLoad: readonly LogLoss[]
