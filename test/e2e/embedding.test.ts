@@ -8,7 +8,7 @@ import { formatStorage, startRealNode } from '@samsa/broker/server'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, test } from 'vitest'
 
-test('what is produced is there', async () => {
+test('produced records are stored', async () => {
   const logDir = await mkdtemp(join(tmpdir(), 'samsa-'))
   const config = loneNodeConfig({ logDir, overrides: ['num.partitions=1'] })
   await formatStorage({ config })

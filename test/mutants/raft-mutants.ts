@@ -70,8 +70,8 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'stopping-leader-does-not-hand-over',
     file: `${core}/proceed.ts`,
-    find: 'if (context.state.isStopping || checkQuorumDeadlineMs(',
-    replace: 'if (checkQuorumDeadlineMs(',
+    find: 'context.state.isStopping ||\n    checkQuorumDeadlineMs(',
+    replace: 'checkQuorumDeadlineMs(',
   },
   {
     name: 'voter-change-is-acknowledged-uncommitted',

@@ -6,11 +6,11 @@ import { Consumer, Producer } from '@samsa/client'
 import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 
-// Without native parts: a run is the same on every machine.
+// Disable native code so that runs are identical on every machine.
 const portable = { nativeCrc32c: undefined, lz4WasmBytes: undefined, reuseContexts: false }
 const tools = createBatchTools(portable)
 
-test('what is produced is there, over a connection that was reset, in virtual time', async () => {
+test('produced records are stored, over a connection that was reset, in virtual time', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { doors } = simulation.host('node')
   const { net, clock, random } = simulation.host('client').doors

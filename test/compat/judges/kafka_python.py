@@ -74,13 +74,13 @@ class AssignmentListener(ConsumerRebalanceListener):
         emit({"assigned": sorted(partition.partition for partition in assigned)})
 
 
-def begin_anew_without_partitions():
+def restart_without_partitions():
     if not AssignmentListener.has_partitions:
         os.execv(sys.executable, [sys.executable, *sys.argv])
 
 
 def member(group):
-    watch = threading.Timer(JOIN_SECONDS_MAX, begin_anew_without_partitions)
+    watch = threading.Timer(JOIN_SECONDS_MAX, restart_without_partitions)
     watch.daemon = True
     watch.start()
     stop = threading.Event()

@@ -66,14 +66,14 @@ const fetches: Probe = async (client) => {
     fetch(base, {}, OTHER_DIRECTORY),
     fetchRequest(),
   ]
-  const answers: unknown[] = []
+  const results: unknown[] = []
   // These versions identify topics only by name.
   for (let version = fetchApi.versionMin; version < 13; version++) {
     const topics = [
       fetchRequestTopic({ topic: CLUSTER_METADATA, partitions: [fetchRequestTopicPartition()] }),
     ]
     const response = await client.connection.send(fetchApi, version, fetchRequest({ topics }))
-    answers.push([version, response])
+    results.push([version, response])
   }
   for (let version = 13; version <= fetchApi.versionMaxStable; version++) {
     for (const request of requests) {
@@ -84,10 +84,10 @@ const fetches: Probe = async (client) => {
         hasRecords: (records?.sizeBytes ?? 0) > 0,
         isDiverging: divergingEpoch.epoch >= 0,
       }))
-      answers.push([version, requests.indexOf(request), { ...response, summaries }])
+      results.push([version, requests.indexOf(request), { ...response, summaries }])
     }
   }
-  return answers
+  return results
 }
 
 /** Compares only error codes, because the messages differ. */

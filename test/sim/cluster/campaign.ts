@@ -61,7 +61,7 @@ export async function runClusterCampaign(
   processes: number,
   onResult: (outcome: SeedResult) => void,
 ): Promise<void> {
-  const file = fileURLToPath(new URL('member.ts', import.meta.url))
+  const file = fileURLToPath(new URL('campaign-worker.ts', import.meta.url))
   const left = orders.values()
   const work = async (): Promise<void> => {
     const worker = fork(file, { execArgv: [...process.execArgv, ...execArgv] })

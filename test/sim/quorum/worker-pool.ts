@@ -43,7 +43,7 @@ export class WorkerPool {
   readonly #workerExited: Promise<never>
 
   constructor(size: number) {
-    const file = fileURLToPath(new URL('crew-member.ts', import.meta.url))
+    const file = fileURLToPath(new URL('campaign-worker.ts', import.meta.url))
     this.#workers = size === 1 ? [] : Array.from({ length: size }, () => fork(file, { execArgv }))
     this.#workerExited = Promise.race(
       this.#workers.map(async (worker) => {

@@ -121,7 +121,7 @@ const effects: readonly (readonly [
   ['replica.fetch.response.max.bytes', 9, 'followers.bytesMax'],
   ['replica.fetch.wait.max.ms', 9, 'followers.waitMsMax'],
   ['replica.lag.time.max.ms', 9000, 'broker.replicaLagMsMax'],
-  ['replica.socket.timeout.ms', 9000, 'followers.answerMsMax'],
+  ['replica.socket.timeout.ms', 9000, 'followers.responseMsMax'],
   ['controller.quorum.election.backoff.max.ms', 9, 'quorum.electionBackoffMsMax'],
   ['controller.quorum.election.timeout.ms', 9, 'quorum.electionTimeoutMs'],
   ['controller.quorum.fetch.timeout.ms', 9, 'quorum.fetchTimeoutMs'],

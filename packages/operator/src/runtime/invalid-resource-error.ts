@@ -5,7 +5,7 @@ import { BrokerError } from '@samsa/base'
  * is changed.
  */
 export class InvalidResourceError extends BrokerError {
-  override readonly name = 'RefusedResourceError'
+  override readonly name = 'InvalidResourceError'
   readonly code = 'OPERATOR_RESOURCE_REFUSED'
   /** The condition reason. Uses Strimzi's reason if there is one. */
   readonly reason: string
