@@ -61,7 +61,7 @@ function transportOf({ clock, net }: NetDoors): RaftTransport {
   const options = {
     logger: silentLogger,
     nodeId: nodeId(1),
-    terms: transportOptions,
+    wireContext: transportOptions,
     requestTimeoutMs: 2000,
   }
   return new NetRaftTransport({ clock, net, wheel, ...options })

@@ -1,4 +1,4 @@
-import type { DescribedCommand, Shape } from '@samsa/cli/commands'
+import type { DescribedCommand, JsonShape } from '@samsa/cli/commands'
 
 export const COMMAND_LINE_PAGE = 'docs/command-line.md'
 
@@ -110,7 +110,7 @@ function notesText(notes: string): string {
 
 /** Renders a shape as example JSON with comments. `comma` is appended if another field follows. */
 function shapeText(
-  shape: Shape<unknown>,
+  shape: JsonShape<unknown>,
   indent: string = '',
   name: string = '',
   comma: string = '',

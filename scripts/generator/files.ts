@@ -62,7 +62,7 @@ export function apiFile(api: ApiSchema): string {
     `response: { ${codecMembers(api.response)} }`,
     `requestHeaderVersion: ${headerVersion(flexibleSince, api.versions, 1)}`,
     `responseHeaderVersion: ${headerVersion(api.responseHeaderPlain ? null : flexibleSince, api.versions, 0)}`,
-    `refusal: ${errorResponseFunction(api.response, modelOf(api.response).root)}`,
+    `errorResponse: ${errorResponseFunction(api.response, modelOf(api.response).root)}`,
   ]
   const code =
     `${bodies}\nexport const ${name}Api: Api<${api.request.name}, ${api.response.name}> = {\n` +

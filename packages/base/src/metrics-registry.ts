@@ -50,19 +50,19 @@ class MetricsRegistry implements Metrics {
     }
   }
 
-  #get<Made extends Instrument>(
+  #get<Created extends Instrument>(
     name: string,
     labels: MetricLabels,
     kind: Kind,
-    make: () => Made,
-  ): Made {
+    create: () => Created,
+  ): Created {
     const key = keyOf(name, labels)
     const known = this.#registrations.get(key)
     if (known !== undefined) {
       assert(known.kind === kind, `metric ${key} is a ${known.kind}, not a ${kind}`)
-      return known.instrument as Made
+      return known.instrument as Created
     }
-    const instrument = make()
+    const instrument = create()
     this.#registrations.set(key, { name, labels, kind, instrument })
     return instrument
   }

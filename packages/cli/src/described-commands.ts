@@ -3,7 +3,7 @@ import type { Command } from './frame/command.ts'
 import { optionRows, groupBySection, usageLine, wordRows } from './frame/help.ts'
 
 export type { Command } from './frame/command.ts'
-export type { Shape } from './frame/shape.ts'
+export type { JsonShape } from './frame/shape.ts'
 
 /** A command with all of its help text, for generating docs/command-line.md. */
 export interface DescribedCommand {

@@ -34,7 +34,7 @@ const BALANCE_SOON = 'leader.imbalance.check.interval.seconds=5'
 export interface DevClusterOptions {
   readonly brokers: number
   /** The parent of the nodes' data directories. */
-  readonly folder: string
+  readonly directory: string
   /** The first node's port; the others use the following ports. 0 picks free ports. */
   readonly port: number
   readonly httpPort: number
@@ -47,20 +47,20 @@ export interface DevClusterOptions {
  * Throws `CommandError` if the directory has data for a different number of nodes, rather than starting a new
  * cluster in it.
  */
-export function checkClusterDirectory(folder: string, brokers: number): void {
-  const voters = countStoredVoters(folder)
+export function checkClusterDirectory(directory: string, brokers: number): void {
+  const voters = countStoredVoters(directory)
   if (voters > 1) {
     throw new CommandError(
-      `${folder} holds the data of one node of a ${voters}-node cluster: start all nodes with --brokers ` +
+      `${directory} holds the data of one node of a ${voters}-node cluster: start all nodes with --brokers ` +
         `${voters} and the parent directory as --data.`,
     )
   }
-  const count = countNodesIn(folder)
+  const count = countNodesIn(directory)
   if (count === 0 || count === brokers) return
   const has = count === 1 ? 'the data of a single node' : `the data of ${count} nodes`
   const option = count === 1 ? 'without --brokers' : `with --brokers ${count}`
   throw new CommandError(
-    `${folder} holds ${has}: start it ${option}, or choose another directory with --data.`,
+    `${directory} holds ${has}: start it ${option}, or choose another directory with --data.`,
   )
 }
 
@@ -130,12 +130,12 @@ async function formatAll(
 }
 
 async function buildNodeConfigs(options: DevClusterOptions): Promise<readonly StaticConfig[]> {
-  const { brokers, folder, httpPort, logger, overrides, port } = options
+  const { brokers, directory, httpPort, logger, overrides, port } = options
   // The voters' addresses must be known before any of them starts.
   const controllerPorts = await freePorts(HOST, brokers)
   const nodes = controllerPorts.map((controllerPort, index): ClusterNode => ({
     id: index + 1,
-    logDir: nodeDirectoryIn(folder, index + 1),
+    logDir: nodeDirectoryIn(directory, index + 1),
     host: HOST,
     port: port === 0 ? 0 : port + index,
     controllerPort,

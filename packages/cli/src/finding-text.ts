@@ -1,6 +1,6 @@
 import { relative } from 'node:path'
 import type { Finding, Remedy } from '@samsa/log/inspect'
-import { nullable, number, object, type Shape, string } from './frame/shape.ts'
+import { nullable, number, object, type JsonShape, string } from './frame/shape.ts'
 
 const remedies: Readonly<Record<Remedy, string>> = {
   start: 'the next start fixes this',
@@ -10,12 +10,12 @@ const remedies: Readonly<Record<Remedy, string>> = {
 }
 
 /** The JSON shape of a finding. */
-export const findingShape: Shape<Finding> = object('', {
+export const findingShape: JsonShape<Finding> = object('', {
   path: string('the file or directory', '/var/lib/samsa/orders-0/00000000000000000000.log'),
   position: nullable(number('byte position in the file; null if the whole file is affected', 71)),
   what: string('description of the problem', '71 bytes of a batch with a wrong CRC'),
   remedy: string('how to fix it: start, repair, restore or fetch', 'repair'),
-}) as Shape<Finding>
+}) as JsonShape<Finding>
 
 /** Formats a finding as one line: location, problem and fix. */
 export function findingText({ path, position, what, remedy }: Finding, directory: string): string {

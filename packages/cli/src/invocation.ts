@@ -28,9 +28,9 @@ export function detectInvocation(
   return environment['npm_config_user_agent']?.startsWith('pnpm/') ? 'pnpm samsa' : 'npx samsa'
 }
 
-function readManifest(folder: string): TemporaryManifest {
+function readManifest(directory: string): TemporaryManifest {
   try {
-    return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as TemporaryManifest
+    return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as TemporaryManifest
   } catch {
     return {}
   }
@@ -41,5 +41,7 @@ function isOnPath(path: string): boolean {
   const name = process.platform === 'win32' ? 'samsa.cmd' : 'samsa'
   return path
     .split(delimiter)
-    .some((folder) => !/node_modules[\\/]\.bin/.test(folder) && existsSync(join(folder, name)))
+    .some(
+      (directory) => !/node_modules[\\/]\.bin/.test(directory) && existsSync(join(directory, name)),
+    )
 }

@@ -25,8 +25,8 @@ export class ReadyFile {
   static async prepare(path: string): Promise<ReadyFile> {
     const file = new ReadyFile(resolve(path))
     await file.#attempt(async () => {
-      const folder = dirname(file.#path)
-      await access(folder, constants.W_OK)
+      const directory = dirname(file.#path)
+      await access(directory, constants.W_OK)
       if ((await stat(file.#path).catch(() => undefined))?.isDirectory() === true) {
         throw Object.assign(new Error('it is a directory'), { code: 'EISDIR' })
       }

@@ -8,8 +8,8 @@ const scripts: readonly string[] = ['start', 'samsa']
  * but the user means a path relative to their own directory. Scripts of other packages are not affected.
  */
 export function restoreWorkingDirectory(): void {
-  const { INIT_CWD: folder, npm_lifecycle_event: script = '' } = process.env
+  const { INIT_CWD: directory, npm_lifecycle_event: script = '' } = process.env
   const entries = join(process.cwd(), 'packages/cli/bin/')
-  if (folder === undefined || !scripts.includes(script)) return
-  if (process.argv[1]?.startsWith(entries) === true) process.chdir(folder)
+  if (directory === undefined || !scripts.includes(script)) return
+  if (process.argv[1]?.startsWith(entries) === true) process.chdir(directory)
 }

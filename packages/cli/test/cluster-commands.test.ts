@@ -23,7 +23,7 @@ let environment: Readonly<Record<string, string>>
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'samsa-cluster-commands-'))
   const clusterOptions = {
-    folder,
+    directory: folder,
     port: 0,
     httpPort: 0,
     overrides: ['samsa.http.address=', 'auto.leader.rebalance.enable=false'],

@@ -110,7 +110,7 @@ export interface LogManagerOptions extends LogDependencies {
   /** Directory of the metadata log, which need not be one of `directories`. Defaults to the first of them. */
   readonly metadataDirectory?: string
   /** Log directories that used to have data but are now empty, with their `directory.id`. They stay offline. */
-  readonly away?: ReadonlyMap<string, Uuid>
+  readonly missingDirectories?: ReadonlyMap<string, Uuid>
   /** Checked against `meta.properties`. A directory of another cluster or node is rejected. */
   readonly clusterId: string
   readonly nodeId: number

@@ -41,7 +41,7 @@ export interface Api<Request, Response> {
    * Builds a response that carries only this error code, for a request that could not be processed. The response
    * lists none of the requested items.
    */
-  refusal(errorCode: number, version: number): Response
+  errorResponse(errorCode: number, version: number): Response
 }
 
 /** An API with untyped request and response, for use in lookup tables. */

@@ -115,7 +115,7 @@ export class SamsaReplica {
         wheel,
         logger,
         nodeId: nodeId(id),
-        terms: { clusterId, listenerName },
+        wireContext: { clusterId, listenerName },
         requestTimeoutMs,
       }),
       onFailure: failed.resolve,

@@ -19,7 +19,7 @@ export function transportOf(
     wheel: new Wheel(clock),
     logger: silentLogger,
     nodeId,
-    terms: { clusterId: CLUSTER_ID, listenerName: LISTENER },
+    wireContext: { clusterId: CLUSTER_ID, listenerName: LISTENER },
     requestTimeoutMs,
   })
 }

@@ -21,7 +21,7 @@ export interface NodeNetOptions {
    */
   readonly acceptedMax?: number
   /** Called when a connection is closed because `acceptedMax` is reached. */
-  readonly onRefused?: () => void
+  readonly onRejected?: () => void
   /** Resolves host names for listening and connecting. Defaults to the system resolver. */
   readonly lookUp?: HostResolver
   /** Whether listeners and connections keep the process alive. Default true. */
@@ -50,7 +50,7 @@ export class NodeNet implements Net {
   readonly #lookUp: HostResolver
   readonly #holdsProcess: boolean
   readonly #acceptedMax: number
-  readonly #onRefused: () => void
+  readonly #onRejected: () => void
   readonly #onAcceptedClose: () => void
   #acceptedCount: number
   #tls: NodeTls | undefined
@@ -59,7 +59,7 @@ export class NodeNet implements Net {
     this.#acceptedMax = options.acceptedMax ?? Infinity
     this.#lookUp = options.lookUp ?? systemResolver
     this.#holdsProcess = options.holdsProcess ?? true
-    this.#onRefused = options.onRefused ?? (() => {})
+    this.#onRejected = options.onRejected ?? (() => {})
     this.#onAcceptedClose = () => void this.#acceptedCount--
     this.#acceptedCount = 0
     this.#tls = undefined
@@ -130,7 +130,7 @@ export class NodeNet implements Net {
 
   #hasRoom(): boolean {
     const hasRoom = this.#acceptedCount < this.#acceptedMax
-    if (!hasRoom) this.#onRefused()
+    if (!hasRoom) this.#onRejected()
     return hasRoom
   }
 

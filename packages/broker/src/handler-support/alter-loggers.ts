@@ -60,8 +60,8 @@ export function alterLoggers(
   changes: readonly ConfigChange[],
   validateOnly: boolean,
 ): ApiError | null {
-  const refusal = validateNodeId(node.id, node.name)
-  if (refusal !== null) return refusal
+  const apiError = validateNodeId(node.id, node.name)
+  if (apiError !== null) return apiError
   for (const change of changes) {
     const changeError = validateChange(loggers, change)
     if (changeError !== null) return changeError

@@ -7,7 +7,7 @@ import type { AclOperation, Audited, Resource } from '@samsa/network'
 
 interface AuthorizationTarget {
   readonly resource: Resource
-  readonly refusal: ApiError
+  readonly apiError: ApiError
 }
 
 /** The resource to authorize config access against: the topic or group itself, otherwise the cluster. */
@@ -16,7 +16,7 @@ function authorizationTargetOf(type: number, name: string): AuthorizationTarget 
     case resourceType.topic:
       return {
         resource: { type: 'topic', name },
-        refusal: {
+        apiError: {
           errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
           message: 'Topic authorization failed.',
         },
@@ -24,7 +24,7 @@ function authorizationTargetOf(type: number, name: string): AuthorizationTarget 
     case resourceType.group:
       return {
         resource: { type: 'group', name },
-        refusal: {
+        apiError: {
           errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED,
           message: 'Group authorization failed.',
         },
@@ -32,7 +32,7 @@ function authorizationTargetOf(type: number, name: string): AuthorizationTarget 
     default:
       return {
         resource: CLUSTER,
-        refusal: {
+        apiError: {
           errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
           message: 'Cluster authorization failed.',
         },
@@ -47,6 +47,6 @@ export function checkConfigAccess(
   { resourceType: type, resourceName }: { resourceType: number; resourceName: string },
   audited: Audited = 'always',
 ): ApiError | null {
-  const { resource, refusal } = authorizationTargetOf(type, resourceName)
-  return context.may(operation, resource, audited) ? null : refusal
+  const { resource, apiError } = authorizationTargetOf(type, resourceName)
+  return context.may(operation, resource, audited) ? null : apiError
 }

@@ -81,8 +81,8 @@ export function resourcesToAlter(
   return resources.map((resource) => {
     const { resourceType: type, resourceName, configs } = resource
     const altered = { resourceType: type, resourceName, alteration: incrementalAlteration(configs) }
-    const refusal = validateResource(context, resource, duplicates, audited)
-    if (refusal !== null) return { ...altered, outcome: refusal }
+    const apiError = validateResource(context, resource, duplicates, audited)
+    if (apiError !== null) return { ...altered, outcome: apiError }
     if (type !== resourceType.brokerLogger) return altered
     return { ...altered, outcome: loggersOutcome(context, resource, validateOnly) }
   })
@@ -98,7 +98,7 @@ export function resourcesToReplace(
   return resources.map((resource) => {
     const { resourceType: type, resourceName, configs } = resource
     const altered = { resourceType: type, resourceName, alteration: fullAlteration(configs) }
-    const refusal = validateResource(context, resource, duplicates, audited)
-    return refusal === null ? altered : { ...altered, outcome: refusal }
+    const apiError = validateResource(context, resource, duplicates, audited)
+    return apiError === null ? altered : { ...altered, outcome: apiError }
   })
 }

@@ -36,7 +36,7 @@ export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopic
     const operation = createTopics({
       quota: context.charge,
       topics: screened.topics,
-      rejected: screened.refused,
+      rejected: screened.rejected,
       validateOnly,
       rules: newTopicRules(config),
       mayDescribe: (name) => context.may('describeConfigs', topicResource(name), 'ifAllowed'),
@@ -57,7 +57,7 @@ function createdTopics(response: CreateTopicsResponse): string[] {
 
 interface ScreenedTopics {
   readonly topics: readonly CreateTopicsRequestTopic[]
-  readonly refused: readonly CreateTopicsResponseTopic[]
+  readonly rejected: readonly CreateTopicsResponseTopic[]
 }
 
 /** Separates duplicate, reserved and unauthorized topics from those that go to the controller. */
@@ -71,22 +71,22 @@ function screenTopics(
   const errors = new Map<string, CreateTopicsResponseTopic>()
   for (const [name, count] of counts) {
     if (count > 1) {
-      errors.set(name, refused(name, ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'))
+      errors.set(name, rejected(name, ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'))
     } else if (name === CLUSTER_METADATA) {
       const message = `Creation of internal topic ${name} is prohibited.`
-      errors.set(name, refused(name, ErrorCode.INVALID_REQUEST, message))
+      errors.set(name, rejected(name, ErrorCode.INVALID_REQUEST, message))
     } else if (!mayCreateAll && !context.may('create', topicResource(name))) {
       const code = ErrorCode.TOPIC_AUTHORIZATION_FAILED
-      errors.set(name, refused(name, code, 'Authorization failed.'))
+      errors.set(name, rejected(name, code, 'Authorization failed.'))
     }
   }
   return {
     topics: topics.filter(({ name }) => !errors.has(name)),
-    refused: [...errors.values()],
+    rejected: [...errors.values()],
   }
 }
 
-function refused(
+function rejected(
   name: string,
   errorCode: number,
   errorMessage: string | null,

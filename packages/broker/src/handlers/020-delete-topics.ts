@@ -38,7 +38,7 @@ export const deleteTopicsHandler: SharedHandler<DeleteTopicsRequest, DeleteTopic
     const operation = deleteTopics({
       quota: context.charge,
       ...screened,
-      authorize: (topic, by) => accessRefusal(context, topic, by),
+      authorize: (topic, by) => checkDeleteAccess(context, topic, by),
     })
     return controller.submit(operation, (errorCode) => errorResponse(requested, errorCode))
   },
@@ -54,7 +54,7 @@ function references(request: DeleteTopicsRequest, { version }: SharedContext): T
   }))
 }
 
-function accessRefusal(
+function checkDeleteAccess(
   context: SharedContext,
   topic: string,
   by: 'id' | 'name',
@@ -77,31 +77,31 @@ interface ScreenedTopics {
 
 /** Separates malformed and duplicate topic references from those that go to the controller. */
 function screenTopics(requested: readonly TopicReference[]): ScreenedTopics {
-  const refused: DeleteTopicsResponseTopic[] = []
+  const rejected: DeleteTopicsResponseTopic[] = []
   const names = new Map<string, number>()
   const ids = new Map<Uuid, number>()
   for (const { name, topicId } of requested) {
     if (name === null && topicId === null) {
-      refused.push(invalid(null, ZERO_UUID, 'Neither topic name nor id were specified.'))
+      rejected.push(invalid(null, ZERO_UUID, 'Neither topic name nor id were specified.'))
     } else if (name !== null && topicId !== null) {
-      refused.push(invalid(name, topicId, 'You may not specify both topic name and topic id.'))
+      rejected.push(invalid(name, topicId, 'You may not specify both topic name and topic id.'))
     } else if (name !== null) names.set(name, (names.get(name) ?? 0) + 1)
     else if (topicId !== null) ids.set(topicId, (ids.get(topicId) ?? 0) + 1)
   }
   const topics: TopicReference[] = []
   for (const [name, count] of names) {
     if (count === 1) topics.push({ name, topicId: null })
-    else refused.push(invalid(name, ZERO_UUID, 'Duplicate topic name.'))
+    else rejected.push(invalid(name, ZERO_UUID, 'Duplicate topic name.'))
   }
   const repeatedIds = new Set<Uuid>()
   for (const [topicId, count] of ids) {
     if (count === 1) topics.push({ name: null, topicId })
     else {
       repeatedIds.add(topicId)
-      refused.push(invalid(null, topicId, 'Duplicate topic id.'))
+      rejected.push(invalid(null, topicId, 'Duplicate topic id.'))
     }
   }
-  return { topics, repeatedIds, rejected: refused }
+  return { topics, repeatedIds, rejected }
 }
 
 function invalid(

@@ -29,10 +29,10 @@ export const describeAclsHandler: SharedHandler<DescribeAclsRequest, DescribeAcl
   admit(filter, context) {
     if (isMalformedAclFilter(filter)) return respondWith(CLOSE_CONNECTION)
     const { authorizer, metadata } = context.services
-    const refusal = authorizer.isEnabled ? checkClusterAccess(context, 'describe') : disabled
-    if (refusal !== null) {
+    const apiError = authorizer.isEnabled ? checkClusterAccess(context, 'describe') : disabled
+    if (apiError !== null) {
       return respondWith(
-        describeAclsResponse({ errorCode: refusal.errorCode, errorMessage: refusal.message }),
+        describeAclsResponse({ errorCode: apiError.errorCode, errorMessage: apiError.message }),
       )
     }
     const matching = [...metadata.image().acls.values()].filter((acl) =>

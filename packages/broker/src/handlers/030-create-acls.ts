@@ -15,8 +15,8 @@ export const createAclsHandler: SharedHandler<CreateAclsRequest, CreateAclsRespo
 
   admit(request, context) {
     if (request.creations.some(isMalformedAclCreation)) return respondWith(CLOSE_CONNECTION)
-    const refusal = checkAclChangeAllowed(context)
-    if (refusal !== null) return respondWith(createAclsErrorResponse(request, refusal))
+    const apiError = checkAclChangeAllowed(context)
+    if (apiError !== null) return respondWith(createAclsErrorResponse(request, apiError))
     return context.services.controller.submit(createAcls(request), (errorCode) =>
       createAclsErrorResponse(request, { errorCode, message: null }),
     )

@@ -15,8 +15,8 @@ export const deleteAclsHandler: SharedHandler<DeleteAclsRequest, DeleteAclsRespo
 
   admit(request, context) {
     if (request.filters.some(isMalformedAclFilter)) return respondWith(CLOSE_CONNECTION)
-    const refusal = checkAclChangeAllowed(context)
-    if (refusal !== null) return respondWith(deleteAclsErrorResponse(request, refusal))
+    const apiError = checkAclChangeAllowed(context)
+    if (apiError !== null) return respondWith(deleteAclsErrorResponse(request, apiError))
     return context.services.controller.submit(deleteAcls(request), (errorCode) =>
       deleteAclsErrorResponse(request, { errorCode, message: null }),
     )

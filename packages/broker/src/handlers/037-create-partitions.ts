@@ -29,13 +29,13 @@ export const createPartitionsHandler: SharedHandler<
     const { services } = context
     const { timeoutMs, validateOnly } = request
     if (timeoutMs <= 0) return respondWith(errorResponse(request, ErrorCode.REQUEST_TIMED_OUT))
-    const refused = rejectInvalidTopics(request, context)
-    const names = new Set(refused.map(({ name }) => name))
+    const rejected = rejectInvalidTopics(request, context)
+    const names = new Set(rejected.map(({ name }) => name))
     const operation = createPartitions({
       quota: context.charge,
       topics: request.topics.filter(({ name }) => !names.has(name)),
       validateOnly,
-      rejected: refused,
+      rejected,
     })
     const decided = services.controller.submit(operation, (errorCode) =>
       errorResponse(request, errorCode),
@@ -57,18 +57,18 @@ function rejectInvalidTopics(
 ): CreatePartitionsResponseResult[] {
   const counts = new Map<string, number>()
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1)
-  const refused: CreatePartitionsResponseResult[] = []
+  const rejected: CreatePartitionsResponseResult[] = []
   for (const [name, count] of counts) {
     if (count > 1) {
       const errorMessage = 'Duplicate topic name.'
       const errorCode = ErrorCode.INVALID_REQUEST
-      refused.push(createPartitionsResponseResult({ name, errorCode, errorMessage }))
+      rejected.push(createPartitionsResponseResult({ name, errorCode, errorMessage }))
     } else if (!context.may('alter', topicResource(name))) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
-      refused.push(createPartitionsResponseResult({ name, errorCode }))
+      rejected.push(createPartitionsResponseResult({ name, errorCode }))
     }
   }
-  return refused
+  return rejected
 }
 
 function errorResponse(

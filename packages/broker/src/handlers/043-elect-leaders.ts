@@ -28,8 +28,8 @@ export const electLeadersHandler: SharedHandler<ElectLeadersRequest, ElectLeader
       if (context.version < REQUEST_ERROR_VERSION) response.errorCode = ErrorCode.NONE
       return response
     }
-    const refusal = checkClusterAccess(context, 'alter')
-    if (refusal !== null) return respondWith(errorResponse(refusal.errorCode, refusal.message))
+    const apiError = checkClusterAccess(context, 'alter')
+    if (apiError !== null) return respondWith(errorResponse(apiError.errorCode, apiError.message))
     if (request.topicPartitions?.length === 0) return respondWith(electLeadersResponse())
     if (request.timeoutMs <= 0) return respondWith(errorResponse(ErrorCode.REQUEST_TIMED_OUT))
     return context.services.controller.submit(electLeaders(request), errorResponse)

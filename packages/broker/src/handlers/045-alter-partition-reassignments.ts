@@ -25,8 +25,8 @@ export const alterPartitionReassignmentsHandler: SharedHandler<
   admit(request, context) {
     const errorResponse = (errorCode: number): AlterPartitionReassignmentsResponse =>
       reassignmentsErrorResponse(request, { errorCode, message: null })
-    const refusal = checkClusterAccess(context, 'alter')
-    if (refusal !== null) return respondWith(reassignmentsErrorResponse(request, refusal))
+    const apiError = checkClusterAccess(context, 'alter')
+    if (apiError !== null) return respondWith(reassignmentsErrorResponse(request, apiError))
     if (request.topics.length === 0) {
       return respondWith(alterPartitionReassignmentsResponse({ errorMessage: '' }))
     }

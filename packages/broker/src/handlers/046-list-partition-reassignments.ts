@@ -24,9 +24,9 @@ export const listPartitionReassignmentsHandler: SharedHandler<
   isForController: () => true,
 
   admit(request, context) {
-    const refusal = checkClusterAccess(context, 'describe')
-    if (refusal !== null) {
-      const { errorCode, message } = refusal
+    const apiError = checkClusterAccess(context, 'describe')
+    if (apiError !== null) {
+      const { errorCode, message } = apiError
       const topics = (request.topics ?? []).map(({ name, partitionIndexes }) => ({
         name,
         partitions: partitionIndexes.map((partitionIndex) =>

@@ -24,9 +24,9 @@ export const describeUserScramCredentialsHandler: SharedHandler<Request, Respons
 
   admit({ users }, context) {
     const named = users ?? []
-    const refusal = checkClusterAccess(context, 'describe')
-    if (refusal !== null) {
-      const error = { errorCode: refusal.errorCode, errorMessage: null }
+    const apiError = checkClusterAccess(context, 'describe')
+    if (apiError !== null) {
+      const error = { errorCode: apiError.errorCode, errorMessage: null }
       return respondWith(response({ ...error, results: named.map(() => result(error)) }))
     }
     const image = context.services.metadata.image()

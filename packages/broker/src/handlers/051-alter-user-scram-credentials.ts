@@ -15,8 +15,8 @@ export const alterUserScramCredentialsHandler: SharedHandler<Request, Response> 
   isForController: () => true,
 
   admit(request, context) {
-    const refusal = checkClusterAccess(context, 'alter')
-    if (refusal !== null) return respondWith(alterScramErrorResponse(request, refusal))
+    const apiError = checkClusterAccess(context, 'alter')
+    if (apiError !== null) return respondWith(alterScramErrorResponse(request, apiError))
     return context.services.controller.submit(alterScramCredentials(request), (errorCode) =>
       alterScramErrorResponse(request, { errorCode, message: null }),
     )

@@ -29,9 +29,9 @@ export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, Describ
   isForController: () => true,
 
   admit(request, context) {
-    const refusal = checkClusterAccess(context, 'describe')
-    if (refusal !== null) {
-      const { errorCode, message } = refusal
+    const apiError = checkClusterAccess(context, 'describe')
+    if (apiError !== null) {
+      const { errorCode, message } = apiError
       return respondWith(describeQuorumResponse({ errorCode, errorMessage: message }))
     }
     if (hasForwardingTimedOut(context.services)) {

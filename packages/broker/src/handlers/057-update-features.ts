@@ -20,18 +20,18 @@ export const updateFeaturesHandler: SharedHandler<UpdateFeaturesRequest, UpdateF
 
   admit(request, context) {
     const { controller, nodeId, quorum } = context.services
-    const refusal = checkClusterAccess(context, 'alter')
-    if (refusal !== null) {
-      const { errorCode, message } = refusal
+    const apiError = checkClusterAccess(context, 'alter')
+    if (apiError !== null) {
+      const { errorCode, message } = apiError
       return respondWith(updateFeaturesResponse({ errorCode, errorMessage: message }))
     }
-    const tellsFeatures = context.version <= FEATURES_VERSION_MAX
+    const reportsFeatures = context.version <= FEATURES_VERSION_MAX
     const hasUndescribedVoter = !quorum.canFinalizeVoters()
     const voterIds = quorum.voterStates().map(({ id }) => id)
     const operation = updateFeatures({
       request,
       nodeId,
-      includesFeatureResults: tellsFeatures,
+      includesFeatureResults: reportsFeatures,
       hasUndescribedVoter,
       voterIds,
     })

@@ -24,9 +24,9 @@ export const describeClusterHandler: NodeHandler<DescribeClusterRequest, Describ
 
     admit(request, context) {
       const { services } = context
-      const refusal = checkEndpointType(BROKER_ENDPOINT, request.endpointType, context.version)
-      if (refusal !== null) {
-        const { errorCode, message } = refusal
+      const apiError = checkEndpointType(BROKER_ENDPOINT, request.endpointType, context.version)
+      if (apiError !== null) {
+        const { errorCode, message } = apiError
         return respondWith(describeClusterResponse({ errorCode, errorMessage: message }))
       }
       const view = new ListenerView(services.metadata.image(), context)

@@ -29,9 +29,9 @@ export const describeControllersHandler: ControllerHandler<
 
   admit(request, context) {
     const { services } = context
-    const refusal = validateRequest(request, context)
-    if (refusal !== null) {
-      const { errorCode, message } = refusal
+    const apiError = validateRequest(request, context)
+    if (apiError !== null) {
+      const { errorCode, message } = apiError
       return respondWith(describeClusterResponse({ errorCode, errorMessage: message }))
     }
     const controllers = controllersOf(context)

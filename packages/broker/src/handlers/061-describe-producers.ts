@@ -36,16 +36,16 @@ export const describeProducersHandler: NodeHandler<
   admit(request, context) {
     const budget: Budget = { producers: PRODUCERS_MAX }
     const topics = request.topics.map(({ name, partitionIndexes }) => {
-      const refusal = checkTopic(name, context)
+      const apiError = checkTopic(name, context)
       return {
         name,
         partitions: partitionIndexes.map((partitionIndex) =>
-          refusal === null
+          apiError === null
             ? producersOf(name, partitionIndex, budget, context)
             : describeProducersResponseTopicPartition({
                 partitionIndex,
-                errorCode: refusal.errorCode,
-                errorMessage: refusal.message,
+                errorCode: apiError.errorCode,
+                errorMessage: apiError.message,
               }),
         ),
         unknownTaggedFields: null,

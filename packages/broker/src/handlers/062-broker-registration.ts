@@ -33,9 +33,9 @@ export const brokerRegistrationHandler: ControllerHandler<
       brokerRegistration({ request, clusterId, toleratesFeatures }),
       (errorCode) => rejectedRegistration({ errorCode, message: null }),
     )
-    return mapAdmission(decided, ({ brokerEpoch, refusal }) => {
-      if (refusal === null) return brokerRegistrationResponse({ brokerEpoch })
-      const { errorCode, message: errorMessage } = refusal
+    return mapAdmission(decided, ({ brokerEpoch, apiError }) => {
+      if (apiError === null) return brokerRegistrationResponse({ brokerEpoch })
+      const { errorCode, message: errorMessage } = apiError
       const fields = { brokerId: request.brokerId, errorCode, errorMessage }
       // A duplicate registration is usually a restarted broker, which retries until its old session expires.
       const level = errorCode === ErrorCode.DUPLICATE_BROKER_REGISTRATION ? 'debug' : 'warn'

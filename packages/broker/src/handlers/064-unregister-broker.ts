@@ -19,9 +19,9 @@ export const unregisterBrokerHandler: SharedHandler<
   isForController: () => true,
 
   admit({ brokerId }, context) {
-    const refusal = checkClusterAccess(context, 'alter')
-    if (refusal !== null) {
-      const { errorCode, message } = refusal
+    const apiError = checkClusterAccess(context, 'alter')
+    if (apiError !== null) {
+      const { errorCode, message } = apiError
       return respondWith(unregisterBrokerResponse({ errorCode, errorMessage: message }))
     }
     return context.services.controller.submit(unregisterBroker(nodeId(brokerId)), (errorCode) =>

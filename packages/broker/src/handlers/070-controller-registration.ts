@@ -29,8 +29,8 @@ export const controllerRegistrationHandler: ControllerHandler<
   },
 }
 
-function responseOf(refusal: ApiError | null): ControllerRegistrationResponse {
-  if (refusal === null) return controllerRegistrationResponse()
-  const { errorCode, message } = refusal
+function responseOf(apiError: ApiError | null): ControllerRegistrationResponse {
+  if (apiError === null) return controllerRegistrationResponse()
+  const { errorCode, message } = apiError
   return controllerRegistrationResponse({ errorCode, errorMessage: message })
 }

@@ -43,7 +43,7 @@ export function quorumHandler<Request extends RaftRequest, Response extends Raft
     admit(message, context) {
       const { connection, services, version } = context
       if (!context.may(operation, CLUSTER)) {
-        return respondWith(api.refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, version))
+        return respondWith(api.errorResponse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, version))
       }
       const { listenerName, local } = connection
       const self = { id: services.nodeId, ...services.advertised(listenerName, local) }

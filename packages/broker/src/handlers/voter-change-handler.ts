@@ -18,7 +18,7 @@ export function voterChangeHandler<Request, Response>(
       if (hasForwardingTimedOut(context.services)) {
         const errorCode =
           checkClusterAccess(context, 'alter')?.errorCode ?? ErrorCode.REQUEST_TIMED_OUT
-        return respondWith(ofQuorum.api.refusal(errorCode, context.version))
+        return respondWith(ofQuorum.api.errorResponse(errorCode, context.version))
       }
       return ofQuorum.admit(request, context)
     },

@@ -24,7 +24,7 @@ export interface HttpConnectionHost {
   readonly clock: Clock
   readonly limits: HttpLimits
   /** Handles a request. An exception is a bug and results in status 500. */
-  answer(request: HttpRequest): HttpResponse | Promise<HttpResponse>
+  handle(request: HttpRequest): HttpResponse | Promise<HttpResponse>
   failed(error: Error): void
   closed(connection: HttpConnection): void
 }
@@ -111,23 +111,23 @@ export class HttpConnection {
     }
     if (end === null && mayBeRequest(text)) return
     const head = parseRequestHead(text.slice(0, sizeBytes))
-    if ('refusal' in head) return this.#reject(head.refusal)
+    if ('rejection' in head) return this.#reject(head.rejection)
     this.#received = end === null ? '' : text.slice(end.index + end[0].length)
     this.#respond(head.request, head)
   }
 
-  #reject(refusal: HttpResponse): void {
+  #reject(rejection: HttpResponse): void {
     this.#begin()
-    this.#send(refusal, { isHttp11: true, staysOpen: false }, true)
+    this.#send(rejection, { isHttp11: true, staysOpen: false }, true)
   }
 
   #respond(request: HttpRequest, options: ResponseOptions): void {
     this.#begin()
-    const send = (answer: HttpResponse): void => {
-      if (this.#state === 'responding') this.#send(answer, options, request.method === 'GET')
+    const send = (handle: HttpResponse): void => {
+      if (this.#state === 'responding') this.#send(handle, options, request.method === 'GET')
     }
-    const answer = new Promise<HttpResponse>((resolve) => resolve(this.#host.answer(request)))
-    answer.then(send, (error: Error) => {
+    const handle = new Promise<HttpResponse>((resolve) => resolve(this.#host.handle(request)))
+    handle.then(send, (error: Error) => {
       this.#host.failed(error)
       send(textResponse(500, "Internal error. See the node's log for details."))
     })
@@ -139,14 +139,14 @@ export class HttpConnection {
     this.#endAfter(this.#host.limits.responseMsMax)
   }
 
-  #send(answer: HttpResponse, options: ResponseOptions, hasBody: boolean): void {
-    const { body } = answer
+  #send(handle: HttpResponse, options: ResponseOptions, hasBody: boolean): void {
+    const { body } = handle
     if (typeof body === 'string') {
       const bytes = Buffer.from(body)
-      const head = Buffer.from(formatResponseHead(answer, bytes.length, options))
+      const head = Buffer.from(formatResponseHead(handle, bytes.length, options))
       return this.#write(hasBody ? [head, bytes] : [head], () => this.#onResponseSent(options))
     }
-    const head = Buffer.from(formatResponseHead(answer, undefined, options))
+    const head = Buffer.from(formatResponseHead(handle, undefined, options))
     this.#write([head], () => {
       if (hasBody) this.#sendPieces(body, options)
       else this.#onResponseSent(options)

@@ -5,7 +5,7 @@ export interface HttpServerOptions {
   readonly net: Net
   readonly clock: Clock
   readonly logger: Logger
-  readonly answer: HttpConnectionHost['answer']
+  readonly handle: HttpConnectionHost['handle']
   readonly limits?: Partial<HttpLimits & HttpServerLimits>
 }
 
@@ -35,7 +35,7 @@ export class HttpServer {
   #listener: Listener | undefined
 
   constructor(options: HttpServerOptions) {
-    const { answer, clock, logger } = options
+    const { handle, clock, logger } = options
     const limits = { ...defaultHttpLimits, ...options.limits }
     this.#options = options
     this.#connectionsMax = limits.connectionsMax
@@ -44,7 +44,7 @@ export class HttpServer {
     this.#host = {
       clock,
       limits,
-      answer,
+      handle,
       failed: (error) => logger.log('error', 'HTTP request handler failed', { error }),
       closed: (connection) => this.#connections.delete(connection),
     }

@@ -9,7 +9,7 @@ export interface RequestHead {
 
 /** The error response for an invalid request. The connection is closed after it is sent. */
 export interface RejectedHead {
-  readonly refusal: HttpResponse
+  readonly rejection: HttpResponse
 }
 
 const TOKEN = "[!#$%&'*+.^_`|~0-9A-Za-z-]+"
@@ -61,5 +61,5 @@ function headersOf(lines: readonly string[]): Map<string, string[]> | undefined 
 }
 
 function rejectHead(status: HttpResponse['status'], why: string): RejectedHead {
-  return { refusal: textResponse(status, why) }
+  return { rejection: textResponse(status, why) }
 }

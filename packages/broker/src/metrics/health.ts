@@ -11,11 +11,11 @@ export interface HealthFacts {
   /** Paths of the offline log directories. */
   readonly offlineDirectories: readonly string[]
   /** Undefined until the metadata log is open. */
-  readonly cluster: ClusterFacts | undefined
+  readonly cluster: ClusterHealthFacts | undefined
 }
 
 /** Cluster state from this node's metadata. It may be stale while the quorum has no leader. */
-export interface ClusterFacts {
+export interface ClusterHealthFacts {
   readonly quorum: {
     readonly state: string
     readonly leader: number | null
@@ -26,13 +26,13 @@ export interface ClusterFacts {
 }
 
 /** Result of a health probe: `isHealthy` sets the HTTP status, and `page` is the JSON body. */
-export interface Health {
+export interface NodeHealth {
   readonly isHealthy: boolean
   readonly page: Readonly<Record<string, unknown>>
 }
 
 /** Liveness probe: fails if the node has hit a fatal error and must be restarted. */
-export function livenessOf({ failure }: HealthFacts): Health {
+export function livenessOf({ failure }: HealthFacts): NodeHealth {
   if (failure === undefined) return { isHealthy: true, page: { status: 'alive' } }
   return { isHealthy: false, page: { status: 'failed', reason: failure.message } }
 }
@@ -41,10 +41,10 @@ export function livenessOf({ failure }: HealthFacts): Health {
  * Readiness probe: whether the node serves clients. Offline log directories and cluster problems are reported but
  * leave the node ready, because restarting it or removing it from service would not fix them.
  */
-export function readinessOf(facts: HealthFacts): Health {
+export function readinessOf(facts: HealthFacts): NodeHealth {
   const { cluster, failure, stage, logs, isFenced, offlineDirectories } = facts
   const offline = offlineDirectories.length === 0 ? {} : { offlineDirectories }
-  const notReady = (status: string, reason: string, more: object = {}): Health => ({
+  const notReady = (status: string, reason: string, more: object = {}): NodeHealth => ({
     isHealthy: false,
     page: { status, reason, ...more, ...offline },
   })

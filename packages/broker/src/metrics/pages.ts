@@ -1,7 +1,7 @@
 import { type HttpResponse, type HttpRequest, textResponse } from '../http/http-message.ts'
 import {
-  type ClusterFacts,
-  type Health,
+  type ClusterHealthFacts,
+  type NodeHealth,
   type HealthFacts,
   livenessOf,
   readinessOf,
@@ -27,7 +27,7 @@ export function routeHttpRequest(
   }
 }
 
-function healthResponse({ isHealthy, page }: Health): HttpResponse {
+function healthResponse({ isHealthy, page }: NodeHealth): HttpResponse {
   return {
     status: isHealthy ? 200 : 503,
     contentType: 'application/json',
@@ -55,7 +55,7 @@ function healthFacts(node: WatchedNode): HealthFacts {
   }
 }
 
-function clusterFacts({ metadata, totals }: WatchedNode): ClusterFacts | undefined {
+function clusterFacts({ metadata, totals }: WatchedNode): ClusterHealthFacts | undefined {
   if (metadata === undefined) return undefined
   const { leaderEpoch: epoch, liveLeaderId: leader = null } = metadata
   return {

@@ -37,10 +37,10 @@ export class ControllerServing implements LocalController {
     this.listeners = new Listeners(parts, endpoints, dispatcher)
   }
 
-  ask<Request, Response>(
+  send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
   ): Completion<Response | undefined> {
-    return this.#inner.ask(api, request, this.#self)
+    return this.#inner.send(api, request, this.#self)
   }
 }

@@ -54,7 +54,7 @@ export async function loadLogs(
   await recordDirectoryPaths(options, missing)
   const places = new PlacedPartitions(image, nodeId, byDirectory.keys(), { missing, dropped })
   await logs.load(configOf, places)
-  const unavailable = [...missing.keys(), ...survey.away.values()]
+  const unavailable = [...missing.keys(), ...survey.missingPaths.values()]
   logMissing(options, byDirectory, unavailable)
   for (const id of declaredLost) logDeclaredLost(options, byDirectory, id, unavailable)
   const replaced = [...missing.keys()].filter((id) => isReplaced(options, id))
@@ -117,7 +117,7 @@ function logMissing(
   missing: Iterable<Uuid>,
 ): void {
   const { logger, logs, survey } = options
-  const unavailablePaths = new Map([...survey.away].map(([path, id]) => [id, path]))
+  const unavailablePaths = new Map([...survey.missingPaths].map(([path, id]) => [id, path]))
   // A directory whose id could not be read is already logged as failed, and may be one of the missing ones.
   const hasFailed = logs.directories.some(({ meta }) => meta.directoryId === ZERO_UUID)
   for (const id of missing) {
@@ -162,7 +162,7 @@ async function recordDirectoryPaths(
   const all = [...new Set([...logs.directories, metadataDirectory])]
   if (all.length === 1 && missing.size === 0 && survey.lastPaths.size === 0) return
   const paths = new Map<Uuid, string>()
-  for (const id of [...missing.keys(), ...survey.away.values()]) {
+  for (const id of [...missing.keys(), ...survey.missingPaths.values()]) {
     const path = survey.lastPaths.get(id)
     if (path !== undefined) paths.set(id, path)
   }

@@ -368,7 +368,7 @@ export class NodeAssembly implements RunningNode {
       ...tools,
       directories: config.logDirs,
       metadataDirectory: config.metadataLogDir,
-      away: survey.away,
+      missingDirectories: survey.missingPaths,
       clusterId: this.#clusterId,
       nodeId: this.nodeId,
       limits: {
@@ -428,7 +428,7 @@ export class NodeAssembly implements RunningNode {
         logger,
         nodeId: this.nodeId,
         security: this.#security.toListener(listenerName),
-        terms: { clusterId: this.#clusterId, listenerName },
+        wireContext: { clusterId: this.#clusterId, listenerName },
         requestTimeoutMs: timeouts.requestTimeoutMs,
       }),
       appendLingerMs,

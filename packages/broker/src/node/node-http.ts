@@ -30,7 +30,7 @@ export class NodeHttp {
       clock,
       logger,
       net,
-      answer: (request) => routeHttpRequest(request, node, metrics),
+      handle: (request) => routeHttpRequest(request, node, metrics),
     })
   }
 

@@ -19,7 +19,7 @@ export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}):
   const { acceptedMax = Infinity } = options
   return createNodeDoors({
     loadSystemCalls,
-    net: { acceptedMax, onRefused: createRejectionLogger(logger, acceptedMax) },
+    net: { acceptedMax, onRejected: createRejectionLogger(logger, acceptedMax) },
     compute: {
       workerUrl: computeWorkerUrl(),
       hasFreeCores: availableParallelism() > 1,

@@ -14,7 +14,7 @@ export interface NodeSurvey {
   /** The cluster id stored in the log directories. */
   readonly clusterId: string
   /** Log directories that are temporarily unavailable: path to `directory.id`. */
-  readonly away: ReadonlyMap<string, Uuid>
+  readonly missingPaths: ReadonlyMap<string, Uuid>
   /** The path of each log directory when the node last ran, by `directory.id`. */
   readonly lastPaths: ReadonlyMap<Uuid, string>
   /** Ids of all log directories that are present, or were when the node last ran. */
@@ -65,6 +65,6 @@ export async function surveyNode(
     logger.log('warn', message)
   }
   const givenUp = declaredLostDirectories(config, [...survey.unavailable.values()])
-  const away = new Map([...survey.unavailable].filter(([, id]) => !givenUp.includes(id)))
-  return { clusterId: own.meta.clusterId, away, lastPaths, ids, hasLostMetadata }
+  const missingPaths = new Map([...survey.unavailable].filter(([, id]) => !givenUp.includes(id)))
+  return { clusterId: own.meta.clusterId, missingPaths, lastPaths, ids, hasLostMetadata }
 }

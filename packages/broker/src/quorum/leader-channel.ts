@@ -8,7 +8,7 @@ import type { LeaderWatch } from './leader-watch.ts'
 
 /** Handles controller requests in-process while this node is the active controller. */
 export interface LocalController {
-  ask<Request, Response>(
+  send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
   ): Completion<Response | undefined>
@@ -85,7 +85,7 @@ export class LeaderChannel implements ControllerChannel {
     while (!this.#isClosed) {
       const isLocal = quorum.leaderAndEpoch().leaderId === nodeId
       const response = isLocal
-        ? await local.ask(api, request).toPromise()
+        ? await local.send(api, request).toPromise()
         : await this.#sendToLeader(api, request, untilMs)
       if (response !== undefined && !isNotControllerError(response)) return response
       const leftMs = untilMs - clock.monotonicMs()

@@ -18,7 +18,7 @@ export interface NetRaftTransportOptions {
   readonly wheel: Wheel
   readonly logger: Logger
   readonly nodeId: NodeId
-  readonly terms: WireContext
+  readonly wireContext: WireContext
   /** `controller.quorum.request.timeout.ms`, including the time to connect. */
   readonly requestTimeoutMs: number
 }
@@ -80,7 +80,7 @@ export class NetRaftTransport implements RaftTransport {
 
   async #request(to: Peer, request: RaftRequest): Promise<RaftOutcome> {
     if (this.#isClosed) return { failure: 'unreachable' }
-    const { clock, requestTimeoutMs, terms, wheel } = this.#options
+    const { clock, requestTimeoutMs, wireContext, wheel } = this.#options
     const pooled = this.#connectionTo(to)
     const { connection } = pooled
     pooled.isBusy = true
@@ -91,10 +91,10 @@ export class NetRaftTransport implements RaftTransport {
       const wire = outboundApis[request.api]
       const version = connection.versionOf(wire.api)
       if (version < wire.versionMin(request)) return { failure: 'unsupported' }
-      const message = wire.writeRequest(request, terms, version)
+      const message = wire.writeRequest(request, wireContext, version)
       const response = await connection.send(wire.api, version, message)
       this.#logError(pooled, request, response as { readonly errorCode: number })
-      return { response: wire.readResponse(response, terms, request) }
+      return { response: wire.readResponse(response, wireContext, request) }
     } catch (error) {
       return { failure: failureOf(error) }
     } finally {
@@ -136,9 +136,9 @@ export class NetRaftTransport implements RaftTransport {
     pooled.lastErrorCode = errorCode
     if (errorCode === 0) return
     const { host, port } = pooled
-    const { logger, terms } = this.#options
+    const { logger, wireContext } = this.#options
     if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
-      const problem = `cluster id mismatch: this node's data belongs to cluster ${terms.clusterId}, but ${host}:${port} is in another cluster`
+      const problem = `cluster id mismatch: this node's data belongs to cluster ${wireContext.clusterId}, but ${host}:${port} is in another cluster`
       const remedy =
         'correct log.dirs or the quorum addresses, or format all nodes with the same --cluster-id'
       return logger.log('warn', `${problem}: ${remedy}`)

@@ -24,7 +24,7 @@ function pages({ path }: HttpRequest): HttpResponse {
 function listen(options: Partial<HttpServerOptions> = {}) {
   const simulation = new Simulation({ seed: 1 })
   const { clock, net } = simulation.host('node').doors
-  const server = new HttpServer({ clock, net, logger: silentLogger, answer: pages, ...options })
+  const server = new HttpServer({ clock, net, logger: silentLogger, handle: pages, ...options })
   const client = simulation.host('client').doors
   const dial = (...pieces: string[]): Exchange => {
     const socket = client.net.connect({ host: 'node', port: PORT })
@@ -124,7 +124,7 @@ test('idle and slow clients time out', async () => {
 
 test('a client that does not read keeps its slot until the timeout, and an idle one is evicted', async () => {
   const limits = { connectionsMax: 1, responseMsMax: 5000 }
-  const { dial, pass, at } = listen({ limits, answer: endlessResponse })
+  const { dial, pass, at } = listen({ limits, handle: endlessResponse })
   const exchanges: Exchange[] = []
   await pass(10_000, () => {
     exchanges.push(dial(get('/endless')))

@@ -52,7 +52,7 @@ export interface Truncation {
   readonly path: string
 }
 
-export interface Health {
+export interface ClusterHealth {
   readonly clusterId: string
   /** Node ID of the active controller; null if no controller responds. */
   readonly controller: number | null
@@ -79,7 +79,7 @@ const UNCLEAN_ELECTION_ADVICE =
   '"samsa partition elect --all --unclean" elects leaders now and can lose records; try it with --dry-run first'
 
 /** Collects the cluster's health with concurrent requests. A request that fails is reported as a problem. */
-export async function checkHealth(admin: Admin): Promise<Health> {
+export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
   const requestFailures: string[] = []
   const orReport = async <Value>(
     what: string,

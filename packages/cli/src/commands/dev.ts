@@ -91,7 +91,8 @@ without TLS or authentication.`,
     // With `--port 0` many nodes may run side by side, so the HTTP port must be a free one too.
     const httpPort = clientPort === 0 ? 0 : HTTP_PORT
     const security = await prepareSecurity(options, logDir)
-    if (brokers > 1) return runCluster({ ...options, folder: logDir, httpPort, logger }, security)
+    if (brokers > 1)
+      return runCluster({ ...options, directory: logDir, httpPort, logger }, security)
     const place = { logDir, host: 'localhost', port: clientPort }
     const secured = security?.local.nodeProperties({ ...place, plainPort: 0, controllerPort: 0 })
     const config = loadConfigAndWarn(
@@ -126,16 +127,16 @@ without TLS or authentication.`,
 /** Loads the security code only if a security option is given. */
 async function prepareSecurity(
   given: SecurityArgs,
-  folder: string,
+  directory: string,
 ): Promise<DevSecurity | undefined> {
   if (!(given.tls || given.mtls || given.sasl || given.acls || given.user.length > 0))
     return undefined
-  return (await import('../local/dev-security.ts')).DevSecurity.prepare(given, folder)
+  return (await import('../local/dev-security.ts')).DevSecurity.prepare(given, directory)
 }
 
 interface ClusterOptions {
   readonly brokers: number
-  readonly folder: string
+  readonly directory: string
   readonly httpPort: number
   readonly logger: Logger
   readonly override: readonly string[]
@@ -144,7 +145,7 @@ interface ClusterOptions {
 }
 
 async function runCluster(options: ClusterOptions, security?: DevSecurity): Promise<number> {
-  const { folder, logger, override: overrides } = options
+  const { directory, logger, override: overrides } = options
   const readyPath = options['ready-file']
   const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
   return runUntilStopped<DevCluster>({
@@ -155,19 +156,19 @@ async function runCluster(options: ClusterOptions, security?: DevSecurity): Prom
       await security?.finish(cluster.nodes)
       const startupMs = Math.round(performance.now())
       await readyFile?.write(cluster.nodes[0]!, cluster.configs[0]!, startupMs, cluster)
-      process.stdout.write(clusterGreeting(cluster, folder, startupMs, security))
+      process.stdout.write(clusterGreeting(cluster, directory, startupMs, security))
     },
     async onEnded() {
       await readyFile?.remove()
     },
     onStopped: () =>
-      process.stdout.write(`Samsa has stopped; the data is kept in ${join(folder, '/')}\n`),
+      process.stdout.write(`Samsa has stopped; the data is kept in ${join(directory, '/')}\n`),
   })
 }
 
 function clusterGreeting(
   cluster: DevCluster,
-  folder: string,
+  directory: string,
   startupMs: number,
   security?: DevSecurity,
 ): string {
@@ -179,7 +180,7 @@ function clusterGreeting(
     return `  node ${nodeId}  ${clients}${metrics ?? ''}`
   })
   return [
-    `Samsa is ready: ${nodes.length} nodes (${startupMs} ms), data in ${join(folder, '/')}`,
+    `Samsa is ready: ${nodes.length} nodes (${startupMs} ms), data in ${join(directory, '/')}`,
     ...lines,
     ...(security?.describe() ?? []),
     '',

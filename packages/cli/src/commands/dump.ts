@@ -6,10 +6,10 @@ import { factText, jsonLine } from '../fact-text.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, words } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
-import { object, type Shape, string } from '../frame/shape.ts'
+import { object, type JsonShape, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
-const jsonLines: Shape<unknown> = {
+const jsonLines: JsonShape<unknown> = {
   ...object('plus the fields of that kind, named as in kafka-dump-log', {
     file: string('the path as given on the command line', '00000000000000000000.log'),
     kind: string('batch, record (of the preceding batch) or entry', 'batch'),

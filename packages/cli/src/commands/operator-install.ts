@@ -66,8 +66,8 @@ that kind, and with them their clusters.`,
     const kube = await openKubeApi({ kubeconfig, context })
     const namespace = options.namespace ?? kube.namespace
     try {
-      const tell = (line: string): void => terminal.printMessage(line)
-      const doors = { api: kube.api, clock: new NodeClock(), report: tell }
+      const report = (line: string): void => terminal.printMessage(line)
+      const doors = { api: kube.api, clock: new NodeClock(), report }
       await install.applyInstallation(doors, { namespace, watch, image })
     } finally {
       kube.close()

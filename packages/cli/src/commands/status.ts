@@ -1,4 +1,4 @@
-import { type Health, checkHealth } from '../admin/health.ts'
+import { type ClusterHealth, checkHealth } from '../admin/health.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -88,7 +88,7 @@ export const statusCommand: Command = command({
   },
 })
 
-function statusText(health: Health): string {
+function statusText(health: ClusterHealth): string {
   const { problems, brokers, topics, partitions, directories, groups } = health
   const isWell = problems.length === 0
   const controller =

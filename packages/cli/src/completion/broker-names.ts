@@ -4,7 +4,7 @@ import type { Command } from '../frame/command.ts'
 import type { OptionMap } from '../frame/option.ts'
 import { parseCommandLine } from '../frame/parse.ts'
 import type { Terminal } from '../frame/terminal.ts'
-import type { Candidate } from './candidates.ts'
+import type { CompletionCandidate } from './candidates.ts'
 
 /** The longest that a user should wait after pressing Tab. */
 const COMPLETION_MS_MAX = 700
@@ -15,7 +15,7 @@ export async function fetchNameCandidates(
   options: OptionMap,
   words: readonly string[],
   environment: Terminal['environment'],
-): Promise<readonly Candidate[]> {
+): Promise<readonly CompletionCandidate[]> {
   if (!('bootstrap-server' in options)) return []
   const [{ Admin: Client }, { buildClusterOptions }] = await Promise.all([
     import('@samsa/client'),

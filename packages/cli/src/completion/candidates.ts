@@ -4,13 +4,13 @@ import type { Completes, Option, OptionMap } from '../frame/option.ts'
 import { wordsAsOptions } from '../frame/parse.ts'
 import type { Terminal } from '../frame/terminal.ts'
 
-export interface Candidate {
+export interface CompletionCandidate {
   readonly value: string
   readonly about: string
 }
 
 /** Completions for the cursor position. `file` and `folder` delegate to the shell's own path completion. */
-export type Candidates = readonly Candidate[] | 'file' | 'folder'
+export type Candidates = readonly CompletionCandidate[] | 'file' | 'folder'
 
 /** `words` are the arguments after `samsa`. The last one ends at the cursor and may be empty. */
 export async function findCandidates(
@@ -43,12 +43,15 @@ export async function findCandidates(
   return matching(offered, current).filter(({ value }) => !found.rest.includes(value))
 }
 
-function matching(candidates: readonly Candidate[], typed: string): readonly Candidate[] {
+function matching(
+  candidates: readonly CompletionCandidate[],
+  typed: string,
+): readonly CompletionCandidate[] {
   return candidates.filter(({ value }) => value.startsWith(typed))
 }
 
 /** The command or subcommand words that can follow `before`. */
-function commandWords(before: readonly string[]): readonly Candidate[] {
+function commandWords(before: readonly string[]): readonly CompletionCandidate[] {
   const next = new Map<string, string[]>()
   for (const { words, summary } of commands) {
     const word = words[before.length]
@@ -96,7 +99,10 @@ function optionOf(options: OptionMap, text: string): Option<unknown> | undefined
 }
 
 /** The options that are repeatable or not on the command line yet. */
-function optionNames(options: OptionMap, before: readonly string[]): readonly Candidate[] {
+function optionNames(
+  options: OptionMap,
+  before: readonly string[],
+): readonly CompletionCandidate[] {
   const isGiven = (name: string, { short, kind }: Option<unknown>): boolean =>
     kind !== 'many' && before.some((it) => it === `--${name}` || it === `-${short}`)
   const names = Object.entries(options)

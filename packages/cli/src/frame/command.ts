@@ -1,5 +1,5 @@
 import type { OptionMap, ValuesOf, Word, WordMap } from './option.ts'
-import type { Shape } from './shape.ts'
+import type { JsonShape } from './shape.ts'
 import type { Terminal } from './terminal.ts'
 
 export { ExitCode } from './exit-code.ts'
@@ -32,9 +32,9 @@ export interface Command {
   readonly notes?: string
   readonly examples?: readonly Example[]
   /** The shape of the single document that `-o json` prints. */
-  readonly json?: Shape<unknown>
+  readonly json?: JsonShape<unknown>
   /** Replaces `json` for output that may not fit in memory: the shape of each line, one object per line. */
-  readonly jsonLines?: Shape<unknown>
+  readonly jsonLines?: JsonShape<unknown>
   /** Resolves with the exit code. Data goes to stdout, everything else to stderr. */
   run(given: CommandInput<Record<string, unknown>, Record<string, unknown>>): Promise<number>
 }

@@ -1,5 +1,5 @@
 import { oneOf, type Option } from './option.ts'
-import type { Shape } from './shape.ts'
+import type { JsonShape } from './shape.ts'
 import type { Terminal } from './terminal.ts'
 
 /** The `-o json` option of every command that prints data. */
@@ -17,7 +17,7 @@ export const outputOption: { readonly output: Option<'text' | 'json'> } = {
 export async function show<Value>(
   terminal: Terminal,
   output: 'text' | 'json',
-  _shape: Shape<Value>,
+  _shape: JsonShape<Value>,
   value: Value,
   text: (value: Value) => string,
 ): Promise<void> {

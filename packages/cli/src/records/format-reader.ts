@@ -4,7 +4,7 @@ import { UsageError } from '../frame/usage-error.ts'
 import type { FieldEncoding, FormatField, FormatPart } from './format.ts'
 import { InputBuffer } from './input-buffer.ts'
 import type { CommonFields, ReadNull, RecordReader } from './readers.ts'
-import { RecordError } from './record-error.ts'
+import { RecordInputError } from './record-error.ts'
 
 /** Fields that give the length in bytes of the following key or value; -1 means null. */
 const lengthFields: Readonly<Partial<Record<FormatField, 'key' | 'value'>>> = {
@@ -108,7 +108,7 @@ export class FormatReader implements RecordReader {
 
   *#take(count: number): Generator<void, Uint8Array> {
     while (this.#input.length < count) {
-      if (this.#isEnd) throw new RecordError('the input ends in the middle of the record')
+      if (this.#isEnd) throw new RecordInputError('the input ends in the middle of the record')
       yield
     }
     return this.#input.take(count)
@@ -129,7 +129,7 @@ export class FormatReader implements RecordReader {
         return bytes
       }
       if (this.#isEnd && isLast) return input.take(input.length)
-      if (this.#isEnd) throw new RecordError(`the input ends before ${quoted(text!)}`)
+      if (this.#isEnd) throw new RecordInputError(`the input ends before ${quoted(text!)}`)
       searched = Math.max(0, input.length - (text?.length ?? 0) + 1)
       yield
     }
@@ -140,7 +140,7 @@ export class FormatReader implements RecordReader {
     if (this.#isEnd && this.#input.length === 0) return
     const found = yield* this.#take(text.length)
     if (Buffer.compare(found, text) !== 0) {
-      throw new RecordError(`expected ${quoted(text)}, got ${quoted(found)}`)
+      throw new RecordInputError(`expected ${quoted(text)}, got ${quoted(found)}`)
     }
   }
 
@@ -203,7 +203,7 @@ function decode(bytes: Uint8Array, encoding: FieldEncoding): Uint8Array {
 function parseInteger(bytes: Uint8Array): number {
   const text = Buffer.from(bytes).toString()
   if (/^-?\d{1,15}$/.test(text)) return Number(text)
-  throw new RecordError(`expected a number, got ${quoted(bytes)}`)
+  throw new RecordInputError(`expected a number, got ${quoted(bytes)}`)
 }
 
 function parseTimestamp(text: string): number | bigint {
@@ -213,7 +213,7 @@ function parseTimestamp(text: string): number | bigint {
   }
   const parsed = parseTimeMs(text)
   if (parsed !== undefined) return parsed
-  throw new RecordError(`expected a timestamp, got "${text}"`)
+  throw new RecordInputError(`expected a timestamp, got "${text}"`)
 }
 
 /** Parses headers in the form `name=value,name=value`. */
@@ -224,7 +224,7 @@ function parseHeaders(bytes: Buffer): readonly ProducerHeader[] {
     .split(',')
     .map((header) => {
       const at = header.indexOf('=')
-      if (at < 0) throw new RecordError(`expected a header as name=value, got "${header}"`)
+      if (at < 0) throw new RecordInputError(`expected a header as name=value, got "${header}"`)
       return {
         key: Buffer.from(header.slice(0, at), 'latin1'),
         value: Buffer.from(header.slice(at + 1), 'latin1'),

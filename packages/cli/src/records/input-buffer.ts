@@ -1,11 +1,11 @@
-import { RecordError } from './record-error.ts'
+import { RecordInputError } from './record-error.ts'
 
 const FIRST_BYTES = 131_072
 /** The default `socket.request.max.bytes` of a broker. No record can be larger. */
 export const RECORD_BYTES_MAX = 104_857_600
 
-export function recordTooLargeError(): RecordError {
-  return new RecordError(`larger than the brokers' request limit of ${RECORD_BYTES_MAX} bytes`)
+export function recordTooLargeError(): RecordInputError {
+  return new RecordInputError(`larger than the brokers' request limit of ${RECORD_BYTES_MAX} bytes`)
 }
 
 /** Buffers input bytes that are not part of a record yet. `take` returns views whose contents are never overwritten. */
@@ -24,7 +24,7 @@ export class InputBuffer {
     return this.#end - this.#start
   }
 
-  /** Throws `RecordError` if the buffered bytes exceed the maximum record size. */
+  /** Throws `RecordInputError` if the buffered bytes exceed the maximum record size. */
   append(chunk: Uint8Array): void {
     if (this.length + chunk.length > RECORD_BYTES_MAX + FIRST_BYTES) {
       throw recordTooLargeError()

@@ -5,7 +5,7 @@ import { CommandError } from '../command-error.ts'
 import { describeSystemError } from '../system-error.ts'
 import { RECORD_BYTES_MAX, recordTooLargeError } from './input-buffer.ts'
 import type { CommonFields, RecordReader } from './readers.ts'
-import { RecordError } from './record-error.ts'
+import { RecordInputError } from './record-error.ts'
 
 /** Records parsed from one chunk of input. */
 export interface InputBatch {
@@ -31,7 +31,7 @@ export async function* parseRecords(
       read(records)
       return { records, nameOf }
     } catch (error) {
-      if (!(error instanceof RecordError)) throw error
+      if (!(error instanceof RecordInputError)) throw error
       return { records, nameOf, error: invalidRecordError(nameOf(records.length), error) }
     } finally {
       count += records.length
@@ -45,7 +45,7 @@ export async function* parseRecords(
   yield batchOf((records) => reader.end(records))
 }
 
-function invalidRecordError(name: string, error: RecordError): CommandError {
+function invalidRecordError(name: string, error: RecordInputError): CommandError {
   return new CommandError(`${name}: ${error.message}.`, { cause: error })
 }
 

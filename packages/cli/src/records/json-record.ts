@@ -1,14 +1,14 @@
 import { isUtf8 } from 'node:buffer'
 import { escapeControls } from '@samsa/base'
 import type { ConsumedRecord, ProducerHeader, ProducerRecord } from '@samsa/client'
-import { list, nullable, number, object, type Shape, string } from '../frame/shape.ts'
+import { list, nullable, number, object, type JsonShape, string } from '../frame/shape.ts'
 import type { OutputBuffer } from './output-buffer.ts'
-import { RecordError } from './record-error.ts'
+import { RecordInputError } from './record-error.ts'
 
 const bytesAbout = 'as text, or {"base64": "…"} if it is not valid UTF-8'
 
 /** The JSON that `samsa consume -o json` prints for each record and `samsa produce -f json` reads. */
-export const recordShape: Shape<unknown> = object('one line per record', {
+export const recordShape: JsonShape<unknown> = object('one line per record', {
   topic: string('', 'orders'),
   partition: number('', 0),
   offset: number('', 42),
@@ -51,16 +51,16 @@ const longTimestamp = /"timestamp"\s*:\s*-?\d{16}/
 
 /**
  * Parses a record as `writeJson` writes it. Only the value is required, and the offset is ignored. Throws
- * `RecordError`.
+ * `RecordInputError`.
  */
 export function parseJsonRecord(line: Uint8Array): Partial<ProducerRecord> {
   const buffer = Buffer.from(line.buffer, line.byteOffset, line.byteLength)
-  if (!isUtf8(buffer)) throw new RecordError('invalid JSON: not UTF-8')
+  if (!isUtf8(buffer)) throw new RecordInputError('invalid JSON: not UTF-8')
   // Windows editors may start a file with a byte order mark.
   const text = buffer.toString().replace(/^\uFEFF/, '')
   const fields = parseObject(text)
   for (const name of Object.keys(fields)) {
-    if (!knownFields.has(name)) throw new RecordError(`unknown field "${name}"`)
+    if (!knownFields.has(name)) throw new RecordInputError(`unknown field "${name}"`)
   }
   const { topic, partition, timestamp } = fields
   const isSerializing =
@@ -70,7 +70,7 @@ export function parseJsonRecord(line: Uint8Array): Partial<ProducerRecord> {
     ? (JSON.parse(text, keepDigits) as typeof fields)
     : fields
   if (value === undefined)
-    throw new RecordError('the field "value" is missing; use null for a tombstone')
+    throw new RecordInputError('the field "value" is missing; use null for a tombstone')
   return {
     ...(topic === undefined ? {} : { topic: expectString(topic, 'topic') }),
     ...(partition === undefined ? {} : { partition: expectInteger(partition, 'partition') }),
@@ -97,14 +97,14 @@ function parseObject(text: string): Readonly<Record<string, unknown>> {
     parsed = longTimestamp.test(text) ? JSON.parse(text, reviveTimestamp) : JSON.parse(text)
   } catch (error) {
     if (/^\s*[[{]\s*$/.test(text)) {
-      throw new RecordError('JSON spans several lines; use jq -c to print one object per line')
+      throw new RecordInputError('JSON spans several lines; use jq -c to print one object per line')
     }
-    throw new RecordError(`invalid JSON: ${(error as Error).message}`)
+    throw new RecordInputError(`invalid JSON: ${(error as Error).message}`)
   }
   if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) {
     return parsed as Record<string, unknown>
   }
-  throw new RecordError('expected a JSON object such as {"key":"k","value":"v"}')
+  throw new RecordInputError('expected a JSON object such as {"key":"k","value":"v"}')
 }
 
 /** A `JSON.parse` reviver that reads a large timestamp as a bigint from its source text. */
@@ -150,12 +150,12 @@ function keepDigits(
 
 function expectString(value: unknown, name: string): string {
   if (typeof value === 'string') return value
-  throw new RecordError(`"${name}" must be a string`)
+  throw new RecordInputError(`"${name}" must be a string`)
 }
 
 function expectInteger(value: unknown, name: string): number {
   if (Number.isSafeInteger(value)) return value as number
-  throw new RecordError(`"${name}" must be an integer`)
+  throw new RecordInputError(`"${name}" must be an integer`)
 }
 
 function parseTimestamp(value: unknown): number | bigint {
@@ -166,7 +166,7 @@ function parseBytes(value: unknown, name: string): Uint8Array | null {
   if (value === null) return null
   if (typeof value === 'string') {
     if (value.isWellFormed()) return Buffer.from(value)
-    throw new RecordError(
+    throw new RecordInputError(
       `"${name}" contains an unpaired surrogate; write binary data as {"base64": "…"}`,
     )
   }
@@ -174,17 +174,17 @@ function parseBytes(value: unknown, name: string): Uint8Array | null {
   const { base64 } = value
   const bytes = Buffer.from(base64, 'base64')
   if (bytes.toString('base64').replace(/=+$/, '') === base64.replace(/=+$/, '')) return bytes
-  throw new RecordError(`"${name}" has invalid base64`)
+  throw new RecordInputError(`"${name}" has invalid base64`)
 }
 
 function parseHeaders(value: unknown): readonly ProducerHeader[] {
-  if (!Array.isArray(value)) throw new RecordError('"headers" must be an array')
+  if (!Array.isArray(value)) throw new RecordInputError('"headers" must be an array')
   return value.map((header: unknown) => {
     if (typeof header !== 'object' || header === null || !('key' in header)) {
-      throw new RecordError('a header must be an object with "key" and "value"')
+      throw new RecordInputError('a header must be an object with "key" and "value"')
     }
     const key = parseBytes(header.key, 'key')
-    if (key === null) throw new RecordError('a header has no key')
+    if (key === null) throw new RecordInputError('a header has no key')
     return { key, value: parseBytes('value' in header ? header.value : null, 'value') }
   })
 }

@@ -1,7 +1,7 @@
 import type { ProducerRecord } from '@samsa/client'
 import { InputBuffer } from './input-buffer.ts'
 import { parseJsonRecord } from './json-record.ts'
-import { RecordError } from './record-error.ts'
+import { RecordInputError } from './record-error.ts'
 
 const LINE_END = 10
 
@@ -12,7 +12,7 @@ export type CommonFields = Omit<ProducerRecord, 'value'>
 export interface RecordReader {
   /** A label for the record with this 1-based number in error messages, such as `line 3`. */
   nameOf(number: number): string
-  /** Appends the records that end in this chunk to `records`. Throws `RecordError` at the first invalid one. */
+  /** Appends the records that end in this chunk to `records`. Throws `RecordInputError` at the first invalid one. */
   push(chunk: Uint8Array, records: ProducerRecord[]): void
   /** Appends the record that the end of the input terminates, if there is one. */
   end(records: ProducerRecord[]): void
@@ -118,7 +118,7 @@ export function jsonParser(common: CommonFields, isAnyPartition: boolean): Parse
     const record = parseJsonRecord(piece)
     const topic = common.topic === '' ? record.topic : common.topic
     if (topic === undefined)
-      throw new RecordError('the record has no "topic" field, and no TOPIC argument was given')
+      throw new RecordInputError('the record has no "topic" field, and no TOPIC argument was given')
     return {
       topic,
       partition: isAnyPartition ? undefined : (common.partition ?? record.partition),

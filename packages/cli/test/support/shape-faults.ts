@@ -1,7 +1,11 @@
-import type { Shape } from '../../src/frame/shape.ts'
+import type { JsonShape } from '../../src/frame/shape.ts'
 
 /** Lists how a value differs from its documented shape: wrong types, missing fields and undocumented fields. */
-export function shapeFaults(shape: Shape<unknown>, value: unknown, path: string = '$'): string[] {
+export function shapeFaults(
+  shape: JsonShape<unknown>,
+  value: unknown,
+  path: string = '$',
+): string[] {
   if (value === null) return shape.isNullable === true ? [] : [`${path} is null`]
   switch (shape.type) {
     case 'list':

@@ -131,8 +131,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   joinGroup(request: JoinGroupRequest, client: GroupClient): Admission<JoinGroupResponse> {
     const { groupId, memberId, sessionTimeoutMs } = request
     const { sessionTimeoutMsMin, sessionTimeoutMsMax } = this.#config
-    const refusal = this.#validateGroupId(groupId)
-    if (refusal !== ErrorCode.NONE) return respondWith(joinErrorResponse(refusal, memberId))
+    const errorCode = this.#validateGroupId(groupId)
+    if (errorCode !== ErrorCode.NONE) return respondWith(joinErrorResponse(errorCode, memberId))
     if (sessionTimeoutMs < sessionTimeoutMsMin || sessionTimeoutMs > sessionTimeoutMsMax) {
       return respondWith(joinErrorResponse(ErrorCode.INVALID_SESSION_TIMEOUT, memberId))
     }
@@ -149,8 +149,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
 
   syncGroup(request: SyncGroupRequest): Admission<SyncGroupResponse> {
     const { groupId } = request
-    const refusal = this.#validateGroupId(groupId)
-    if (refusal !== ErrorCode.NONE) return respondWith(syncErrorResponse(refusal))
+    const errorCode = this.#validateGroupId(groupId)
+    if (errorCode !== ErrorCode.NONE) return respondWith(syncErrorResponse(errorCode))
     const waiter = new Completion<SyncGroupResponse>()
     const command = syncCommand(request, waiter)
     return this.#runtime.write(this.partitionFor(groupId), {
@@ -161,8 +161,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   }
 
   heartbeat({ groupId, memberId, groupInstanceId, generationId }: HeartbeatRequest): number {
-    const refusal = this.#validateGroupId(groupId)
-    if (refusal !== ErrorCode.NONE) return refusal
+    const groupIdError = this.#validateGroupId(groupId)
+    if (groupIdError !== ErrorCode.NONE) return groupIdError
     const shard = this.#runtime.shard(this.partitionFor(groupId))
     if (shard === undefined) return ErrorCode.NOT_COORDINATOR
     if (shard.isActive) {
@@ -174,8 +174,8 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   }
 
   leaveGroup(request: LeaveGroupRequest): Admission<LeaveGroupResponse> {
-    const refusal = this.#validateGroupId(request.groupId)
-    if (refusal !== ErrorCode.NONE) return respondWith(leaveGroupResponse({ errorCode: refusal }))
+    const errorCode = this.#validateGroupId(request.groupId)
+    if (errorCode !== ErrorCode.NONE) return respondWith(leaveGroupResponse({ errorCode }))
     return this.#runtime.write(this.partitionFor(request.groupId), {
       name: 'leaveGroup',
       decide: (shard) => shard.leave(request),
@@ -208,21 +208,21 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   ): MaybeCompletion<OffsetFetchResponseGroup> {
     const { groupId } = group
     const partition = this.partitionFor(groupId)
-    const refused = (errorCode: number): OffsetFetchResponseGroup =>
+    const errorResponse = (errorCode: number): OffsetFetchResponseGroup =>
       offsetFetchResponseGroup({ groupId, errorCode: toOffsetFetchError(errorCode) })
-    if (this.#isClosed) return refused(ErrorCode.COORDINATOR_NOT_AVAILABLE)
+    if (this.#isClosed) return errorResponse(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     if (!requireStable && !this.#mayHaveStaleOffsets(partition, groupId)) {
       return this.#runtime.read(
         partition,
         (shard, epoch) => fetchOffsets(shard, group, { epoch, requireStable }),
-        refused,
+        errorResponse,
       )
     }
     const view = { epoch: LATEST, requireStable }
     const { response } = this.#runtime.write(partition, {
       name: 'fetchOffsets',
       decide: (shard) => ({ records: [], response: fetchOffsets(shard, group, view) }),
-      errorResponse: refused,
+      errorResponse,
     })
     return response
   }
@@ -239,13 +239,14 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
 
   deleteOffsets(request: OffsetDeleteRequest): Admission<OffsetDeleteResponse> {
     const { groupId } = request
-    const refused = (errorCode: number): OffsetDeleteResponse => offsetDeleteResponse({ errorCode })
-    if (this.#isClosed) return respondWith(refused(ErrorCode.COORDINATOR_NOT_AVAILABLE))
-    if (groupId === '') return respondWith(refused(ErrorCode.INVALID_GROUP_ID))
+    const errorResponse = (errorCode: number): OffsetDeleteResponse =>
+      offsetDeleteResponse({ errorCode })
+    if (this.#isClosed) return respondWith(errorResponse(ErrorCode.COORDINATOR_NOT_AVAILABLE))
+    if (groupId === '') return respondWith(errorResponse(ErrorCode.INVALID_GROUP_ID))
     return this.#runtime.write(this.partitionFor(groupId), {
       name: 'deleteOffsets',
       decide: (shard) => deleteOffsets(shard, request),
-      errorResponse: (errorCode) => refused(toCoordinatorError(errorCode)),
+      errorResponse: (errorCode) => errorResponse(toCoordinatorError(errorCode)),
     })
   }
 
@@ -315,9 +316,9 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
  * NOT_COORDINATOR instead.
  */
 function toOffsetFetchError(errorCode: number): number {
-  const refusal = toCoordinatorError(errorCode)
+  const groupIdError = toCoordinatorError(errorCode)
   const isWriting = errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE
-  return isWriting && refusal === ErrorCode.COORDINATOR_NOT_AVAILABLE
+  return isWriting && groupIdError === ErrorCode.COORDINATOR_NOT_AVAILABLE
     ? ErrorCode.NOT_COORDINATOR
-    : refusal
+    : groupIdError
 }

@@ -172,11 +172,11 @@ export class CoordinatorRuntime<State extends ShardState> {
   read<Response>(
     partition: number,
     readState: (state: State, committedEpoch: number) => Response,
-    refused: (errorCode: number) => Response,
+    errorResponse: (errorCode: number) => Response,
   ): Response {
     const shard = this.shard(partition)
-    if (shard === undefined) return refused(ErrorCode.NOT_COORDINATOR)
-    if (!shard.isActive) return refused(shard.errorCode)
+    if (shard === undefined) return errorResponse(ErrorCode.NOT_COORDINATOR)
+    if (!shard.isActive) return errorResponse(shard.errorCode)
     return readState(shard.state, shard.registry.committedEpoch)
   }
 

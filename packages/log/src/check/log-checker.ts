@@ -1,5 +1,5 @@
 import type { ComputeTask, Timer } from '@samsa/base'
-import { StopSignal } from '../clean/stop-signal.ts'
+import { CleanerStopSignal } from '../clean/stop-signal.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { Log } from '../partition/log.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -19,7 +19,7 @@ export class LogChecker {
   readonly #environment: LogEnvironment
   readonly #logs: () => Iterable<Log>
   readonly #task: ComputeTask<CheckInput, CheckOutput>
-  readonly #signal: StopSignal
+  readonly #signal: CleanerStopSignal
   /** Wall-clock time of each segment's last check, or of its last write if it was never checked. */
   readonly #lastCheckedMs: WeakMap<Segment, number>
   #timer: Timer | undefined
@@ -29,7 +29,7 @@ export class LogChecker {
     this.#environment = environment
     this.#logs = logs
     this.#task = createCheckTask(environment)
-    this.#signal = new StopSignal(environment.clock)
+    this.#signal = new CleanerStopSignal(environment.clock)
     this.#lastCheckedMs = new WeakMap()
     this.#timer = undefined
     this.#running = undefined

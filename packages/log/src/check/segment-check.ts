@@ -1,5 +1,5 @@
 import { type ComputeTask, offset, type Offset } from '@samsa/base'
-import type { StopSignal } from '../clean/stop-signal.ts'
+import type { CleanerStopSignal } from '../clean/stop-signal.ts'
 import { transferred } from '../files/atomic-file.ts'
 import type { Log } from '../partition/log.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -18,7 +18,7 @@ export async function checkSegment(
   log: Log,
   segment: Segment,
   task: CheckTask,
-  signal: StopSignal,
+  signal: CleanerStopSignal,
 ): Promise<void> {
   const { core } = log
   const { environment } = core

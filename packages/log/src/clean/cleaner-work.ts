@@ -13,7 +13,7 @@ import { isTransientCleaningError } from './failures.ts'
 import { LogCleaning } from './log-cleaning.ts'
 import { OffsetMapBuffers } from './offset-map-buffers.ts'
 import { beginOffsetMap, offsetMapBytes } from './offset-map.ts'
-import { CleaningStopped, type StopSignal } from './stop-signal.ts'
+import { CleaningStopped, type CleanerStopSignal } from './stop-signal.ts'
 import { UncleanableLogs } from './uncleanable-logs.ts'
 
 /** What the log cleaner needs from the owner of the logs. */
@@ -125,7 +125,7 @@ export class CleanerWork {
     }
   }
 
-  async #cleanNow(part: CleanableRange, cleaner: number, signal: StopSignal): Promise<void> {
+  async #cleanNow(part: CleanableRange, cleaner: number, signal: CleanerStopSignal): Promise<void> {
     const { compute, random } = this.#environment
     const { dedupeBufferBytes, ioBufferBytes, threads, loadFactor } = this.#config()
     const { log, firstDirtyOffset, endOffset } = part

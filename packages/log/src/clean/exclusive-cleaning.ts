@@ -1,9 +1,9 @@
 import { assert, type Clock } from '@samsa/base'
-import { StopSignal } from './stop-signal.ts'
+import { CleanerStopSignal } from './stop-signal.ts'
 
 /** Ensures that at most one cleaning runs on a log, and lets other operations abort it. */
 export class ExclusiveCleaning {
-  #signal: StopSignal | undefined
+  #signal: CleanerStopSignal | undefined
   #ended: Promise<unknown>
   #pauses: number
 
@@ -21,12 +21,12 @@ export class ExclusiveCleaning {
     return !this.isRunning && this.#pauses === 0
   }
 
-  run<Result>(clock: Clock, work: (signal: StopSignal) => Promise<Result>): Promise<Result> {
+  run<Result>(clock: Clock, work: (signal: CleanerStopSignal) => Promise<Result>): Promise<Result> {
     assert(
       this.mayBegin,
       'a cleaning must not start while another is running or cleaning is paused',
     )
-    const signal = new StopSignal(clock)
+    const signal = new CleanerStopSignal(clock)
     this.#signal = signal
     const result = work(signal).finally(() => {
       this.#signal = undefined

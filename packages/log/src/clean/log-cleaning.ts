@@ -16,14 +16,14 @@ import { isTransientCleaningError } from './failures.ts'
 import { buildCleaningGroups } from './group-segments.ts'
 import { OffsetMap } from './offset-map.ts'
 import { type Chunk, type ChunkBuffers, chunkBuffers, SegmentChunks } from './segment-chunks.ts'
-import { CleaningStopped, type StopSignal } from './stop-signal.ts'
+import { CleaningStopped, type CleanerStopSignal } from './stop-signal.ts'
 
 /** The resources that a cleaning uses and the offset range to clean. */
 export interface CleaningOptions {
   readonly compute: Compute
   readonly tasks: CleanerTasks
   readonly throttle: ByteThrottle
-  readonly signal: StopSignal
+  readonly signal: CleanerStopSignal
   /** Memory of an empty offset map whose base offset is `firstDirtyOffset`. */
   readonly map: SharedArrayBuffer
   /** Bytes per read. A cleaning holds three read buffers and two write buffers of this size. */

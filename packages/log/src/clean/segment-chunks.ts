@@ -26,8 +26,8 @@ export interface Chunk {
 export type ChunkBuffers = [SharedArrayBuffer, SharedArrayBuffer, SharedArrayBuffer]
 
 export function chunkBuffers(chunkBytes: number): ChunkBuffers {
-  const make = (): SharedArrayBuffer => new SharedArrayBuffer(withActionBytes(chunkBytes))
-  return [make(), make(), make()]
+  const allocate = (): SharedArrayBuffer => new SharedArrayBuffer(withActionBytes(chunkBytes))
+  return [allocate(), allocate(), allocate()]
 }
 
 const withActionBytes = (bytes: number): number => bytes + Math.ceil(bytes / BATCH_BYTES_MIN)

@@ -6,7 +6,7 @@ export class CleaningStopped extends Error {
 }
 
 /** Signals long-running background work to stop, and interrupts its pauses. */
-export class StopSignal {
+export class CleanerStopSignal {
   readonly #clock: Clock
   #isStopped: boolean
   #wake: (() => void) | undefined

@@ -43,9 +43,10 @@ export function offlineError(
   cause: unknown,
 ): LogOfflineError {
   if (cause instanceof DiskError && cause.code === 'DISK_NOT_FOUND') {
-    const [, folder = '', rest] = /^\/([^/]+)(\/)?/.exec(cause.path.slice(directory.length)) ?? []
-    const isPartition = rest !== undefined || partitionOfDirectoryName(folder) !== undefined
-    return new LogDirectoryRemovedError(isPartition ? `${directory}/${folder}` : directory, {
+    const [, directoryName = '', rest] =
+      /^\/([^/]+)(\/)?/.exec(cause.path.slice(directory.length)) ?? []
+    const isPartition = rest !== undefined || partitionOfDirectoryName(directoryName) !== undefined
+    return new LogDirectoryRemovedError(isPartition ? `${directory}/${directoryName}` : directory, {
       cause,
     })
   }

@@ -19,7 +19,7 @@ export class FullDiskLog {
     this.#rejectedCount = 0
   }
 
-  refused(partition: string, path: string): void {
+  recordRejection(partition: string, path: string): void {
     this.#rejectedCount++
     if (!this.#throttle.take()) return
     const fields = { path, partition, refused: this.#rejectedCount }

@@ -45,8 +45,8 @@ export function kindOfFile(path: string): FileKind | undefined {
 /** Determines which kind of records a segment holds from the name of its partition directory. */
 export function contentOfFile(path: string): LogContent {
   const truncated = parseTruncatedFileName(fileNameOf(path))
-  const folder = truncated?.partition ?? path.split(/[/\\]/).at(-2) ?? ''
-  return contentOfTopic(partitionOfDirectoryName(folder)?.topic ?? '')
+  const directoryName = truncated?.partition ?? path.split(/[/\\]/).at(-2) ?? ''
+  return contentOfTopic(partitionOfDirectoryName(directoryName)?.topic ?? '')
 }
 
 /** Returns the base offset in a file's name, or 0 if the name has none. */

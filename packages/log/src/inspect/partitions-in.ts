@@ -22,18 +22,22 @@ export interface FoundPartitions {
  * Returns undefined for any other directory. Deleted and stray partitions are omitted. Rejects with `DiskError`.
  */
 export async function partitionsIn(disk: Disk, path: string): Promise<FoundPartitions | undefined> {
-  const folder = disk.absolutePath(path).replace(/(?<=.)\/+$/, '')
-  const names = await disk.list(folder)
-  const name = fileNameOf(folder)
+  const absolutePath = disk.absolutePath(path).replace(/(?<=.)\/+$/, '')
+  const names = await disk.list(absolutePath)
+  const name = fileNameOf(absolutePath)
   const hasLog = names.some((it) => offsetOfFileName(it, LOG_SUFFIX) >= 0)
   if (hasLog && partitionOfDirectoryName(name) !== undefined) {
-    return { directory: folder.slice(0, -name.length - 1) || '/', names: [name], isAll: false }
+    return {
+      directory: absolutePath.slice(0, -name.length - 1) || '/',
+      names: [name],
+      isAll: false,
+    }
   }
   const partitions: string[] = []
   for (const it of names) {
     if (partitionOfDirectoryName(it) === undefined) continue
-    if ((await listPartitionFiles(disk, `${folder}/${it}`)) !== undefined) partitions.push(it)
+    if ((await listPartitionFiles(disk, `${absolutePath}/${it}`)) !== undefined) partitions.push(it)
   }
   if (partitions.length === 0 && !names.includes(META_PROPERTIES_FILE)) return undefined
-  return { directory: folder, names: partitions, isAll: true }
+  return { directory: absolutePath, names: partitions, isAll: true }
 }

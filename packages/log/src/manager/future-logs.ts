@@ -26,12 +26,12 @@ export interface OldDirectory {
  */
 async function swapNames(
   { disk, random }: LogEnvironment,
-  folders: PartitionDirectories,
+  partitionDirectories: PartitionDirectories,
   log: Log,
   copy: Log,
 ): Promise<OldDirectory> {
   try {
-    await folders.promote(copy)
+    await partitionDirectories.promote(copy)
   } catch (error) {
     if (error instanceof LogPostponedError) throw error
     const { directory } = copy.core.identity
@@ -57,19 +57,19 @@ async function swapNames(
 /** Creates the future logs for moves between log directories, and later swaps them in or discards them. */
 export class FutureLogs {
   readonly #environment: LogEnvironment
-  readonly #folders: PartitionDirectories
+  readonly #partitionDirectories: PartitionDirectories
   readonly #owner: LogOwner
   /** Returns undefined until the log manager is started. */
   readonly #sources: () => LogSources | undefined
 
   constructor(
     environment: LogEnvironment,
-    folders: PartitionDirectories,
+    partitionDirectories: PartitionDirectories,
     owner: LogOwner,
     sources: () => LogSources | undefined,
   ) {
     this.#environment = environment
-    this.#folders = folders
+    this.#partitionDirectories = partitionDirectories
     this.#owner = owner
     this.#sources = sources
   }
@@ -79,22 +79,22 @@ export class FutureLogs {
    * `PartitionDirectories.withFreeName`.
    */
   async open(log: Log, directory: DirectoryState): Promise<Log> {
-    await this.#folders.purgeStaleCheckpoints(directory)
+    await this.#partitionDirectories.purgeStaleCheckpoints(directory)
     // Reject the move right away if the partition's name is taken there, because it could never complete.
-    await this.#folders.withFreeName(directory, log, () => Promise.resolve())
+    await this.#partitionDirectories.withFreeName(directory, log, () => Promise.resolve())
     // A power failure must not leave the future log without its source.
     await this.#environment.disk.syncDirectory(log.core.identity.directory.path)
     const { topic, partition, topicId, config, logStartOffset } = log
     const id = this.#environment.random.uuid()
-    const folder = suffixedDirectoryName(topic, partition, id, FUTURE_DIRECTORY_SUFFIX)
-    const spec = { topic, partition, topicId, config, folder }
+    const directoryName = suffixedDirectoryName(topic, partition, id, FUTURE_DIRECTORY_SUFFIX)
+    const spec = { topic, partition, topicId, config, directoryName }
     return openNewLog(this.#environment, directory, spec, this.#owner, logStartOffset)
   }
 
   /** Closes a future log that is no longer needed and schedules its deletion. */
   async drop(copy: Log): Promise<void> {
-    const path = await this.#folders.moveAside(copy, DELETE_DIRECTORY_SUFFIX)
-    this.#folders.removeLater(path, copy.config.fileDeleteDelayMs)
+    const path = await this.#partitionDirectories.moveAside(copy, DELETE_DIRECTORY_SUFFIX)
+    this.#partitionDirectories.removeLater(path, copy.config.fileDeleteDelayMs)
   }
 
   /**
@@ -123,8 +123,8 @@ export class FutureLogs {
       if (copy.topicId !== log.topicId) await copy.claim(log.topicId)
       // A crash may leave both partition directories, so each must be in the checkpoints of its log directory.
       await this.#writeCheckpoints(from)
-      await this.#folders.writeCheckpoints(copy.core.identity.directory)
-      left = await swapNames(this.#environment, this.#folders, log, copy)
+      await this.#partitionDirectories.writeCheckpoints(copy.core.identity.directory)
+      left = await swapNames(this.#environment, this.#partitionDirectories, log, copy)
       return true
     })
     if (retired === undefined || left === undefined) return false
@@ -137,7 +137,7 @@ export class FutureLogs {
     })
     if (left.failure === undefined) {
       for (const segment of retired) segment.moveTo(left.path)
-      this.#folders.removeLater(left.path, log.config.fileDeleteDelayMs, retired)
+      this.#partitionDirectories.removeLater(left.path, log.config.fileDeleteDelayMs, retired)
     } else failDirectory(from, `failed to remove ${name} from it`, left.failure)
     await this.#writeCheckpoints(from)
     await this.#writeCheckpoints(log.core.identity.directory)
@@ -149,6 +149,6 @@ export class FutureLogs {
    * retries.
    */
   async #writeCheckpoints(directory: DirectoryState): Promise<void> {
-    await this.#folders.writeCheckpoints(directory).catch(() => undefined)
+    await this.#partitionDirectories.writeCheckpoints(directory).catch(() => undefined)
   }
 }

@@ -53,7 +53,7 @@ export interface LoadedPartition {
 export interface LoadedDirectory {
   readonly state: DirectoryState
   readonly checkpoints: DirectoryCheckpoints
-  readonly folders: readonly LoadedPartition[]
+  readonly partitions: readonly LoadedPartition[]
   /** Names of the partition directories that were not loaded because they belong to another topic or broker. */
   readonly unassigned: readonly string[]
   readonly strays: readonly Stray[]
@@ -100,15 +100,15 @@ async function loadDirectory(
   const hasNewId =
     directory === target.metadataDirectory && assignments?.knows(directory.state.id) === false
   const wasRunning = names.includes(RUNNING_FILE)
-  const folders: LoadedPartition[] = []
-  await forEachConcurrently(toLoad, loadConcurrencyMax, async ({ folder, files, foundId }) => {
-    const { topic, partition } = folder
+  const partitions: LoadedPartition[] = []
+  await forEachConcurrently(toLoad, loadConcurrencyMax, async ({ parsedName, files, foundId }) => {
+    const { topic, partition } = parsedName
     const name = partitionName(topic, partition)
     const config = target.configOf(topic)
-    const spec = { topic, partition, topicId: ZERO_UUID, config, folder: folder.name }
+    const spec = { topic, partition, topicId: ZERO_UUID, config, directoryName: parsedName.name }
     // A clean shutdown checkpoints every partition that it closes. A partition without an entry was added
     // afterwards.
-    const wasHere = folder.isFuture || checkpoints.recoveryPoints.has(name)
+    const wasHere = parsedName.isFuture || checkpoints.recoveryPoints.has(name)
     const isReplicated = assignments?.byName(topic, partition)?.isOnlyReplica === false
     const hints = {
       files,
@@ -129,15 +129,15 @@ async function loadDirectory(
     const isListed = wasHere || checkpoints.highWatermarks.has(name)
     const hasUncheckedGaps =
       hints.contiguousFrom === undefined && log.recoveryPoint < log.core.segments.active.baseOffset
-    folders.push({
+    partitions.push({
       log,
-      isFuture: folder.isFuture,
+      isFuture: parsedName.isFuture,
       isImported: hasNewId || !isListed,
       hasUncheckedGaps,
     })
     progress.addLoaded()
   })
-  if (wasRunning && folders.some(({ hasUncheckedGaps }) => hasUncheckedGaps)) {
+  if (wasRunning && partitions.some(({ hasUncheckedGaps }) => hasUncheckedGaps)) {
     // `finishLoading` recreates the file once those logs are flushed.
     await unlinkIfThere(environment.disk, `${directory.path}/${RUNNING_FILE}`)
   }
@@ -146,11 +146,11 @@ async function loadDirectory(
   // Empty directories have no data to preserve.
   const unassigned = found
     .filter((it) => !loaded.has(it) && it.files.length > 0)
-    .map(({ folder, foundId = ZERO_UUID }) => ({ ...folder, topicId: foundId }))
+    .map(({ parsedName, foundId = ZERO_UUID }) => ({ ...parsedName, topicId: foundId }))
   return {
     state: directory.state,
     checkpoints,
-    folders,
+    partitions,
     unassigned: unassigned.map(({ name }) => name),
     strays: await collectStrays(environment, directory, names, unassigned, assignments),
     pendingDeletion: names
@@ -165,11 +165,11 @@ async function loadDirectory(
  */
 export async function finishLoading(
   { disk }: LogEnvironment,
-  { folders, state }: LoadedDirectory,
+  { partitions, state }: LoadedDirectory,
   checkpoints: Pick<PartitionDirectories, 'writeCheckpoints'>,
   openLogs: ReadonlySet<Log>,
 ): Promise<void> {
-  const unchecked = folders.filter(
+  const unchecked = partitions.filter(
     ({ log, hasUncheckedGaps }) => hasUncheckedGaps && openLogs.has(log),
   )
   try {
@@ -183,7 +183,7 @@ export async function finishLoading(
 }
 
 interface FoundPartition {
-  readonly folder: PartitionDirectory
+  readonly parsedName: PartitionDirectory
   readonly files: readonly string[]
   /** Topic ID in the directory: zero if it has none, undefined if it was not read. */
   readonly foundId: Uuid | undefined
@@ -197,15 +197,21 @@ async function findPartitionDirectories(
   areIdsWanted: boolean,
 ): Promise<readonly FoundPartition[]> {
   const found: FoundPartition[] = []
-  const folders = names.map(parsePartitionDirectory).filter((folder) => folder !== undefined)
-  await forEachConcurrently(folders, environment.limits.loadConcurrencyMax, async (folder) => {
-    if (folder.topic === CLUSTER_METADATA) return
-    const at = `${path}/${folder.name}`
-    const files = await listPartitionFiles(environment.disk, at)
-    if (files === undefined) return
-    const foundId = areIdsWanted ? await readTopicId(environment, at) : undefined
-    found.push({ folder, files, foundId })
-  })
+  const partitions = names
+    .map(parsePartitionDirectory)
+    .filter((parsedName) => parsedName !== undefined)
+  await forEachConcurrently(
+    partitions,
+    environment.limits.loadConcurrencyMax,
+    async (parsedName) => {
+      if (parsedName.topic === CLUSTER_METADATA) return
+      const at = `${path}/${parsedName.name}`
+      const files = await listPartitionFiles(environment.disk, at)
+      if (files === undefined) return
+      const foundId = areIdsWanted ? await readTopicId(environment, at) : undefined
+      found.push({ parsedName, files, foundId })
+    },
+  )
   return found
 }
 
@@ -214,9 +220,9 @@ async function findPartitionDirectories(
  * name.
  */
 function isAssigned(
-  { folder, foundId }: FoundPartition,
+  { parsedName, foundId }: FoundPartition,
   assignments: PartitionAssignments,
 ): boolean {
-  const assigned = assignments.byName(folder.topic, folder.partition)
+  const assigned = assignments.byName(parsedName.topic, parsedName.partition)
   return assigned !== undefined && (foundId === ZERO_UUID || foundId === assigned.topicId)
 }

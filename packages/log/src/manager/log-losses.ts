@@ -14,10 +14,12 @@ export function findLosses(
   logs: PartitionMap,
   partitions: Iterable<AssignedPartition>,
 ): readonly LogLoss[] {
-  const directories = loaded.map(({ checkpoints, folders, state, unassigned }) => {
-    const names = new Set([...unassigned, ...folders.map(({ log }) => log.name)])
-    return { checkpoints, names, state }
-  })
+  const directories = loaded.map(
+    ({ checkpoints, partitions: partitionDirectories, state, unassigned }) => {
+      const names = new Set([...unassigned, ...partitionDirectories.map(({ log }) => log.name)])
+      return { checkpoints, names, state }
+    },
+  )
   const losses: LogLoss[] = []
   for (const { topic, partition } of partitions) {
     const name = partitionName(topic, partition)
@@ -42,8 +44,10 @@ export async function resetCleanerCheckpoints(
   loaded: readonly LoadedDirectory[],
   openLogs: ReadonlySet<Log>,
 ): Promise<void> {
-  for (const { checkpoints, folders, state } of loaded) {
-    for (const { log } of folders.filter((folder) => openLogs.has(folder.log))) {
+  for (const { checkpoints, partitions: partitionDirectories, state } of loaded) {
+    for (const { log } of partitionDirectories.filter((directoryName) =>
+      openLogs.has(directoryName.log),
+    )) {
       const { firstDirtyOffset, logEndOffset, logStartOffset } = log
       const isPastEnd = firstDirtyOffset > logEndOffset
       const mayBeBackup =

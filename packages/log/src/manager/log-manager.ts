@@ -77,7 +77,7 @@ export class LocalLogManager implements LogManager, LogOwner {
   readonly #creating: Map<string, Promise<Log>>
   /** Partitions whose directories are being renamed. The name is free once the promise resolves. */
   readonly #leaving: Map<string, Promise<void>>
-  readonly #folders: PartitionDirectories
+  readonly #partitionDirectories: PartitionDirectories
   readonly #newLogs: NewLogs
   readonly #futureLogs: FutureLogs
   readonly #moves: ReplicaMoves
@@ -132,15 +132,24 @@ export class LocalLogManager implements LogManager, LogOwner {
           firstDirtyOffsets: () => this.#offsets(directory, knownFirstDirtyOffset),
         }),
     )
-    this.#folders = new PartitionDirectories(environment, this.#files)
-    this.#newLogs = new NewLogs(environment, directories, this.#folders, this)
-    this.#futureLogs = new FutureLogs(environment, this.#folders, this, () => this.#sources)
+    this.#partitionDirectories = new PartitionDirectories(environment, this.#files)
+    this.#newLogs = new NewLogs(environment, directories, this.#partitionDirectories, this)
+    this.#futureLogs = new FutureLogs(
+      environment,
+      this.#partitionDirectories,
+      this,
+      () => this.#sources,
+    )
     this.#moves = new ReplicaMoves(environment, this.#futureLogs, {
       movesMax: options.movesMax ?? directories.length,
       ...defaultLiveLogLimits,
       ...options.liveLimits,
     })
-    const parts = { folders: this.#folders, futureLogs: this.#futureLogs, moves: this.#moves }
+    const parts = {
+      partitionDirectories: this.#partitionDirectories,
+      futureLogs: this.#futureLogs,
+      moves: this.#moves,
+    }
     this.#replicas = new ReplicaResolver({ environment, directories, logs: this.#logs, ...parts })
     for (const directory of new Set([...directories, metadata])) this.#watch(directory, options)
   }
@@ -220,7 +229,8 @@ export class LocalLogManager implements LogManager, LogOwner {
     await shortage.withRetries('', () => this.#settle(loaded, assignments))
     const { fileDeleteDelayMs } = configOf('')
     for (const { pendingDeletion } of loaded) {
-      for (const path of pendingDeletion) this.#folders.removeLater(path, fileDeleteDelayMs)
+      for (const path of pendingDeletion)
+        this.#partitionDirectories.removeLater(path, fileDeleteDelayMs)
     }
     this.#environment.logger.log('info', 'logs loaded', {
       partitions: progress.loaded,
@@ -241,14 +251,14 @@ export class LocalLogManager implements LogManager, LogOwner {
     logLosses(this.#environment.logger, this.lossesAtLoad)
     for (const { state, checkpoints } of loaded) {
       await runOrFailDirectory(state, () =>
-        this.#folders.purgeAbsentPartitions(state, checkpoints, this.#all()),
+        this.#partitionDirectories.purgeAbsentPartitions(state, checkpoints, this.#all()),
       )
     }
     const open = new Set(this.#all())
     await resetCleanerCheckpoints(loaded, open)
     for (const directory of loaded) {
       const finish = (): Promise<void> =>
-        finishLoading(this.#environment, directory, this.#folders, open)
+        finishLoading(this.#environment, directory, this.#partitionDirectories, open)
       await runOrFailDirectory(directory.state, finish)
     }
   }
@@ -333,7 +343,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     const log = this.#logs.get(topic, partition)
     if (log === undefined) return
     const path = await this.#removeLog(log, DELETE_DIRECTORY_SUFFIX)
-    this.#folders.removeLater(path, log.config.fileDeleteDelayMs)
+    this.#partitionDirectories.removeLater(path, log.config.fileDeleteDelayMs)
   }
 
   async moveStrayAside(topic: string, partition: number): Promise<void> {
@@ -356,7 +366,9 @@ export class LocalLogManager implements LogManager, LogOwner {
   async #removeLog(log: Log, suffix: PartitionDirectorySuffix): Promise<string> {
     const { name, topic, partition } = log
     this.#logs.delete(topic, partition)
-    const leaving = this.#moves.cancel(name).then(() => this.#folders.moveAside(log, suffix))
+    const leaving = this.#moves
+      .cancel(name)
+      .then(() => this.#partitionDirectories.moveAside(log, suffix))
     this.#leaving.set(
       name,
       leaving.then(
@@ -443,19 +455,21 @@ export class LocalLogManager implements LogManager, LogOwner {
   }
 
   async checkpointStartOffset(log: Log): Promise<void> {
-    await this.#folders.filesOf(log.core.identity.directory)?.write('logStartOffsets')
+    await this.#partitionDirectories.filesOf(log.core.identity.directory)?.write('logStartOffsets')
   }
 
   async checkpointRecoveryPoint(log: Log): Promise<void> {
-    await this.#folders.filesOf(log.core.identity.directory)?.write('recoveryPoints')
+    await this.#partitionDirectories.filesOf(log.core.identity.directory)?.write('recoveryPoints')
   }
 
   async checkpointHighWatermark(log: Log): Promise<void> {
-    await this.#folders.filesOf(log.core.identity.directory)?.write('highWatermarks')
+    await this.#partitionDirectories.filesOf(log.core.identity.directory)?.write('highWatermarks')
   }
 
   async checkpointFirstDirtyOffset(log: Log): Promise<void> {
-    await this.#folders.filesOf(log.core.identity.directory)?.write('firstDirtyOffsets')
+    await this.#partitionDirectories
+      .filesOf(log.core.identity.directory)
+      ?.write('firstDirtyOffsets')
   }
 
   *#offsets(

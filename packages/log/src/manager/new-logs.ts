@@ -12,19 +12,19 @@ import type { PartitionSpec } from './open-partition-log.ts'
 export class NewLogs {
   readonly #environment: LogEnvironment
   readonly #directories: readonly OpenDirectory[]
-  readonly #folders: PartitionDirectories
+  readonly #partitionDirectories: PartitionDirectories
   readonly #owner: LogOwner
   readonly #choice: LogDirectoryChooser
 
   constructor(
     environment: LogEnvironment,
     directories: readonly OpenDirectory[],
-    folders: PartitionDirectories,
+    partitionDirectories: PartitionDirectories,
     owner: LogOwner,
   ) {
     this.#environment = environment
     this.#directories = directories
-    this.#folders = folders
+    this.#partitionDirectories = partitionDirectories
     this.#owner = owner
     this.#choice = new LogDirectoryChooser(directories)
   }
@@ -50,8 +50,8 @@ export class NewLogs {
     for (;;) {
       const directory = this.#choice.take(logs(), directoryId, taken)
       try {
-        await this.#folders.purgeStaleCheckpoints(directory.state)
-        return await this.#folders.withFreeName(directory.state, spec, () =>
+        await this.#partitionDirectories.purgeStaleCheckpoints(directory.state)
+        return await this.#partitionDirectories.withFreeName(directory.state, spec, () =>
           openNewLog(this.#environment, directory.state, spec, this.#owner),
         )
       } catch (error) {

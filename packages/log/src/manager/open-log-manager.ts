@@ -22,7 +22,7 @@ export async function openLogManager(options: LogManagerOptions): Promise<LogMan
   let metadata: OpenDirectory | undefined
   try {
     for (const path of directories) {
-      const missingId = options.away?.get(path)
+      const missingId = options.missingDirectories?.get(path)
       if (path === metadataDirectory) open.push(await openDirectory(environment, path, owner))
       else if (missingId === undefined) open.push(await openOrMarkOffline(environment, path, owner))
       else open.push(createMissingDirectory(environment, path, missingId, owner))

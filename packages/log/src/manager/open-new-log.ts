@@ -25,6 +25,10 @@ export async function openNewLog(
   try {
     return await openInDirectory(environment, directory, { ...spec, isAbsent: true }, hints, owner)
   } catch (error) {
-    throw toCreateLogError(directory, spec.folder ?? `${spec.topic}-${spec.partition}`, error)
+    throw toCreateLogError(
+      directory,
+      spec.directoryName ?? `${spec.topic}-${spec.partition}`,
+      error,
+    )
   }
 }

@@ -27,7 +27,7 @@ export interface PartitionSpec {
   readonly topicId: Uuid
   readonly config: LogConfig
   /** Name of the partition directory. Defaults to `topic-partition`. */
-  readonly folder?: string
+  readonly directoryName?: string
   /** The topic ID in `partition.metadata`, if the caller has already read it; zero if there is none. */
   readonly foundId?: Uuid
   /** Set if the caller knows that the partition directory does not exist. */
@@ -47,7 +47,7 @@ export async function openInDirectory(
 ): Promise<Log> {
   const { topic, partition, config } = spec
   const name = partitionName(topic, partition)
-  const path = `${directory.path}/${spec.folder ?? name}`
+  const path = `${directory.path}/${spec.directoryName ?? name}`
   // The metadata log always waits for file descriptors, because the quorum does not retry and stops the node on an
   // error.
   if (spec.topicId === METADATA_TOPIC_ID) environment.shortage.alwaysRetry(`${path}/`)

@@ -26,7 +26,7 @@ import { decideReplica, type ReplicaDecision, type ReplicaFacts } from './replic
 export interface ReplicaResolverOptions {
   readonly environment: LogEnvironment
   readonly directories: readonly OpenDirectory[]
-  readonly folders: PartitionDirectories
+  readonly partitionDirectories: PartitionDirectories
   readonly futureLogs: FutureLogs
   readonly moves: ReplicaMoves
   readonly logs: PartitionMap
@@ -35,7 +35,7 @@ export interface ReplicaResolverOptions {
 /** The directories of one partition, across all log directories. */
 interface FoundReplica {
   readonly assigned: AssignedPartition
-  readonly folders: readonly LoadedPartition[]
+  readonly partitionDirectories: readonly LoadedPartition[]
   /** Paths of the partition's stray directories. */
   readonly strays: readonly string[]
 }
@@ -64,19 +64,20 @@ export class ReplicaResolver {
     assignments: PartitionAssignments | undefined,
   ): Promise<void> {
     this.#assignments = assignments
-    const folders = Map.groupBy(
-      loaded.flatMap((directory) => directory.folders),
+    const partitionDirectories = Map.groupBy(
+      loaded.flatMap((directory) => directory.partitions),
       ({ log }) => log.name,
     )
     const strays = loaded.flatMap((directory) => directory.strays)
     const straysById = Map.groupBy(strays, ({ topicId, partition }) => `${topicId} ${partition}`)
     const partitions =
-      assignments?.all() ?? [...folders.values()].map(([one]) => withoutAssignment(one!.log))
+      assignments?.all() ??
+      [...partitionDirectories.values()].map(([one]) => withoutAssignment(one!.log))
     for (const assigned of partitions) {
       const { topic, topicId, partition } = assigned
       await this.#settleAtStart({
         assigned,
-        folders: folders.get(partitionName(topic, partition)) ?? [],
+        partitionDirectories: partitionDirectories.get(partitionName(topic, partition)) ?? [],
         strays: straysById.get(`${topicId} ${partition}`)?.map(({ path }) => path) ?? [],
       })
     }
@@ -84,13 +85,13 @@ export class ReplicaResolver {
 
   async #settleAtStart(found: FoundReplica): Promise<void> {
     const { logger } = this.#options.environment
-    const { assigned, folders, strays } = found
+    const { assigned, partitionDirectories, strays } = found
     const partition = nameOf(assigned)
     const decision = await this.#apply(found)
     if (decision !== undefined) {
       this.#withheld.set(partition, { ...found, decision })
       // An unavailable log directory is logged once, not for each of its partitions.
-      if (folders.length === 0 && !this.#isUnexpected(assigned, decision)) return
+      if (partitionDirectories.length === 0 && !this.#isUnexpected(assigned, decision)) return
       logger.log('error', this.#errorOf(found, decision).message, { partition })
     } else if (strays.length > 0 && assigned.isOnlyReplica) {
       const message =
@@ -119,7 +120,7 @@ export class ReplicaResolver {
     const withheld = this.#withheld.get(name)
     const assigned = { ...wanted, directoryId, isOnlyReplica: false, ...withheld?.assigned }
     const found = {
-      folders: [],
+      partitionDirectories: [],
       strays: [],
       ...withheld,
       assigned: { ...assigned, isHeldElsewhere },
@@ -131,9 +132,9 @@ export class ReplicaResolver {
 
   /** Stops tracking an offline replica and returns its logs. */
   release(name: string): readonly Log[] {
-    const folders = this.#withheld.get(name)?.folders ?? []
+    const partitionDirectories = this.#withheld.get(name)?.partitionDirectories ?? []
     this.#withheld.delete(name)
-    return folders.map(({ log }) => log)
+    return partitionDirectories.map(({ log }) => log)
   }
 
   /**
@@ -146,7 +147,8 @@ export class ReplicaResolver {
   }
 
   *withheldLogs(): Generator<Log> {
-    for (const { folders } of this.#withheld.values()) for (const { log } of folders) yield log
+    for (const { partitionDirectories } of this.#withheld.values())
+      for (const { log } of partitionDirectories) yield log
   }
 
   *withheld(): Generator<WithheldReplica> {
@@ -179,14 +181,18 @@ export class ReplicaResolver {
   }
 
   /** Decides and acts. If the replica stays offline, no directory is changed and the decision is returned. */
-  async #apply({ assigned, folders, strays }: FoundReplica): Promise<Offline | undefined> {
-    const logs = folders.filter(({ isFuture }) => !isFuture).map(({ log }) => log)
-    const futures = folders.filter(({ isFuture }) => isFuture).map(({ log }) => log)
+  async #apply({
+    assigned,
+    partitionDirectories,
+    strays,
+  }: FoundReplica): Promise<Offline | undefined> {
+    const logs = partitionDirectories.filter(({ isFuture }) => !isFuture).map(({ log }) => log)
+    const futures = partitionDirectories.filter(({ isFuture }) => isFuture).map(({ log }) => log)
     const decision = decideReplica({
       ...assigned,
       logs,
       futures,
-      imported: folders.filter(({ isImported }) => isImported).map(({ log }) => log),
+      imported: partitionDirectories.filter(({ isImported }) => isImported).map(({ log }) => log),
       hasStray: strays.length > 0,
       directories: this.#directories(assigned),
     })
@@ -209,10 +215,12 @@ export class ReplicaResolver {
 
   /** Returns false if the partition's name is taken by something else. */
   async #promote(future: Log): Promise<boolean> {
-    const { environment, folders } = this.#options
+    const { environment, partitionDirectories } = this.#options
     const { path } = future
     try {
-      await runOrFailDirectory(future.core.identity.directory, () => folders.promote(future))
+      await runOrFailDirectory(future.core.identity.directory, () =>
+        partitionDirectories.promote(future),
+      )
     } catch (error) {
       if (error instanceof LogPathOccupiedError) return false
       throw error
@@ -226,10 +234,10 @@ export class ReplicaResolver {
   }
 
   async #setAside(log: Log): Promise<void> {
-    const { environment, folders } = this.#options
+    const { environment, partitionDirectories } = this.#options
     const { name: partition, path } = log
     await runOrFailDirectory(log.core.identity.directory, async () => {
-      const to = await folders.moveAside(log, STRAY_DIRECTORY_SUFFIX)
+      const to = await partitionDirectories.moveAside(log, STRAY_DIRECTORY_SUFFIX)
       const message =
         'renamed a partition directory that is not the current replica to a stray; its data is kept'
       environment.logger.log('warn', message, { partition, path, to })
@@ -245,11 +253,11 @@ export class ReplicaResolver {
     moves.begin(log, future)
   }
 
-  #errorOf({ assigned, folders, strays }: FoundReplica, decision: Offline): Error {
+  #errorOf({ assigned, partitionDirectories, strays }: FoundReplica, decision: Offline): Error {
     const name = nameOf(assigned)
-    const logs = folders.filter(({ isFuture }) => !isFuture).map(({ log }) => log)
+    const logs = partitionDirectories.filter(({ isFuture }) => !isFuture).map(({ log }) => log)
     if (decision.outcome === 'rivals') return new LogDuplicateDirectoriesError(name, logs)
-    const paths = [...folders.map(({ log }) => log.path), ...strays]
+    const paths = [...partitionDirectories.map(({ log }) => log.path), ...strays]
     if (decision.outcome === 'leftover') return PartitionDirectoryMissingError.leftover(name, paths)
     const { directoryId } = decision
     const failed = this.#options.directories.find(

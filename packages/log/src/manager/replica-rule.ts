@@ -76,7 +76,7 @@ export function decideReplica<Log extends Candidate>(
     return isBehind ? { outcome: 'rivals' } : { outcome: 'use', log: named }
   }
   const [log] = logs
-  if (log === undefined) return decideWithoutFolder(facts)
+  if (log === undefined) return decideWithoutDirectory(facts)
   if (logs.length > 1) return { outcome: isHeldElsewhere ? 'create' : 'rivals' }
   const isAway =
     !isReservedDirectory(directoryId) &&
@@ -85,7 +85,7 @@ export function decideReplica<Log extends Candidate>(
   return mayBeStale ? { outcome: 'away', directoryId } : { outcome: 'use', log }
 }
 
-function decideWithoutFolder<Log extends Candidate>(
+function decideWithoutDirectory<Log extends Candidate>(
   facts: ReplicaFacts<Log>,
 ): ReplicaDecision<Log> {
   const { directories, directoryId, futures } = facts

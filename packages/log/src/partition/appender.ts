@@ -174,7 +174,7 @@ export class Appender implements TurnJob {
   #rejectQueued(what: string, error: unknown): void {
     const { environment, identity } = this.#core
     const isFull = isFullDisk(error) || error instanceof LogDiskFullError
-    if (isFull) environment.fullDisks.refused(identity.name, identity.directory.path)
+    if (isFull) environment.fullDisks.recordRejection(identity.name, identity.directory.path)
     // `FileShortage` has already logged that file descriptors ran out.
     else if (!(error instanceof LogTooManyFilesError)) {
       environment.logger.log('warn', what, { partition: identity.name, error })
@@ -226,7 +226,8 @@ export class Appender implements TurnJob {
    */
   async #undo(plan: AppendPlan, cause: DiskError): Promise<void> {
     const { environment, segment, identity } = this.#core
-    if (isFullDisk(cause)) environment.fullDisks.refused(identity.name, identity.directory.path)
+    if (isFullDisk(cause))
+      environment.fullDisks.recordRejection(identity.name, identity.directory.path)
     else environment.logger.log('warn', 'append failed', { partition: identity.name, error: cause })
     try {
       const descriptor = await this.#core.withRetries(() =>

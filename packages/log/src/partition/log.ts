@@ -16,7 +16,7 @@ import { LogRepair } from '../repair/log-repair.ts'
 import { writePartitionMetadata } from '../meta/partition-metadata.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { ExclusiveCleaning } from '../clean/exclusive-cleaning.ts'
-import type { StopSignal } from '../clean/stop-signal.ts'
+import type { CleanerStopSignal } from '../clean/stop-signal.ts'
 import { rebuildIndexes } from '../recovery/recover-segment.ts'
 import type {
   ActiveProducer,
@@ -38,7 +38,7 @@ import type { DirectoryMember } from './directory-state.ts'
 import { Flusher } from './flusher.ts'
 import { type LoadedLog, LogCore, type LogIdentity } from './log-core.ts'
 import { findMaxTimestamp, findOffsetForTimestamp } from './timestamp-lookup.ts'
-import { Reader } from './reader.ts'
+import { LogReader } from './reader.ts'
 import { replaceSegments } from './replace-segments.ts'
 import { countDeletable, dropFirstSegments, STEP_SEGMENTS } from './retention.ts'
 import { rollSegment } from './roll.ts'
@@ -83,7 +83,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   hasLostCleanedRecords = false
   readonly #owner: LogOwner
   readonly #appender: Appender
-  readonly #reader: Reader
+  readonly #reader: LogReader
   readonly #serial: SerialExecutor
   readonly #flusher: Flusher
   #listener: LogListener | undefined
@@ -102,7 +102,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     this.#serial = new SerialExecutor()
     this.#flusher = new Flusher(this.core, this.#serial)
     this.#appender = new Appender(this)
-    this.#reader = new Reader(this.core)
+    this.#reader = new LogReader(this.core)
     this.#listener = undefined
     this.#isFlushScheduled = false
     this.#cleaning = new ExclusiveCleaning()
@@ -358,7 +358,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
    * Runs a cleaning, one at a time. A cleaning only reads closed segments until it calls `replaceSegments`, so
    * appends and reads continue. Truncation and closing abort it and wait for it.
    */
-  clean<Result>(work: (signal: StopSignal) => Promise<Result>): Promise<Result> {
+  clean<Result>(work: (signal: CleanerStopSignal) => Promise<Result>): Promise<Result> {
     return this.#cleaning.run(this.core.environment.clock, work)
   }
 

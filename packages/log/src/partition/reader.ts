@@ -21,7 +21,7 @@ import { makeReadable } from './segment-readiness.ts'
  * and finally the index. A sequential reader costs one file read per call. A seek costs one more, of one index
  * interval.
  */
-export class Reader {
+export class LogReader {
   readonly core: LogCore
 
   constructor(core: LogCore) {
@@ -143,7 +143,7 @@ function isOpen(segment: Segment): boolean {
 
 /** One read of a segment's file. If the first batch is larger than the requested size, a second read is needed. */
 class FileRead {
-  readonly #reader: Reader
+  readonly #reader: LogReader
   readonly #core: LogCore
   readonly #segment: Segment
   readonly #position: number
@@ -154,7 +154,7 @@ class FileRead {
   #lease: Lease | undefined
 
   constructor(
-    reader: Reader,
+    reader: LogReader,
     segment: Segment,
     position: number,
     startOffset: Offset,

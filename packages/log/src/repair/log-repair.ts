@@ -1,7 +1,7 @@
 import { NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { type BatchView, BatchWalker } from '@samsa/protocol'
 import { CleanedSegment } from '../clean/cleaned-segment.ts'
-import { CleaningStopped, type StopSignal } from '../clean/stop-signal.ts'
+import { CleaningStopped, type CleanerStopSignal } from '../clean/stop-signal.ts'
 import { LogRepairError } from '../errors.ts'
 import type { LogCore } from '../partition/log-core.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -32,7 +32,7 @@ export interface RepairableLog {
  */
 export class LogRepair {
   readonly #log: RepairableLog
-  readonly #signal: StopSignal
+  readonly #signal: CleanerStopSignal
   readonly #old: readonly Segment[]
   readonly #endOffset: Offset
   /** The replacement for each segment in `#old` that the copy has reached. */
@@ -42,7 +42,7 @@ export class LogRepair {
   /** The lowest `delete.retention.ms` since the copy started. */
   #deleteRetentionMs: number
 
-  constructor(log: RepairableLog, signal: StopSignal) {
+  constructor(log: RepairableLog, signal: CleanerStopSignal) {
     const { segments } = log.core
     this.#log = log
     this.#signal = signal

@@ -15,7 +15,7 @@ import {
 import { RECOVERING } from '../image/unclean-elections.ts'
 import {
   elect,
-  type Election,
+  type PartitionElection,
   type ElectionContext,
   type ElectionTargetState as ElectionTargets,
 } from './partition-election.ts'
@@ -90,7 +90,7 @@ function setLeader(
   record: PartitionChangeRecord,
   { partition }: PartitionChange,
   targets: Targets,
-  { leader, isUnclean }: Election,
+  { leader, isUnclean }: PartitionElection,
 ): void {
   record.leader = leader
   if (targets.eligible.includes(leader)) {

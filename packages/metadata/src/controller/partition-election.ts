@@ -26,7 +26,7 @@ export interface ElectionTargetState {
   eligible: readonly NodeId[]
 }
 
-export interface Election {
+export interface PartitionElection {
   /** −1 if no replica can lead. */
   readonly leader: NodeId
   readonly isUnclean: boolean
@@ -38,7 +38,7 @@ export interface Election {
  * Apache Kafka's: the last known leader, then any replica if unclean election is enabled. A preferred leader
  * election tries the first replica before all others.
  */
-export function elect(context: ElectionContext, targets: ElectionTargetState): Election {
+export function elect(context: ElectionContext, targets: ElectionTargetState): PartitionElection {
   const { leader } = context.partition
   const pool = targets.isr.length > 0 ? targets.isr : targets.eligible
   const mayLead = (id: NodeId): boolean => pool.includes(id) && context.isAcceptableLeader(id)

@@ -27,9 +27,9 @@ export function describeClientQuotas(
   { clientQuotas }: Pick<MetadataImage, 'clientQuotas'>,
   filter: DescribeClientQuotasRequest,
 ): DescribeClientQuotasResponse {
-  const refusal = validateFilter(filter.components)
-  if (refusal !== null) {
-    const { errorCode, message } = refusal
+  const apiError = validateFilter(filter.components)
+  if (apiError !== null) {
+    const { errorCode, message } = apiError
     return describeClientQuotasResponse({ errorCode, errorMessage: message, entries: null })
   }
   const found = clientQuotas.values().filter(({ entity }) => matches(entity, filter))
@@ -63,8 +63,8 @@ function validateFilter(components: readonly Component[]): ApiError | null {
       return invalidRequest(`Entity type ${entityType} cannot appear more than once in the filter.`)
     }
     types.add(entityType)
-    const refusal = validateComponent(component)
-    if (refusal !== null) return refusal
+    const apiError = validateComponent(component)
+    if (apiError !== null) return apiError
   }
   if (!types.has('ip') || types.size === 1) return null
   return invalidRequest(

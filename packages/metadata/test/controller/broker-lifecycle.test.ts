@@ -53,7 +53,7 @@ function register(bench: ControllerBench, brokerId: number, incarnation: number)
     logDirs: directoriesOf(brokerId),
   })
   const input = { request, clusterId: CLUSTER_ID, toleratesFeatures: false }
-  return bench.run(brokerRegistration(input)).refusal?.errorCode ?? ErrorCode.NONE
+  return bench.run(brokerRegistration(input)).apiError?.errorCode ?? ErrorCode.NONE
 }
 
 /** Assigns all of the broker's replicas to one directory, which may have failed. */

@@ -125,7 +125,7 @@ export class Dispatcher<Services extends DispatcherServices> {
         active.connection.warnRejected(error.message, active.frameBytes)
         return active.close(error.message)
       }
-      const errorResponse = handler.api.refusal(ErrorCode.INVALID_REQUEST, version)
+      const errorResponse = handler.api.errorResponse(ErrorCode.INVALID_REQUEST, version)
       return this.#rejectUndecoded(active, errorResponse, startedMs)
     }
     if (quotas === undefined) return this.#route(active, request)

@@ -46,7 +46,7 @@ export class InnerRequests<Services> {
   }
 
   /** Runs a request in its newest version. Resolves with undefined if the API is not served or gives no response. */
-  ask<Request, Response>(
+  send<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
     from: ConnectionInfo,

@@ -183,7 +183,7 @@ class SaslAuthenticator implements Authenticator {
     const { header } = request
     if (request.kind === 'authenticate')
       return this.#evaluate({ exchange, slot, header }, request.token)
-    const errorResponse = header.api.refusal(ErrorCode.ILLEGAL_SASL_STATE, header.version)
+    const errorResponse = header.api.errorResponse(ErrorCode.ILLEGAL_SASL_STATE, header.version)
     const reason =
       exchange.server.pendingFailure?.() ?? `received ${header.api.name} during SASL authentication`
     this.#fail(reason, slot, responseTo(header, errorResponse))

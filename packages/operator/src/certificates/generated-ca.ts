@@ -95,9 +95,9 @@ function isRequested(secret: Secret | undefined, request: string): boolean {
 }
 
 /** Builds the two Secrets of a CA: first the key's, then the certificate's. */
-export function buildCaSecrets(input: CertificateInput, authority: ClusterCa): Secret[] {
+export function buildCaSecrets(input: CertificateInput, ca: ClusterCa): Secret[] {
   const { plan, secrets } = input
-  const { role, identity, keyGeneration, certGeneration } = authority
+  const { role, identity, keyGeneration, certGeneration } = ca
   const isOwned = plan.spec[`${role}Ca`]?.generateSecretOwnerReference ?? true
   const secretOf = (name: string, request: string, annotations: Labels, data: Labels): Secret => {
     const live = secrets.get(name)
@@ -136,22 +136,16 @@ export function buildCaSecrets(input: CertificateInput, authority: ClusterCa): S
       caCertSecretName(plan.name, role),
       annotation.forceRenew,
       { [annotation.caCertGeneration]: String(certGeneration) },
-      certificateData(input, authority),
+      certificateData(input, ca),
     ),
   ]
 }
 
-function certificateData(
-  { plan, secrets, random }: CertificateInput,
-  authority: ClusterCa,
-): Labels {
-  const files = new Map([
-    ['ca.crt', String(authority.certificate)],
-    ...retiredFiles(authority.retired),
-  ])
+function certificateData({ plan, secrets, random }: CertificateInput, ca: ClusterCa): Labels {
+  const files = new Map([['ca.crt', String(ca.certificate)], ...retiredFiles(ca.retired)])
   const data = secretData(Object.fromEntries(files))
   if (!plan.settings.generatesPkcs12) return data
-  const live = secrets.get(caCertSecretName(plan.name, authority.role))
+  const live = secrets.get(caCertSecretName(plan.name, ca.role))
   const { 'ca.p12': store, 'ca.password': kept, ...before } = live?.data ?? {}
   // A PKCS#12 store is salted, so recreating it in every pass would change the Secret each time.
   const isCurrent =

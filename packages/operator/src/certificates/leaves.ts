@@ -13,7 +13,7 @@ import {
   podHost,
 } from '../model/names.ts'
 import type { NodePlan } from '../model/plan.ts'
-import type { Listener } from '../resources/kafka.ts'
+import type { KafkaListener } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { CertificateInput } from './certificate-plan.ts'
 import { parseCertificates, identityOf } from './pem.ts'
@@ -35,7 +35,7 @@ export interface LeafCertificate {
 /** Lists all certificates that the cluster needs, the Cluster Operator's first. */
 export function listLeafCertificates(
   input: CertificateInput,
-  given: ReadonlyMap<Listener, TlsIdentity>,
+  given: ReadonlyMap<KafkaListener, TlsIdentity>,
 ): LeafCertificate[] {
   const { name, nodes, spec } = input.plan
   const files = new Map(
@@ -73,7 +73,7 @@ function componentLeaf(cluster: string, component: Component): LeafCertificate {
 function hostsOf(
   { plan, addresses }: CertificateInput,
   node: NodePlan,
-  given: ReadonlyMap<Listener, TlsIdentity>,
+  given: ReadonlyMap<KafkaListener, TlsIdentity>,
 ): string[] {
   const { name, namespace, settings } = plan
   const suffixes = [
@@ -105,8 +105,8 @@ function hostsOf(
 export function readListenerCertificates({
   plan,
   secrets,
-}: CertificateInput): Map<Listener, TlsIdentity> {
-  const given = new Map<Listener, TlsIdentity>()
+}: CertificateInput): Map<KafkaListener, TlsIdentity> {
+  const given = new Map<KafkaListener, TlsIdentity>()
   for (const listener of plan.listeners) {
     const source = listener.configuration?.brokerCertChainAndKey
     if (source === undefined) continue

@@ -63,7 +63,7 @@ export function givenSecretNames({ name, listeners }: ClusterPlan): string[] {
 export function planCertificates(input: CertificateInput): CertificatePlan {
   const { plan, pods } = input
   const given = readListenerCertificates(input)
-  const [found, clients] = [authorityOf(input, 'cluster'), authorityOf(input, 'clients')]
+  const [found, clients] = [findCa(input, 'cluster'), findCa(input, 'clients')]
   const allShow = (name: string, valueOf: (holder: string) => string | undefined): boolean =>
     pods.every((pod) => pod.metadata.annotations?.[name] === valueOf(holderOf(plan, pod)))
 
@@ -91,7 +91,7 @@ export function planCertificates(input: CertificateInput): CertificatePlan {
   )
   return {
     secrets: [
-      ...generated!.flatMap((authority) => buildCaSecrets(input, authority)),
+      ...generated!.flatMap((ca) => buildCaSecrets(input, ca)),
       secretOf(metadataOf(plan, 'certificate-authority', trustBundleName(plan.name)), bundle),
       ...issued.map((one) => leafSecret(plan, one)),
     ],
@@ -111,9 +111,7 @@ export function planCertificates(input: CertificateInput): CertificatePlan {
         ]),
     ),
     isReplacing: cluster.retired.length > 0 && !isOver,
-    warnings: own!.flatMap((authority) =>
-      expiryWarnings(plan.name, authority, renewalOf(input, authority.role)),
-    ),
+    warnings: own!.flatMap((ca) => expiryWarnings(plan.name, ca, renewalOf(input, ca.role))),
   }
 }
 
@@ -121,7 +119,7 @@ function isGenerated({ spec }: ClusterPlan, role: CaRole): boolean {
   return spec[`${role}Ca`]?.generateCertificateAuthority ?? true
 }
 
-function authorityOf(input: CertificateInput, role: CaRole): ClusterCa {
+function findCa(input: CertificateInput, role: CaRole): ClusterCa {
   if (!isGenerated(input.plan, role)) return readUserProvidedCa(input, role)
   return generateCa(input, role, renewalOf(input, role))
 }
@@ -162,7 +160,7 @@ function shownHashes(issued: readonly Issued[]): Map<string, string> {
 function issue(
   input: CertificateInput,
   leaf: LeafCertificate,
-  authority: ClusterCa,
+  ca: ClusterCa,
   isTrusted: boolean,
 ): Issued {
   const secret = input.secrets.get(leaf.secretName)
@@ -176,10 +174,10 @@ function issue(
     const certificate = ownCertificateOf(kept)
     const keptHash = secret?.metadata.annotations?.[HOSTS_HASH] ?? ''
     const isOld =
-      !isIssuedBy(certificate, authority.certificate) &&
-      authority.retired.some((old) => isIssuedBy(certificate, old))
+      !isIssuedBy(certificate, ca.certificate) &&
+      ca.retired.some((old) => isIssuedBy(certificate, old))
     const isCurrent =
-      kept.chain.slice(1).join() === authority.identity!.chain.join() && keptHash === hostsHash
+      kept.chain.slice(1).join() === ca.identity!.chain.join() && keptHash === hostsHash
     if (isOld ? !isTrusted : isCurrent && !needsRenewal(certificate, renewal))
       return { leaf, identity: kept, hostsHash: keptHash, isOld }
   }
@@ -188,7 +186,7 @@ function issue(
     const options = { subject, hosts: leaf.hosts, nowMs: input.nowMs, days: renewal.validityDays }
     return {
       leaf,
-      identity: issueCertificate(authority.identity!, options),
+      identity: issueCertificate(ca.identity!, options),
       hostsHash,
       isOld: false,
     }

@@ -7,7 +7,7 @@ import {
 } from '../pod-sets/event-sources.ts'
 import { kafkaKind, nodePoolKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
-import type { Controller, OperatorContext } from '../runtime/context.ts'
+import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { type PassResult, WorkQueue } from '../runtime/work-queue.ts'
@@ -32,7 +32,7 @@ const PASSES_AT_ONCE_MAX = 10
 export function startClusterOperator(
   context: OperatorContext,
   options: ClusterOperatorOptions,
-): Controller {
+): ResourceController {
   const { namespaces, resourceSelector, identity } = options
   const schedules = new Map<string, CheckSchedule>()
   const queue = new WorkQueue({

@@ -3,7 +3,7 @@ import { kubeNodeKind, podKind } from '../kube/kinds.ts'
 import type { KubeNode } from '../kube/objects.ts'
 import { kubeNodeAddress } from '../model/kube-node-address.ts'
 import type { ClusterFacts, ClusterPlan, ListenerAddresses } from '../model/plan.ts'
-import type { Listener, ListenerStatus } from '../resources/kafka.ts'
+import type { KafkaListener, ListenerStatus } from '../resources/kafka.ts'
 import { awaitAll } from './await-all.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
@@ -29,7 +29,7 @@ export async function listenerStatusOf(
 
 /** Returns a listener's bootstrap addresses. If it has none of its own, the brokers' hosts are used. */
 function bootstrapOf(
-  { configuration }: Listener,
+  { configuration }: KafkaListener,
   { bootstrap, bootstrapNodePort, brokers }: ListenerAddresses,
   machines: ReadonlyMap<number, KubeNode | undefined>,
 ): readonly Address[] {

@@ -47,9 +47,9 @@ export async function findOperatorConflict(
     [label.cluster]: cluster.name,
     [label.name]: `${cluster.name}-kafka`,
   })
-  const made = { namespace: cluster.namespace, labels: `${strimzis},!${label.managed}` }
+  const selector = { namespace: cluster.namespace, labels: `${strimzis},!${label.managed}` }
   const [sets = [], claims = [], ...pods] = await awaitAll<readonly KubeObject[]>([
-    ...[podSetKind, claimKind].map(async (kind: Kind) => (await api.list(kind, made)).items),
+    ...[podSetKind, claimKind].map(async (kind: Kind) => (await api.list(kind, selector)).items),
     ...options.namespaces.map((namespace) => listOperatorPods(api, namespace, kafka, isRunByUs)),
   ])
   const other = (pods.flat() as Pod[]).find((pod) => !isOurs(pod, options) && manages(pod, kafka))

@@ -54,8 +54,9 @@ async function grow(
     })
     return undefined
   } catch (error) {
-    const isRefused = hasStatus(error, httpStatus.forbidden) || hasStatus(error, httpStatus.invalid)
-    if (isRefused) return error.message
+    const isRejected =
+      hasStatus(error, httpStatus.forbidden) || hasStatus(error, httpStatus.invalid)
+    if (isRejected) return error.message
     throw error
   }
 }

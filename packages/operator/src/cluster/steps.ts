@@ -77,11 +77,11 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
 
   // Update the Entity Operator after the nodes, also in each phase of a CA key replacement, so that both always
   // trust each other's certificates.
-  const made = await step('Entity Operator', () =>
+  const created = await step('Entity Operator', () =>
     inventory.applyAll(entityOperatorOf(plan, facts)),
   )
-  await step('removal', () => removeCrossNamespaceRbac(pass.context, pass.options, plan, made))
-  const [deployment] = ofKind(deploymentKind, made)
+  await step('removal', () => removeCrossNamespaceRbac(pass.context, pass.options, plan, created))
+  const [deployment] = ofKind(deploymentKind, created)
   const removalWait =
     (await step('removal', () => removeUnwanted(pass, plan))) ??
     (await step('unregistering', () => unregisterBrokers(pass, plan, queryCluster)))

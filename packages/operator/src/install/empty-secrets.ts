@@ -14,14 +14,14 @@ export function emptySecretsOf(plan: ClusterPlan): Secret[] {
   const { name, spec, nodes } = plan
   const secrets = (component: ComponentType, names: readonly string[]): Secret[] =>
     names.map((one) => ({ ...typeOf(secretKind), metadata: metadataOf(plan, component, one) }))
-  const authorities = (['cluster', 'clients'] as const)
+  const caSecrets = (['cluster', 'clients'] as const)
     .filter((role) => spec[`${role}Ca`]?.generateCertificateAuthority !== false)
     .flatMap((role) => [caKeySecretName(name, role), caCertSecretName(name, role)])
   const entities = (['topic', 'user'] as const)
     .filter((entity) => spec.entityOperator?.[`${entity}Operator`] !== undefined)
     .map((entity) => componentSecretName(name, `entity-${entity}-operator`))
   return [
-    ...secrets('certificate-authority', [...authorities, trustBundleName(name)]),
+    ...secrets('certificate-authority', [...caSecrets, trustBundleName(name)]),
     ...secrets('kafka', [componentSecretName(name, 'cluster-operator')]),
     ...secrets('entity-operator', entities),
     ...secrets(

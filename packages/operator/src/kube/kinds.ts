@@ -3,7 +3,7 @@ import type {
   Deployment,
   KubeNode,
   KubeObject,
-  Lease,
+  KubeLease,
   PersistentVolumeClaim,
   Pod,
   Secret,
@@ -61,7 +61,7 @@ export const storageClassKind: Kind<StorageClass> = defineKind(
   clusterWide,
 )
 export const deploymentKind: Kind<Deployment> = defineKind('apps', 'Deployment', 'deployments')
-export const leaseKind: Kind<Lease> = defineKind('coordination.k8s.io', 'Lease', 'leases')
+export const leaseKind: Kind<KubeLease> = defineKind('coordination.k8s.io', 'Lease', 'leases')
 export const networkPolicyKind: Kind = defineKind(
   'networking.k8s.io',
   'NetworkPolicy',

@@ -152,7 +152,7 @@ export interface Deployment extends KubeObject {
   }
 }
 
-export interface Lease extends KubeObject {
+export interface KubeLease extends KubeObject {
   readonly spec: {
     readonly holderIdentity?: string
     readonly leaseDurationSeconds?: number

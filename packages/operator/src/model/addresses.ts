@@ -1,6 +1,6 @@
 import { failure, type Result, success } from '@samsa/base'
 import type { Service } from '../kube/objects.ts'
-import type { Listener } from '../resources/kafka.ts'
+import type { KafkaListener } from '../resources/kafka.ts'
 import { hasBootstrapService, overrideOf } from './broker-services.ts'
 import {
   bootstrapServiceName,
@@ -77,7 +77,7 @@ export function addressesSoFar(
 
 function bootstrapOf(
   plan: ClusterPlan,
-  listener: Listener,
+  listener: KafkaListener,
   { balancerOf, nodePortOf }: Allocations,
 ): Omit<ListenerAddresses, 'brokers'> {
   const { name, namespace, settings } = plan
@@ -97,7 +97,7 @@ function bootstrapOf(
 
 function usualAddressOf(
   plan: ClusterPlan,
-  listener: Listener,
+  listener: KafkaListener,
   node: NodePlan,
   { balancerOf, nodePortOf }: Allocations,
 ): BrokerAddress {
@@ -113,7 +113,7 @@ function usualAddressOf(
 
 /** Returns the advertised host and port that the listener's configuration sets for a broker, if any. */
 export function advertisedOf(
-  listener: Listener,
+  listener: KafkaListener,
   node: NodePlan,
 ): { readonly host?: string; readonly port?: number } {
   const { advertisedHostTemplate: hosts, advertisedPortTemplate: ports } =
@@ -124,6 +124,6 @@ export function advertisedOf(
   return { ...(host ? { host } : {}), ...(port === undefined ? {} : { port }) }
 }
 
-function domainOf({ settings }: ClusterPlan, { configuration }: Listener): string {
+function domainOf({ settings }: ClusterPlan, { configuration }: KafkaListener): string {
   return configuration?.useServiceDnsDomain === true ? `.${settings.dnsDomain}` : ''
 }

@@ -1,20 +1,20 @@
 /** The Services of listeners other than `internal`: one for bootstrap and one per broker. */
 import { serviceKind, typeOf } from '../kube/kinds.ts'
 import type { Fields, Labels, ObjectMeta, Service } from '../kube/objects.ts'
-import type { BrokerOverride, Listener, ServiceOverride } from '../resources/kafka.ts'
+import type { BrokerOverride, KafkaListener, ServiceOverride } from '../resources/kafka.ts'
 import { label } from '../resources/labels.ts'
 import { metadataOf, poolMetadataOf, selectorLabels } from './metadata.ts'
 import { brokerServiceName, forNode, listenerBootstrapName } from './names.ts'
 import type { ClusterPlan, NodePlan } from './plan.ts'
 import { listenerPort, servicePort } from './ports.ts'
 
-const SERVICE_TYPES: Partial<Record<Listener['type'], string>> = {
+const SERVICE_TYPES: Partial<Record<KafkaListener['type'], string>> = {
   'cluster-ip': 'ClusterIP',
   loadbalancer: 'LoadBalancer',
   nodeport: 'NodePort',
 }
 
-export function listenerServicesOf(plan: ClusterPlan, listener: Listener): Service[] {
+export function listenerServicesOf(plan: ClusterPlan, listener: KafkaListener): Service[] {
   const brokers = plan.nodes.filter(({ isBroker }) => isBroker)
   return [
     ...(hasBootstrapService(listener) ? [bootstrapService(plan, listener)] : []),
@@ -22,15 +22,15 @@ export function listenerServicesOf(plan: ClusterPlan, listener: Listener): Servi
   ]
 }
 
-export function hasBootstrapService({ configuration }: Listener): boolean {
+export function hasBootstrapService({ configuration }: KafkaListener): boolean {
   return configuration?.createBootstrapService !== false
 }
 
-export function overrideOf(listener: Listener, node: NodePlan): BrokerOverride | undefined {
+export function overrideOf(listener: KafkaListener, node: NodePlan): BrokerOverride | undefined {
   return listener.configuration?.brokers?.find(({ broker }) => broker === node.id)
 }
 
-function bootstrapService(plan: ClusterPlan, listener: Listener): Service {
+function bootstrapService(plan: ClusterPlan, listener: KafkaListener): Service {
   const template = plan.spec.kafka.template?.['externalBootstrapService']
   const override = listener.configuration?.bootstrap
   const name = listenerBootstrapName(plan.name, listener)
@@ -39,7 +39,7 @@ function bootstrapService(plan: ClusterPlan, listener: Listener): Service {
   return serviceOf(listener, metadata, selector, override)
 }
 
-function brokerService(plan: ClusterPlan, listener: Listener, node: NodePlan): Service {
+function brokerService(plan: ClusterPlan, listener: KafkaListener, node: NodePlan): Service {
   const { perBrokerAnnotationsTemplate, perBrokerLabelsTemplate } = listener.configuration ?? {}
   const filled = (values: Labels = {}): Labels =>
     Object.fromEntries(Object.entries(values).map(([key, value]) => [key, forNode(value, node)]))
@@ -62,7 +62,7 @@ function brokerService(plan: ClusterPlan, listener: Listener, node: NodePlan): S
 
 /** If no node port is specified, Kubernetes assigns and owns the field, and applying the Service does not change it. */
 function serviceOf(
-  listener: Listener,
+  listener: KafkaListener,
   metadata: ObjectMeta,
   selector: Labels,
   { externalIPs, loadBalancerIP, nodePort }: ServiceOverride = {},

@@ -1,4 +1,4 @@
-import type { Listener } from '../resources/kafka.ts'
+import type { KafkaListener } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { advertisedOf } from './addresses.ts'
 import { brokerServiceName, listenerBootstrapName } from './names.ts'
@@ -18,7 +18,7 @@ export function checkListenerAddresses(plan: ClusterPlan, warn: Warn): void {
   }
 }
 
-function warnOfUnknownBrokers({ nodes }: ClusterPlan, listener: Listener, warn: Warn): void {
+function warnOfUnknownBrokers({ nodes }: ClusterPlan, listener: KafkaListener, warn: Warn): void {
   const brokerIds = nodes.filter(({ isBroker }) => isBroker).map(({ id }) => id)
   const configured = (listener.configuration?.brokers ?? []).map(({ broker }) => broker)
   const unknown = configured.filter((id) => !brokerIds.includes(id))
@@ -34,7 +34,7 @@ function warnOfUnknownBrokers({ nodes }: ClusterPlan, listener: Listener, warn: 
   })
 }
 
-function nameFaultOf({ name, nodes }: ClusterPlan, listener: Listener): string | undefined {
+function nameFaultOf({ name, nodes }: ClusterPlan, listener: KafkaListener): string | undefined {
   if (listener.type === 'internal') return undefined
   const brokers = nodes.filter(({ isBroker }) => isBroker)
   const service = [
@@ -47,7 +47,7 @@ function nameFaultOf({ name, nodes }: ClusterPlan, listener: Listener): string |
   )
 }
 
-function portFaultOf({ nodes }: ClusterPlan, listener: Listener): string | undefined {
+function portFaultOf({ nodes }: ClusterPlan, listener: KafkaListener): string | undefined {
   for (const node of nodes.filter(({ isBroker }) => isBroker)) {
     const { port } = advertisedOf(listener, node)
     if (port === undefined || (port >= 1 && port <= PORT_MAX)) continue
@@ -58,13 +58,13 @@ function portFaultOf({ nodes }: ClusterPlan, listener: Listener): string | undef
   return undefined
 }
 
-function nodePortFaultOf({ listeners }: ClusterPlan, listener: Listener): string | undefined {
+function nodePortFaultOf({ listeners }: ClusterPlan, listener: KafkaListener): string | undefined {
   const all = listeners.flatMap(nodePortsOf)
   const shared = nodePortsOf(listener).find((port) => all.indexOf(port) !== all.lastIndexOf(port))
   if (shared === undefined) return undefined
   return `has the duplicate nodePort ${shared}: give each Service its own node port`
 }
 
-function nodePortsOf({ configuration: { bootstrap, brokers = [] } = {} }: Listener): number[] {
+function nodePortsOf({ configuration: { bootstrap, brokers = [] } = {} }: KafkaListener): number[] {
   return [bootstrap, ...brokers].flatMap((override) => override?.nodePort || [])
 }

@@ -1,7 +1,7 @@
 /** Listener authentication of type `custom`, whose `listenerConfig` contains Kafka config keys. */
 import { loadStaticConfig } from '@samsa/config'
 import { ALLOWED_URLS_KEY } from '@samsa/security'
-import type { Listener } from '../resources/kafka.ts'
+import type { KafkaListener } from '../resources/kafka.ts'
 import type { Warn } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 
@@ -13,11 +13,11 @@ export const OAUTH_ADVICE: string =
   'for OAuth, set type: custom and sasl: true, and in listenerConfig set sasl.enabled.mechanisms: ' +
   `OAUTHBEARER, ${JWKS_URL_KEY}, sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience`
 
-export function protocolOf(listener: Listener): string {
+export function protocolOf(listener: KafkaListener): string {
   return `${usesSasl(listener) ? 'SASL_' : ''}${listener.tls ? 'SSL' : 'PLAINTEXT'}`
 }
 
-function usesSasl({ authentication }: Listener): boolean {
+function usesSasl({ authentication }: KafkaListener): boolean {
   const { sasl = false, type } = authentication ?? {}
   return type === 'scram-sha-512' || (type === 'custom' && sasl)
 }
@@ -26,14 +26,14 @@ function usesSasl({ authentication }: Listener): boolean {
  * Returns the `listenerConfig` entries, sorted and without the listener prefix. Keystore settings are dropped,
  * because the operator sets the certificate.
  */
-export function customProperties(listener: Listener): Property[] {
+export function customProperties(listener: KafkaListener): Property[] {
   return Object.entries(listenerConfigOf(listener))
     .filter(([key]) => !key.startsWith('ssl.keystore.'))
     .map(([key, value]): Property => [key, [value].flat().join(',')])
     .sort(([one], [other]) => (one < other ? -1 : 1))
 }
 
-function listenerConfigOf({ authentication }: Listener): Readonly<Record<string, unknown>> {
+function listenerConfigOf({ authentication }: KafkaListener): Readonly<Record<string, unknown>> {
   return (authentication?.type === 'custom' && authentication.listenerConfig) || {}
 }
 
@@ -51,7 +51,7 @@ export function allowedUrlProperties(properties: readonly Property[]): Property[
  * Validates custom authentication. Returns a problem that would stop a node from starting, as the end of a sentence
  * about the listener.
  */
-export function customFaultOf(listener: Listener, warn: Warn): string | undefined {
+export function customFaultOf(listener: KafkaListener, warn: Warn): string | undefined {
   if (listener.authentication?.type !== 'custom') return undefined
   const given = listenerConfigOf(listener)
   const nested = Object.keys(given).find((key) =>
@@ -94,7 +94,7 @@ export function customFaultOf(listener: Listener, warn: Warn): string | undefine
 }
 
 function tryOnNode(
-  listener: Listener,
+  listener: KafkaListener,
   properties: readonly Property[],
 ): { readonly faults: readonly string[]; readonly idle: readonly string[] } {
   // Config provider values are known only in the pod. Skip them, except inside a JAAS value, where any text can

@@ -89,8 +89,8 @@ function grantsOf(plan: ClusterPlan, { is, namespace }: Entity): Grant[] {
   const resourceNames = [caCertSecretName, caKeySecretName].map((nameOf) =>
     nameOf(plan.name, 'clients'),
   )
-  const authority = { ...rule(secretKind, ['get']), resourceNames }
-  return [watched, { is, namespace: plan.namespace, rules: [authority] }]
+  const caSecretRule = { ...rule(secretKind, ['get']), resourceNames }
+  return [watched, { is, namespace: plan.namespace, rules: [caSecretRule] }]
 }
 
 /** Builds one Role per namespace, and a RoleBinding for each operator that uses it. */

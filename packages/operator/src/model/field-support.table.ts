@@ -275,7 +275,7 @@ const entityOperator = section({
   }),
 })
 
-const authority = section(
+const ca = section(
   all(`generateCertificateAuthority generateSecretOwnerReference validityDays renewalDays
     certificateExpirationPolicy`),
 )
@@ -284,7 +284,7 @@ const authority = section(
 export const kafkaFieldSupport: FieldSupport = section({
   kafka,
   entityOperator,
-  ...all('clusterCa clientsCa', authority),
+  ...all('clusterCa clientsCa', ca),
   maintenanceTimeWindows: honoured,
   zookeeper: noZooKeeper,
   cruiseControl: warned(

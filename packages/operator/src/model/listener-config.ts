@@ -1,6 +1,6 @@
 /** Builds the listener settings of a node's `server.config`. */
 import { assert } from '@samsa/base'
-import type { Listener } from '../resources/kafka.ts'
+import type { KafkaListener } from '../resources/kafka.ts'
 import { fileIn } from './config-providers.ts'
 import { allowedUrlProperties, customProperties, protocolOf } from './custom-authentication.ts'
 import {
@@ -64,7 +64,7 @@ export function listenerProperties(
   ]
 }
 
-function clientEndpoint(listener: Listener, node: NodePlan, facts: ClusterFacts): Endpoint {
+function clientEndpoint(listener: KafkaListener, node: NodePlan, facts: ClusterFacts): Endpoint {
   const { authentication, configuration, name, port, tls } = listener
   const hasScram = authentication?.type === 'scram-sha-512'
   const hasOwnCertificate = configuration?.brokerCertChainAndKey !== undefined
@@ -89,7 +89,7 @@ function clientEndpoint(listener: Listener, node: NodePlan, facts: ClusterFacts)
 }
 
 function advertisedText(
-  { configuration, name }: Listener,
+  { configuration, name }: KafkaListener,
   node: NodePlan,
   facts: ClusterFacts,
 ): string {
@@ -111,10 +111,10 @@ function keystoreOf(file: string): Property[] {
 }
 
 /** Builds truststore settings that require a client certificate issued by the given CA. */
-function trustOf(authority: CaRole): Property[] {
+function trustOf(caRole: CaRole): Property[] {
   return [
     ['ssl.truststore.type', 'PEM'],
-    ['ssl.truststore.certificates', fileIn(mountPaths.trustBundle, `${authority}-ca.crt`)],
+    ['ssl.truststore.certificates', fileIn(mountPaths.trustBundle, `${caRole}-ca.crt`)],
     ['ssl.client.auth', 'required'],
   ]
 }

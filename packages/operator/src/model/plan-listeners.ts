@@ -1,11 +1,11 @@
-import type { Listener } from '../resources/kafka.ts'
+import type { KafkaListener } from '../resources/kafka.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { customFaultOf, OAUTH_ADVICE } from './custom-authentication.ts'
 import { ports } from './names.ts'
 import type { Warn } from './plan.ts'
 import { controlPlanePort, httpPort, listenerPort, PORT_MAX, replicationPort } from './ports.ts'
 
-type Type = Listener['type']
+type Type = KafkaListener['type']
 
 const SUPPORTED_TYPES: readonly Type[] = ['internal', 'nodeport', 'loadbalancer', 'cluster-ip']
 const ROUTED: readonly Type[] = ['route', 'tlsroute', 'ingress']
@@ -42,7 +42,10 @@ const TYPES_OF_OPTIONS: Readonly<Record<string, readonly Type[]>> = {
 }
 
 /** Validates the listeners and returns those of a supported type. */
-export function planListeners(given: readonly Listener[] | undefined, warn: Warn): Listener[] {
+export function planListeners(
+  given: readonly KafkaListener[] | undefined,
+  warn: Warn,
+): KafkaListener[] {
   if (given === undefined || given.length === 0) {
     throw new InvalidResourceError('spec.kafka.listeners is empty. Add a listener.')
   }
@@ -64,7 +67,10 @@ export function planListeners(given: readonly Listener[] | undefined, warn: Warn
   return given.filter(({ type }) => SUPPORTED_TYPES.includes(type))
 }
 
-function identityFaultOf(listener: Listener, all: readonly Listener[]): string | undefined {
+function identityFaultOf(
+  listener: KafkaListener,
+  all: readonly KafkaListener[],
+): string | undefined {
   const { name, port } = listener
   if (!/^[a-z\d]{1,11}$/.test(name)) return 'needs a name of 1 to 11 lowercase letters and digits'
   if (!(port >= PORT_MIN && port <= PORT_MAX) || port === ports.http || port === JMX_PORT) {
@@ -83,7 +89,7 @@ function securityFaultOf({
   configuration,
   tls,
   type,
-}: Listener): string | undefined {
+}: KafkaListener): string | undefined {
   const login = authentication?.type
   if (SUPPORTED_TYPES.includes(type) && login === 'oauth') {
     return `has authentication of type oauth, which needs Strimzi's Java classes: ${OAUTH_ADVICE}`
@@ -103,7 +109,7 @@ function isDefaultOption(key: string, value: unknown): boolean {
   )
 }
 
-function optionFaultOf({ configuration = {}, type }: Listener): string | undefined {
+function optionFaultOf({ configuration = {}, type }: KafkaListener): string | undefined {
   const { advertisedHostTemplate, bootstrap = {}, brokers = [] } = configuration
   const foreign = [configuration, bootstrap, ...brokers]
     .flatMap((options) => Object.entries(options))

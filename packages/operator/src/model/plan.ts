@@ -6,7 +6,7 @@
 import type { Address } from '@samsa/base'
 import type { Kind } from '../kube/kinds.ts'
 import type { KubeObject, Labels } from '../kube/objects.ts'
-import type { Kafka, KafkaSpec, Listener } from '../resources/kafka.ts'
+import type { Kafka, KafkaSpec, KafkaListener } from '../resources/kafka.ts'
 import type { KafkaNodePool, NodePoolSpec } from '../resources/node-pool.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import type { Warning } from '../runtime/conditions.ts'
@@ -45,7 +45,7 @@ export interface ClusterPlan {
   /** Current brokers that are to be removed or to lose the broker role. */
   readonly leavingBrokers: readonly number[]
   /** The listeners of supported types. The others are reported in `warnings`. */
-  readonly listeners: readonly Listener[]
+  readonly listeners: readonly KafkaListener[]
   /** The target `metadata.version`, such as `4.3-IV0`. */
   readonly metadataVersion: string
   readonly warnings: readonly Warning[]

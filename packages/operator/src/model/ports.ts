@@ -1,6 +1,6 @@
 /** A node's ports, with their names in pods and Services. */
 import type { ServicePort } from '../kube/objects.ts'
-import type { Listener } from '../resources/kafka.ts'
+import type { KafkaListener } from '../resources/kafka.ts'
 import { ports } from './names.ts'
 
 export const PORT_MAX = 65_535
@@ -15,7 +15,7 @@ export const replicationPort: NamedPort = { name: 'tcp-replication', port: ports
 export const httpPort: NamedPort = { name: 'tcp-prometheus', port: ports.http }
 
 /** Returns a listener's named port. `plain` and `tls` keep the port names from Strimzi's first releases. */
-export function listenerPort({ name, port, type }: Listener): NamedPort {
+export function listenerPort({ name, port, type }: KafkaListener): NamedPort {
   const isInternal = type === 'internal'
   if (isInternal && name === 'plain' && port === 9092) return { name: 'tcp-clients', port }
   if (isInternal && name === 'tls' && port === 9093) return { name: 'tcp-clientstls', port }

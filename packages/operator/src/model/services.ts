@@ -1,6 +1,6 @@
 import { serviceKind, typeOf } from '../kube/kinds.ts'
 import type { Fields, Service } from '../kube/objects.ts'
-import type { Listener } from '../resources/kafka.ts'
+import type { KafkaListener } from '../resources/kafka.ts'
 import { label } from '../resources/labels.ts'
 import type { ResourceTemplate } from '../resources/shared.ts'
 import { listenerServicesOf } from './broker-services.ts'
@@ -21,7 +21,7 @@ export function servicesOf(plan: ClusterPlan): Service[] {
   ]
 }
 
-function bootstrapService(plan: ClusterPlan, listeners: readonly Listener[]): Service {
+function bootstrapService(plan: ClusterPlan, listeners: readonly KafkaListener[]): Service {
   const template = plan.spec.kafka.template?.['bootstrapService']
   const offers = listeners.map(({ authentication, port, tls }) => ({
     port,
@@ -46,7 +46,7 @@ function bootstrapService(plan: ClusterPlan, listeners: readonly Listener[]): Se
   }
 }
 
-function brokersService(plan: ClusterPlan, listeners: readonly Listener[]): Service {
+function brokersService(plan: ClusterPlan, listeners: readonly KafkaListener[]): Service {
   const template = plan.spec.kafka.template?.['brokersService']
   return {
     ...typeOf(serviceKind),

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { startClusterOperator } from '../cluster/cluster-operator.ts'
 import { startPodSetController } from '../pod-sets/pod-set-controller.ts'
-import type { Controller } from '../runtime/context.ts'
+import type { ResourceController } from '../runtime/context.ts'
 import { readClusterSettings } from '../runtime/settings-cluster.ts'
 import { nodeAdminConnector } from './admin-connector.ts'
 import { isNodeRecovering } from './node-recovery.ts'
@@ -43,7 +43,7 @@ export function startClusterProcess(
   })
 }
 
-function together(controllers: readonly Controller[]): Controller {
+function together(controllers: readonly ResourceController[]): ResourceController {
   return {
     synced: Promise.all(controllers.map(({ synced }) => synced)).then(() => {}),
     stop: async () => void (await Promise.all(controllers.map((one) => one.stop()))),

@@ -2,7 +2,7 @@ import type { Address } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { Admin } from '@samsa/client'
 import type { ClientSecurity } from '@samsa/security'
-import type { Controller, OperatorContext } from '../runtime/context.ts'
+import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import type { EnvironmentReader } from '../runtime/settings.ts'
 import { readKafkaSecurity } from './kafka-security.ts'
 import type { ProcessOptions, OperatorWork } from './operator-process.ts'
@@ -28,7 +28,7 @@ export async function entityWork(
   file: CommandConfig | undefined,
   usualClientId: string,
   readSecrets: () => Promise<PemTexts>,
-  start: (context: OperatorContext, admin: Admin, security: ClientSecurity) => Controller,
+  start: (context: OperatorContext, admin: Admin, security: ClientSecurity) => ResourceController,
 ): Promise<OperatorWork> {
   const doors = createNodeDoors()
   const named = variables.addresses(BOOTSTRAP)

@@ -1,6 +1,6 @@
 import { type Address, addressText, createMetrics, type Logger } from '@samsa/base'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
-import type { Controller, OperatorContext } from '../runtime/context.ts'
+import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { LeaderElection } from '../runtime/leader-election.ts'
 import type { LeaseSettings } from '../runtime/lease.ts'
 import { type Environment, EnvironmentReader } from '../runtime/settings.ts'
@@ -22,7 +22,7 @@ export interface ProcessOptions extends KubeChoice {
 export interface OperatorWork {
   /** Leader election settings. If absent, the controller starts immediately. */
   readonly lease?: LeaseSettings | undefined
-  start(context: OperatorContext): Controller
+  start(context: OperatorContext): ResourceController
 }
 
 export interface RunningOperator {
@@ -65,7 +65,7 @@ async function run(
   const isReady = (): boolean => isSynced || election?.isStandingBy === true
   const port = await openHealthPort(options.httpAddress, metrics, isReady)
   logger.log('info', 'started', { http: addressText(port.address) })
-  const start = (): Controller => {
+  const start = (): ResourceController => {
     const controller = work.start(context)
     void controller.synced.then(() => {
       isSynced = true

@@ -1,7 +1,7 @@
 import type { ListScope } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
-import type { Controller } from '../runtime/context.ts'
+import type { ResourceController } from '../runtime/context.ts'
 import { digestOf } from '../runtime/digest.ts'
 import { Informer, type InformerDoors } from '../runtime/informer.ts'
 import type { WorkQueue } from '../runtime/work-queue.ts'
@@ -47,10 +47,13 @@ export function startEventSources(
 }
 
 /**
- * Combines a queue and its informers into a `Controller`. It is synced once every namespace has been tried and one
+ * Combines a queue and its informers into a `ResourceController`. It is synced once every namespace has been tried and one
  * has been listed, so a failing namespace does not make the operator unready.
  */
-export function controllerOf(queue: WorkQueue, sources: readonly EventSource[]): Controller {
+export function controllerOf(
+  queue: WorkQueue,
+  sources: readonly EventSource[],
+): ResourceController {
   const byNamespace = [...Map.groupBy(sources, ({ namespace }) => namespace).values()]
   const listed = byNamespace.map((group) => Promise.all(group.map(({ synced }) => synced)))
   const attempts = sources.map(({ attempted }) => attempted)

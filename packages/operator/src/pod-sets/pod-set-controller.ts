@@ -2,7 +2,7 @@ import { podKind } from '../kube/kinds.ts'
 import { nameOfKey } from '../kube/objects.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
-import type { Controller, OperatorContext } from '../runtime/context.ts'
+import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { WorkQueue } from '../runtime/work-queue.ts'
 import { reconcilePodSet } from './reconcile-pod-set.ts'
 import { controllerOf, startEventSources } from './event-sources.ts'
@@ -21,7 +21,7 @@ const PASSES_AT_ONCE_MAX = 10
 export function startPodSetController(
   context: OperatorContext,
   { namespaces }: PodSetControllerOptions,
-): Controller {
+): ResourceController {
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,

@@ -20,7 +20,7 @@ export interface KafkaClusterSpec extends Fields {
   readonly version?: string
   readonly metadataVersion?: string
   readonly image?: string
-  readonly listeners: readonly Listener[]
+  readonly listeners: readonly KafkaListener[]
   readonly config?: Fields
   readonly authorization?: Fields & {
     readonly type: 'simple' | 'custom' | 'opa' | 'keycloak'
@@ -47,7 +47,7 @@ export interface KafkaClusterSpec extends Fields {
   readonly resources?: Fields
 }
 
-export interface Listener {
+export interface KafkaListener {
   readonly name: string
   readonly port: number
   readonly type:

@@ -18,7 +18,7 @@ export type AdminOf<Method extends keyof Admin> = Pick<Admin, Method | 'close'>
 export type ConnectAdmin<Client> = (bootstrap: readonly Address[], tls: TlsSettings) => Client
 
 /** A controller, which starts running when it is created. */
-export interface Controller {
+export interface ResourceController {
   /** Resolves once the initial list of all watched objects is complete. */
   readonly synced: Promise<void>
   /** Stops the controller. Resolves when the running passes have finished. */

@@ -90,8 +90,8 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
       if (this.#isStopped) return
       // Relist after any error status, not only 410: a server restored from a backup rejects the resource version
       // as too new.
-      const isRefused = error instanceof KubeError && error.status !== httpStatus.none
-      if (isRefused) this.#resourceVersion = undefined
+      const isRejected = error instanceof KubeError && error.status !== httpStatus.none
+      if (isRejected) this.#resourceVersion = undefined
       if (error !== undefined && !hasStatus(error, httpStatus.gone)) this.#warn(error)
       const hasLasted = clock.monotonicMs() - startMs >= WATCH_MS_MIN
       if (error === undefined) this.#loggedReason = undefined

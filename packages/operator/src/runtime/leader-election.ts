@@ -1,7 +1,7 @@
 import type { Timer } from '@samsa/base'
 import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf } from '../kube/objects.ts'
-import type { Controller, OperatorContext } from './context.ts'
+import type { ResourceController, OperatorContext } from './context.ts'
 import { LeaseClaim, type LeaseSettings } from './lease.ts'
 import { messageOf } from './message-of.ts'
 
@@ -18,9 +18,9 @@ export class LeaderElection {
   readonly #context: OperatorContext
   readonly #settings: LeaseSettings
   readonly #claim: LeaseClaim
-  readonly #lead: () => Controller
+  readonly #lead: () => ResourceController
   #onLost: (error: Error) => void = () => {}
-  #controller: Controller | undefined
+  #controller: ResourceController | undefined
   #holder: string | undefined
   #attempt: Promise<void>
   #startedAttempts = 0
@@ -30,7 +30,7 @@ export class LeaderElection {
   #deadline: Timer | undefined
   #state: 'running' | 'stopping' | 'ended' | 'lost' = 'running'
 
-  constructor(context: OperatorContext, settings: LeaseSettings, lead: () => Controller) {
+  constructor(context: OperatorContext, settings: LeaseSettings, lead: () => ResourceController) {
     this.#context = context
     this.#settings = settings
     this.#claim = new LeaseClaim(context.api, context.clock, settings)

@@ -1,7 +1,7 @@
 import { type Clock, isoTime } from '@samsa/base'
 import type { KubeApi } from '../kube/api.ts'
 import { leaseKind, typeOf } from '../kube/kinds.ts'
-import type { Lease } from '../kube/objects.ts'
+import type { KubeLease } from '../kube/objects.ts'
 
 export interface LeaseSettings {
   readonly name: string
@@ -23,7 +23,7 @@ export class LeaseClaim {
   readonly #api: KubeApi
   readonly #clock: Clock
   readonly #settings: LeaseSettings
-  #seen: { readonly lease: Lease; readonly sinceMs: number } | undefined
+  #seen: { readonly lease: KubeLease; readonly sinceMs: number } | undefined
 
   constructor(api: KubeApi, clock: Clock, settings: LeaseSettings) {
     this.#api = api
@@ -76,7 +76,7 @@ export class LeaseClaim {
    * is measured from when this process last saw it change. A deleted Lease stays valid just as long, because its
    * holder does not know yet.
    */
-  #otherHolder(lease: Lease | undefined): string | undefined {
+  #otherHolder(lease: KubeLease | undefined): string | undefined {
     const nowMs = this.#clock.monotonicMs()
     const version = this.#seen?.lease.metadata.resourceVersion
     if (lease !== undefined && lease.metadata.resourceVersion !== version) {
@@ -89,7 +89,7 @@ export class LeaseClaim {
     return nowMs - this.#seen.sinceMs < leaseDurationSeconds * 1000 ? holderIdentity : undefined
   }
 
-  #write({ metadata }: Lease, spec: Lease['spec']): Promise<Lease> {
+  #write({ metadata }: KubeLease, spec: KubeLease['spec']): Promise<KubeLease> {
     const { resourceVersion } = metadata
     return this.#api.patch(leaseKind, metadata, { metadata: { resourceVersion }, spec })
   }

@@ -19,7 +19,7 @@ export interface UserOperatorSettings {
   readonly secretPrefix: string
   /** Matches the labels of a KafkaUser that its Secret does not inherit. */
   readonly excludedLabels: RegExp
-  readonly authority: ClientsCaSettings
+  readonly ca: ClientsCaSettings
   readonly validityDays: number
   readonly renewalDays: number
   readonly maintenanceWindows: readonly string[]
@@ -45,7 +45,7 @@ export function readUserSettings(variables: EnvironmentReader, home: string): Us
     resyncMs: readResyncMs(variables),
     secretPrefix: variables.text('STRIMZI_SECRET_PREFIX') ?? '',
     excludedLabels: variables.pattern('STRIMZI_LABELS_EXCLUSION_PATTERN') ?? excludedLabelsDefault,
-    authority: authorityOf(variables, namespace),
+    ca: readClientsCaSettings(variables, namespace),
     validityDays,
     renewalDays,
     maintenanceWindows: windowsOf(variables, 'STRIMZI_MAINTENANCE_TIME_WINDOWS'),
@@ -55,7 +55,7 @@ export function readUserSettings(variables: EnvironmentReader, home: string): Us
   }
 }
 
-function authorityOf(variables: EnvironmentReader, namespace: string): ClientsCaSettings {
+function readClientsCaSettings(variables: EnvironmentReader, namespace: string): ClientsCaSettings {
   const certificate = variables.text('STRIMZI_CA_CERT_NAME')
   const key = variables.text('STRIMZI_CA_KEY_NAME')
   return {

@@ -125,11 +125,11 @@ async function deleteOwned(
 }
 
 async function converge(work: TopicWork, owners: readonly TopicClaim[]): Promise<TopicResults> {
-  const refused = new Map<string, TopicResult>()
+  const rejected = new Map<string, TopicResult>()
   for (const { topic, resource } of owners) {
     const problem = specProblem(resource, work.alterableConfigs)
-    if (problem !== undefined) refused.set(topic, { problems: [problem], shouldRetry: false })
+    if (problem !== undefined) rejected.set(topic, { problems: [problem], shouldRetry: false })
   }
-  const sound = owners.filter(({ topic }) => !refused.has(topic)).map(({ resource }) => resource)
-  return new Map([...refused, ...(await work.kafka.converge(sound))])
+  const sound = owners.filter(({ topic }) => !rejected.has(topic)).map(({ resource }) => resource)
+  return new Map([...rejected, ...(await work.kafka.converge(sound))])
 }

@@ -2,7 +2,7 @@ import type { Timer } from '@samsa/base'
 import { topicKind } from '../resources/kinds.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
 import { BATCHING, BatchQueue } from '../runtime/batch-queue.ts'
-import type { Controller, OperatorContext } from '../runtime/context.ts'
+import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { Informer } from '../runtime/informer.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
 import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
@@ -31,7 +31,7 @@ export interface TopicOperatorOptions {
 export function startTopicOperator(
   context: OperatorContext,
   options: TopicOperatorOptions,
-): Controller {
+): ResourceController {
   const { namespace, labels = '', usesFinalizers, alterableConfigs } = options
   const queue = new BatchQueue({
     ...context,

@@ -17,7 +17,7 @@ import { jaasOf } from './jaas.ts'
 export interface UserCertificateInput {
   readonly user: KafkaUser
   readonly live: Secret | undefined
-  readonly authority: ClientsCa
+  readonly ca: ClientsCa
   readonly settings: UserOperatorSettings
   readonly nowMs: number
   readonly random: Random
@@ -30,7 +30,7 @@ export function scramData(username: string, password: string): Labels {
 
 /** Builds the Secret data of a TLS user, issuing a certificate if needed. Throws `InvalidResourceError`. */
 export function certificateData(input: UserCertificateInput): Labels {
-  const { user, live, authority, settings, nowMs, random } = input
+  const { user, live, ca, settings, nowMs, random } = input
   const { validityDays = settings.validityDays, renewalDays = settings.renewalDays } =
     user.spec?.authentication ?? {}
   const lifetime = lifetimeOf({ validityDays, renewalDays }, 'spec.authentication')
@@ -38,7 +38,7 @@ export function certificateData(input: UserCertificateInput): Labels {
     secretText(live, 'user.key'),
     parseCertificates(secretText(live, 'user.crt')),
   )
-  if (!authority.isTrusted) {
+  if (!ca.isTrusted) {
     if (kept !== undefined) return live!.data!
     throw new InvalidResourceError(
       'The clients CA has changed. The certificate will be issued once all brokers have been restarted to trust the new CA.',
@@ -49,12 +49,12 @@ export function certificateData(input: UserCertificateInput): Labels {
   const isKept =
     kept !== undefined &&
     live?.metadata.annotations?.[annotation.forceRenew] !== 'true' &&
-    secretText(live, 'ca.crt') === String(authority.certificate) &&
-    isIssuedBy(ownCertificateOf(kept), authority.certificate) &&
+    secretText(live, 'ca.crt') === String(ca.certificate) &&
+    isIssuedBy(ownCertificateOf(kept), ca.certificate) &&
     !needsRenewal(ownCertificateOf(kept), renewal)
   const { key, chain } = isKept ? kept : issue(input, validityDays)
   const data = secretData({
-    'ca.crt': String(authority.certificate),
+    'ca.crt': String(ca.certificate),
     'user.crt': chain[0]!,
     'user.key': key,
   })
@@ -66,15 +66,15 @@ export function certificateData(input: UserCertificateInput): Labels {
   }
   // Keep the keystore password across renewals, because applications often store a copy of it.
   const next = password || createPassword(random)
-  const identity = { key, chain: [chain[0]!, ...authority.identity.chain] }
+  const identity = { key, chain: [chain[0]!, ...ca.identity.chain] }
   const made = buildKeystore(identity, user.metadata.name, next)
   return { ...data, ...secretData({ 'user.p12': made, 'user.password': next }) }
 }
 
-function issue({ user, authority, nowMs }: UserCertificateInput, days: number): TlsIdentity {
+function issue({ user, ca, nowMs }: UserCertificateInput, days: number): TlsIdentity {
   try {
     const subject = { CN: user.metadata.name }
-    return issueCertificate(authority.identity, { subject, usages: ['client'], nowMs, days })
+    return issueCertificate(ca.identity, { subject, usages: ['client'], nowMs, days })
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
     throw new InvalidResourceError(

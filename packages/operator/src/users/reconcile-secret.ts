@@ -13,7 +13,7 @@ import { isAdoptable, isSecretOf, secretNameOf, secretOf, secretPatch } from './
 export interface SecretWork {
   readonly context: OperatorContext
   readonly settings: UserOperatorSettings
-  readonly authority: () => Promise<ClientsCa>
+  readonly ca: () => Promise<ClientsCa>
 }
 
 /**
@@ -51,8 +51,8 @@ async function dataOf(work: SecretWork, user: KafkaUser, live?: Secret): Promise
   const { context, settings } = work
   const { clock, random } = context
   if (user.spec?.authentication?.type === 'tls') {
-    const authority = await work.authority()
-    return certificateData({ user, live, authority, settings, random, nowMs: clock.wallMs() })
+    const ca = await work.ca()
+    return certificateData({ user, live, ca, settings, random, nowMs: clock.wallMs() })
   }
   const password = (await givenPassword(work, user)) ?? secretText(live, 'password')
   return scramData(user.metadata.name, password || createPassword(random))

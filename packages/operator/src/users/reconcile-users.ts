@@ -52,7 +52,7 @@ export async function reconcileUsers(
     })
 
   let read: Promise<ClientsCa> | undefined
-  const authority = () => (read ??= readClientsCa(context.api, settings.authority))
+  const ca = () => (read ??= readClientsCa(context.api, settings.ca))
   const wanted = new Map<string, Access>()
   const secrets = new Map<string, string>()
   await forEachUser(async (user, name) => {
@@ -60,7 +60,7 @@ export async function reconcileUsers(
     const access = accessOf(user)
     // Set the access first, so that permissions are revoked even if the Secret cannot be written.
     wanted.set(name, access)
-    const secret = await reconcileSecret({ context, settings, authority }, user)
+    const secret = await reconcileSecret({ context, settings, ca }, user)
     if (secret !== undefined) secrets.set(name, secret.metadata.name)
     wanted.set(name, { ...access, password: secretText(secret, 'password') ?? null })
   })

@@ -5,7 +5,7 @@ import { userKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
 import type { KafkaUser } from '../resources/user.ts'
 import { BATCHING, BatchQueue } from '../runtime/batch-queue.ts'
-import type { Controller, OperatorContext } from '../runtime/context.ts'
+import type { ResourceController, OperatorContext } from '../runtime/context.ts'
 import { Informer } from '../runtime/informer.ts'
 import { messageOf } from '../runtime/message-of.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
@@ -24,7 +24,7 @@ export function startUserOperator(
   context: OperatorContext,
   settings: UserOperatorSettings,
   admin: UserAdmin,
-): Controller {
+): ResourceController {
   const { namespace, labels } = settings
   const queue: BatchQueue = new BatchQueue({
     ...context,

@@ -12,14 +12,14 @@ import type { Labels, Pod, Secret } from '../../src/kube/objects.ts'
 import { secretData, secretText } from '../../src/kube/secret-data.ts'
 import type { ClusterPlan, PoolPlan } from '../../src/model/plan.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
-import type { KafkaSpec, Listener } from '../../src/resources/kafka.ts'
+import type { KafkaSpec, KafkaListener } from '../../src/resources/kafka.ts'
 import { annotation } from '../../src/resources/labels.ts'
 import { applyChanged } from '../../src/runtime/apply-changed.ts'
 import { canonicalJson } from '../../src/runtime/digest.ts'
 import { memoryContext } from '../support/context.ts'
 
 const namespace = 'kafka'
-const tls: Listener = { name: 'tls', port: 9093, type: 'internal', tls: true }
+const tls: KafkaListener = { name: 'tls', port: 9093, type: 'internal', tls: true }
 const pool: PoolPlan = {
   name: 'p',
   resource: undefined,

@@ -3,14 +3,16 @@ import { expect, test } from 'vitest'
 import { clusterRoleBindingKind, secretKind, serviceKind, typeOf } from '../../src/kube/kinds.ts'
 import { httpStatus } from '../../src/kube/kube-error.ts'
 import { secretText } from '../../src/kube/secret-data.ts'
-import type { Listener } from '../../src/resources/kafka.ts'
+import type { KafkaListener } from '../../src/resources/kafka.ts'
 import { kafkaKind } from '../../src/resources/kinds.ts'
 import { cluster, kafka, named, pool, Story } from './fixture.ts'
 
 const BINDING = 'strimzi-kafka-my-kafka-init'
 
-const withListener = (type: Listener['type'], configuration: Listener['configuration'] = {}) =>
-  kafka({ kafka: { listeners: [{ name: 'out', port: 9094, tls: true, type, configuration }] } })
+const withListener = (
+  type: KafkaListener['type'],
+  configuration: KafkaListener['configuration'] = {},
+) => kafka({ kafka: { listeners: [{ name: 'out', port: 9094, tls: true, type, configuration }] } })
 
 async function storyWith(...listener: Parameters<typeof withListener>): Promise<Story> {
   const story = new Story()

@@ -6,13 +6,13 @@ import { nodeConfigMapsOf } from '../../src/model/node-config.ts'
 import type { ClusterPlan } from '../../src/model/plan.ts'
 import { portOfTemplate } from '../../src/model/port-template.ts'
 import { servicesOf } from '../../src/model/services.ts'
-import type { Listener } from '../../src/resources/kafka.ts'
+import type { KafkaListener } from '../../src/resources/kafka.ts'
 import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.ts'
 import { factsOf, kafkaOf, planOf, poolOf } from '../support/resources.ts'
 
 const KAFKA = 'org.apache.kafka.common.security'
 
-function planWith(...listeners: readonly Partial<Listener>[]): ClusterPlan {
+function planWith(...listeners: readonly Partial<KafkaListener>[]): ClusterPlan {
   const usual = { name: 'out', port: 9095, type: 'cluster-ip', tls: true } as const
   const kafka = kafkaOf({ kafka: { listeners: listeners.map((one) => ({ ...usual, ...one })) } })
   return planOf({ kafka, pools: [poolOf('a')] })
@@ -68,7 +68,7 @@ test("a load balancer's options reach its Services, and per-broker options overr
 })
 
 test('a broker advertises its service, or what templates and overrides say', () => {
-  const advertised = (configuration: NonNullable<Listener['configuration']>) =>
+  const advertised = (configuration: NonNullable<KafkaListener['configuration']>) =>
     givenOf(planWith({ configuration }))['advertised.listeners']?.split('OUT-9095://')[1]
   const templates = { advertisedHostTemplate: 'b{nodeId}.x', advertisedPortTemplate: '9+{nodeId}' }
   expect([
@@ -111,7 +111,7 @@ test("a listener presents its own certificate, and internal listeners present th
   })
 })
 
-const custom = (listenerConfig: Record<string, unknown>): Partial<Listener> => ({
+const custom = (listenerConfig: Record<string, unknown>): Partial<KafkaListener> => ({
   authentication: { type: 'custom', sasl: true, listenerConfig },
 })
 const plain = (module: string) =>
@@ -148,7 +148,7 @@ describe('custom authentication', () => {
 
 const twice = { bootstrap: { nodePort: 30_000 }, brokers: [{ broker: 0, nodePort: 30_000 }] }
 
-test.for<[string, Partial<Listener>]>([
+test.for<[string, Partial<KafkaListener>]>([
   ['sets class', { type: 'nodeport', configuration: { class: 'a' } }],
   ['sets createBootstrapService', { configuration: { createBootstrapService: false } }],
   ['sets labels', { type: 'internal', configuration: { bootstrap: { labels: { a: 'b' } } } }],

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterInput, ClusterPlan } from '../../src/model/plan.ts'
 import { podSetsOf } from '../../src/model/pod-sets.ts'
-import type { KafkaClusterSpec, Listener } from '../../src/resources/kafka.ts'
+import type { KafkaClusterSpec, KafkaListener } from '../../src/resources/kafka.ts'
 import type { NodePoolSpec } from '../../src/resources/node-pool.ts'
 import type { Storage, Volume } from '../../src/resources/shared.ts'
 import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.ts'
@@ -16,7 +16,7 @@ const warningOf = ({ warnings }: ClusterPlan, reason: string): string | undefine
   warnings.find((warning) => warning.reason === reason)?.message
 const withKafka = (kafka: Partial<KafkaClusterSpec>) => ({ kafka: kafkaOf({ kafka }) })
 const withPool = (spec: Partial<NodePoolSpec>) => ({ pools: [poolOf('mixed', spec)] })
-const withListener = (fields: Partial<Listener>) =>
+const withListener = (fields: Partial<KafkaListener>) =>
   withKafka({ listeners: [{ name: 'one', port: 9092, type: 'internal', tls: false, ...fields }] })
 
 const controllers = poolOf('a', { roles: ['controller'] })
@@ -222,7 +222,7 @@ test("Kafka's rack-aware replica selector gives no warning, and another class do
 })
 
 const shared = { kraftMetadata: 'shared' } as const
-const twin: Listener = { name: 'one', port: 9092, type: 'internal', tls: false }
+const twin: KafkaListener = { name: 'one', port: 9092, type: 'internal', tls: false }
 
 test.for<[string, Partial<ClusterInput>]>([
   ['has no KafkaNodePool', { pools: [] }],

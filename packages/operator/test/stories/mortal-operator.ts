@@ -8,7 +8,7 @@ import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
 import type { ObjectName } from '../../src/kube/objects.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
-import type { Controller, OperatorContext } from '../../src/runtime/context.ts'
+import type { ResourceController, OperatorContext } from '../../src/runtime/context.ts'
 import { type Call, type KillPolicy, neverDies } from './kill-policies.ts'
 
 type Connect = ClusterOperatorOptions['connect']
@@ -25,7 +25,7 @@ export class MortalOperator {
   lastCallMs = 0
   readonly #context: OperatorContext
   readonly #options: ClusterOperatorOptions
-  #controllers: readonly Controller[] = []
+  #controllers: readonly ResourceController[] = []
   #restart: Promise<void> = Promise.resolve()
 
   constructor(context: OperatorContext, namespace: string | readonly string[], connect: Connect) {

@@ -6,7 +6,7 @@ import {
 import type { KubeApi } from '../../src/kube/api.ts'
 import { defaultModelSettings } from '../../src/model/settings.ts'
 import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
-import type { Controller } from '../../src/runtime/context.ts'
+import type { ResourceController } from '../../src/runtime/context.ts'
 import { memoryContext } from './context.ts'
 import type { MemoryApi } from './memory-api.ts'
 import { SimulatedKafka } from './simulated-kafka.ts'
@@ -25,7 +25,7 @@ export class ClusterWorld {
   readonly api: MemoryApi = this.context.api
   readonly kubelet: SimulatedKubelet = new SimulatedKubelet(this.api)
   readonly kafka: SimulatedKafka = new SimulatedKafka(this.api, this.clock)
-  #controllers: readonly Controller[] = []
+  #controllers: readonly ResourceController[] = []
 
   /** Starts the operator. A test can pass a wrapped `api` to make calls fail. */
   startOperator(options: Partial<ClusterOperatorOptions> = {}, api: KubeApi = this.api): void {

@@ -2,7 +2,7 @@ import { type Admin, ClientError } from '@samsa/client'
 import { ManualClock, turn } from '@samsa/testkit/by-hand'
 import type { KubeApi } from '../../src/kube/api.ts'
 import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
-import type { Controller, OperatorContext } from '../../src/runtime/context.ts'
+import type { ResourceController, OperatorContext } from '../../src/runtime/context.ts'
 import { memoryContext } from './context.ts'
 import type { MemoryApi } from './memory-api.ts'
 
@@ -22,7 +22,7 @@ export class EntityBench {
   #held: (() => void)[] | undefined
   readonly #context = memoryContext(this.clock)
   readonly #admin: Admin
-  #operator: Controller | undefined
+  #operator: ResourceController | undefined
   #incarnation = { isOver: false }
   #runningCalls = 0
 
@@ -32,7 +32,7 @@ export class EntityBench {
   }
 
   protected async run(
-    start: (context: OperatorContext, admin: Admin) => Controller,
+    start: (context: OperatorContext, admin: Admin) => ResourceController,
   ): Promise<void> {
     this.#incarnation = { isOver: false }
     const watch: KubeApi['watch'] = (kind, scope, version, onEvent) =>

@@ -54,7 +54,7 @@ test("the User Operator reads the Kafka's settings from its container's environm
     secretPrefix: 'p-',
     managesAcls: false,
     maintenanceWindows: ['* * 1 * * ?', '* * 2 * * ?'],
-    authority: { namespace: 'kafka', trustedGeneration: 3 },
+    ca: { namespace: 'kafka', trustedGeneration: 3 },
   })
 })
 

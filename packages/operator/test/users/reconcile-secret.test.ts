@@ -26,8 +26,8 @@ test('a KafkaUser cannot copy a CA key into its Secret as a password', async () 
     spec: { authentication: { type: 'scram-sha-512', password } },
   })
   const settings = readUserSettings(new EnvironmentReader({}), namespace)
-  const authority = () => readClientsCa(api, settings.authority)
-  await expect(reconcileSecret({ context, settings, authority }, user)).rejects.toThrow(
+  const authority = () => readClientsCa(api, settings.ca)
+  await expect(reconcileSecret({ context, settings, ca: authority }, user)).rejects.toThrow(
     'has a private key in ca.key',
   )
   expect(api.all(secretKind)).toHaveLength(1)
@@ -51,8 +51,13 @@ async function restore(metadata: Partial<ObjectMeta>) {
     spec: { authentication: { type: 'scram-sha-512' } },
   })
   const settings = readUserSettings(new EnvironmentReader({}), name.namespace)
-  const authority = () => readClientsCa(api, settings.authority)
-  return { api, user, data, settle: () => reconcileSecret({ context, settings, authority }, user) }
+  const authority = () => readClientsCa(api, settings.ca)
+  return {
+    api,
+    user,
+    data,
+    settle: () => reconcileSecret({ context, settings, ca: authority }, user),
+  }
 }
 
 test.for([

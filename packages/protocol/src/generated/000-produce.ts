@@ -772,7 +772,7 @@ export const produceApi: Api<ProduceRequest, ProduceResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 9 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 9 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     produceResponse({
       responses: [
         produceResponseTopic({

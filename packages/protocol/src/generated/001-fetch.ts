@@ -1285,7 +1285,7 @@ export const fetchApi: Api<FetchRequest, FetchResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 12 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 12 ? 1 : 0),
-  refusal: (errorCode, version) =>
+  errorResponse: (errorCode, version) =>
     version >= 7
       ? fetchResponse({ errorCode })
       : fetchResponse({

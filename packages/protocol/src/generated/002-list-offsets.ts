@@ -432,7 +432,7 @@ export const listOffsetsApi: Api<ListOffsetsRequest, ListOffsetsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 6 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 6 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     listOffsetsResponse({
       topics: [
         listOffsetsResponseTopic({

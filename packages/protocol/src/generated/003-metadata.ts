@@ -622,7 +622,7 @@ export const metadataApi: Api<MetadataRequest, MetadataResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 9 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 9 ? 1 : 0),
-  refusal: (errorCode, version) =>
+  errorResponse: (errorCode, version) =>
     version >= 13
       ? metadataResponse({ errorCode })
       : metadataResponse({ topics: [metadataResponseTopic({ errorCode })] }),

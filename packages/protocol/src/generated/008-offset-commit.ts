@@ -482,7 +482,7 @@ export const offsetCommitApi: Api<OffsetCommitRequest, OffsetCommitResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 8 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 8 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     offsetCommitResponse({
       topics: [
         offsetCommitResponseTopic({

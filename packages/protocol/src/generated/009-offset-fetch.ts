@@ -783,7 +783,7 @@ export const offsetFetchApi: Api<OffsetFetchRequest, OffsetFetchResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 6 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 6 ? 1 : 0),
-  refusal: (errorCode, version) =>
+  errorResponse: (errorCode, version) =>
     version >= 8
       ? offsetFetchResponse({ groups: [offsetFetchResponseGroup({ errorCode })] })
       : version >= 2

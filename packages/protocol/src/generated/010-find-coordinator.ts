@@ -295,7 +295,7 @@ export const findCoordinatorApi: Api<FindCoordinatorRequest, FindCoordinatorResp
   },
   requestHeaderVersion: (version) => (version >= 3 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 3 ? 1 : 0),
-  refusal: (errorCode, version) =>
+  errorResponse: (errorCode, version) =>
     version >= 4
       ? findCoordinatorResponse({
           coordinators: [findCoordinatorResponseCoordinator({ errorCode })],

@@ -404,5 +404,5 @@ export const joinGroupApi: Api<JoinGroupRequest, JoinGroupResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 6 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 6 ? 1 : 0),
-  refusal: (errorCode) => joinGroupResponse({ errorCode }),
+  errorResponse: (errorCode) => joinGroupResponse({ errorCode }),
 }

@@ -138,5 +138,5 @@ export const heartbeatApi: Api<HeartbeatRequest, HeartbeatResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 4 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 4 ? 1 : 0),
-  refusal: (errorCode) => heartbeatResponse({ errorCode }),
+  errorResponse: (errorCode) => heartbeatResponse({ errorCode }),
 }

@@ -300,5 +300,5 @@ export const leaveGroupApi: Api<LeaveGroupRequest, LeaveGroupResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 4 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 4 ? 1 : 0),
-  refusal: (errorCode) => leaveGroupResponse({ errorCode }),
+  errorResponse: (errorCode) => leaveGroupResponse({ errorCode }),
 }

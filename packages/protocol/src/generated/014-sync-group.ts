@@ -261,5 +261,5 @@ export const syncGroupApi: Api<SyncGroupRequest, SyncGroupResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 4 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 4 ? 1 : 0),
-  refusal: (errorCode) => syncGroupResponse({ errorCode }),
+  errorResponse: (errorCode) => syncGroupResponse({ errorCode }),
 }

@@ -389,6 +389,6 @@ export const describeGroupsApi: Api<DescribeGroupsRequest, DescribeGroupsRespons
   },
   requestHeaderVersion: (version) => (version >= 5 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 5 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     describeGroupsResponse({ groups: [describeGroupsResponseGroup({ errorCode })] }),
 }

@@ -227,5 +227,5 @@ export const listGroupsApi: Api<ListGroupsRequest, ListGroupsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 3 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 3 ? 1 : 0),
-  refusal: (errorCode) => listGroupsResponse({ errorCode }),
+  errorResponse: (errorCode) => listGroupsResponse({ errorCode }),
 }

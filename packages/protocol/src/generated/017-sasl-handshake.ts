@@ -91,5 +91,5 @@ export const saslHandshakeApi: Api<SaslHandshakeRequest, SaslHandshakeResponse> 
   },
   requestHeaderVersion: () => 1,
   responseHeaderVersion: () => 0,
-  refusal: (errorCode) => saslHandshakeResponse({ errorCode }),
+  errorResponse: (errorCode) => saslHandshakeResponse({ errorCode }),
 }

@@ -439,5 +439,5 @@ export const apiVersionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 3 ? 2 : 1),
   responseHeaderVersion: () => 0,
-  refusal: (errorCode) => apiVersionsResponse({ errorCode }),
+  errorResponse: (errorCode) => apiVersionsResponse({ errorCode }),
 }

@@ -606,6 +606,6 @@ export const createTopicsApi: Api<CreateTopicsRequest, CreateTopicsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 5 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 5 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     createTopicsResponse({ topics: [createTopicsResponseTopic({ errorCode })] }),
 }

@@ -300,6 +300,6 @@ export const deleteTopicsApi: Api<DeleteTopicsRequest, DeleteTopicsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 4 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 4 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     deleteTopicsResponse({ responses: [deleteTopicsResponseTopic({ errorCode })] }),
 }

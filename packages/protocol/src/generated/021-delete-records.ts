@@ -410,7 +410,7 @@ export const deleteRecordsApi: Api<DeleteRecordsRequest, DeleteRecordsResponse> 
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     deleteRecordsResponse({
       topics: [
         deleteRecordsResponseTopic({

@@ -199,5 +199,5 @@ export const initProducerIdApi: Api<InitProducerIdRequest, InitProducerIdRespons
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) => initProducerIdResponse({ errorCode }),
+  errorResponse: (errorCode) => initProducerIdResponse({ errorCode }),
 }

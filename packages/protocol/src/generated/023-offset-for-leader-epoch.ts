@@ -433,7 +433,7 @@ export const offsetForLeaderEpochApi: Api<
   },
   requestHeaderVersion: (version) => (version >= 4 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 4 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     offsetForLeaderEpochResponse({
       topics: [
         offsetForLeaderEpochResponseTopic({

@@ -598,7 +598,7 @@ export const addPartitionsToTxnApi: Api<AddPartitionsToTxnRequest, AddPartitions
   },
   requestHeaderVersion: (version) => (version >= 3 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 3 ? 1 : 0),
-  refusal: (errorCode, version) =>
+  errorResponse: (errorCode, version) =>
     version >= 4
       ? addPartitionsToTxnResponse({ errorCode })
       : addPartitionsToTxnResponse({

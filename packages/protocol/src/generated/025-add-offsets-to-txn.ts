@@ -134,5 +134,5 @@ export const addOffsetsToTxnApi: Api<AddOffsetsToTxnRequest, AddOffsetsToTxnResp
   },
   requestHeaderVersion: (version) => (version >= 3 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 3 ? 1 : 0),
-  refusal: (errorCode) => addOffsetsToTxnResponse({ errorCode }),
+  errorResponse: (errorCode) => addOffsetsToTxnResponse({ errorCode }),
 }

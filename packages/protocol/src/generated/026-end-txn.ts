@@ -126,5 +126,5 @@ export const endTxnApi: Api<EndTxnRequest, EndTxnResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 3 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 3 ? 1 : 0),
-  refusal: (errorCode) => endTxnResponse({ errorCode }),
+  errorResponse: (errorCode) => endTxnResponse({ errorCode }),
 }

@@ -418,7 +418,7 @@ export const writeTxnMarkersApi: Api<WriteTxnMarkersRequest, WriteTxnMarkersResp
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     writeTxnMarkersResponse({
       markers: [
         writeTxnMarkersResponseMarker({

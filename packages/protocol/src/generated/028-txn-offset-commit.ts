@@ -487,7 +487,7 @@ export const txnOffsetCommitApi: Api<TxnOffsetCommitRequest, TxnOffsetCommitResp
   },
   requestHeaderVersion: (version) => (version >= 3 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 3 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     txnOffsetCommitResponse({
       topics: [
         txnOffsetCommitResponseTopic({

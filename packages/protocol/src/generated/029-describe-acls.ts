@@ -339,5 +339,5 @@ export const describeAclsApi: Api<DescribeAclsRequest, DescribeAclsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) => describeAclsResponse({ errorCode }),
+  errorResponse: (errorCode) => describeAclsResponse({ errorCode }),
 }

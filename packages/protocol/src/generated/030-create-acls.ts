@@ -288,6 +288,6 @@ export const createAclsApi: Api<CreateAclsRequest, CreateAclsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     createAclsResponse({ results: [createAclsResponseResult({ errorCode })] }),
 }

@@ -428,6 +428,6 @@ export const deleteAclsApi: Api<DeleteAclsRequest, DeleteAclsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     deleteAclsResponse({ filterResults: [deleteAclsResponseFilterResult({ errorCode })] }),
 }

@@ -526,6 +526,6 @@ export const describeConfigsApi: Api<DescribeConfigsRequest, DescribeConfigsResp
   },
   requestHeaderVersion: (version) => (version >= 4 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 4 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     describeConfigsResponse({ results: [describeConfigsResponseResult({ errorCode })] }),
 }

@@ -357,6 +357,6 @@ export const alterConfigsApi: Api<AlterConfigsRequest, AlterConfigsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     alterConfigsResponse({ responses: [alterConfigsResponseResource({ errorCode })] }),
 }

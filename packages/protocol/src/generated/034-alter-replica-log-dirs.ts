@@ -418,7 +418,7 @@ export const alterReplicaLogDirsApi: Api<AlterReplicaLogDirsRequest, AlterReplic
     },
     requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
     responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-    refusal: (errorCode) =>
+    errorResponse: (errorCode) =>
       alterReplicaLogDirsResponse({
         results: [
           alterReplicaLogDirsResponseResult({

@@ -461,7 +461,7 @@ export const describeLogDirsApi: Api<DescribeLogDirsRequest, DescribeLogDirsResp
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode, version) =>
+  errorResponse: (errorCode, version) =>
     version >= 3
       ? describeLogDirsResponse({ errorCode })
       : describeLogDirsResponse({ results: [describeLogDirsResponseResult({ errorCode })] }),

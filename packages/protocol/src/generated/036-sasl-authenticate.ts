@@ -138,5 +138,5 @@ export const saslAuthenticateApi: Api<SaslAuthenticateRequest, SaslAuthenticateR
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) => saslAuthenticateResponse({ errorCode }),
+  errorResponse: (errorCode) => saslAuthenticateResponse({ errorCode }),
 }

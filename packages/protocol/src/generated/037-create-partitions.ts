@@ -360,6 +360,6 @@ export const createPartitionsApi: Api<CreatePartitionsRequest, CreatePartitionsR
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     createPartitionsResponse({ results: [createPartitionsResponseResult({ errorCode })] }),
 }

@@ -298,5 +298,5 @@ export const createDelegationTokenApi: Api<
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) => createDelegationTokenResponse({ errorCode }),
+  errorResponse: (errorCode) => createDelegationTokenResponse({ errorCode }),
 }

@@ -136,5 +136,5 @@ export const renewDelegationTokenApi: Api<
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) => renewDelegationTokenResponse({ errorCode }),
+  errorResponse: (errorCode) => renewDelegationTokenResponse({ errorCode }),
 }

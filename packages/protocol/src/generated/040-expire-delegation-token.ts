@@ -136,5 +136,5 @@ export const expireDelegationTokenApi: Api<
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) => expireDelegationTokenResponse({ errorCode }),
+  errorResponse: (errorCode) => expireDelegationTokenResponse({ errorCode }),
 }

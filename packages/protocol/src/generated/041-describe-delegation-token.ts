@@ -446,5 +446,5 @@ export const describeDelegationTokenApi: Api<
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) => describeDelegationTokenResponse({ errorCode }),
+  errorResponse: (errorCode) => describeDelegationTokenResponse({ errorCode }),
 }

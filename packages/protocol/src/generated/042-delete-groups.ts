@@ -201,6 +201,6 @@ export const deleteGroupsApi: Api<DeleteGroupsRequest, DeleteGroupsResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     deleteGroupsResponse({ results: [deleteGroupsResponseResult({ errorCode })] }),
 }

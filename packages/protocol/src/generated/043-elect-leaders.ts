@@ -402,7 +402,7 @@ export const electLeadersApi: Api<ElectLeadersRequest, ElectLeadersResponse> = {
   },
   requestHeaderVersion: (version) => (version >= 2 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 2 ? 1 : 0),
-  refusal: (errorCode, version) =>
+  errorResponse: (errorCode, version) =>
     version >= 1
       ? electLeadersResponse({ errorCode })
       : electLeadersResponse({

@@ -388,7 +388,7 @@ export const incrementalAlterConfigsApi: Api<
   },
   requestHeaderVersion: (version) => (version >= 1 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 1 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     incrementalAlterConfigsResponse({
       responses: [incrementalAlterConfigsResponseResource({ errorCode })],
     }),

@@ -409,5 +409,5 @@ export const alterPartitionReassignmentsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => alterPartitionReassignmentsResponse({ errorCode }),
+  errorResponse: (errorCode) => alterPartitionReassignmentsResponse({ errorCode }),
 }

@@ -325,5 +325,5 @@ export const listPartitionReassignmentsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => listPartitionReassignmentsResponse({ errorCode }),
+  errorResponse: (errorCode) => listPartitionReassignmentsResponse({ errorCode }),
 }

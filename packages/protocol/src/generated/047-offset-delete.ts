@@ -302,5 +302,5 @@ export const offsetDeleteApi: Api<OffsetDeleteRequest, OffsetDeleteResponse> = {
   },
   requestHeaderVersion: () => 1,
   responseHeaderVersion: () => 0,
-  refusal: (errorCode) => offsetDeleteResponse({ errorCode }),
+  errorResponse: (errorCode) => offsetDeleteResponse({ errorCode }),
 }

@@ -455,5 +455,5 @@ export const describeClientQuotasApi: Api<
   },
   requestHeaderVersion: (version) => (version >= 1 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 1 ? 1 : 0),
-  refusal: (errorCode) => describeClientQuotasResponse({ errorCode }),
+  errorResponse: (errorCode) => describeClientQuotasResponse({ errorCode }),
 }

@@ -501,6 +501,6 @@ export const alterClientQuotasApi: Api<AlterClientQuotasRequest, AlterClientQuot
   },
   requestHeaderVersion: (version) => (version >= 1 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 1 ? 1 : 0),
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     alterClientQuotasResponse({ entries: [alterClientQuotasResponseEntry({ errorCode })] }),
 }

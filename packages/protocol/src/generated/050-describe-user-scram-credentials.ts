@@ -313,5 +313,5 @@ export const describeUserScramCredentialsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => describeUserScramCredentialsResponse({ errorCode }),
+  errorResponse: (errorCode) => describeUserScramCredentialsResponse({ errorCode }),
 }

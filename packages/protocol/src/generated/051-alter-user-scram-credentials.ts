@@ -315,7 +315,7 @@ export const alterUserScramCredentialsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     alterUserScramCredentialsResponse({
       results: [alterUserScramCredentialsResponseResult({ errorCode })],
     }),

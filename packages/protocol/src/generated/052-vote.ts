@@ -485,5 +485,5 @@ export const voteApi: Api<VoteRequest, VoteResponse> = {
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => voteResponse({ errorCode }),
+  errorResponse: (errorCode) => voteResponse({ errorCode }),
 }

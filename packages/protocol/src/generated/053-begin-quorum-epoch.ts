@@ -639,5 +639,5 @@ export const beginQuorumEpochApi: Api<BeginQuorumEpochRequest, BeginQuorumEpochR
   },
   requestHeaderVersion: (version) => (version >= 1 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 1 ? 1 : 0),
-  refusal: (errorCode) => beginQuorumEpochResponse({ errorCode }),
+  errorResponse: (errorCode) => beginQuorumEpochResponse({ errorCode }),
 }

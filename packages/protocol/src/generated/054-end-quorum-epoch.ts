@@ -716,5 +716,5 @@ export const endQuorumEpochApi: Api<EndQuorumEpochRequest, EndQuorumEpochRespons
   },
   requestHeaderVersion: (version) => (version >= 1 ? 2 : 1),
   responseHeaderVersion: (version) => (version >= 1 ? 1 : 0),
-  refusal: (errorCode) => endQuorumEpochResponse({ errorCode }),
+  errorResponse: (errorCode) => endQuorumEpochResponse({ errorCode }),
 }

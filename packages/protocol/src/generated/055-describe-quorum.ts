@@ -608,5 +608,5 @@ export const describeQuorumApi: Api<DescribeQuorumRequest, DescribeQuorumRespons
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => describeQuorumResponse({ errorCode }),
+  errorResponse: (errorCode) => describeQuorumResponse({ errorCode }),
 }

@@ -497,5 +497,5 @@ export const alterPartitionApi: Api<AlterPartitionRequest, AlterPartitionRespons
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => alterPartitionResponse({ errorCode }),
+  errorResponse: (errorCode) => alterPartitionResponse({ errorCode }),
 }

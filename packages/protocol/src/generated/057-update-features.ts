@@ -271,5 +271,5 @@ export const updateFeaturesApi: Api<UpdateFeaturesRequest, UpdateFeaturesRespons
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => updateFeaturesResponse({ errorCode }),
+  errorResponse: (errorCode) => updateFeaturesResponse({ errorCode }),
 }

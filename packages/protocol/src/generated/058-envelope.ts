@@ -94,5 +94,5 @@ export const envelopeApi: Api<EnvelopeRequest, EnvelopeResponse> = {
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => envelopeResponse({ errorCode }),
+  errorResponse: (errorCode) => envelopeResponse({ errorCode }),
 }

@@ -799,5 +799,5 @@ export const fetchSnapshotApi: Api<FetchSnapshotRequest, FetchSnapshotResponse> 
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => fetchSnapshotResponse({ errorCode }),
+  errorResponse: (errorCode) => fetchSnapshotResponse({ errorCode }),
 }

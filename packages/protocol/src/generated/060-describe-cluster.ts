@@ -242,5 +242,5 @@ export const describeClusterApi: Api<DescribeClusterRequest, DescribeClusterResp
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => describeClusterResponse({ errorCode }),
+  errorResponse: (errorCode) => describeClusterResponse({ errorCode }),
 }

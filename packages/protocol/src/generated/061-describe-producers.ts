@@ -383,7 +383,7 @@ export const describeProducersApi: Api<DescribeProducersRequest, DescribeProduce
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     describeProducersResponse({
       topics: [
         describeProducersResponseTopic({

@@ -301,5 +301,5 @@ export const brokerRegistrationApi: Api<BrokerRegistrationRequest, BrokerRegistr
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => brokerRegistrationResponse({ errorCode }),
+  errorResponse: (errorCode) => brokerRegistrationResponse({ errorCode }),
 }

@@ -220,5 +220,5 @@ export const brokerHeartbeatApi: Api<BrokerHeartbeatRequest, BrokerHeartbeatResp
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => brokerHeartbeatResponse({ errorCode }),
+  errorResponse: (errorCode) => brokerHeartbeatResponse({ errorCode }),
 }

@@ -104,5 +104,5 @@ export const unregisterBrokerApi: Api<UnregisterBrokerRequest, UnregisterBrokerR
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => unregisterBrokerResponse({ errorCode }),
+  errorResponse: (errorCode) => unregisterBrokerResponse({ errorCode }),
 }

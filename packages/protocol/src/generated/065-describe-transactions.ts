@@ -283,7 +283,7 @@ export const describeTransactionsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     describeTransactionsResponse({
       transactionStates: [describeTransactionsResponseTransactionState({ errorCode })],
     }),

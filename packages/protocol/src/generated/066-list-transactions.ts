@@ -219,5 +219,5 @@ export const listTransactionsApi: Api<ListTransactionsRequest, ListTransactionsR
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => listTransactionsResponse({ errorCode }),
+  errorResponse: (errorCode) => listTransactionsResponse({ errorCode }),
 }

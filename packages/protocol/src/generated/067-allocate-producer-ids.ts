@@ -119,5 +119,5 @@ export const allocateProducerIdsApi: Api<AllocateProducerIdsRequest, AllocatePro
     },
     requestHeaderVersion: () => 2,
     responseHeaderVersion: () => 1,
-    refusal: (errorCode) => allocateProducerIdsResponse({ errorCode }),
+    errorResponse: (errorCode) => allocateProducerIdsResponse({ errorCode }),
   }

@@ -382,5 +382,5 @@ export const consumerGroupHeartbeatApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => consumerGroupHeartbeatResponse({ errorCode }),
+  errorResponse: (errorCode) => consumerGroupHeartbeatResponse({ errorCode }),
 }

@@ -437,6 +437,6 @@ export const consumerGroupDescribeApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     consumerGroupDescribeResponse({ groups: [consumerGroupDescribeResponseGroup({ errorCode })] }),
 }

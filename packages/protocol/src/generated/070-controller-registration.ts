@@ -265,5 +265,5 @@ export const controllerRegistrationApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => controllerRegistrationResponse({ errorCode }),
+  errorResponse: (errorCode) => controllerRegistrationResponse({ errorCode }),
 }

@@ -155,5 +155,5 @@ export const getTelemetrySubscriptionsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => getTelemetrySubscriptionsResponse({ errorCode }),
+  errorResponse: (errorCode) => getTelemetrySubscriptionsResponse({ errorCode }),
 }

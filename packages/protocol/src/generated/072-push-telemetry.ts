@@ -126,5 +126,5 @@ export const pushTelemetryApi: Api<PushTelemetryRequest, PushTelemetryResponse> 
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => pushTelemetryResponse({ errorCode }),
+  errorResponse: (errorCode) => pushTelemetryResponse({ errorCode }),
 }

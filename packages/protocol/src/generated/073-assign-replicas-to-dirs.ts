@@ -493,5 +493,5 @@ export const assignReplicasToDirsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => assignReplicasToDirsResponse({ errorCode }),
+  errorResponse: (errorCode) => assignReplicasToDirsResponse({ errorCode }),
 }

@@ -188,5 +188,5 @@ export const listConfigResourcesApi: Api<ListConfigResourcesRequest, ListConfigR
     },
     requestHeaderVersion: () => 2,
     responseHeaderVersion: () => 1,
-    refusal: (errorCode) => listConfigResourcesResponse({ errorCode }),
+    errorResponse: (errorCode) => listConfigResourcesResponse({ errorCode }),
   }

@@ -460,7 +460,7 @@ export const describeTopicPartitionsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     describeTopicPartitionsResponse({
       topics: [describeTopicPartitionsResponseTopic({ errorCode })],
     }),

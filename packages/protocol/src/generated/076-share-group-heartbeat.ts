@@ -268,5 +268,5 @@ export const shareGroupHeartbeatApi: Api<ShareGroupHeartbeatRequest, ShareGroupH
     },
     requestHeaderVersion: () => 2,
     responseHeaderVersion: () => 1,
-    refusal: (errorCode) => shareGroupHeartbeatResponse({ errorCode }),
+    errorResponse: (errorCode) => shareGroupHeartbeatResponse({ errorCode }),
   }

@@ -412,6 +412,6 @@ export const shareGroupDescribeApi: Api<ShareGroupDescribeRequest, ShareGroupDes
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     shareGroupDescribeResponse({ groups: [shareGroupDescribeResponseGroup({ errorCode })] }),
 }

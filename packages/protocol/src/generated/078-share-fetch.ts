@@ -781,5 +781,5 @@ export const shareFetchApi: Api<ShareFetchRequest, ShareFetchResponse> = {
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => shareFetchResponse({ errorCode }),
+  errorResponse: (errorCode) => shareFetchResponse({ errorCode }),
 }

@@ -590,5 +590,5 @@ export const shareAcknowledgeApi: Api<ShareAcknowledgeRequest, ShareAcknowledgeR
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => shareAcknowledgeResponse({ errorCode }),
+  errorResponse: (errorCode) => shareAcknowledgeResponse({ errorCode }),
 }

@@ -204,5 +204,5 @@ export const addRaftVoterApi: Api<AddRaftVoterRequest, AddRaftVoterResponse> = {
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => addRaftVoterResponse({ errorCode }),
+  errorResponse: (errorCode) => addRaftVoterResponse({ errorCode }),
 }

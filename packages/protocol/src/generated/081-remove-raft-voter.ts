@@ -114,5 +114,5 @@ export const removeRaftVoterApi: Api<RemoveRaftVoterRequest, RemoveRaftVoterResp
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => removeRaftVoterResponse({ errorCode }),
+  errorResponse: (errorCode) => removeRaftVoterResponse({ errorCode }),
 }

@@ -346,5 +346,5 @@ export const updateRaftVoterApi: Api<UpdateRaftVoterRequest, UpdateRaftVoterResp
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => updateRaftVoterResponse({ errorCode }),
+  errorResponse: (errorCode) => updateRaftVoterResponse({ errorCode }),
 }

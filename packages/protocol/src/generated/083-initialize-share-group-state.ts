@@ -360,7 +360,7 @@ export const initializeShareGroupStateApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     initializeShareGroupStateResponse({
       results: [
         initializeShareGroupStateResponseResult({

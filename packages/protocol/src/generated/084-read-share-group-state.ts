@@ -449,7 +449,7 @@ export const readShareGroupStateApi: Api<ReadShareGroupStateRequest, ReadShareGr
     },
     requestHeaderVersion: () => 2,
     responseHeaderVersion: () => 1,
-    refusal: (errorCode) =>
+    errorResponse: (errorCode) =>
       readShareGroupStateResponse({
         results: [
           readShareGroupStateResponseResult({

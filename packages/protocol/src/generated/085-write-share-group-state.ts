@@ -457,7 +457,7 @@ export const writeShareGroupStateApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     writeShareGroupStateResponse({
       results: [
         writeShareGroupStateResponseResult({

@@ -349,7 +349,7 @@ export const deleteShareGroupStateApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     deleteShareGroupStateResponse({
       results: [
         deleteShareGroupStateResponseResult({

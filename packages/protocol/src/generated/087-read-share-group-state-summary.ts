@@ -383,7 +383,7 @@ export const readShareGroupStateSummaryApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     readShareGroupStateSummaryResponse({
       results: [
         readShareGroupStateSummaryResponseResult({

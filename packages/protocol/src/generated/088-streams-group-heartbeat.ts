@@ -1172,5 +1172,5 @@ export const streamsGroupHeartbeatApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => streamsGroupHeartbeatResponse({ errorCode }),
+  errorResponse: (errorCode) => streamsGroupHeartbeatResponse({ errorCode }),
 }

@@ -864,6 +864,6 @@ export const streamsGroupDescribeApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     streamsGroupDescribeResponse({ groups: [streamsGroupDescribeResponseGroup({ errorCode })] }),
 }

@@ -462,7 +462,7 @@ export const describeShareGroupOffsetsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) =>
+  errorResponse: (errorCode) =>
     describeShareGroupOffsetsResponse({
       groups: [describeShareGroupOffsetsResponseGroup({ errorCode })],
     }),

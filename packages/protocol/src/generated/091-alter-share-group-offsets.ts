@@ -375,5 +375,5 @@ export const alterShareGroupOffsetsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => alterShareGroupOffsetsResponse({ errorCode }),
+  errorResponse: (errorCode) => alterShareGroupOffsetsResponse({ errorCode }),
 }

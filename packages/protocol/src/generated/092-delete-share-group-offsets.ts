@@ -242,5 +242,5 @@ export const deleteShareGroupOffsetsApi: Api<
   },
   requestHeaderVersion: () => 2,
   responseHeaderVersion: () => 1,
-  refusal: (errorCode) => deleteShareGroupOffsetsResponse({ errorCode }),
+  errorResponse: (errorCode) => deleteShareGroupOffsetsResponse({ errorCode }),
 }

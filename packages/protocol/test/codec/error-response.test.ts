@@ -16,7 +16,7 @@ test.for(apis.map((api) => [api.name, api] as const))(
   ([, api]) => {
     for (let version = api.versionMin; version <= api.versionMax; version++) {
       const writer = new Writer()
-      api.response.encode(writer, api.refusal(CODE, version), version)
+      api.response.encode(writer, api.errorResponse(CODE, version), version)
       const decoded = api.response.decode(new Reader(writer.finishBytes()), version)
       const errors = errorsIn(decoded).filter((code) => code !== 0)
       expect([version, errors]).toEqual([version, [CODE]])

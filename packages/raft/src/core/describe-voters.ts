@@ -46,8 +46,8 @@ function update(context: StepContext, request: UpdateRaftVoterRequest): RaftErro
     keepDescription(context, described)
     return 'NONE'
   }
-  const refusal = validateVoterChange(context, key)
-  if (refusal !== undefined) return refusal.error
+  const rejection = validateVoterChange(context, key)
+  if (rejection !== undefined) return rejection.error
   if (known === undefined || known.directoryId !== key.directoryId) return 'VOTER_NOT_FOUND'
   if (kraftVersion < kraftVersionMin || kraftVersion > kraftVersionMax) return 'INVALID_REQUEST'
   if (isAsDescribed(known, described)) return 'NONE'

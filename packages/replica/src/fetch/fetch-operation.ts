@@ -244,17 +244,17 @@ export class FetchOperation implements SessionPoll {
 
   /** Returns the bytes available now: Infinity if the response cannot wait, or −1 if only a read can determine it. */
   #countNow(): number {
-    const terms = this.#params!
+    const params = this.#params!
     let bytes = 0
     let isKnown = true
     for (const partition of this.#partitions) {
       const { replica } = partition
       if (replica === undefined || partition.isErroneous || partition.isForgotten) continue
-      if (!canServeFetch(replica, terms.acceptsFollower)) return Infinity
-      if (hasUnsentHighWatermark(partition, replica, terms)) return Infinity
+      if (!canServeFetch(replica, params.acceptsFollower)) return Infinity
+      if (hasUnsentHighWatermark(partition, replica, params)) return Infinity
       if (replica.checkLeaderEpoch(partition.currentLeaderEpoch) !== ErrorCode.NONE) return Infinity
       if (replica.log.logStartOffset > partition.fetchOffset) return Infinity
-      const more = partition.bytesNow(replica, readLimitOf(replica, terms))
+      const more = partition.bytesNow(replica, readLimitOf(replica, params))
       if (more < 0) isKnown = false
       else bytes += more
     }

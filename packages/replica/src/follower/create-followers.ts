@@ -12,7 +12,7 @@ import type { ClientSecurity } from '@samsa/security'
 import type { Truncator } from '../recovery/truncator.ts'
 import { ReplicationThrottle } from '../throttle/replication-throttle.ts'
 import { TombstoneWindow } from './core/tombstone-window.ts'
-import { Fetcher, type FetcherOptions } from './fetcher.ts'
+import { ReplicaFetcher, type FetcherOptions } from './fetcher.ts'
 import type { FollowedPartition, Followers } from './followers.ts'
 import { LogUse } from './log-use.ts'
 import { LogRepairer } from './log-repairer.ts'
@@ -77,7 +77,7 @@ class NodeFollowers implements RunningFollowers {
   readonly #tools: PartitionFetcherTools
   readonly #entries: Map<FollowedPartition, FollowerEntry>
   /** Fetchers by leader, then by a number derived from the partition name. */
-  readonly #fetchers: Map<NodeId, Map<number, Fetcher>>
+  readonly #fetchers: Map<NodeId, Map<number, ReplicaFetcher>>
   readonly #repairer: LogRepairer
   readonly #unsubscribe: () => void
   #isClosed: boolean
@@ -197,14 +197,14 @@ class NodeFollowers implements RunningFollowers {
     })
   }
 
-  #fetcherFor({ leader, partition }: PartitionFetcher): Fetcher {
+  #fetcherFor({ leader, partition }: PartitionFetcher): ReplicaFetcher {
     let fetchers = this.#fetchers.get(leader)
     if (fetchers === undefined) this.#fetchers.set(leader, (fetchers = new Map()))
     const hash = Math.imul(31, javaHash(partition.topic)) + partition.partition
     const number = Math.abs(hash | 0) % this.#config.number(FETCHERS_KEY)
     const known = fetchers.get(number)
     if (known !== undefined) return known
-    const fetcher = new Fetcher(leader, this.#fetching, () => this.#forget(leader, number))
+    const fetcher = new ReplicaFetcher(leader, this.#fetching, () => this.#forget(leader, number))
     fetchers.set(number, fetcher)
     return fetcher
   }

@@ -38,7 +38,7 @@ const TRUNCATION_WAIT_MS = 25
  * Fetches this node's partitions from one leader, over one connection and fetch session, one request at a time. The
  * next request waits until the previous response is fully written, so at most one response is held in memory.
  */
-export class Fetcher implements PartitionFetcherOwner {
+export class ReplicaFetcher implements PartitionFetcherOwner {
   readonly #options: FetcherOptions
   readonly #leaderConnection: LeaderConnection
   readonly #session: FollowerSession<PartitionFetcher>

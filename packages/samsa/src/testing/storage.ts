@@ -31,7 +31,7 @@ export function createStorages(
   }
   if (storage === 'disk') {
     if (directory === undefined) return ids.map(() => new TemporaryStorage(temporaryDirectories))
-    return nodeDirectories(directory, ids).map((folder) => new PersistentStorage(folder))
+    return nodeDirectories(directory, ids).map((path) => new PersistentStorage(path))
   }
   if (directory === undefined) return ids.map(() => new MemoryStorage(clock, memoryBytesMax))
   throw new TypeError("startKafka: directory cannot be used with storage 'memory'.")
@@ -130,16 +130,16 @@ export class TemporaryStorage implements NodeStorage {
 }
 
 /** Reads all files in a directory tree. Returns undefined if they exceed `KEPT_BYTES_MAX`. */
-function readAllFiles(folder: string): readonly (readonly [string, Uint8Array])[] | undefined {
+function readAllFiles(root: string): readonly (readonly [string, Uint8Array])[] | undefined {
   const files: (readonly [string, Uint8Array])[] = []
   let bytes = 0
-  for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
+  for (const entry of readdirSync(root, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue
     const path = join(entry.parentPath, entry.name)
     const content = readFileSync(path)
     bytes += content.length
     if (bytes > KEPT_BYTES_MAX) return undefined
-    files.push([path.slice(folder.length + 1), content])
+    files.push([path.slice(root.length + 1), content])
   }
   return files
 }

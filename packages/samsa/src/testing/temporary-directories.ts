@@ -33,21 +33,21 @@ export class TemporaryDirectories {
   }
 
   /** Registers a directory for deletion on exit. */
-  add(folder: string): void {
+  add(path: string): void {
     if (this.#directories.size === 0) realProcess.once('exit', this.#removeAll)
-    this.#directories.add(folder)
+    this.#directories.add(path)
   }
 
   /** Unregisters a directory that has been deleted. */
-  delete(folder: string): void {
-    this.#directories.delete(folder)
+  delete(path: string): void {
+    this.#directories.delete(path)
     if (this.#directories.size === 0) realProcess.off('exit', this.#removeAll)
   }
 
   readonly #removeAll = (): void => {
-    for (const folder of this.#directories) {
+    for (const path of this.#directories) {
       try {
-        rmSync(folder, { recursive: true, force: true })
+        rmSync(path, { recursive: true, force: true })
       } catch {
         // Windows cannot delete the lock file of a running node. A later process removes the directory.
       }
@@ -65,12 +65,12 @@ async function sweepOrphans(below: string): Promise<void> {
   }
 }
 
-async function removeIfUnused(folder: string): Promise<void> {
-  if (Date.now() - (await stat(folder)).mtimeMs < AGE_MS_MIN) return
+async function removeIfUnused(path: string): Promise<void> {
+  if (Date.now() - (await stat(path)).mtimeMs < AGE_MS_MIN) return
   // The owner may be running in another container. If so, its node holds the lock and this throws.
-  const lock = await new NodeDisk().lockDirectory(folder)
+  const lock = await new NodeDisk().lockDirectory(path)
   await lock.release()
-  await rm(folder, { recursive: true, force: true })
+  await rm(path, { recursive: true, force: true })
 }
 
 function isAlive(pid: number): boolean {

@@ -30,7 +30,7 @@ export class SimClock implements Clock {
   constructor(process: SimProcess) {
     this.#process = process
     this.#simulation = process.simulation
-    this.#random = process.simulation.random(`clock/${process.host.name}/${process.life}`)
+    this.#random = process.simulation.random(`clock/${process.host.name}/${process.incarnation}`)
     this.#startUs = process.simulation.nowUs
   }
 

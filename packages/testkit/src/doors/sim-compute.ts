@@ -15,7 +15,7 @@ export class SimCompute implements Compute {
 
   constructor(process: SimProcess) {
     this.#process = process
-    this.#random = process.simulation.random(`compute/${process.host.name}/${process.life}`)
+    this.#random = process.simulation.random(`compute/${process.host.name}/${process.incarnation}`)
   }
 
   /** Always false: computation takes no virtual time, so a simulated event loop is never busy. */

@@ -48,7 +48,7 @@ export class SimDisk implements Disk {
   constructor(process: SimProcess, volume: SimVolume) {
     this.#process = process
     this.#volume = volume
-    this.#random = process.simulation.random(`disk/${process.host.name}/${process.life}`)
+    this.#random = process.simulation.random(`disk/${process.host.name}/${process.incarnation}`)
     this.#files = new OpenFiles()
     this.#descriptors = new Map()
     this.#lowestFree = 3

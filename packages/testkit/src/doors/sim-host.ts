@@ -78,7 +78,7 @@ export class SimHost implements SimMachine {
   restart(): Doors {
     assert(this.#state !== 'running', `${this.name} is already running`)
     this.#state = 'running'
-    this.#incarnation = this.#newIncarnation(this.process.life + 1)
+    this.#incarnation = this.#newIncarnation(this.process.incarnation + 1)
     this.process.record('host.restart', 0)
     this.#network.retryHeld()
     return this.doors
@@ -100,9 +100,9 @@ export class SimHost implements SimMachine {
     this.wallOffsetMs += ms
   }
 
-  #newIncarnation(life: number): Incarnation {
-    const process = new SimProcess(this, this.#simulation, life)
-    const random = this.#simulation.random(`host/${this.name}/${life}`)
+  #newIncarnation(incarnation: number): Incarnation {
+    const process = new SimProcess(this, this.#simulation, incarnation)
+    const random = this.#simulation.random(`host/${this.name}/${incarnation}`)
     return {
       process,
       doors: {

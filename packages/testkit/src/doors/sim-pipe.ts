@@ -6,7 +6,7 @@ import type { SimMachine, SimProcess } from './sim-process.ts'
 import type { SimWorld } from './sim-world.ts'
 
 /** A TCP segment: data, or the FIN that ends the stream. */
-export type Segment = Uint8Array | 'fin'
+export type TcpSegment = Uint8Array | 'fin'
 
 /** A socket at the end of a pipe. */
 export interface PipeEnd {
@@ -14,7 +14,7 @@ export interface PipeEnd {
   readonly isConnected: boolean
   readonly isDestroyed: boolean
   /** Called when a segment arrives from the peer. */
-  onSegment(segment: Segment): void
+  onSegment(segment: TcpSegment): void
   /** Called when all bytes of a write have entered the send window. */
   onWritten(sizeBytes: number, done: QueuedWrite['done']): void
   onEndSent(): void
@@ -67,7 +67,7 @@ export class Pipe {
   #isFinWanted: boolean
   #isFinSent: boolean
   /** Undelivered segments that wait for retransmission, in order. */
-  #held: Segment[]
+  #held: TcpSegment[]
   #heldAckBytes: number
   #stallsSinceUs: number
   #isRetryScheduled: boolean
@@ -205,7 +205,7 @@ export class Pipe {
     }
   }
 
-  #transmit(segment: Segment): void {
+  #transmit(segment: TcpSegment): void {
     const latencyUs = this.#wire.latencyUs(this.sender.process.host, this.receiver.process.host)
     const atUs = Math.max(this.#lastArrivalUs, this.#simulation.nowUs + latencyUs)
     this.#lastArrivalUs = atUs
@@ -213,7 +213,7 @@ export class Pipe {
     this.#simulation.schedule(delayUs, Phase.io, undefined, () => this.#arrive(segment))
   }
 
-  #arrive(segment: Segment): void {
+  #arrive(segment: TcpSegment): void {
     const { receiver, sender } = this
     if (
       this.#held.length > 0 ||

@@ -18,14 +18,14 @@ export class SimProcess implements EventOwner {
   readonly host: SimMachine
   readonly simulation: SimWorld
   /** Incarnation number, starting at 0. */
-  readonly life: number
+  readonly incarnation: number
   isAlive: boolean
   frozenUntilUs: number
 
-  constructor(host: SimMachine, simulation: SimWorld, life: number) {
+  constructor(host: SimMachine, simulation: SimWorld, incarnation: number) {
     this.host = host
     this.simulation = simulation
-    this.life = life
+    this.incarnation = incarnation
     this.isAlive = true
     this.frozenUntilUs = 0
   }

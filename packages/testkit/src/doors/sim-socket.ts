@@ -8,7 +8,7 @@ import {
 } from '@samsa/base'
 
 import { Phase } from './event-queue.ts'
-import type { Pipe, PipeEnd, Segment } from './sim-pipe.ts'
+import type { Pipe, PipeEnd, TcpSegment } from './sim-pipe.ts'
 import type { SimProcess } from './sim-process.ts'
 import { checksumOf, checksumOfPieces } from './trace.ts'
 
@@ -41,7 +41,7 @@ export class SimSocket implements Socket, PipeEnd {
   #isDeliveryScheduled: boolean
   #isEndSeen: boolean
   #isEndWanted: boolean
-  #received: Segment[]
+  #received: TcpSegment[]
 
   /** `scratch` is the read buffer, shared by all sockets of a process. `onGone` is called just before `onClose`. */
   constructor(
@@ -134,7 +134,7 @@ export class SimSocket implements Socket, PipeEnd {
     this.#handlers?.onConnect?.()
   }
 
-  onSegment(segment: Segment): void {
+  onSegment(segment: TcpSegment): void {
     this.#received.push(segment)
     if (!this.#isReady()) return
     if (this.process.frozenUntilUs > this.process.simulation.nowUs) this.#scheduleDelivery()

@@ -53,7 +53,7 @@ export class AdminNode implements Disposable {
     const services: Partial<AnyServices> = {
       innerRequests: () => inner,
       missingBrokers: { heartbeat: () => undefined },
-      toController: { send: (api, request) => inner.ask(api, request, self) },
+      toController: { send: (api, request) => inner.send(api, request, self) },
       nodeId: this.nodeId,
       clusterId: '29QOjU-O7zyIhi_lXehRmg',
       clock,

@@ -123,7 +123,7 @@ export function transportOn({ clock, net }: Pick<Doors, 'clock' | 'net'>): NetRa
     wheel: new Wheel(clock),
     logger: silentLogger,
     nodeId: candidate.id,
-    terms: { clusterId: CLUSTER_ID, listenerName: LISTENER },
+    wireContext: { clusterId: CLUSTER_ID, listenerName: LISTENER },
     requestTimeoutMs: REQUEST_TIMEOUT_MS,
   })
 }

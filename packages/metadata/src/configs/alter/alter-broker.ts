@@ -151,6 +151,6 @@ export function alterBroker(
   const stored = image.configs.of(resourceType.broker, resource.value)
   const altered = alteration(stored, brokerLists)
   if (!altered.ok) return altered
-  const refusal = checkFeatureLevels(image, resource.value, altered.value)
-  return refusal === null ? altered : failure(refusal)
+  const apiError = checkFeatureLevels(image, resource.value, altered.value)
+  return apiError === null ? altered : failure(apiError)
 }

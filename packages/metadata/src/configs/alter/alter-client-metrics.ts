@@ -69,8 +69,8 @@ function validateSubscription(configs: ReadonlyMap<string, string>): ApiError | 
   }
   for (const [name, rule] of rules) {
     const value = values.get(name)
-    const refusal = value === undefined ? null : rule(value)
-    if (refusal !== null) return refusal
+    const apiError = value === undefined ? null : rule(value)
+    if (apiError !== null) return apiError
   }
   return null
 }
@@ -85,6 +85,6 @@ export function alterClientMetrics(
   const altered = alteration(current, noLists)
   if (!altered.ok) return altered
   if (name === '') return failure(invalidRequest("Subscription name can't be empty"))
-  const refusal = validateSubscription(applyChanges(current, altered.value))
-  return refusal === null ? success(changedValues(current, altered.value)) : failure(refusal)
+  const apiError = validateSubscription(applyChanges(current, altered.value))
+  return apiError === null ? success(changedValues(current, altered.value)) : failure(apiError)
 }

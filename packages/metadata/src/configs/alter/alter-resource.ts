@@ -46,8 +46,8 @@ export function alterResource(
 ): Result<NewConfigValues, ApiError> {
   const checked: ConfigAlteration = (current, rules) => {
     const values = alteration(current, rules)
-    const refusal = values.ok ? checkValueSizes(values.value) : null
-    return refusal === null ? values : failure(refusal)
+    const apiError = values.ok ? checkValueSizes(values.value) : null
+    return apiError === null ? values : failure(apiError)
   }
   switch (type) {
     case resourceType.topic:

@@ -31,8 +31,8 @@ export function alterTopic(
   const current = ownConfigs(image.configs, resourceType.topic, topic)
   const altered = alteration(current, topicLists)
   if (!altered.ok) return altered
-  const refusal = validateTopicConfigs(applyChanges(current, altered.value), layers, current)
-  if (refusal !== null) return failure(refusal)
+  const apiError = validateTopicConfigs(applyChanges(current, altered.value), layers, current)
+  if (apiError !== null) return failure(apiError)
   if (image.topics.byName(topic) === undefined) {
     const message = `The topic '${topic}' does not exist.`
     return failure({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message })

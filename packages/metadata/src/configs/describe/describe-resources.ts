@@ -65,15 +65,15 @@ export function describeResources(
   authorize: (resource: DescribeConfigsRequestResource) => ApiError | null,
 ): DescribeConfigsResponseResult[] {
   if (!request.resources.every((resource) => kinds.has(resource.resourceType))) {
-    const refusal = invalidRequest(INVALID_REQUEST_MESSAGE)
-    return request.resources.map((resource) => resultOf(resource, failure(refusal)))
+    const apiError = invalidRequest(INVALID_REQUEST_MESSAGE)
+    return request.resources.map((resource) => resultOf(resource, failure(apiError)))
   }
   const layers = layersOf(node.startup, node.image.configs)
   const bytesLeft = DESCRIBED_BYTES_MAX
   const context = { ...node, layers, request, shared: new Map<number, ConfigEntries>(), bytesLeft }
   return request.resources.map((resource) => {
-    const refusal = authorize(resource)
-    if (refusal !== null) return resultOf(resource, failure(refusal))
+    const apiError = authorize(resource)
+    if (apiError !== null) return resultOf(resource, failure(apiError))
     const configs = describeResource(context, resource)
     return resultOf(resource, configs.ok ? bounded(context, configs.value) : configs)
   })

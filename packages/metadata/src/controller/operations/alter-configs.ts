@@ -69,10 +69,10 @@ function respond<Response>(
   errorAt: (index: number) => ApiError | null,
 ): Response {
   const outcomes = input.resources.map(({ resourceType: type, resourceName }, index) => {
-    const refusal = errorAt(index)
+    const apiError = errorAt(index)
     return alterConfigsResponseResource({
-      errorCode: refusal?.errorCode ?? ErrorCode.NONE,
-      errorMessage: refusal?.message ?? null,
+      errorCode: apiError?.errorCode ?? ErrorCode.NONE,
+      errorMessage: apiError?.message ?? null,
       resourceType: type,
       resourceName,
     })

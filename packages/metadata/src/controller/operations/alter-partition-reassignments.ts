@@ -47,9 +47,9 @@ export function alterPartitionReassignments(request: Request): ControllerOperati
 }
 
 /** Builds a response with the same error at the top level and for every partition. */
-export function reassignmentsErrorResponse(request: Request, refusal: ApiError): Response {
-  const { errorCode, message: errorMessage } = refusal
-  return { ...buildResponse(request, () => refusal), errorCode, errorMessage }
+export function reassignmentsErrorResponse(request: Request, apiError: ApiError): Response {
+  const { errorCode, message: errorMessage } = apiError
+  return { ...buildResponse(request, () => apiError), errorCode, errorMessage }
 }
 
 function buildResponse(
@@ -62,11 +62,11 @@ function buildResponse(
     responses: topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map((requested) => {
-        const refusal = errorOf(name, requested)
+        const apiError = errorOf(name, requested)
         return {
           partitionIndex: requested.partitionIndex,
-          errorCode: refusal?.errorCode ?? ErrorCode.NONE,
-          errorMessage: refusal?.message ?? null,
+          errorCode: apiError?.errorCode ?? ErrorCode.NONE,
+          errorMessage: apiError?.message ?? null,
           unknownTaggedFields: null,
         }
       }),
@@ -97,8 +97,8 @@ function changeOf(
     return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message)
   }
   if (replicas === null) return cancelReassignment(topic, partitionIndex, rulesFor)
-  const refusal = validateManualAssignment(image.cluster, replicas, undefined)
-  if (refusal !== undefined) return failure(refusal)
+  const apiError = validateManualAssignment(image.cluster, replicas, undefined)
+  if (apiError !== undefined) return failure(apiError)
   const before = settledCount(partition)
   if (!mayChangeCount && before !== replicas.length) {
     const message = `The replication factor is changed from ${before} to ${replicas.length}`

@@ -47,9 +47,9 @@ export function alterScramCredentials(
       const records: MetadataRecord[] = []
       const outcomes = new Map<string, ApiError | null>()
       for (const [user, [first, second]] of changes) {
-        const refusal = validate(first!, image) ?? (second === undefined ? null : alteredTwice)
-        if (refusal === null) records.push(recordOf(first!))
-        outcomes.set(user, refusal)
+        const apiError = validate(first!, image) ?? (second === undefined ? null : alteredTwice)
+        if (apiError === null) records.push(recordOf(first!))
+        outcomes.set(user, apiError)
       }
       return { records, response: responseOf([...outcomes]) }
     },
@@ -59,9 +59,9 @@ export function alterScramCredentials(
 /** Builds a response with the same error for every user. */
 export function alterScramErrorResponse(
   request: AlterUserScramCredentialsRequest,
-  refusal: ApiError,
+  apiError: ApiError,
 ): AlterUserScramCredentialsResponse {
-  return responseOf([...changesByUser(request).keys()].sort().map((user) => [user, refusal]))
+  return responseOf([...changesByUser(request).keys()].sort().map((user) => [user, apiError]))
 }
 
 function changesByUser(request: AlterUserScramCredentialsRequest): Map<string, Change[]> {
@@ -71,11 +71,11 @@ function changesByUser(request: AlterUserScramCredentialsRequest): Map<string, C
 function responseOf(
   outcomes: readonly (readonly [user: string, ApiError | null])[],
 ): AlterUserScramCredentialsResponse {
-  const results = outcomes.map(([user, refusal]) =>
+  const results = outcomes.map(([user, apiError]) =>
     alterUserScramCredentialsResponseResult({
       user,
-      errorCode: refusal?.errorCode ?? ErrorCode.NONE,
-      errorMessage: refusal?.message ?? null,
+      errorCode: apiError?.errorCode ?? ErrorCode.NONE,
+      errorMessage: apiError?.message ?? null,
     }),
   )
   return alterUserScramCredentialsResponse({ results })

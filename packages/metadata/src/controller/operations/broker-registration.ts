@@ -34,7 +34,7 @@ export interface BrokerRegistrationInput {
 /** The new broker epoch or an error. `brokerEpoch` is −1 if the registration was rejected. */
 export interface BrokerRegistrationResult {
   readonly brokerEpoch: number
-  readonly refusal: ApiError | null
+  readonly apiError: ApiError | null
 }
 
 /** Validates a BrokerRegistration request, then runs `registerBroker`. */
@@ -45,21 +45,21 @@ export function brokerRegistration(
   return {
     name: 'brokerRegistration',
     decide(image, context) {
-      const refusal =
+      const apiError =
         validateIdentity(input, image.cluster, context) ??
         validateDirectories(registration, image) ??
         validateEndpoints(registration.endpoints) ??
         validateFeatures(registration, image.features, input.toleratesFeatures)
-      if (refusal !== null) return { records: [], response: rejectedRegistration(refusal) }
+      if (apiError !== null) return { records: [], response: rejectedRegistration(apiError) }
       const decision = registerBroker(registration).decide(image, context)
-      return mapDecision(decision, (brokerEpoch) => ({ brokerEpoch, refusal: null }))
+      return mapDecision(decision, (brokerEpoch) => ({ brokerEpoch, apiError: null }))
     },
   }
 }
 
-export const rejectedRegistration = (refusal: ApiError): BrokerRegistrationResult => ({
+export const rejectedRegistration = (apiError: ApiError): BrokerRegistrationResult => ({
   brokerEpoch: -1,
-  refusal,
+  apiError,
 })
 
 function registrationOf(request: BrokerRegistrationRequest): BrokerRegistration {

@@ -25,8 +25,8 @@ export function controllerRegistration(
           'The current MetadataVersion is too old to support controller registrations.'
         return { records: [], response: { errorCode: ErrorCode.UNSUPPORTED_VERSION, message } }
       }
-      const refusal = validateEndpoints(registration.endpoints)
-      if (refusal !== null) return { records: [], response: refusal }
+      const apiError = validateEndpoints(registration.endpoints)
+      if (apiError !== null) return { records: [], response: apiError }
       return mapDecision(registerController(registration).decide(image, context), () => null)
     },
   }

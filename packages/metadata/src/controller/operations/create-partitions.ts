@@ -112,10 +112,10 @@ function addedReplicas(
   const replicas: (readonly NodeId[])[] = []
   for (const { brokerIds } of assignments) {
     const ids = brokerIds as NodeId[]
-    const refusal =
+    const apiError =
       validateManualAssignment(cluster, ids, factor) ??
       checkAnyBrokerActive(cluster, ids, before + replicas.length)
-    if (refusal !== undefined) return failure(refusal)
+    if (apiError !== undefined) return failure(apiError)
     replicas.push(ids)
   }
   return success(replicas)

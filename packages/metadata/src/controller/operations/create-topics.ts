@@ -84,8 +84,8 @@ export function createTopicsErrorResponse(
   })
 }
 
-function rejectAll({ topics, rejected }: CreateTopicsInput, refusal: ApiError) {
-  const response = createTopicsErrorResponse(topics, refusal)
+function rejectAll({ topics, rejected }: CreateTopicsInput, apiError: ApiError) {
+  const response = createTopicsErrorResponse(topics, apiError)
   return { records: [], response: { ...response, topics: [...response.topics, ...rejected] } }
 }
 
@@ -108,8 +108,8 @@ function newTopic(
 ): NewTopic {
   const { name } = topic
   const configs = new Map(topic.configs.map((config) => [config.name, config.value]))
-  const refusal = validateName(name, image) ?? input.rules.validateConfigs(configs, image)
-  if (refusal !== null) return rejected(name, refusal)
+  const apiError = validateName(name, image) ?? input.rules.validateConfigs(configs, image)
+  if (apiError !== null) return rejected(name, apiError)
   const replicas = newTopicReplicas(topic, input.rules, image.cluster, placer)
   if (!replicas.ok) return rejected(name, replicas.failure)
   if (input.quota?.takeMutations(replicas.value.length) === false) {

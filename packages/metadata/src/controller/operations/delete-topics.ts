@@ -65,18 +65,18 @@ export function deleteTopics(input: DeleteTopicsInput): ControllerOperation<Dele
         const topic = image.topics.byId(topicId)
         if (topic === undefined) results.push(result({ topicId }, unknownId))
         else {
-          const refusal = input.authorize(topic.name, 'id')
-          if (refusal === undefined) deleted.set(topicId, topic)
-          else results.push(result(refusal.hidesName ? { topicId } : namesOf(topic), refusal))
+          const apiError = input.authorize(topic.name, 'id')
+          if (apiError === undefined) deleted.set(topicId, topic)
+          else results.push(result(apiError.hidesName ? { topicId } : namesOf(topic), apiError))
         }
       }
       for (const { name } of input.topics) {
         if (name === null) continue
-        const refusal = input.authorize(name, 'name')
+        const apiError = input.authorize(name, 'name')
         const topic = image.topics.byName(name)
-        if (refusal?.hidesName === true) results.push(result({ name }, refusal))
+        if (apiError?.hidesName === true) results.push(result({ name }, apiError))
         else if (topic === undefined) results.push(result({ name }, unknownTopic))
-        else if (refusal !== undefined) results.push(result({ name }, refusal))
+        else if (apiError !== undefined) results.push(result({ name }, apiError))
         else if (twice.has(topic.id) || deleted.has(topic.id)) {
           twice.add(topic.id)
           deleted.delete(topic.id)

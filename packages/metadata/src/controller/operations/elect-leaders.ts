@@ -47,8 +47,8 @@ export function electLeaders(
       const { electionType, topicPartitions } = request
       if (electionType !== PREFERRED && electionType !== UNCLEAN) {
         const message = `Unknown election type ${electionType}`
-        const refusal = { errorCode: ErrorCode.INVALID_REQUEST, message }
-        return { records: [], response: electLeadersErrorResponse(request, refusal) }
+        const apiError = { errorCode: ErrorCode.INVALID_REQUEST, message }
+        return { records: [], response: electLeadersErrorResponse(request, apiError) }
       }
       const elections = new Elections(image, context, electionType)
       const results =
@@ -162,11 +162,11 @@ function resultOf(
   return { topic, partitionResult, unknownTaggedFields: null }
 }
 
-function outcome(partitionId: number, refusal: ApiError | null): Outcome {
+function outcome(partitionId: number, apiError: ApiError | null): Outcome {
   return {
     partitionId,
-    errorCode: refusal?.errorCode ?? ErrorCode.NONE,
-    errorMessage: refusal?.message ?? null,
+    errorCode: apiError?.errorCode ?? ErrorCode.NONE,
+    errorMessage: apiError?.message ?? null,
     unknownTaggedFields: null,
   }
 }

@@ -34,9 +34,9 @@ export function newTopicReplicas(
   }
   const count = numPartitions === -1 ? rules.partitionCount : numPartitions
   const factor = replicationFactor === -1 ? rules.replicationFactor : replicationFactor
-  const refusal = placer.validate(factor)
-  if (refusal === undefined) return placeAll(count, factor, cluster, placer)
-  return reject(refusal.errorCode, `${unplaceable(factor)}: ${refusal.message}`)
+  const apiError = placer.validate(factor)
+  if (apiError === undefined) return placeAll(count, factor, cluster, placer)
+  return reject(apiError.errorCode, `${unplaceable(factor)}: ${apiError.message}`)
 }
 
 const unplaceable = (factor: number): string =>
@@ -49,8 +49,8 @@ export function placeAll(
   cluster: ClusterImage,
   placer: StripedPlacer,
 ): Replicas {
-  const refusal = placer.validate(replicationFactor)
-  if (refusal !== undefined) return failure(refusal)
+  const apiError = placer.validate(replicationFactor)
+  if (apiError !== undefined) return failure(apiError)
   const replicas: NodeId[][] = []
   for (let partition = 0; partition < count; partition++) {
     const ids = placer.place(replicationFactor)
@@ -80,10 +80,10 @@ function manualReplicas(topic: CreateTopicsRequestTopic, cluster: ClusterImage):
       return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
     }
     const ids = brokerIds as NodeId[]
-    const refusal =
+    const apiError =
       validateManualAssignment(cluster, ids, factor) ??
       checkAnyBrokerActive(cluster, ids, partitionIndex)
-    if (refusal !== undefined) return failure(refusal)
+    if (apiError !== undefined) return failure(apiError)
     factor = ids.length
     byPartition.set(partitionIndex, ids)
   }

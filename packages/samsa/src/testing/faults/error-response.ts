@@ -30,7 +30,7 @@ export function buildErrorResponse(
 ): unknown {
   const isInPartitions = api.name === 'Fetch' && !sessionErrors.test(error.name)
   // Use v6 for partition errors: from v7 on Fetch has a top-level error, which clients treat as a session error.
-  const template = api.refusal(error.code, isInPartitions ? Math.min(version, 6) : version)
+  const template = api.errorResponse(error.code, isInPartitions ? Math.min(version, 6) : version)
   return withItems(template as Struct, request)
 }
 
