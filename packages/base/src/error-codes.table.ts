@@ -93,7 +93,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
 
   CONFIG_CONFLICT: {
     meaning: 'Two or more settings conflict with each other.',
-    remedy: 'Change one of the keys that the message names. It lists the valid combinations.',
+    remedy:
+      'Change one of the settings that the message names. The message lists the valid combinations.',
   },
   CONFIG_INVALID: {
     meaning: 'A setting has an invalid value.',
@@ -309,7 +310,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   NODE_REGISTRATION_REFUSED: {
     meaning: "The controller rejected this broker's registration.",
     remedy:
-      'Follow the message. The cause is the cluster ID, the node ID, a directory ID, a listener or the release.',
+      'The message says what the controller rejected: the cluster ID, the node ID, a directory ID, a listener or the release.',
   },
 
   OPERATOR_KUBERNETES: {

@@ -110,7 +110,7 @@ export class SyncScheduler<File> {
   #onSynced(syncs: FileSyncs<File>, syncClass: SyncClass, error: DiskError | null): void {
     const { directory } = syncs
     const callers = syncs.running
-    assert(callers !== undefined, 'a sync completed that was not running')
+    assert(callers !== undefined, 'an fsync completed, but none was running for the file')
     syncs.running = undefined
     directory.runningCount--
     if (syncClass === 'flush') directory.runningFlushCount--

@@ -294,7 +294,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     const directory = this.#open.find((open) => open === to)
     assert(
       log !== undefined && directory !== undefined,
-      'a move needs an existing partition and a known log directory',
+      'moving a partition requires an existing partition and a known log directory',
     )
     await this.#moves.request(log, directory.state)
   }

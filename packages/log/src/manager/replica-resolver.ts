@@ -239,7 +239,7 @@ export class ReplicaResolver {
     await runOrFailDirectory(log.core.identity.directory, async () => {
       const to = await partitionDirectories.moveAside(log, STRAY_DIRECTORY_SUFFIX)
       const message =
-        'renamed a partition directory that is not the current replica to a stray; its data is kept'
+        'a partition directory does not hold the current replica, so it was renamed to a stray directory; its data is kept'
       environment.logger.log('warn', message, { partition, path, to })
     })
   }

@@ -56,7 +56,7 @@ export async function collectStrays(
   }
   if (isKnown) await disk.syncDirectory(path)
   const message = isKnown
-    ? 'renamed partitions that are not in the metadata to stray directories'
+    ? 'found partitions that are not in the cluster metadata and renamed their directories to stray directories'
     : 'leaving partitions untouched: neither they nor their log directory are in the metadata'
   logger.log('warn', message, { path, partitions: listed(unassigned.map(({ name }) => name)) })
   return strays

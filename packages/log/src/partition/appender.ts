@@ -192,7 +192,7 @@ export class Appender implements TurnJob {
 
   #finishWrite(error: DiskError | null): void {
     const plan = this.#plan
-    assert(plan !== undefined, 'a write completed without a plan')
+    assert(plan !== undefined, 'a log write completed, but no append was in progress')
     if (error !== null) return this.#wait(this.#undo(plan, error))
     commitAppend(this.#core, plan)
     if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(plan))

@@ -92,7 +92,10 @@ export class FetchSweep {
    * examined too.
    */
   start(partitions: FetchPartition[], params: FetchParams, bytesMax: number): void {
-    assert(this.isIdle, 'a sweep must not start before the previous one has ended')
+    assert(
+      this.isIdle,
+      "a scan of a fetch's partitions must not start before the previous scan has ended",
+    )
     this.countedBytes = 0
     this.erroneousCount = 0
     this.mustRespond = false

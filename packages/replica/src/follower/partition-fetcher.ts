@@ -43,9 +43,9 @@ import type { LogUse } from './log-use.ts'
 
 const MISSED_TOMBSTONES = 'the leader may have removed tombstones that this replica has not fetched'
 const LOST_SUCCESSORS =
-  'this replica has compacted away values in favor of later records that the leader does not have'
-const UNKNOWN_EPOCHS = 'this replica has leader epochs that the metadata has lost'
-const UNFINISHED = 'its log was found unusable at start, or an earlier attempt was interrupted'
+  'compaction removed values from this replica because of later records that the leader does not have'
+const UNKNOWN_EPOCHS = "this replica's log has leader epochs that the cluster metadata has lost"
+const UNFINISHED = 'the local log was found unusable at startup, or an earlier copy was interrupted'
 
 /** Services shared by all partition fetchers of a node. */
 export interface PartitionFetcherTools {
