@@ -117,7 +117,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
       return it.play(async () => {
         const { stale } = await it.fork(role)
         const message =
-          /stored node \d as its leader.*restored from an older backup.*move this directory/
+          /recorded node \d as the leader.*restored from an older backup.*move this directory/
         expect(await it.failureOfStart(stale)).toMatch(message)
         expect(await it.failureOfStart(stale)).toMatch(message)
         await it.diskOf(stale).rename(METADATA, '/saved')
@@ -136,7 +136,9 @@ describe('a voter with metadata that the restored majority has lost', () => {
       }
       for (const id of others) it.at(id).kill('process')
       await it.serve(...others)
-      expect(await it.failureOfStart(stale)).toMatch(/has other records than this node at offset/)
+      expect(await it.failureOfStart(stale)).toMatch(
+        /and this node have different records at offset/,
+      )
     })
   })
 

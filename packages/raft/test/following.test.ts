@@ -308,7 +308,7 @@ test('a node with records that the others lost does not restart until an operato
   await workshop.stop(first)
 
   const again = workshop.load(workshop.doors.disk, options)
-  await expect(again).rejects.toThrow(/what is below 2 is committed.*remove .*data-lost/)
+  await expect(again).rejects.toThrow(/below offset 2 is committed.*remove .*data-lost/)
   rmSync(`${workshop.logDirectory}/data-lost`)
   const second = await workshop.load(workshop.doors.disk, options)
   expect(second.log.logEndOffset).toBe(2)

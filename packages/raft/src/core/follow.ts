@@ -122,7 +122,7 @@ function truncate(context: StepContext, end: OffsetAndEpoch): void {
   const { highWatermark, leaderId, log, voters } = context.state
   const endOffset = truncationOffset(log, end)
   if (endOffset < highWatermark || isBefore(end, log.newestSnapshot)) {
-    const what = `the leader shares the metadata log only up to offset ${end.offset}`
+    const what = `the KRaft leader's metadata log matches this node's log only up to offset ${end.offset}`
     return failOnDataLoss(context, `${what} of epoch ${end.epoch}`)
   }
   const truncated = truncatedLog(log, endOffset)
@@ -145,8 +145,8 @@ function isBefore(end: OffsetAndEpoch, snapshot: OffsetAndEpoch | null): boolean
 
 /** Stops this replica instead of following the leader, because it may hold the last copy of committed records. */
 function failOnDataLoss(context: StepContext, why: string): void {
-  const committed = `what is below ${context.state.highWatermark} is committed`
-  const reason = `${why}, and ${committed}: a majority of the voters has lost it`
+  const committed = `everything below offset ${context.state.highWatermark} is committed`
+  const reason = `${why}, but ${committed}: a majority of the voters has lost committed records`
   context.emit({ kind: 'fail', reason })
 }
 
@@ -168,7 +168,7 @@ function beginSnapshot(context: StepContext, id: OffsetAndEpoch): void {
   if (!isCommittedShared || isBefore(id, log.newestSnapshot)) {
     return failOnDataLoss(
       context,
-      `the leader begins at snapshot ${id.offset} of epoch ${id.epoch}`,
+      `the KRaft leader's metadata log starts with a snapshot at offset ${id.offset} of epoch ${id.epoch}`,
     )
   }
   if (role.snapshot !== null && isSame(role.snapshot.id, id)) return

@@ -51,7 +51,7 @@ export function conflictingLeader(
   const isFromLeader =
     peerId === leaderId || (response.api === 'Fetch' && response.error === 'NONE')
   if (!isFromLeader && peerId !== known) return undefined
-  return `node ${leaderId} leads epoch ${epoch} of the metadata quorum, but this node has stored node ${known} as its leader`
+  return `node ${leaderId} leads epoch ${epoch} of the metadata quorum, but this node recorded node ${known} as the leader of that epoch`
 }
 
 /** Follows the leader named in `info` if it is from a later epoch, or if no leader is known in the current one. */

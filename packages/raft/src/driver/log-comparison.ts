@@ -79,7 +79,7 @@ export class LogComparison {
       if (theirs === undefined || theirs.leaderEpoch !== own.leaderEpoch) return done()
       if (theirs.baseOffset === own.baseOffset && theirs.crc === own.crc) return done()
       this.#onConflict(
-        `leader ${response.leaderId} has other records than this node at offset ${own.baseOffset} of epoch ${own.leaderEpoch}`,
+        `KRaft leader ${response.leaderId} and this node have different records at offset ${own.baseOffset} of epoch ${own.leaderEpoch}`,
       )
     })
   }

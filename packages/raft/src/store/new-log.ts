@@ -5,8 +5,8 @@ import { replaceFile } from '@samsa/log'
 const NEW_LOG_FILE = 'new-log'
 
 const CONTENT = Buffer.from(
-  'This metadata log was new and has not caught up with a leader yet. Until then this node votes only when\n' +
-    'it has heard from all other voters. It removes this file by itself.\n',
+  'This metadata log started empty and has not caught up with a KRaft leader yet. Until it has, this node\n' +
+    'votes only after all other voters have reported their log ends. Samsa deletes this file automatically.\n',
 )
 
 /** Whether an earlier run of the node left the new-log marker. Rejects with `DiskError`. */
