@@ -94,7 +94,7 @@ function logDeclaredLost(
   }
   const partitions = absentIn(logs, [...byDirectory].find(([at]) => at === id)?.[1])
   if (partitions > 0) {
-    const message = 'recreating the partitions of a log directory declared lost as empty'
+    const message = 'recreating partitions as empty because their log directory was declared lost'
     logger.log('warn', message, { directoryId: id, partitions })
   } else if (unavailable.length > 0) {
     const message = `${key} does not match a missing log directory. Use the directory.id, as in ${LOST_LOG_DIRS_KEY}=${unavailable[0]}`

@@ -22,7 +22,7 @@ export const topicAbout: Readonly<Record<string, string>> = {
   'index.interval.bytes':
     'Bytes of log between two offset index entries. A smaller value speeds up lookups and makes the index larger.',
   'internal.segment.bytes':
-    'Segment size without the minimum of segment.bytes, which it overrides. For tests.',
+    'For tests: a segment size that overrides segment.bytes and may be below its minimum.',
   'leader.replication.throttled.replicas':
     'Replicas whose replication is throttled on the leader side: partition:broker pairs, or * for all.',
   'local.retention.bytes':
@@ -97,7 +97,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'broker.session.timeout.ms':
     'Time without a heartbeat after which the controller fences a broker and its partitions fail over.',
   'config.providers':
-    'Names of the file, directory and environment providers that resolve placeholders in other values. Only the static value is used.',
+    'Names of the config providers (file, directory or environment) that resolve placeholders in other config values. Dynamic changes have no effect.',
   'connection.failed.authentication.delay.ms':
     'Delay before closing a connection that failed to authenticate.',
   'connections.max.idle.ms':
@@ -108,7 +108,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'controller.listener.names':
     'Names of the listeners used by controllers and the metadata quorum.',
   'controller.quorum.append.linger.ms':
-    'How long the quorum leader batches records before writing them.',
+    'How long the KRaft leader batches metadata records before writing them.',
   'controller.quorum.auto.join.enable':
     'Whether a controller automatically adds itself to the voters of a dynamic quorum.',
   'controller.quorum.bootstrap.servers':
@@ -117,13 +117,14 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Longest random backoff before a new quorum election.',
   'controller.quorum.election.timeout.ms': 'How long a quorum candidate waits for votes.',
   'controller.quorum.fetch.timeout.ms':
-    'Time without a successful fetch from the leader after which a voter starts an election.',
-  'controller.quorum.request.timeout.ms': 'Timeout of requests within the quorum.',
-  'controller.quorum.retry.backoff.ms': 'Backoff before retrying a request within the quorum.',
+    'Time without a successful fetch from the KRaft leader after which a voter starts an election.',
+  'controller.quorum.request.timeout.ms': 'Timeout for requests within the metadata quorum.',
+  'controller.quorum.retry.backoff.ms':
+    'Backoff before retrying a request within the metadata quorum.',
   'controller.quorum.voters':
     'The voters of a static metadata quorum, as comma-separated id@host:port entries.',
   'cordoned.log.dirs':
-    'Comma-separated log directories that get no new partitions. With *, the broker gets none at all.',
+    'Comma-separated log directories that get no new partitions. With *, the broker gets no new partitions at all.',
   'default.replication.factor': 'Replication factor of topics created without one.',
   'delegation.token.expiry.check.interval.ms': 'How often expired delegation tokens are removed.',
   'delegation.token.expiry.time.ms': 'How long a delegation token is valid without renewal.',
@@ -144,7 +145,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'internal.metadata.delete.delay.millis':
     'Delay before deleted segments of the metadata log are removed from disk.',
   'internal.metadata.log.segment.bytes':
-    'Segment size of the metadata log without the minimum of metadata.log.segment.bytes. For tests.',
+    'For tests: a segment size for the metadata log that may be below the minimum of metadata.log.segment.bytes.',
   'leader.imbalance.check.interval.seconds':
     'How often the controller checks whether leadership can return to preferred replicas.',
   'listener.security.protocol.map': 'Maps each listener name to its security protocol.',
@@ -193,7 +194,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'metadata.max.retention.bytes':
     'Size limit of the metadata log and its snapshots, above which the oldest are deleted. The newest snapshot is always kept.',
   'metadata.max.retention.ms':
-    'Age at which a metadata snapshot is deleted, along with the log before the next snapshot.',
+    'Age at which a metadata snapshot is deleted, along with the metadata records that precede the next snapshot.',
   'node.id': "This node's id, unique within the cluster.",
   'num.partitions': 'Partition count of topics created without one.',
   'num.recovery.threads.per.data.dir':
@@ -222,7 +223,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'producer.id.expiration.ms':
     "How long an idempotent producer's state is kept after its last batch.",
   'queued.max.request.bytes':
-    'Memory limit for requests being received or processed, above which connections are not read; -1 uses samsa.request.memory.bytes.max.',
+    'Memory limit for requests being received or processed. Above the limit, the node stops reading from connections; -1 uses samsa.request.memory.bytes.max.',
   'controller.quota.window.num':
     "Number of samples for the controller mutation quota. A client can use this many samples' worth of `controller_mutation_rate` in one burst.",
   'controller.quota.window.size.seconds':
@@ -254,17 +255,17 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'How long a follower waits for a response before reconnecting to the leader.',
   'samsa.append.group.bytes.max': "Maximum bytes combined into one write to a partition's log.",
   'samsa.append.sync.bytes.max':
-    'Under light load, writes up to this size run synchronously instead of on the thread pool.',
+    'Largest log write, in bytes, that runs synchronously instead of on the thread pool when the load is light.',
   'samsa.auto.create.topics.wait.ms':
-    'How long a Metadata response waits for a topic that the request auto-creates to have leaders. With 0 the first response has UNKNOWN_TOPIC_OR_PARTITION, as in Apache Kafka, which some clients do not retry. samsa dev, startKafka and the container image set 3000.',
+    "How long a Metadata request that auto-creates a topic waits for the topic's partitions to have leaders. With 0, the first response is UNKNOWN_TOPIC_OR_PARTITION, as in Apache Kafka; some clients do not retry that error. samsa dev, startKafka and the container image set 3000.",
   'samsa.connection.in.flight.max':
-    'Maximum requests processed concurrently on one connection. At the limit, the connection is not read.',
+    'Maximum requests processed concurrently on one connection. At the limit, the node stops reading from the connection.',
   'samsa.connection.turn.us.max':
-    'Microseconds spent on pipelined requests before the node serves other connections.',
+    "Microseconds that the node may spend on one connection's pipelined requests before it serves other connections.",
   'samsa.connection.unsent.bytes.max':
-    'Maximum unsent response bytes on one connection. Above the limit, the connection is not read.',
+    'Maximum unsent response bytes on one connection. Above the limit, the node stops reading from the connection.',
   'samsa.features.tolerate':
-    'Whether to start on data that has unsupported feature levels. The levels are kept but not advertised.',
+    'Whether the node starts even if its data uses feature levels that this release does not support. Those levels are kept but not advertised.',
   'samsa.fetch.response.bytes.max':
     'Maximum record bytes in one fetch response. The effective limit is the smaller of this and fetch.max.bytes.',
   'samsa.frame.deadline.ms':
@@ -282,12 +283,12 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Whether to verify the CRCs of records written before the last restart when they are first fetched.',
   'samsa.login.deadline.ms': 'Time limit for a new connection on a SASL listener to authenticate.',
   'samsa.lost.log.dirs':
-    'The directory.id of log directories that are permanently lost, or * for all that are missing. Their replicas start empty in other directories. Only needed for partitions that no other broker has.',
+    'The directory.id of each permanently lost log directory, or * for all missing directories. Their replicas are recreated empty in other log directories. Only needed for partitions that no other broker has.',
   'samsa.oauthbearer.allowed.urls':
     'The only OAuth provider URLs that the node may call. Also set by -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls in KAFKA_OPTS.',
   'samsa.open.files.max': 'Maximum number of segment and index files open at once.',
   'samsa.partition.append.queue.bytes.max':
-    "Maximum bytes queued for appending to one partition. Above the limit, its producers' connections are not read.",
+    'Maximum bytes queued for appending to one partition. Above the limit, the broker stops reading from the connections that produce to it.',
   'samsa.request.memory.bytes.max':
     'Memory limit for requests being received or processed. Clients, other brokers and controllers each get this amount. One request at a time may exceed it.',
   'samsa.small.request.memory.bytes.max':
@@ -295,23 +296,23 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.ssl.handshake.time.percent':
     "Percentage of the node's time that a sustained burst of TLS handshakes on one listener may use while requests are being served.",
   'samsa.tail.cache.bytes':
-    'Memory for caching the newest records of partitions whose end is being read; 0 disables the cache.',
+    'Memory for caching the newest records of partitions that are being read at the end of the log; 0 disables the cache.',
   'samsa.tail.cache.idle.ms':
-    "Time without reads at a partition's end after which it is no longer cached.",
+    "How long a partition's newest records stay cached after the last read at the end of its log.",
   'samsa.truncated.retention.bytes':
-    'Size limit, for the whole broker, of the copies it keeps when a truncation may remove acknowledged records.',
+    'Total size limit for the copies of truncated records on this broker. A copy is saved when a log truncation may remove acknowledged records.',
   'samsa.truncated.retention.ms':
-    'How long the copy of truncated records is kept. Until then, or until its file is deleted, samsa status reports the truncation.',
+    'How long the broker keeps the copy that it saves when a log truncation may remove acknowledged records. samsa status reports the truncation for as long as the copy exists.',
   'samsa.unclean.recovery.timeout.ms':
-    'How long the controller waits for all replicas of a partition that has no ISR or ELR member to elect. After that it elects the most complete log if enough intact replicas are present.',
+    'When a partition has no ISR or ELR member to elect as leader, how long the controller waits to hear from all its replicas. It then elects the replica with the most complete log, if enough intact replicas are available.',
   'sasl.enabled.mechanisms':
     'Mechanisms enabled on SASL listeners: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. The default, GSSAPI (Kerberos), is not supported, so SASL listeners must set this.',
   'sasl.jaas.config':
     "JAAS configuration with the PLAIN users and the node's own credentials. Set it as listener.name.LISTENER.MECHANISM.sasl.jaas.config.",
   'sasl.login.connect.timeout.ms':
-    'Added to sasl.login.read.timeout.ms to give the timeout of a request to the OAuth provider; 5000 if not set.',
+    'Connect timeout for requests to the OAuth provider; 5000 if not set. Samsa adds it to sasl.login.read.timeout.ms and applies the sum to the whole request.',
   'sasl.login.read.timeout.ms':
-    'Added to sasl.login.connect.timeout.ms to give the timeout of a request to the OAuth provider; 5000 if not set.',
+    'Read timeout for requests to the OAuth provider; 5000 if not set. Samsa adds it to sasl.login.connect.timeout.ms and applies the sum to the whole request.',
   'sasl.login.refresh.window.factor':
     "Fraction of a credential's lifetime after which it is refreshed.",
   'sasl.mechanism.controller.protocol': 'SASL mechanism for connections to controllers.',
@@ -323,8 +324,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'sasl.oauthbearer.clock.skew.seconds':
     'Allowed clock difference between the brokers and the OAuth provider.',
   'sasl.oauthbearer.expected.audience':
-    'Accepted audiences. A token must have at least one of them.',
-  'sasl.oauthbearer.expected.issuer': 'Required issuer of a token.',
+    'Accepted audiences for OAuth tokens. A token must have at least one of them.',
+  'sasl.oauthbearer.expected.issuer': 'Issuer that OAuth tokens must name.',
   'sasl.oauthbearer.jwks.endpoint.refresh.ms':
     "How often the OAuth provider's keys (JWKS) are refreshed.",
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms':
@@ -333,7 +334,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     "Initial backoff between fetches of the OAuth provider's keys. It doubles while fetches fail or return no new key.",
   'sasl.oauthbearer.jwks.endpoint.url': "URL of the OAuth provider's keys (JWKS).",
   'sasl.oauthbearer.scope': 'Scope to request for OAuth tokens.',
-  'sasl.oauthbearer.sub.claim.name': 'Name of the token claim that holds the subject.',
+  'sasl.oauthbearer.sub.claim.name': 'Name of the OAuth token claim that holds the subject.',
   'sasl.oauthbearer.token.endpoint.url': 'URL from which the node gets its OAuth tokens.',
   'sasl.server.callback.handler.class':
     "Selects signed or unsecured OAuth tokens. Only Kafka's built-in class names are recognized.",
@@ -356,7 +357,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Whether client certificates are required, requested or not used. A SASL_SSL listener needs this key with its listener prefix.',
   'ssl.enabled.protocols': 'Enabled TLS versions: TLSv1.2, TLSv1.3 or both.',
   'ssl.endpoint.identification.algorithm':
-    "With https, another node's certificate must match its host name. An empty value disables the check.",
+    "Host name verification for TLS connections to other nodes. With https, the other node's certificate must match its host name; an empty value disables the check.",
   'ssl.key.password': 'Password of the private key, if it differs from the keystore password.',
   'ssl.keystore.certificate.chain':
     "The node's certificate chain as PEM text, its own certificate first.",

@@ -7,26 +7,26 @@ alter.log.dirs.replication.quota.window.num | Number of samples for the quota on
 alter.log.dirs.replication.quota.window.size.seconds | Length of each sample for the quota on moves between log directories.
 background.threads | Threads for background tasks.
 client.quota.callback.class | Class that determines a client's quota.
-consumer.assignment.interval.ms | Shortest time between two assignments of a consumer group.
+consumer.assignment.interval.ms | Minimum time between assignment updates for a consumer group.
 consumer.heartbeat.interval.ms | How often members of a consumer group send heartbeats.
 consumer.session.timeout.ms | Time without a heartbeat after which a member is removed from a consumer group.
 controller.performance.always.log.threshold.ms | Controller events that take longer than this are always logged.
 controller.performance.sample.period.ms | How often the durations of controller events are summarized.
 controller.quorum.fetch.max.bytes | Maximum bytes of the metadata log in one fetch response.
 controller.quorum.fetch.snapshot.max.bytes | Maximum bytes of a metadata snapshot in one response.
-controller.socket.timeout.ms | Timeout of requests to the controller.
+controller.socket.timeout.ms | Timeout for requests to the controller.
 create.topic.policy.class.name | Policy class that validates new topics.
 delete.records.purgatory.purge.interval.requests | Purge interval of the DeleteRecords purgatory, in requests.
 fetch.purgatory.purge.interval.requests | Purge interval of the Fetch purgatory, in requests.
 follower.fetch.last.tiered.offset.enable | Whether an empty follower of a tiered partition starts after the last offset in remote storage.
-group.consumer.assignment.interval.ms | Shortest time between two assignments of a consumer group. Groups can override it.
-group.consumer.assignors | Assignors of the new consumer protocol; the first is the default.
+group.consumer.assignment.interval.ms | Minimum time between assignment updates for a consumer group. Groups can override it.
+group.consumer.assignors | Partition assignors for the new consumer protocol; the first is the default.
 group.consumer.heartbeat.interval.ms | How often members of a consumer group send heartbeats. Groups can override it.
 group.consumer.max.assignment.interval.ms | Highest consumer.assignment.interval.ms that a group may set.
 group.consumer.max.heartbeat.interval.ms | Highest consumer.heartbeat.interval.ms that a group may set.
 group.consumer.max.session.timeout.ms | Highest consumer.session.timeout.ms that a group may set.
 group.consumer.max.size | Maximum members of a consumer group.
-group.consumer.migration.policy | Whether classic groups may become groups of the new protocol, and back.
+group.consumer.migration.policy | Whether groups may be converted between the classic and the new consumer protocol.
 group.consumer.min.assignment.interval.ms | Lowest consumer.assignment.interval.ms that a group may set.
 group.consumer.min.heartbeat.interval.ms | Lowest consumer.heartbeat.interval.ms that a group may set.
 group.consumer.min.session.timeout.ms | Lowest consumer.session.timeout.ms that a group may set.
@@ -37,8 +37,8 @@ group.coordinator.background.threads | Threads for the group coordinator's backg
 group.coordinator.cached.buffer.max.bytes | Largest buffer that a group coordinator keeps for its next write.
 group.coordinator.rebalance.protocols | Enabled rebalance protocols.
 group.coordinator.threads | Threads that run group coordinators.
-group.share.assignment.interval.ms | Shortest time between two assignments of a share group. Groups can override it.
-group.share.assignors | Assignor of share groups.
+group.share.assignment.interval.ms | Minimum time between assignment updates for a share group. Groups can override it.
+group.share.assignors | Partition assignor for share groups.
 group.share.delivery.count.limit | Maximum delivery attempts for a record in a share group. Groups can override it.
 group.share.heartbeat.interval.ms | How often members of a share group send heartbeats. Groups can override it.
 group.share.initialize.retry.interval.ms | How often a share group retries initializing the state of its partitions.
@@ -60,7 +60,7 @@ group.share.partition.max.record.locks | Maximum record locks per partition in a
 group.share.persister.class.name | Class that persists the state of share groups.
 group.share.record.lock.duration.ms | How long a record stays locked to one member of a share group. Groups can override it.
 group.share.session.timeout.ms | Time without a heartbeat after which a member is removed from a share group. Groups can override it.
-group.streams.assignment.interval.ms | Shortest time between two assignments of a streams group. Groups can override it.
+group.streams.assignment.interval.ms | Minimum time between assignment updates for a streams group. Groups can override it.
 group.streams.heartbeat.interval.ms | How often members of a streams group send heartbeats. Groups can override it.
 group.streams.initial.rebalance.delay.ms | How long a new streams group waits for more members.
 group.streams.max.assignment.interval.ms | Highest streams.assignment.interval.ms that a group may set.
@@ -71,14 +71,14 @@ group.streams.max.standby.replicas | Maximum standby replicas in a streams group
 group.streams.min.assignment.interval.ms | Lowest streams.assignment.interval.ms that a group may set.
 group.streams.min.heartbeat.interval.ms | Lowest streams.heartbeat.interval.ms that a group may set.
 group.streams.min.session.timeout.ms | Lowest streams.session.timeout.ms that a group may set.
-group.streams.num.standby.replicas | Standby replicas of each task of a streams group.
+group.streams.num.standby.replicas | Standby replicas per task in a streams group.
 group.streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group. Groups can override it.
-internal.metadata.max.batch.size.in.bytes | Largest batch of the metadata log.
+internal.metadata.max.batch.size.in.bytes | Largest record batch in the metadata log.
 interval.ms | How often clients push their metrics.
-kafka.metrics.polling.interval.secs | How often reporters of Yammer metrics are run.
+kafka.metrics.polling.interval.secs | How often Yammer metrics reporters run.
 kafka.metrics.reporters | Classes that report Yammer metrics.
 log.dir.failure.timeout.ms | How long a broker tries to report a failed log directory to the controller before it stops.
-match | Clients that the subscription applies to, as comma-separated name=pattern entries; empty matches all.
+match | Clients that the metrics subscription applies to, as comma-separated name=pattern entries; empty matches all.
 metric.reporters | Classes that report metrics.
 metrics | Prefixes of the requested metrics; * means all, and an empty list disables the subscription.
 metrics.num.samples | Number of samples over which metrics are computed.
@@ -88,7 +88,7 @@ num.io.threads | Threads that process requests.
 num.network.threads | Network threads per listener.
 principal.builder.class | Class that builds a principal from a client's authentication.
 producer.purgatory.purge.interval.requests | Purge interval of the Produce purgatory, in requests.
-queued.max.requests | Number of queued requests at which connections stop being read.
+queued.max.requests | Number of queued requests at which the broker stops reading from connections.
 remote.fetch.max.wait.ms | How long a fetch may wait for remote storage.
 remote.list.offsets.request.timeout.ms | How long an offset lookup may wait for remote storage.
 remote.log.index.file.cache.total.size.bytes | Disk space for indexes of tiered segments.
@@ -118,10 +118,10 @@ remote.log.storage.manager.class.name | Class that reads and writes remote stora
 remote.log.storage.manager.class.path | Class path of the remote storage manager.
 remote.log.storage.manager.impl.prefix | Prefix of the configs passed to the remote storage manager.
 remote.log.storage.system.enable | Whether topics may keep old segments in remote storage.
-replica.socket.receive.buffer.bytes | Receive buffer of connections between brokers.
+replica.socket.receive.buffer.bytes | Socket receive buffer size for connections between brokers.
 replication.quota.window.num | Number of samples for replication quotas.
 replication.quota.window.size.seconds | Length of each sample for replication quotas.
-request.timeout.ms | Timeout of requests that a broker sends.
+request.timeout.ms | Timeout for requests that a broker sends.
 sasl.client.callback.handler.class | SASL client callback handler class.
 sasl.kerberos.kinit.cmd | Path of the kinit command.
 sasl.kerberos.min.time.before.relogin | Shortest time between two attempts to renew a Kerberos ticket.
@@ -131,7 +131,7 @@ sasl.kerberos.ticket.renew.jitter | Random jitter added to the ticket renewal ti
 sasl.kerberos.ticket.renew.window.factor | Fraction of a ticket's lifetime after which it is renewed.
 sasl.login.callback.handler.class | SASL login callback handler class.
 sasl.login.class | Class that implements the SASL login.
-sasl.login.refresh.buffer.seconds | Minimum time before its expiry at which a credential is refreshed.
+sasl.login.refresh.buffer.seconds | Minimum time to leave between a credential's refresh and its expiry.
 sasl.login.refresh.min.period.seconds | Shortest time between two renewals of a credential.
 sasl.login.refresh.window.jitter | Random jitter added to the credential refresh time.
 sasl.login.retry.backoff.max.ms | Longest backoff after a failed request to an OAuth provider.
@@ -149,19 +149,19 @@ sasl.oauthbearer.assertion.private.key.passphrase | Passphrase of the key that s
 sasl.oauthbearer.assertion.template.file | File with claims that go into every OAuth assertion.
 sasl.oauthbearer.jwt.retriever.class | Class that retrieves OAuth tokens.
 sasl.oauthbearer.jwt.validator.class | Class that validates OAuth tokens.
-sasl.oauthbearer.scope.claim.name | Claim of a token that holds its scope.
-security.providers | Classes that register security providers of Java.
-server.max.startup.time.ms | Timeout of the server's startup.
-share.assignment.interval.ms | Shortest time between two assignments of a share group.
+sasl.oauthbearer.scope.claim.name | Name of the OAuth token claim that holds its scope.
+security.providers | Classes that register Java security providers.
+server.max.startup.time.ms | Time limit for server startup.
+share.assignment.interval.ms | Minimum time between assignment updates for a share group.
 share.auto.offset.reset | Initial offset of a share group in a partition that it has not read before.
 share.coordinator.append.linger.ms | How long a share coordinator batches records before writing them; -1 adapts to the load.
 share.coordinator.cached.buffer.max.bytes | Largest buffer that a share coordinator keeps for its next write.
 share.coordinator.cold.partition.snapshot.interval.ms | How often the state of idle share partitions is snapshotted.
 share.coordinator.load.buffer.size | Read size when loading the state of share groups.
 share.coordinator.snapshot.update.records.per.snapshot | Number of updates to a share partition's state between snapshots.
-share.coordinator.state.topic.compression.codec | Codec of the share state topic, by number.
+share.coordinator.state.topic.compression.codec | Compression codec for the share state topic, as a number.
 share.coordinator.state.topic.min.isr | Minimum ISR size of the share state topic.
-share.coordinator.state.topic.num.partitions | Partitions of the share state topic.
+share.coordinator.state.topic.num.partitions | Number of partitions in the share state topic.
 share.coordinator.state.topic.prune.interval.ms | How often obsolete records are deleted from the share state topic.
 share.coordinator.state.topic.replication.factor | Replication factor of the share state topic.
 share.coordinator.state.topic.segment.bytes | Segment size of the share state topic.
@@ -177,16 +177,16 @@ share.renew.acknowledge.enable | Whether members of a share group may extend the
 share.session.timeout.ms | Time without a heartbeat after which a member is removed from a share group.
 socket.connection.setup.timeout.max.ms | Longest connection setup timeout after repeated failures.
 socket.connection.setup.timeout.ms | Initial connection setup timeout.
-socket.receive.buffer.bytes | Receive buffer of client connections; -1 uses the system default.
+socket.receive.buffer.bytes | Socket receive buffer size for client connections; -1 uses the system default.
 ssl.engine.factory.class | Class that creates TLS engines.
 ssl.keymanager.algorithm | Algorithm of Java's key manager.
-ssl.provider | Security provider of Java for TLS.
+ssl.provider | Java security provider for TLS.
 ssl.secure.random.implementation | Java's source of random numbers for TLS.
 ssl.trustmanager.algorithm | Algorithm of Java's trust manager.
-streams.assignment.interval.ms | Shortest time between two assignments of a streams group.
+streams.assignment.interval.ms | Minimum time between assignment updates for a streams group.
 streams.heartbeat.interval.ms | How often members of a streams group send heartbeats.
 streams.initial.rebalance.delay.ms | How long a new streams group waits for more members.
-streams.num.standby.replicas | Standby replicas of each task of a streams group.
+streams.num.standby.replicas | Standby replicas per task in a streams group.
 streams.session.timeout.ms | Time without a heartbeat after which a member is removed from a streams group.
 telemetry.max.bytes | Largest metrics payload that a client may push.
 transaction.abort.timed.out.transaction.cleanup.interval.ms | How often timed-out transactions are aborted.
@@ -195,7 +195,7 @@ transaction.partition.verification.enable | Whether to verify that a partition w
 transaction.remove.expired.transaction.cleanup.interval.ms | How often expired transactional ids are removed.
 transaction.state.log.load.buffer.size | Read size when loading the state of transactions.
 transaction.state.log.min.isr | Minimum ISR size of the transaction state topic.
-transaction.state.log.num.partitions | Partitions of the transaction state topic.
+transaction.state.log.num.partitions | Number of partitions in the transaction state topic.
 transaction.state.log.replication.factor | Replication factor of the transaction state topic.
 transaction.state.log.segment.bytes | Segment size of the transaction state topic.
 transaction.two.phase.commit.enable | Whether transactions may take part in a two-phase commit.

@@ -98,7 +98,7 @@ export class ConnectionQuotas {
 
   leave(listenerName: string, address: string): void {
     const count = this.#perAddress.get(address)
-    assert(count !== undefined, `a connection from ${address} left without having entered`)
+    assert(count !== undefined, `a connection from ${address} was closed but had not been counted`)
     if (count === 1) this.#perAddress.delete(address)
     else this.#perAddress.set(address, count - 1)
     this.#listener(listenerName).count--

@@ -55,7 +55,10 @@ export class BudgetedFrameMemory implements FrameMemory {
   }
 
   grow(lease: Lease, sizeBytes: number): boolean {
-    assert(lease instanceof BudgetedLease, 'a frame must grow in the memory that allocated it')
+    assert(
+      lease instanceof BudgetedLease,
+      'a request frame must be grown by the allocator that created it',
+    )
     const filledBytes = lease.bytes.length
     const wantedBytes = Math.min(sizeBytes, filledBytes * 2)
     const lane = this.#large

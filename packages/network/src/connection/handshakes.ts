@@ -28,7 +28,7 @@ const late: HandshakeFailure = {
 }
 const stalled: HandshakeFailure = {
   kind: 'failed',
-  reason: `dropped as the longest idle of more than ${AWAITED_MAX} pending handshakes`,
+  reason: `dropped because more than ${AWAITED_MAX} handshakes were pending and this one had been idle the longest`,
 }
 const unmapped: HandshakeFailure = {
   kind: 'failed',

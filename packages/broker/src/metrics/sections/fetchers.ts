@@ -22,7 +22,7 @@ export const fetchersSection: MetricsSection = section<RunningFollowers>({
     {
       name: 'kafka_server_replicafetchermanager_maxlag',
       type: 'gauge',
-      help: "Largest lag in records of a follower on this broker behind its leader's high watermark, as of its last fetch.",
+      help: "Largest lag of any follower replica on this broker, in records behind the partition leader's high watermark at the last fetch.",
       read: (followers) => followers.maxLag(),
     },
   ],

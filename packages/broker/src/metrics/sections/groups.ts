@@ -27,7 +27,11 @@ export const groupsSection: MetricsSection = unlabeledSection(
       ({ byState }) => byState.CompletingRebalance,
     ),
     gauge('numgroupsstable', 'Groups in state Stable.', ({ byState }) => byState.Stable),
-    gauge('numgroupsdead', 'Groups in state Dead.', ({ byState }) => byState.Dead),
+    gauge(
+      'numgroupsdead',
+      'Normally 0: counts groups in state Dead, which are removed immediately.',
+      ({ byState }) => byState.Dead,
+    ),
     gauge('numoffsets', 'Committed offsets stored by this coordinator.', ({ offsets }) => offsets),
   ],
 )

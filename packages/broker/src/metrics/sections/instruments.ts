@@ -57,27 +57,27 @@ const exposed: readonly ExposedInstrument[] = [
   gauge(
     'samsa_log_cleaner_max_buffer_utilization_percent',
     `${CLEANER}max_buffer_utilization_percent`,
-    'Highest utilization of the deduplication buffer in the latest compactions, in percent.',
+    'Highest utilization of the deduplication buffer in recent compactions, in percent.',
   ),
   gauge(
     'samsa_log_cleaner_recopy_percent',
     `${CLEANER}cleaner_recopy_percent`,
-    'Bytes written by the latest compactions, as a percentage of bytes read.',
+    'Bytes written by recent compactions, as a percentage of bytes read.',
   ),
   gauge(
     'samsa_log_cleaner_max_clean_time_secs',
     `${CLEANER}max_clean_time_secs`,
-    'Longest duration of the latest compactions, in seconds.',
+    'Duration of the longest recent compaction, in seconds.',
   ),
   gauge(
     'samsa_log_cleaner_max_compaction_delay_secs',
     `${CLEANER}max_compaction_delay_secs`,
-    'Longest delay of the latest compactions beyond max.compaction.lag.ms, in seconds.',
+    'Longest time by which a recent compaction missed max.compaction.lag.ms, in seconds.',
   ),
   gauge(
     'samsa_log_cleaner_max_dirty_percent',
     `${MANAGER}max_dirty_percent`,
-    'Uncompacted share of the dirtiest log, in percent.',
+    'Highest percentage of uncompacted data in any log.',
   ),
   gauge(
     'samsa_log_cleaner_time_since_last_run_ms',

@@ -36,7 +36,7 @@ export const partitionsSection: MetricsSection = section<LocalPartition>({
   labelsOf: ({ partition, topic }) => [topic, String(partition)],
   rows: ({ node }) => node.serving?.replicas.all() ?? [],
   families: [
-    gauge('replicascount', 'Replicas of the partition; 0 on a follower.', ({ role }) =>
+    gauge('replicascount', 'Number of replicas of the partition; 0 on a follower.', ({ role }) =>
       role.name === 'leading' ? role.replicationFactor : 0,
     ),
     gauge('insyncreplicascount', 'Size of the ISR; 0 on a follower.', ({ role }) =>

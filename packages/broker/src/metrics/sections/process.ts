@@ -87,7 +87,7 @@ export const processSection: MetricsSection = unlabeledSection<ProcessFacts>(
       'Memory outside the V8 heap, such as buffers, in bytes.',
       ({ externalBytes }) => externalBytes,
     ),
-    fact('jvm_threads_current', 'gauge', 'Threads of the process.', ({ threads }) => threads),
+    fact('jvm_threads_current', 'gauge', 'Threads in the process.', ({ threads }) => threads),
     fact(
       'nodejs_eventloop_lag_seconds',
       'gauge',

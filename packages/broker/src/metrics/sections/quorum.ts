@@ -25,13 +25,13 @@ export const quorumSection: MetricsSection = unlabeledSection(
   [
     gauge(
       'current_leader',
-      'Node id of the quorum leader, or -1 if unknown.',
+      'Node ID of the KRaft leader, or -1 if unknown.',
       ({ raft }) => raft.leaderAndEpoch().leaderId,
     ),
     gauge('current_epoch', 'Current quorum epoch.', ({ raft }) => raft.leaderAndEpoch().epoch),
     gauge(
       'current_vote',
-      'Node id that this node voted for in the current epoch, or -1.',
+      'ID of the node that this node voted for in the current quorum epoch, or -1.',
       ({ raft }) => raft.electionStatus().votedId,
     ),
     gauge('high_watermark', 'High watermark of the metadata log.', ({ raft }) =>
@@ -45,7 +45,7 @@ export const quorumSection: MetricsSection = unlabeledSection(
     gauge('number_of_voters', 'Voters in the quorum.', ({ raft }) => raft.voters().length),
     gauge(
       'number_of_observers',
-      'Observers of the metadata log. Reported only by the leader.',
+      'Observers of the metadata log. Reported only by the KRaft leader.',
       ({ raft }) =>
         raft.electionStatus().role === 'leader' ? raft.observerStates().length : undefined,
     ),
@@ -56,7 +56,7 @@ export const quorumSection: MetricsSection = unlabeledSection(
     ),
     gauge(
       'fetch_records_rate',
-      'Metadata records fetched per second. Not measured: 0 with one voter, otherwise absent.',
+      'Always 0 with one voter and absent with several: Samsa does not measure metadata records fetched per second.',
       ({ raft }) => (raft.voters().length === 1 ? 0 : undefined),
     ),
     gauge(
@@ -66,19 +66,19 @@ export const quorumSection: MetricsSection = unlabeledSection(
     ),
     singleVoterCounter(
       'incoming_byte',
-      'Raft bytes received. Not measured: 0 with one voter, otherwise absent.',
+      'Always 0 with one voter and absent with several: Samsa does not count Raft bytes received.',
     ),
     singleVoterCounter(
       'outgoing_byte',
-      'Raft bytes sent. Not measured: 0 with one voter, otherwise absent.',
+      'Always 0 with one voter and absent with several: Samsa does not count Raft bytes sent.',
     ),
     singleVoterCounter(
       'request',
-      'Raft requests sent. Not measured: 0 with one voter, otherwise absent.',
+      'Always 0 with one voter and absent with several: Samsa does not count Raft requests sent.',
     ),
     singleVoterCounter(
       'response',
-      'Raft responses received. Not measured: 0 with one voter, otherwise absent.',
+      'Always 0 with one voter and absent with several: Samsa does not count Raft responses received.',
     ),
   ],
 )

@@ -41,7 +41,7 @@ function gauge<Of>(name: string, help: string, read: (row: Of) => number): Metri
 
 const tokens = gauge<Row>(
   'controllermutation_tokens',
-  'Partitions that may still be created or deleted. Negative while the quota is exceeded.',
+  'Partition creations and deletions left in the controller mutation quota. Negative while the quota is exceeded.',
   ({ meter, nowMs }) => meter.bucket.tokens(meter.limit, nowMs),
 )
 

@@ -12,7 +12,7 @@ export const recoverySection: MetricsSection = unlabeledSection(
     {
       name: 'samsa_truncated_files',
       type: 'gauge',
-      help: 'Files in the log directories that hold records saved from lossy truncations.',
+      help: 'Files in the log directories that keep a copy of truncated records that may have been acknowledged.',
       read: ({ truncated }) => truncated.count,
     },
     {

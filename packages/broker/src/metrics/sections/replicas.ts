@@ -90,7 +90,7 @@ export const replicasSection: MetricsSection = unlabeledSection(
     ),
     family(
       'failedisrupdates_total',
-      'ISR changes requested by this broker that failed.',
+      'Failed ISR change requests from this broker.',
       ({ manager }) => manager.inSyncCounts.failures,
     ),
     {
