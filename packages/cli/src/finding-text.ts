@@ -14,7 +14,10 @@ export const findingShape: JsonShape<Finding> = object('', {
   path: string('the file or directory', '/var/lib/samsa/orders-0/00000000000000000000.log'),
   position: nullable(number('byte position in the file; null if the whole file is affected', 71)),
   what: string('description of the problem', '71 bytes of a batch with a wrong CRC'),
-  remedy: string('how to fix it: start, repair, restore or fetch', 'repair'),
+  remedy: string(
+    'the fix: start (the node), repair (samsa log repair), restore (from a backup) or fetch (from another replica)',
+    'repair',
+  ),
 }) as JsonShape<Finding>
 
 /** Formats a finding as one line: location, problem and fix. */

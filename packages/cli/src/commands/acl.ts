@@ -18,7 +18,7 @@ const json = list(
     operation: string('', 'read'),
     resourceType: string('', 'topic'),
     resourceName: string('', 'orders'),
-    patternType: string('literal or prefixed', 'literal'),
+    patternType: string('the pattern type: literal or prefixed', 'literal'),
     host: string('', '*'),
   }),
 )

@@ -13,12 +13,12 @@ const brokerShape = object('', {
 })
 const replicaShape = object('', {
   nodeId: number('', 1),
-  role: string('voter or observer', 'voter'),
+  role: string("the node's quorum role: voter or observer", 'voter'),
   logEndOffset: number("end offset of the node's metadata log", 4711),
 })
 const featureShape = object('', {
   name: string('', 'metadata.version'),
-  level: number('the finalized level; 0 means disabled', 29),
+  level: number('the finalized feature level; 0 means disabled', 29),
   levelMax: number('the highest level that the responding broker supports', 29),
 })
 
@@ -31,7 +31,7 @@ const json = object('', {
     highWatermark: number('high watermark of the metadata log', 4711),
     replicas: list('', replicaShape),
   }),
-  features: list('sorted by name', featureShape),
+  features: list('the features, sorted by name', featureShape),
 })
 
 type Info = (typeof json)['example']

@@ -13,8 +13,11 @@ import { UsageError } from '../frame/usage-error.ts'
 const json = list(
   'resources that were changed, or would be with --dry-run',
   object('', {
-    type: string('topic, broker, broker-logger, group or client-metrics', 'topic'),
-    name: string('empty for the cluster-wide broker defaults', 'orders'),
+    type: string(
+      'the resource type: topic, broker, broker-logger, group or client-metrics',
+      'topic',
+    ),
+    name: string('the resource name; empty for the cluster-wide broker defaults', 'orders'),
     set: map('configs that were set; [hidden] for secrets', 'retention.ms', string('', '3600000')),
     deleted: list('configs that were deleted', string('', 'cleanup.policy')),
   }),

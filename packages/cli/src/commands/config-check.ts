@@ -15,9 +15,9 @@ const json = object('', {
     'keys that are set, and the defaults of other supported keys, sorted by name',
     object('', {
       key: string('', 'num.partitions'),
-      value: nullable(string('null for secrets', '3')),
+      value: nullable(string('the config value; null for secrets', '3')),
       source: string(
-        'the file, `environment variable KAFKA_X`, `--override` or `default`',
+        'where the value comes from: the file, `environment variable KAFKA_X`, `--override` or `default`',
         'default',
       ),
     }),
@@ -25,7 +25,7 @@ const json = object('', {
   errors: list(
     'errors that prevent the node from starting',
     object('', {
-      key: string('empty if the error is not about one key', 'num.partitions'),
+      key: string('the config key; empty if the error is not about one key', 'num.partitions'),
       message: string('', 'Invalid value x for configuration num.partitions: …'),
     }),
   ),

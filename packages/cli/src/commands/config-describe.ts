@@ -24,17 +24,22 @@ const sources: Readonly<Record<ConfigSource, string>> = {
 }
 
 const json = list(
-  'in the order of the options',
+  'the resources, in the order of the options',
   object('', {
-    type: string('topic, broker, broker-logger, group or client-metrics', 'topic'),
-    name: string('empty for the cluster-wide broker defaults', 'orders'),
+    type: string(
+      'the resource type: topic, broker, broker-logger, group or client-metrics',
+      'topic',
+    ),
+    name: string('the resource name; empty for the cluster-wide broker defaults', 'orders'),
     configs: list(
-      'sorted by name',
+      'the configs, sorted by name',
       object('', {
         name: string('', 'retention.ms'),
-        value: nullable(string('null for secrets and for keys without a value', '604800000')),
+        value: nullable(
+          string('the config value; null for secrets and for keys without a value', '604800000'),
+        ),
         source: string("Kafka's name for the source of the value", 'DEFAULT_CONFIG'),
-        isReadOnly: boolean('whether a change requires a restart', false),
+        isReadOnly: boolean('whether changing this config requires a restart', false),
       }),
     ),
   }),

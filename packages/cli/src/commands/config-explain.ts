@@ -4,15 +4,18 @@ import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, object, string } from '../frame/shape.ts'
 
 const json = list(
-  'one entry per scope of the key; without an exact match, all keys that contain KEY',
+  'the key, once per scope in which it exists; without an exact match, all keys that contain KEY',
   object('', {
     name: string('', 'retention.ms'),
-    scope: string('topic, broker, group or client metrics', 'topic'),
+    scope: string('what the key configures: topic, broker, group or client metrics', 'topic'),
     meaning: string('', 'Age after which segments are deleted, …'),
     type: string("Kafka's config type", 'long'),
-    default: nullable(string('null if there is no default', '604800000')),
+    default: nullable(string('the default value; null if there is none', '604800000')),
     takes: string('description of the valid values', 'a whole number from -1'),
-    update: string('read-only (requires a restart), per-broker or cluster-wide', 'cluster-wide'),
+    update: string(
+      'how the key can be updated: read-only (requires a restart), per-broker or cluster-wide',
+      'cluster-wide',
+    ),
     fallbacks: list(
       'broker keys that apply if this key is not set',
       string('', 'log.retention.ms'),

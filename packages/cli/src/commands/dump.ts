@@ -10,9 +10,12 @@ import { object, type JsonShape, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const jsonLines: JsonShape<unknown> = {
-  ...object('plus the fields of that kind, named as in kafka-dump-log', {
-    file: string('the path as given on the command line', '00000000000000000000.log'),
-    kind: string('batch, record (of the preceding batch) or entry', 'batch'),
+  ...object('each line also has the fields for its kind, named as in kafka-dump-log', {
+    file: string("the file's path as given on the command line", '00000000000000000000.log'),
+    kind: string(
+      'what the line describes: batch, record (of the preceding batch) or entry',
+      'batch',
+    ),
   }),
   isOpen: true,
 }

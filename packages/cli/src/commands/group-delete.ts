@@ -15,7 +15,7 @@ const json = list(
   'groups that were changed, or would be with --dry-run',
   object('', {
     groupId: string('', 'billing'),
-    isDeleted: boolean('false if only offsets were deleted', true),
+    isDeleted: boolean('true if the group was deleted; false if only offsets were', true),
     offsets: number('number of deleted offsets', 3),
   }),
 )

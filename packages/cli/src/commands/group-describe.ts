@@ -13,28 +13,32 @@ const partitionShape = object('', {
   topic: string('', 'orders'),
   partition: number('', 0),
   committedOffset: nullable(
-    number('offset of the next record to read; null if none is committed', 1183),
+    number('the committed offset, which is the next to read; null if there is none', 1183),
   ),
   endOffset: nullable(number('offset of the next record to be written; null if unknown', 1200)),
-  lag: nullable(number('records not consumed yet; null if either offset is null', 17)),
+  lag: nullable(
+    number('records not consumed yet; null if the committed offset or the end offset is null', 17),
+  ),
   metadata: string('metadata that the client committed with the offset', ''),
   memberId: nullable(string('the assigned member; null if unassigned', 'kafkajs-3f2a')),
 })
 
 const memberShape = object('', {
   memberId: string('', 'kafkajs-3f2a'),
-  groupInstanceId: nullable(string('set for static members', 'billing-1')),
+  groupInstanceId: nullable(
+    string('the group.instance.id of a static member; otherwise null', 'billing-1'),
+  ),
   clientId: string('', 'billing'),
   host: string('', '/10.0.0.7'),
   partitions: number('number of assigned partitions', 3),
 })
 
 const json = list(
-  'in the order of the arguments',
+  'the groups, in the order of the arguments',
   object('', {
     groupId: string('', 'billing'),
-    type: string('classic or consumer', 'classic'),
-    state: string('Stable, Empty, PreparingRebalance, …', 'Stable'),
+    type: string('the group type: classic or consumer', 'classic'),
+    state: string('the group state: Stable, Empty, PreparingRebalance, …', 'Stable'),
     protocolType: string('', 'consumer'),
     assignor: string('the selected assignor; empty if the group has no members', 'range'),
     lag: number('total lag of all partitions with a committed offset', 17),

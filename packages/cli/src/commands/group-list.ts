@@ -9,13 +9,15 @@ import { table } from '../frame/table.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'sorted by group ID',
+  'the groups, sorted by ID',
   object('', {
     groupId: string('', 'billing'),
-    type: string('classic, consumer, share or streams', 'classic'),
-    state: string('Stable, Empty, PreparingRebalance, …', 'Stable'),
-    protocolType: string('consumer, or another protocol such as connect', 'consumer'),
-    members: nullable(number('null for group types that cannot be described yet', 2)),
+    type: string('the group type: classic, consumer, share or streams', 'classic'),
+    state: string('the group state: Stable, Empty, PreparingRebalance, …', 'Stable'),
+    protocolType: string('the protocol type: consumer, or another such as connect', 'consumer'),
+    members: nullable(
+      number('number of members; null for group types that cannot be described yet', 2),
+    ),
     lag: nullable(
       number('total lag of all partitions with a committed offset; null if there are none', 17),
     ),

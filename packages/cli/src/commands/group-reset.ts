@@ -18,7 +18,7 @@ import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'can be passed to --from-file',
+  'the planned offsets; this output can be passed to --from-file',
   object('', {
     topic: string('', 'orders'),
     partition: number('', 0),
@@ -47,7 +47,7 @@ const targets = {
   'by-duration': duration({
     section,
     value: 'TIME',
-    about: 'reset to the first record within this duration before now, such as 30m, 12h or 7d',
+    about: 'reset to the first record written since this long ago, such as 30m, 12h or 7d',
   }),
   'shift-by': integer(
     { section, value: 'N', about: 'shift the offsets by N; negative values move back' },

@@ -10,7 +10,7 @@ export const operatorInitNodeCommand: Command = command({
   options: {
     'output-dir': text({
       value: 'DIR',
-      about: "directory from which the node's container reads the results",
+      about: "directory for the results, which the node's container reads",
       without: mountPaths.init,
     }),
   },

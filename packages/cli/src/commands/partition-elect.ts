@@ -32,7 +32,9 @@ const json = list(
     topic: string('', 'orders'),
     partition: number('', 0),
     needsElection: boolean('', true),
-    previousLeader: nullable(number('null if the partition had no leader', 3)),
+    previousLeader: nullable(
+      number('broker ID of the previous leader; null if the partition had none', 3),
+    ),
     leader: nullable(
       number('the new leader, or the expected one with --dry-run; null if there is none', 1),
     ),
@@ -42,8 +44,13 @@ const json = list(
         nodeId: number('', 1),
         isInSync: boolean('', false),
         lastEpoch: nullable(number("last leader epoch in the replica's log; null if unknown", 4)),
-        logEndOffset: nullable(number('null if the replica is offline', 200)),
-        hasLostRecords: boolean('the broker detected missing records or has a new disk', false),
+        logEndOffset: nullable(
+          number("the replica's log end offset; null if the replica is offline", 200),
+        ),
+        hasLostRecords: boolean(
+          'true if the broker detected missing records or has a new disk',
+          false,
+        ),
       }),
     ),
   }),

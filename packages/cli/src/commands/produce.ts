@@ -154,7 +154,7 @@ export const produceCommand: Command = command({
   json: object('one line per written record', {
     topic: string('', 'orders'),
     partition: number('', 0),
-    offset: number('-1 with --acks 0', 42),
+    offset: number("the record's offset; -1 with --acks 0", 42),
   }),
 
   async run({ words: { topic, files }, options: given, terminal }) {

@@ -23,7 +23,7 @@ const json = object('', {
     'voters of the KRaft quorum; empty if no controller responds',
     object('', {
       nodeId: number('', 1),
-      isAway: boolean('true if the voter has not fetched from the leader for 5 s', false),
+      isAway: boolean('true if the voter has not fetched from the KRaft leader for 5 s', false),
     }),
   ),
   brokers: list(
@@ -31,7 +31,7 @@ const json = object('', {
     object('', { nodeId: number('', 1), address: string('', 'localhost:9092') }),
   ),
   topics: number('number of topics, excluding internal ones', 4),
-  partitions: number('number of partitions in those topics', 12),
+  partitions: number('number of partitions, excluding those of internal topics', 12),
   withoutLeader: list('offline partitions', string('', 'orders-0')),
   underReplicated: list('under-replicated partitions', string('', 'orders-1')),
   directories: list(
@@ -46,15 +46,15 @@ const json = object('', {
     }),
   ),
   truncations: list(
-    'truncations that may have removed acknowledged records; listed while the broker keeps a copy',
+    'log truncations that may have removed acknowledged records; listed while the broker keeps a copy of them',
     object('', {
       nodeId: number('', 3),
       partition: string('', 'orders-0'),
       firstOffset: number('the first offset that was removed', 100),
       endOffset: number('the log end offset before the truncation', 200),
-      timeMs: number('milliseconds since 1970', 1_777_627_800_000),
+      timeMs: number('time of the truncation, in milliseconds since 1970', 1_777_627_800_000),
       path: string(
-        'the copy of the removed records on that broker; empty if it could not be written',
+        'file in which the broker saved the removed records; empty if saving failed',
         '/var/lib/samsa/orders-0.100-200.1777627800000.truncated',
       ),
     }),

@@ -88,7 +88,7 @@ const storageShape = object('', {
       endOffset: number('log end offset', 1042),
       voters: nullable(
         string(
-          'in the format of --initial-controllers; null for a static quorum',
+          'the KRaft voters, in the format of --initial-controllers; null for a static quorum',
           '1@localhost:9093:mNoAfBOnSVSpbhZzn2n3cg',
         ),
       ),

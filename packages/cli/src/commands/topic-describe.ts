@@ -24,7 +24,7 @@ const partitionShape = object('', {
 })
 
 const json = list(
-  'sorted by name',
+  'the topics, sorted by name',
   object('', {
     name: string('', 'orders'),
     topicId: string('the topic ID', 'vEjRWeJCrze9-3LoJh2VDQ'),

@@ -7,7 +7,7 @@ import { boolean, list, number, object, string } from '../frame/shape.ts'
 import { table } from '../frame/table.ts'
 
 const json = list(
-  'sorted by name',
+  'the topics, sorted by name',
   object('', {
     name: string('', 'orders'),
     topicId: string('the topic ID', 'vEjRWeJCrze9-3LoJh2VDQ'),

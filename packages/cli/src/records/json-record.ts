@@ -12,11 +12,14 @@ export const recordShape: JsonShape<unknown> = object('one line per record', {
   topic: string('', 'orders'),
   partition: number('', 0),
   offset: number('', 42),
-  timestamp: number('milliseconds since 1970; -1 if the record has none', 1_780_000_000_000),
+  timestamp: number(
+    "the record's timestamp in milliseconds since 1970; -1 if it has none",
+    1_780_000_000_000,
+  ),
   key: nullable(string(`the key ${bytesAbout}; null if there is none`, 'customer-7')),
   value: nullable(string(`the value ${bytesAbout}; null for a tombstone`, '{"total":12}')),
   headers: list(
-    'in record order',
+    'the headers, in the order they have in the record',
     object('', {
       key: string(`the name ${bytesAbout}`, 'trace'),
       value: nullable(string(`the value ${bytesAbout}`, '8f3a')),

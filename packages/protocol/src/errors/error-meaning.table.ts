@@ -41,7 +41,7 @@ export const errorMeanings: Readonly<Record<ErrorName, ErrorMeaning>> = {
     'The partition currently has no leader: an election is in progress.',
   ),
   NOT_LEADER_OR_FOLLOWER: refresh(
-    "This node is not the partition's leader or, for reads, one of its replicas.",
+    "This node is not the partition's leader or, for a read, not one of its replicas.",
   ),
   REQUEST_TIMED_OUT: retry('The request did not complete within its timeout.'),
   BROKER_NOT_AVAILABLE: final('The requested broker is not registered or is offline.'),
@@ -167,7 +167,7 @@ export const errorMeanings: Readonly<Record<ErrorName, ErrorMeaning>> = {
     'The fetch session epoch does not match: start a new session.',
   ),
   LISTENER_NOT_FOUND: refresh(
-    'The leader has no listener with the name of the one that the client connected to.',
+    'The partition leader has no listener with the same name as the one that the client connected to.',
   ),
   TOPIC_DELETION_DISABLED: final('Topics cannot be deleted because delete.topic.enable is false.'),
   FENCED_LEADER_EPOCH: refresh("The leader epoch in the request is older than this node's."),
@@ -195,7 +195,7 @@ export const errorMeanings: Readonly<Record<ErrorName, ErrorMeaning>> = {
     'A record or batch was rejected; the record errors in the response may have details.',
   ),
   UNSTABLE_OFFSET_COMMIT: retry(
-    'Offsets of the partition are part of a transaction that is still open.',
+    'An open transaction has pending offset commits for this partition.',
   ),
   THROTTLING_QUOTA_EXCEEDED: retry('The controller mutation quota is exceeded: retry later.'),
   PRODUCER_FENCED: final('A newer producer with the same transactional id has taken over.'),
@@ -243,7 +243,7 @@ export const errorMeanings: Readonly<Record<ErrorName, ErrorMeaning>> = {
   UNKNOWN_CONTROLLER_ID: final('No controller with this id is registered.'),
   UNKNOWN_SUBSCRIPTION_ID: final('The telemetry subscription has changed: request it again.'),
   TELEMETRY_TOO_LARGE: final('The pushed metrics are larger than allowed.'),
-  INVALID_REGISTRATION: final('The controller rejected the registration.'),
+  INVALID_REGISTRATION: final("The controller rejected the node's registration."),
   TRANSACTION_ABORTABLE: final(
     'The transaction has failed, but the producer may abort it and continue.',
   ),
