@@ -53,7 +53,7 @@ async function checkWatched(
     if (name === namespace || (await api.get(namespaceKind, { name })) !== undefined) continue
     throw new KubeError(
       httpStatus.notFound,
-      `Namespace ${name}, which is to be watched, does not exist, so nothing was applied. Create it: kubectl create namespace ${name}`,
+      `The watched namespace ${name} does not exist, so nothing was applied. Create it: kubectl create namespace ${name}`,
     )
   }
 }

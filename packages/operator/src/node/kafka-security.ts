@@ -84,7 +84,7 @@ async function tlsProperties(
   for (const [key, variable] of pemFiles) {
     const path = variables.text(variable)
     if (path === undefined) continue
-    texts.set(key, { variable, text: await readSettingFile(path, `the file of ${variable}`) })
+    texts.set(key, { variable, text: await readSettingFile(path, `specified by ${variable}`) })
   }
   for (const [key, { variable, text }] of texts) {
     values.set(key, text)
