@@ -6,13 +6,13 @@ type Call = (...args: unknown[]) => unknown
 interface Rule {
   readonly operations: readonly Operation[]
   readonly path: RegExp
-  /** Replaces a matching disk call. */
+  /** Runs in place of a disk call that matches this rule. */
   apply(name: Operation, path: string, call: () => unknown, args: readonly unknown[]): unknown
 }
 
 /** Disk calls that are blocked by `FailingDisk.hold`. */
 export interface HeldCalls {
-  /** Paths of the blocked calls. */
+  /** File paths of the blocked disk calls. */
   readonly paths: ReadonlySet<string>
   /** Stops blocking new calls; those already blocked keep waiting. */
   close(): void
@@ -20,14 +20,14 @@ export interface HeldCalls {
   release(): void
 }
 
-/** Operation names used in errors, if they differ from the method name. */
+/** The names of disk operations in error messages, where they differ from the method names. */
 const errorOperationNames: Partial<Record<Operation, string>> = {
   writev: 'write',
   writevNow: 'write',
   readNow: 'read',
   datasync: 'sync',
 }
-/** Operations whose last argument is a callback. */
+/** The disk operations that take a callback as their last argument. */
 const withCallback: readonly Operation[] = ['read', 'writev', 'datasync']
 const synchronousOperations: readonly Operation[] = ['readNow', 'writevNow']
 
@@ -70,7 +70,7 @@ export class FailingDisk {
     })
   }
 
-  /** Blocks matching calls. Does not work for synchronous operations. */
+  /** Blocks the matching disk calls until they are released. Does not work for synchronous operations. */
   hold(operations: readonly Operation[], path: RegExp): HeldCalls {
     const paths = new Set<string>()
     const held: (() => void)[] = []

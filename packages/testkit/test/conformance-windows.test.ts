@@ -1,4 +1,4 @@
-/** The real disk door, on this machine's files with the restrictions of Windows added. */
+/** Runs the disk conformance tests on real files, with the file system restrictions of Windows simulated. */
 import fs from 'node:fs'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 

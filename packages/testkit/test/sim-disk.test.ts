@@ -61,7 +61,10 @@ describe('a crash', () => {
     expect(host.volume.bytesOf('/data/x')).toHaveLength(13_000)
   })
 
-  /** For each mode: what may follow the synced bytes, and the minimum number of distinct outcomes. */
+  /**
+   * For each crash mode: a pattern for the unsynced bytes that may survive, and the minimum number of distinct
+   * outcomes.
+   */
   const outcomes: readonly [CrashMode, RegExp, number][] = [
     ['dropUnsynced', /^$/, 1],
     ['keepPrefix', /^(L{1024}){0,9}(L{784})?$/, 8],

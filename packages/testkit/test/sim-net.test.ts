@@ -31,7 +31,7 @@ async function connected(
   })
 }
 
-/** Runs for `withinMs` of virtual time and returns how the socket closed, or 'open'. */
+/** Runs the simulation for `withinMs` of virtual time and returns how the socket closed, or 'open'. */
 async function closeOf(
   { simulation }: Scene,
   probe: SocketProbe,

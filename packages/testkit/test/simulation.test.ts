@@ -155,7 +155,7 @@ test.each([
     try {
       void call()
     } catch {
-      // Swallow the error on purpose.
+      // Swallow the error on purpose: the simulation must fail anyway.
     }
   }
   clock.setTimer(1, () => void hides())

@@ -8,8 +8,8 @@ import { parseCertificates, expiryMsOf } from './pem.ts'
 export interface ClusterCa {
   readonly role: CaRole
   /**
-   * The CA's key and certificate chain. Undefined for a user-provided clients CA without a key, which is only
-   * trusted.
+   * The CA's key and certificate chain. Undefined for a user-provided clients CA without a key, which is trusted
+   * but cannot issue certificates.
    */
   readonly identity: TlsIdentity | undefined
   /**
@@ -20,8 +20,8 @@ export interface ClusterCa {
   /** Certificates of the CA's earlier keys that are still trusted. */
   readonly retired: readonly X509Certificate[]
   /**
-   * The retired certificates that the user's own Secret lists. They stay trusted even when the nodes no longer need
-   * them.
+   * The old CA certificates that the user-provided Secret still contains. They stay trusted even when the nodes no
+   * longer need them.
    */
   readonly listed: readonly X509Certificate[]
   readonly keyGeneration: number

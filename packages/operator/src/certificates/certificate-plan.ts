@@ -6,9 +6,12 @@ import type { Warning } from '../runtime/conditions.ts'
 export interface CertificateInput {
   readonly plan: ClusterPlan
   readonly addresses: ReadonlyMap<string, ListenerAddresses>
-  /** Secrets by name: those that the operator created for the cluster, plus the existing ones in `givenSecretNames`. */
+  /** Secrets by name: those that the operator created for the cluster, plus any user-provided ones that exist. */
   readonly secrets: ReadonlyMap<string, Secret>
-  /** The pods of the nodes and the Entity Operator. Their annotations show the progress of a CA key replacement. */
+  /**
+   * The pods of the Kafka nodes and the Entity Operator. Their annotations show the progress of a CA key
+   * replacement.
+   */
   readonly pods: readonly Pod[]
   readonly nowMs: number
   readonly random: Random
@@ -16,13 +19,14 @@ export interface CertificateInput {
 
 export interface CertificatePlan {
   /**
-   * The Secrets to apply, in order, excluding user-provided ones. CA Secrets carry the `resourceVersion` that the
-   * plan was based on, and reset `force-renew` and `force-replace` in the same write that performs the renewal.
+   * The Secrets to apply, in order, excluding user-provided ones. A CA Secret carries the `resourceVersion` that
+   * was read, and resets the `force-renew` and `force-replace` annotations in the same write that performs the
+   * renewal.
    */
   readonly secrets: readonly Secret[]
-  /** Certificate annotations for each pod, passed on in `ClusterFacts`. */
+  /** The annotations that identify each pod's certificates, used when building the pods. */
   readonly annotations: ReadonlyMap<string, Labels>
-  /** TLS settings with which the operator connects to the replication listener. */
+  /** TLS settings with which the operator connects to the brokers' replication listener. */
   readonly operatorTls: TlsSettings
   /** The PEM certificates that clients must trust, by TLS listener name, for the status. */
   readonly listenerCertificates: ReadonlyMap<string, readonly string[]>

@@ -1,6 +1,7 @@
 /**
  * Creates or renews an operator-managed CA. The key is chosen and written first, and the certificate is derived
- * from it. If either Secret is missing or outdated, after a crash or a manual edit, the next pass repairs it.
+ * from it. If either Secret is missing or outdated, after a crash or a manual edit, the next reconciliation repairs
+ * it.
  */
 import type { X509Certificate } from 'node:crypto'
 import { createCa, createKey, buildTruststore } from '@samsa/security/issuing'
@@ -101,7 +102,8 @@ export function buildCaSecrets(input: CertificateInput, ca: ClusterCa): Secret[]
   const isOwned = plan.spec[`${role}Ca`]?.generateSecretOwnerReference ?? true
   const secretOf = (name: string, request: string, annotations: Labels, data: Labels): Secret => {
     const live = secrets.get(name)
-    // Setting the annotation to false makes the operator its field manager, so the next apply removes it.
+    // To clear the user's annotation, set it to false. That makes the operator its field manager, so the next
+    // server-side apply removes it.
     const fulfilled = isRequested(live, request) ? { [request]: 'false' } : {}
     const isTemplated = name === caCertSecretName(plan.name, 'cluster')
     const template = isTemplated ? plan.spec.kafka.template?.['clusterCaCert']?.metadata : undefined
@@ -147,7 +149,7 @@ function certificateData({ plan, secrets, random }: CertificateInput, ca: Cluste
   if (!plan.settings.generatesPkcs12) return data
   const live = secrets.get(caCertSecretName(plan.name, ca.role))
   const { 'ca.p12': store, 'ca.password': kept, ...before } = live?.data ?? {}
-  // A PKCS#12 store is salted, so recreating it in every pass would change the Secret each time.
+  // A PKCS#12 store is salted, so recreating it in every reconciliation would change the Secret each time.
   const isCurrent =
     store !== undefined && kept !== undefined && canonicalJson(before) === canonicalJson(data)
   if (isCurrent) return live!.data!

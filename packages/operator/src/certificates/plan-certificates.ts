@@ -142,7 +142,7 @@ function holderOf(plan: ClusterPlan, { metadata }: Pod): string {
     : metadata.name
 }
 
-/** Computes a digest of the certificates that each pod presents, by holder name. */
+/** Computes a digest of the certificates that each pod presents, keyed by the name of the pod or Entity Operator. */
 function shownHashes(issued: readonly Issued[]): Map<string, string> {
   const held = Map.groupBy(
     issued.filter(({ leaf }) => leaf.holder !== undefined),

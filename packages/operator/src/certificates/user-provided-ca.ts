@@ -31,8 +31,8 @@ export function readUserProvidedCa({ plan, secrets }: CertificateInput, role: Ca
   if (!certificate.ca)
     throw invalidCa(`ca.crt in Secret ${certName} is not a CA certificate. It needs CA:TRUE`)
   const listed = retiredIn(certSecret)
-  // If the user replaced the CA key and dropped the old certificate, keep trusting it: nodes still present
-  // certificates that it signed.
+  // If the user replaced the CA key and dropped the old CA certificate, keep trusting the old CA: nodes still
+  // present certificates that it signed.
   const bundle = secretText(secrets.get(trustBundleName(plan.name)), 'cluster-ca.crt')
   const forgotten = parseCertificates(role === 'cluster' ? bundle : undefined).filter(
     (old) => ![certificate, ...listed].some(({ publicKey }) => publicKey.equals(old.publicKey)),

@@ -8,7 +8,7 @@ import { describePodProblem } from './pod-problem.ts'
 
 const SHOWN_PROBLEMS_MAX = 5
 
-/** Waits for the node pods. Returns undefined once every pod in the pod sets is ready and up to date. */
+/** Waits for the node pods. Returns undefined once every pod in the StrimziPodSets is ready and up to date. */
 export function awaitNodes(
   sets: readonly StrimziPodSet[],
   pods: readonly Pod[],

@@ -28,7 +28,10 @@ export interface ClusterOperatorOptions extends PassOptions {
 
 const PASSES_AT_ONCE_MAX = 10
 
-/** Starts reconciling each `Kafka` and its pools into a cluster. The pods are created by `startPodSetController`. */
+/**
+ * Starts the controller that reconciles each `Kafka` and its node pools. Pods are created separately, by the
+ * StrimziPodSet controller.
+ */
 export function startClusterOperator(
   context: OperatorContext,
   options: ClusterOperatorOptions,
@@ -100,7 +103,7 @@ async function reconcile(
     if (cluster.name !== '') await removeInitBinding(context.api, cluster)
     return {}
   }
-  // The `Kafka` does not match the selector, or is so new that its watch event has not arrived yet.
+  // Skip a `Kafka` that does not match the label selector, or is so new that its watch event has not arrived yet.
   if (!isWatched(kafkas, cluster)) return {}
   const schedule = schedules.get(keyOf(cluster)) ?? { partitionCheckMs: 0 }
   schedules.set(keyOf(cluster), schedule)

@@ -47,11 +47,11 @@ export interface PassOptions {
   readonly isRecovering: (address: Address) => Promise<boolean>
 }
 
-/** State shared by the steps of one reconciliation pass, and discarded afterwards. */
+/** State shared by the steps of one reconciliation, and discarded afterwards. */
 export interface ClusterPass {
   readonly context: OperatorContext
   readonly options: PassOptions
-  /** The `Kafka` resource as read at the start of the pass. */
+  /** The `Kafka` resource as read at the start of the reconciliation. */
   readonly kafka: Kafka
   readonly pools: readonly KafkaNodePool[]
   readonly inventory: Inventory
@@ -60,8 +60,8 @@ export interface ClusterPass {
 }
 
 /**
- * In-memory state kept between passes, only to reduce requests to the cluster. It is safe to lose on an operator
- * restart.
+ * In-memory state kept between reconciliations, only to reduce requests to the cluster. It is safe to lose on an
+ * operator restart.
  */
 export interface CheckSchedule {
   /** The earliest monotonic time of the next check for offline partitions. */
@@ -69,17 +69,23 @@ export interface CheckSchedule {
 }
 
 export interface Plans {
-  /** The plan that this pass applies. */
+  /** The cluster plan that this reconciliation applies, without the changes that are postponed as unsafe. */
   readonly plan: ClusterPlan
-  /** The plan that the resources specify. `plan` equals it once replicas have been reassigned and voters changed. */
+  /**
+   * The desired cluster as the resources specify it. The applied plan matches it once replicas have been reassigned
+   * and KRaft voters changed.
+   */
   readonly wanted: ClusterPlan
-  /** Brokers that `plan` keeps only because they still host replicas. */
+  /** Brokers that were removed from the spec, but are kept because they still host replicas. */
   readonly occupiedBrokers: ReadonlySet<number>
   /** True if the skip-scaledown-check annotation allows removing brokers and volumes that still hold replicas. */
   readonly skipsScaleDownCheck: boolean
 }
 
-/** Results that the steps collect for the status, even if the pass ends early. */
+/**
+ * Results that the reconciliation steps collect for the `Kafka` status, which is written even if a step fails or
+ * has to wait.
+ */
 export interface PassFindings {
   /** The name of the current or most recent step. */
   step: string
@@ -90,16 +96,22 @@ export interface PassFindings {
   kafkaVersion?: string | undefined
   /** The cluster's current `metadata.version`. */
   metadataVersion?: string
-  /** Work remains that no watch event will trigger, so the pass must be requeued even if the cluster is ready. */
+  /**
+   * True if work remains that no watch event will trigger, so the cluster must be reconciled again even if it is
+   * ready.
+   */
   isHeldBack?: boolean
-  /** Work such as a reassignment is in progress and may finish within seconds, so the pass is requeued soon. */
+  /**
+   * True if work such as a reassignment is in progress and may finish within seconds, so the cluster is reconciled
+   * again soon.
+   */
   isInProgress?: boolean
-  /** A broker has responded to a request of this pass. */
+  /** True if a broker has responded to a request during this reconciliation. */
   hasResponse?: boolean
   readonly warnings: Warning[]
 }
 
-/** Returns a function that runs a named step. If the step fails, the status reports its name. */
+/** Returns a function that runs a named reconciliation step. If the step fails, the `Kafka` status reports its name. */
 export function createStepRunner({
   findings,
 }: ClusterPass): <Value>(name: string, take: () => Value) => Value {
@@ -109,10 +121,10 @@ export function createStepRunner({
   }
 }
 
-/** The reason that a pass ended before the cluster was ready. */
+/** What a reconciliation is waiting for when it ends before the cluster is ready. */
 export interface PassWait {
   /** The message of the status condition. */
   readonly message: string
-  /** No watch event ends this wait, so requeue after `POLL_MS`. */
+  /** True if no watch event will signal the end of this wait, so the cluster is reconciled again after `POLL_MS`. */
   readonly isPolled?: boolean
 }

@@ -11,7 +11,8 @@ import { releaseTopics } from './release-topics.ts'
 
 /**
  * Removes an Entity Operator's RBAC objects from namespaces that it no longer watches, since owner references do
- * not work across namespaces. The RoleBinding is deleted last, because only it identifies the cluster.
+ * not work across namespaces. The RoleBinding is deleted last, because it is the only object that shows which
+ * cluster they belong to.
  */
 export async function removeCrossNamespaceRbac(
   context: OperatorContext,
@@ -40,12 +41,12 @@ export async function removeCrossNamespaceRbac(
     }
   }
   for (const namespace of namespaces) {
-    // A failure in another namespace must not block this cluster. The next pass retries.
+    // A failure in another namespace must not block this cluster. The next reconciliation retries.
     await removeIn(namespace).catch((error: unknown) => {
       const isElsewhere = namespace !== undefined && namespace !== cluster.namespace
       if (!(error instanceof KubeError) || !isElsewhere) throw error
       const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
-      // After the Kafka is deleted, only an error triggers another pass.
+      // Rethrow to get a retry: once the `Kafka` is deleted, nothing else triggers another reconciliation.
       if (isDeleted && !isGone) throw error
       context.logger.log('warn', 'cannot remove unused role bindings', {
         namespace,

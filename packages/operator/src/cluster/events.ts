@@ -8,7 +8,7 @@ import { digestOf } from '../runtime/digest.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 export interface ClusterEvent {
-  /** The Event's name. It is deterministic, so that a repeated pass does not create a duplicate. */
+  /** The Event's name. It is deterministic, so that a repeated reconciliation does not create a duplicate. */
   readonly name: string
   readonly type: 'Normal' | 'Warning'
   readonly action: string

@@ -1,6 +1,6 @@
 /**
- * Plans the cluster, holding back changes that would remove a broker or volume with replicas, or a controller that
- * is still a voter.
+ * Plans the cluster, postponing changes that would remove a broker or volume with replicas, or a controller that is
+ * still a KRaft voter.
  */
 import { failure } from '@samsa/base'
 import { operatorTlsOf } from '../certificates/operator-tls.ts'
@@ -67,7 +67,8 @@ async function replicaHoldOf(
   const occupiedStorage = new Map<string, string>()
   for (const pool of wanted.pools) {
     const before = remembered.get(pool.name)
-    // A broker kept for its replicas is restarted with the pool's new volumes like any other, so check it too.
+    // Also check the brokers that are kept only because they host replicas: they too are restarted with the pool's
+    // new volumes.
     const keptIds = new Set([...pool.nodeIds, ...occupiedBrokers])
     const obstacle = await volumeObstacleOf(pass, pool, before, keptIds, queryCluster)
     if (obstacle !== undefined) occupiedStorage.set(pool.name, obstacle)
@@ -104,8 +105,8 @@ async function occupancyOf(
 }
 
 /**
- * Queries the cluster with the certificate stored by the previous pass, because this pass's certificate depends on
- * the plan.
+ * Queries the cluster with the operator certificate stored by the previous reconciliation, because the new one
+ * cannot be issued until the cluster has been planned.
  */
 function createQueryWithStoredCertificate(pass: ClusterPass, plan: ClusterPlan): QueryCluster {
   const file = (secret: string, name: string): string | undefined =>

@@ -16,8 +16,8 @@ export interface ObjectRef {
 const NAMED_OBJECTS_MAX = 10
 
 /**
- * Caches a cluster's Kubernetes objects during one pass: those listed at its start, and those read or applied
- * since.
+ * Caches a cluster's Kubernetes objects during one reconciliation: those listed at its start, and those read or
+ * applied since.
  */
 export class Inventory {
   readonly #api: KubeApi
@@ -34,12 +34,12 @@ export class Inventory {
     for (const { kind, object } of observed) this.#live.set(textOf(kind, object.metadata), object)
   }
 
-  /** Returns the operator's objects of one kind, as listed at the start of the pass. */
+  /** Returns the operator's objects of one kind, as listed at the start of the reconciliation. */
   observed<Of extends KubeObject>(kind: Kind<Of>): Of[] {
     return ofKind(kind, this.#observed)
   }
 
-  /** Returns the objects that existed at the start of the pass but were not applied by it. */
+  /** Returns the objects that existed at the start of the reconciliation but were not applied by it. */
   unwanted(): DesiredObject[] {
     return this.#observed.filter(
       ({ kind, object }) => !this.#wanted.has(textOf(kind, object.metadata)),

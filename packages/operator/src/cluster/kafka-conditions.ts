@@ -7,15 +7,15 @@ import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import type { ClusterPass, PassWait } from './cluster-pass.ts'
 
 const CREATING = 'Creating'
-/** The NotReady reason for a cluster that has been ready before. */
+/** The NotReady condition's reason for a cluster that has been ready before. */
 export const RECONCILING = 'Reconciling'
 export const OVERDUE = 'TimeoutException'
 
 export const creating: Condition = notReady(CREATING, 'Kafka cluster is being deployed')
 
 /**
- * Builds the NotReady condition for a wait. The wait's duration is tracked only by the condition's
- * `lastTransitionTime`.
+ * Builds the NotReady condition for a cluster that the operator is waiting on. Only the condition's
+ * `lastTransitionTime` records how long it has waited.
  */
 export function waitCondition(pass: ClusterPass, { message }: PassWait): Condition {
   const { context, options, kafka, findings } = pass

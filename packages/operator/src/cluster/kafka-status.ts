@@ -14,7 +14,10 @@ export async function reportPause(context: OperatorContext, kafka: Kafka): Promi
   await writeStatus(context, kafkaKind, kafka, { ...kafka.status, conditions: [paused] })
 }
 
-/** Writes the `Kafka` status. Fields that the pass did not get far enough to compute keep their previous values. */
+/**
+ * Writes the `Kafka` status. Fields that the reconciliation did not get far enough to compute keep their previous
+ * values.
+ */
 export async function reportKafka(
   { context, options, kafka, findings }: Omit<ClusterPass, 'pools' | 'inventory' | 'schedule'>,
   condition: Condition,

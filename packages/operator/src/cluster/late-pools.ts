@@ -5,8 +5,9 @@ import type { ClusterPass, PassWait } from './cluster-pass.ts'
 import { listPools } from './observe.ts'
 
 /**
- * Rereads the pools after the slow key generation, and waits if they changed. The first pass can start while a
- * manifest is still being applied, and the first StrimziPodSet fixes the initial voters.
+ * Rereads the KafkaNodePools of a new cluster after the slow key generation, and waits if they changed. The first
+ * reconciliation can start while a manifest is still being applied, and the first StrimziPodSet permanently sets
+ * the initial KRaft voters.
  */
 export async function awaitLatePools(
   { context, inventory, pools }: ClusterPass,

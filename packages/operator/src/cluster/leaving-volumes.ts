@@ -16,8 +16,8 @@ import type { ClusterPass } from './cluster-pass.ts'
 const GIVE_UP = `discard the data by annotating the Kafka with ${annotation.skipScaleDownCheck}=true`
 
 /**
- * Returns why a pool's removed volumes must be kept, if they must. `keptIds`: the nodes that this pass does not
- * remove.
+ * Returns why the volumes removed from a pool's spec must be kept; undefined if they can be dropped. `keptIds`: the
+ * nodes that remain in the pool.
  */
 export async function volumeObstacleOf(
   pass: ClusterPass,
@@ -62,7 +62,7 @@ export async function volumeObstacleOf(
 }
 
 /**
- * Whether all claims of a volume are Pending, as with a missing storage class. Such a volume holds no data, and its
+ * Whether all PVCs of a volume are Pending, as with a missing storage class. Such a volume holds no data, and its
  * pod cannot start to report that.
  */
 function isUnbound(
@@ -75,8 +75,8 @@ function isUnbound(
 }
 
 /**
- * Whether a pod is ready and up to date. A node moves its metadata log at startup, which may be long after its pod
- * set changed.
+ * Whether a pod is ready and matches its StrimziPodSet. A node moves its metadata log at startup, which may be long
+ * after the set changed.
  */
 function isSettled({ inventory }: ClusterPass, name: string): boolean {
   const sets = inventory.observed(podSetKind)

@@ -22,9 +22,9 @@ export interface LiveConfigInput {
 type Change = readonly [key: string, value: string | undefined]
 
 /**
- * Updates the cluster-wide dynamic broker configs to match the spec, and returns the keys that must stay recorded.
- * A node keeps the value that it read from its file, so a key removed from the spec is overridden with its default
- * until all pods have restarted.
+ * Updates the cluster-wide dynamic broker configs to match the spec, and returns the keys that the operator still
+ * manages. A running node keeps the value from its config file, so a key removed from the spec is dynamically set
+ * to its default until all pods have restarted.
  */
 export async function applyLiveConfigs(
   admin: ClusterAdmin,
@@ -58,8 +58,8 @@ export async function applyLiveConfigs(
 }
 
 /**
- * Applies the changes together, since values may depend on each other. If that is rejected, applies them one by
- * one. Returns the rejection reasons by key.
+ * Applies the config changes together, since values may depend on each other. If that is rejected, applies them one
+ * by one. Returns the rejection reasons by key.
  */
 async function applyChanges(
   admin: ClusterAdmin,

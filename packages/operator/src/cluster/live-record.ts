@@ -1,6 +1,6 @@
 /**
- * The dynamic configs and quotas that the operator manages. Kafka does not track who set them, so the operator
- * records its own beforehand and leaves all others unchanged.
+ * Tracks which dynamic configs and quotas the operator manages. Kafka does not store who set a value, so the
+ * operator records each key before setting it, and leaves all other keys unchanged.
  */
 import { isoTime } from '@samsa/base'
 import { liveConfigOf } from '../model/live-config.ts'
@@ -19,11 +19,14 @@ export interface LiveRecord {
 
 export interface RecordedLive {
   readonly record: LiveRecord
-  /** Writes `next`, unless it equals the stored record. */
+  /** Stores a new record of the managed configs and quotas, unless it is unchanged. */
   readonly replace: (next: LiveRecord) => Promise<void>
 }
 
-/** Loads the record of operator-managed configs and quotas, and adds those in the current spec. */
+/**
+ * Loads the stored list of dynamic configs and quotas that the operator manages, and adds those in the current
+ * spec.
+ */
 export async function recordLive(
   pass: ClusterPass,
   plan: ClusterPlan,
@@ -32,7 +35,7 @@ export async function recordLive(
   const blank: LiveRecord = { configs: {}, hasQuotas: false }
   const note = await loadStoredState(pass, plan, sets, annotation.liveSettings, blank)
   const { configs, hasQuotas } = note.found
-  // Truncated to seconds, for comparison with a pod's `creationTimestamp`.
+  // The current time, truncated to seconds for comparison with a pod's `creationTimestamp`.
   const now = `${isoTime(pass.context.clock.wallMs()).slice(0, 19)}Z`
   const record: LiveRecord = {
     configs: Object.fromEntries([

@@ -26,7 +26,10 @@ export interface ClusterName {
   readonly namespace: string
 }
 
-/** A change to an object of these kinds triggers a pass. Other kinds are corrected in the next pass. */
+/**
+ * A change to an object of these kinds triggers a reconciliation. Changes to other kinds are corrected whenever the
+ * next one runs.
+ */
 export const watchedKinds: readonly Kind[] = [
   podKind,
   podSetKind,

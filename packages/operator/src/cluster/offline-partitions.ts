@@ -1,4 +1,4 @@
-/** Warnings about partitions without a leader. They never block a pass. */
+/** Warnings about partitions without a leader. They never block reconciliation. */
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { TopicDescription } from '@samsa/client'
 import { LOST_LOG_DIRS } from '../model/node-config.ts'
@@ -12,8 +12,8 @@ import { boundedList, warnWithEvent } from './events.ts'
 const OFFLINE = 'OfflinePartitions'
 const LOST_VOLUME = 'LostVolume'
 /**
- * Rate limit for listing partitions, since passes can be less than a second apart: 100,000 partitions are listed at
- * most every 20 seconds.
+ * Rate limit for listing partitions, since reconciliations can be less than a second apart. For example, a cluster
+ * with 100,000 partitions is listed at most every 20 seconds.
  */
 const PARTITIONS_PER_SECOND = 5000
 
@@ -24,8 +24,8 @@ interface OfflinePartition extends TopicPartition {
 }
 
 /**
- * Checks for offline partitions. Runs after the pass's other requests and is skipped if no broker responded to
- * them, to avoid another timeout.
+ * Checks for offline partitions. Runs after the reconciliation's other requests and is skipped if no broker
+ * responded to them, to avoid another timeout.
  */
 export async function warnOfOfflinePartitions(
   pass: ClusterPass,
@@ -50,7 +50,7 @@ export async function warnOfOfflinePartitions(
       return
     }
   }
-  // There is no new information, so keep the previous warnings and check again soon.
+  // The partitions were not checked this time, so keep the previous warnings and check again soon.
   findings.isHeldBack = true
   for (const { reason, message = '' } of kafka.status?.conditions ?? []) {
     if (reason === OFFLINE || reason === LOST_VOLUME) findings.warnings.push({ reason, message })
@@ -95,7 +95,7 @@ export function offlineWarningsOf(
       : 'They have no other replica.',
   ]
   const warnings = [{ reason: OFFLINE, message: sentences.join(' ') }]
-  // The replica of a running broker is offline only if its log directory is.
+  // On a running broker, a replica is offline only if its log directory is offline.
   const damaged = awaited.filter((id) => live.has(id))
   if (damaged.length === 0) return warnings
   const message =

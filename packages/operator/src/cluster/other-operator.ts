@@ -23,7 +23,7 @@ const NAMED_MAX = 3
 
 /** The reason that this operator does not reconcile a cluster. */
 export interface OperatorConflict extends Warning {
-  /** Whether the other operator may still be writing the status. */
+  /** Whether the conflicting operator, such as Strimzi's, may still be writing the `Kafka` status. */
   readonly sharesStatus: boolean
 }
 
@@ -33,8 +33,8 @@ interface Variable {
 }
 
 /**
- * Detects that another operator manages or created the cluster. Finds its pods only in the watched namespaces, but
- * finds the objects that it created wherever it runs.
+ * Detects that another operator manages or created the cluster. That operator's pods are found only in the watched
+ * namespaces, but the objects that it created are found wherever it runs.
  */
 export async function findOperatorConflict(
   api: KubeApi,
@@ -92,13 +92,17 @@ async function listOperatorPods(
     const isElsewhere = namespace !== undefined && namespace !== metadata.namespace
     if (!(error instanceof KubeError) || !isElsewhere) throw error
     const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
-    // Do not adopt a new cluster after a transient error: the other operator may be running in that namespace.
+    // Rethrow a transient error unless this operator already runs the cluster: a conflicting operator may be
+    // running in the namespace that could not be listed.
     if (isGone || isRunByUs) return []
     throw error
   }
 }
 
-/** Reports the conflict in the status. The other operator's conditions are kept, because users wait for its `Ready`. */
+/**
+ * Reports in the `Kafka` status that another operator manages the cluster. That operator's conditions are kept,
+ * because users wait for its `Ready` condition.
+ */
 export async function reportOperatorConflict(
   context: OperatorContext,
   kafka: Kafka,

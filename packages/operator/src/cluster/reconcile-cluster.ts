@@ -24,7 +24,7 @@ const IN_PROGRESS_POLL_MS = 2000
 /** Requeue interval for a cluster that is not ready, to notice a timeout or a change to an unwatched object. */
 export const RECHECK_MS = 15_000
 
-/** Runs one reconciliation pass. On failure, writes the error to the status and then rejects. */
+/** Reconciles a cluster once. On failure, writes the error to the `Kafka` status and then rejects. */
 export async function reconcileCluster(
   context: OperatorContext,
   options: PassOptions,
@@ -56,7 +56,7 @@ export async function reconcileCluster(
     return await report(pass, wait)
   } catch (error) {
     const condition = failureCondition(findings.step, error)
-    // A conflict with a concurrent write is harmless: the next pass retries.
+    // A conflict with a concurrent write is harmless: the next reconciliation retries.
     const isRace = hasStatus(error, httpStatus.conflict)
     // If writing the status fails too, throw the original error.
     if (!isRace) await Promise.allSettled([reportKafka(start, condition)])

@@ -12,7 +12,7 @@ import { changeVoters } from './quorum/change-voters.ts'
 import { makeQuorumDynamic } from './quorum/dynamic-quorum.ts'
 import { finishRoll, advanceRoll, type RollWait } from './rolling/roll.ts'
 
-/** Brings the running nodes in line with their pod sets and the spec. Returns undefined once they match. */
+/** Updates the running Kafka nodes to match their StrimziPodSets and the spec. Returns undefined once they match. */
 export async function reconcileNodes(
   pass: ClusterPass,
   plans: Plans,
@@ -22,7 +22,8 @@ export async function reconcileNodes(
   const { plan } = plans
   const step = createStepRunner(pass)
   const recorded = await step('live settings', () => recordLive(pass, plan, sets))
-  // Draining and voter changes do not wait for pods, because the node being removed may be the one that is down.
+  // Draining brokers and changing KRaft voters do not wait for pods to be ready, because the node being removed may
+  // be the one that is down.
   const drainWait = await step('moves', () => drain(pass, plans, sets, queryCluster))
   const votersWait = await step('voters', () => changeVoters(pass, plans, queryCluster))
   if (votersWait?.hasActed === true) return votersWait

@@ -8,8 +8,8 @@ import { awaitAll } from './await-all.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 /**
- * Annotates each claim with its node's record, and removes the record from unused claims. Runs after the pod sets
- * are applied, so that only nodes that may have run are recorded.
+ * Stores a backup of the pool's state in an annotation on each PVC, and removes it from unused PVCs. Runs after the
+ * StrimziPodSets are applied, so that only nodes that may have run are recorded.
  */
 export async function recordClaims(
   { context, inventory }: ClusterPass,

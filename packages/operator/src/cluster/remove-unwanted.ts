@@ -11,14 +11,18 @@ import { removeInitBinding } from './init-binding.ts'
 import { caSecretNames } from './needed-names.ts'
 import { claimsOfPod } from './rolling/roll-nodes.ts'
 
-/** Deletes the operator's objects that this pass did not apply. Must run after all steps that apply objects. */
+/**
+ * Deletes the operator's objects that this reconciliation did not apply. Must run after all steps that apply
+ * objects.
+ */
 export async function removeUnwanted(
   { context, inventory }: ClusterPass,
   plan: ClusterPlan,
 ): Promise<PassWait | undefined> {
   const keptSecrets = new Set([...caSecretNames(plan.name), ...givenSecretNames(plan)])
   const unwanted = inventory.unwanted().filter((one) => isRemovable(one, keptSecrets))
-  // Include the pods that the pod sets listed until now, because one may be getting created at this moment.
+  // Also count the pods that the StrimziPodSets listed before this reconciliation, because one of them may be in
+  // the process of being created.
   const listed = inventory.observed(podSetKind).flatMap(({ spec }) => spec.pods)
   const pods = [...inventory.observed(podKind), ...listed]
   const free = unwanted.filter((one) => !pods.some((pod) => isUsedBy(pod, one)))
@@ -30,7 +34,7 @@ export async function removeUnwanted(
 
 function isRemovable({ kind, object }: DesiredObject, keptSecrets: ReadonlySet<string>): boolean {
   const { name, annotations, deletionTimestamp } = object.metadata
-  // Pods are deleted by their own controllers.
+  // Skip pods: their StrimziPodSet or Deployment deletes them.
   if (kind === podKind || deletionTimestamp !== undefined) return false
   if (kind === claimKind) return annotations?.[annotation.deleteClaim] === 'true'
   return kind !== secretKind || !keptSecrets.has(name)

@@ -7,7 +7,7 @@ import type { ClusterPass } from './cluster-pass.ts'
 const NAMED_CLAIMS_MAX = 5
 
 /**
- * Expands the claims that can be expanded, and returns `wanted` with each claim's actual size. Applying them then
+ * Expands the PVCs that can be expanded, and returns the desired PVCs with their actual sizes. Applying them then
  * never fails on a size that was raised manually or that Kubernetes rejects.
  */
 export async function resizeClaims(
@@ -20,7 +20,7 @@ export async function resizeClaims(
   for (const claim of wanted) {
     const found = live.get(claim.metadata.name) ?? claim
     const size = sizeOf(claim)
-    // Kubernetes resizes only bound claims. Binding triggers another pass.
+    // Kubernetes resizes only bound PVCs. Binding triggers another reconciliation.
     const isDue =
       parseQuantity(size) > parseQuantity(sizeOf(found)) && found.status?.phase === 'Bound'
     const obstacle = isDue ? await grow(pass, found, size) : undefined
@@ -38,7 +38,7 @@ export async function resizeClaims(
 
 const sizeOf = ({ spec }: PersistentVolumeClaim): string => spec.resources.requests.storage
 
-/** Expands a claim. Returns the reason if that is not possible. */
+/** Expands a PVC. Returns the reason if that is not possible. */
 async function grow(
   pass: ClusterPass,
   { metadata, spec: { storageClassName } }: PersistentVolumeClaim,

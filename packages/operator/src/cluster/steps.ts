@@ -31,7 +31,10 @@ import { brokersDiscardingLostVolumes } from './rolling/lost-volumes.ts'
 import { reconcileNodes } from './reconcile-nodes.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
 
-/** Runs the steps of a pass in order. Returns what the cluster is waiting for, or undefined if it is ready. */
+/**
+ * Runs the steps of one cluster reconciliation in order. Returns what the cluster is waiting for, or undefined if
+ * it is ready.
+ */
 export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined> {
   const { inventory, findings } = pass
   const step = createStepRunner(pass)
@@ -89,7 +92,10 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   return removalWait ?? awaitEntityOperator(plan.name, deployment, pods) ?? awaitKey(certificates)
 }
 
-/** Builds the objects that depend only on the plan. */
+/**
+ * Builds the cluster's access control objects, PVCs and Services, which do not depend on certificates or allocated
+ * addresses.
+ */
 function buildBaseObjects(
   plan: ClusterPlan,
   claims: readonly PersistentVolumeClaim[],

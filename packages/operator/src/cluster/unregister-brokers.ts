@@ -3,8 +3,8 @@ import { type QueryCluster, brokersOf } from './query-cluster.ts'
 import type { ClusterPass, PassWait } from './cluster-pass.ts'
 
 /**
- * Unregisters removed brokers once their pods are deleted. They are found from the cluster's registrations, however
- * long ago they were removed.
+ * Unregisters removed brokers once their pods are deleted. It checks all broker registrations, so it also finds
+ * brokers that were removed long ago.
  */
 export async function unregisterBrokers(
   { context }: ClusterPass,

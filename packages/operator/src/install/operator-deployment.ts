@@ -7,7 +7,7 @@ import { installed, type InstallSettings, OPERATOR_NAME } from './install-settin
 const HTTP_PORT = 8080
 
 export function operatorDeploymentOf(settings: InstallSettings): DesiredObject {
-  // The clusters' NetworkPolicies admit pods with this kind label.
+  // The Kafka clusters' NetworkPolicies admit the operator's pod by its `strimzi.io/kind` label.
   const labels = { name: OPERATOR_NAME, [label.kind]: 'cluster-operator' }
   const spec = {
     replicas: 1,

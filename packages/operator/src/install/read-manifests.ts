@@ -45,7 +45,7 @@ export function readLocatedManifests(text: string, source: string): Manifest[] {
     customTags: [...kubectlScalars],
     merge: true,
     uniqueKeys: false,
-    // Pretty errors would quote the input, which may contain a Secret.
+    // The YAML parser's pretty errors would quote the input, which may contain a Secret.
     prettyErrors: false,
     logLevel: 'error',
     lineCounter,

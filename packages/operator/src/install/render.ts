@@ -42,7 +42,7 @@ interface Resource {
   readonly kind: string
   /** `namespace/name` of the resource's `Kafka`: itself, or the one in its cluster label. */
   readonly cluster: string
-  /** The validated object; undefined if it is invalid. */
+  /** The validated Kubernetes object; undefined if the manifest is invalid. */
   readonly object: KubeObject | undefined
 }
 
@@ -131,7 +131,7 @@ function entityWarningOf(
   return `Kafka ${cluster} has no spec.entityOperator.${field} that watches namespace ${namespace}, so this resource is ignored.`
 }
 
-/** Reads all sources. Like kubectl, accepts an empty file only if another file contains a manifest. */
+/** Parses all manifest files. Like kubectl, accepts an empty file only if another file contains a manifest. */
 function readSources(sources: readonly Source[], into: Rendering): Manifest[] {
   const read = sources.map(({ text, name }) => readLocatedManifests(text, name))
   const manifests = read.flat()

@@ -25,7 +25,7 @@ export interface Watch {
 }
 
 /**
- * The operator's door to Kubernetes. Every method rejects with `KubeError`. Returned objects have no
+ * The operator's interface to the Kubernetes API. Every method rejects with `KubeError`. Returned objects have no
  * `metadata.managedFields`. Objects are sent in the API version that the server serves, regardless of their
  * `apiVersion`.
  */

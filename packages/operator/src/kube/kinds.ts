@@ -20,7 +20,7 @@ export interface Kind<Of extends KubeObject = KubeObject> {
   /** API versions in order of preference. The first that the server serves is used. */
   readonly versions: readonly [string, ...string[]]
   readonly isNamespaced: boolean
-  /** Never set at runtime; it only carries the type parameter. */
+  /** Never set at runtime; this field only carries the type parameter. */
   readonly of?: Of
 }
 

@@ -1,7 +1,7 @@
 import { BrokerError } from '@samsa/base'
 
 export const httpStatus = {
-  /** No response was received. */
+  /** Not an HTTP status: no response was received. */
   none: 0,
   forbidden: 403,
   notFound: 404,

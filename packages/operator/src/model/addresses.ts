@@ -40,7 +40,10 @@ export function addressesOf(
   )
 }
 
-/** Like `addressesOf`, but uses a `<description>` placeholder for each address or port that is not allocated yet. */
+/**
+ * Resolves listener addresses like `addressesOf`, but uses a `<description>` placeholder for each address or port
+ * that Kubernetes has not allocated yet.
+ */
 export function addressesSoFar(
   plan: ClusterPlan,
   services: readonly Service[],

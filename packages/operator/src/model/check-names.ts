@@ -29,8 +29,8 @@ export function checkNames({ name, nodes }: ClusterPlan): void {
 }
 
 /**
- * Rejects reserved labels and annotations. Services select pods by Strimzi's labels, and the operator's annotations
- * and a template's would keep overwriting each other.
+ * Rejects reserved labels and annotations in templates. Overriding Strimzi's labels would break Service selectors,
+ * and the operator and a template would keep overwriting each other's annotations.
  */
 export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
   const templates = [

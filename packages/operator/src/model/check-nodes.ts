@@ -4,7 +4,10 @@ import { nodeIdIn, type Remembered } from './remembered-pools.ts'
 import { userConfigOf } from './user-config.ts'
 import { dataVolumesOf, isPersistent, keepsMetadata } from './volumes.ts'
 
-/** Validates the planned controllers. `isFixed`: the plan had to keep the cluster's current controllers. */
+/**
+ * Validates the planned KRaft controllers. `isFixed` is true if the set of controllers is not allowed to change
+ * yet.
+ */
 export function checkQuorum(
   { nodes }: ClusterPlan,
   before: Remembered,
@@ -22,8 +25,8 @@ export function checkQuorum(
 }
 
 /**
- * Rejects controller changes for a static quorum. Controllers on ephemeral storage stay static, because a dynamic
- * voter that loses its disk needs a majority to rejoin.
+ * Rejects adding or removing controllers in a static KRaft quorum. Controllers on ephemeral storage stay static,
+ * because a dynamic voter that loses its disk needs a majority to rejoin.
  */
 function checkChange(
   controllers: readonly NodePlan[],

@@ -59,7 +59,10 @@ export function storageInEffect(
   return withNewVolumes(remembered.storage, spec.storage)
 }
 
-/** Adds new volumes immediately, because replicas from the removed volumes may need the space. */
+/**
+ * Returns the current storage plus any newly added volumes, because replicas from the removed volumes may need the
+ * space.
+ */
 function withNewVolumes(before: Storage, after: Storage): Storage {
   if (before.type !== 'jbod' || after.type !== 'jbod') return before
   const had = before.volumes ?? []

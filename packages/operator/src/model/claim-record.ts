@@ -1,6 +1,6 @@
 /**
- * Builds the record stored on each claim, a copy of its StrimziPodSet's state. The set can be deleted manually or
- * with its `Kafka`, and the volumes are usable only by the same nodes of the same cluster.
+ * Builds the backup of a StrimziPodSet's state that is stored on each of its PVCs. The set can be deleted, manually
+ * or with its `Kafka`, but the volumes are usable only by the same nodes of the same cluster.
  */
 import type { PersistentVolumeClaim } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'
@@ -21,7 +21,7 @@ export function recordOf(plan: ClusterPlan, pool: PoolPlan, clusterId: string): 
   }
 }
 
-/** Reads a claim's record; undefined if no node uses the claim any more or it is being deleted. */
+/** Reads the pool state stored on a PVC; undefined if no node uses the PVC any more or it is being deleted. */
 export function recordIn({ metadata }: PersistentVolumeClaim): ClaimRecord | undefined {
   if (metadata.deletionTimestamp !== undefined) return undefined
   const found = parsedAnnotation(metadata.annotations?.[annotation.claimRecord])
@@ -31,8 +31,8 @@ export function recordIn({ metadata }: PersistentVolumeClaim): ClaimRecord | und
 }
 
 /**
- * Returns the cluster ID recorded on controller volumes that `plan` would reuse. Broker volumes are ignored: with
- * the old ID but without the old metadata, brokers would delete their partitions.
+ * Returns the cluster ID recorded on the controller volumes that the new cluster would reuse. Broker volumes are
+ * ignored: with the old ID but without the old metadata, brokers would delete their partitions.
  */
 export function keptClusterId(
   plan: ClusterPlan,

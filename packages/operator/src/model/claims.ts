@@ -28,7 +28,7 @@ function claimOf(
   )
   return {
     ...typeOf(claimKind),
-    // Without an owner reference, the claim survives deletion of the Kafka.
+    // Without an owner reference, the PVC survives deletion of the Kafka.
     metadata: deleteClaim ? metadata : { ...metadata, ownerReferences: undefined },
     spec: {
       accessModes: ['ReadWriteOnce'],

@@ -97,8 +97,8 @@ function tryOnNode(
   listener: KafkaListener,
   properties: readonly Property[],
 ): { readonly faults: readonly string[]; readonly idle: readonly string[] } {
-  // Config provider values are known only in the pod. Skip them, except inside a JAAS value, where any text can
-  // substitute for them.
+  // Config provider placeholders can be resolved only in the pod, so skip values that contain one. Inside a JAAS
+  // config, replace the placeholder with dummy text instead.
   const known = properties.flatMap(([key, value]): Property[] => {
     const isWithinJaas = key.endsWith('sasl.jaas.config') && !value.trim().startsWith('$')
     if (value.search(PLACEHOLDER) >= 0 && !isWithinJaas) return []

@@ -20,7 +20,7 @@ import {
 } from './names.ts'
 import type { ClusterPlan } from './plan.ts'
 
-/** The Topic Operator or the User Operator. */
+/** Either the Topic Operator or the User Operator. */
 export interface Entity {
   readonly is: 'topic' | 'user'
   readonly spec: EntityContainerSpec
@@ -32,7 +32,7 @@ export interface Entity {
 const INTERVAL_SECONDS_DEFAULT = 120
 const trust = { name: 'ca-certs', mountPath: '/etc/cluster-ca-certs', readOnly: true }
 
-/** Returns the entity operators that the `Kafka` enables. */
+/** Returns which of the Topic Operator and the User Operator the `Kafka` enables. */
 export function entitiesOf({ spec, namespace }: ClusterPlan): Entity[] {
   return (['topic', 'user'] as const).flatMap((is) => {
     const own = spec.entityOperator?.[`${is}Operator`]
@@ -109,7 +109,8 @@ function userVariablesOf(
     STRIMZI_SECRET_PREFIX: spec.entityOperator?.userOperator?.secretPrefix,
     STRIMZI_ACLS_ADMIN_API_SUPPORTED: String(spec.kafka.authorization !== undefined),
     STRIMZI_PKCS12_KEYSTORE_GENERATION: settings.generatesPkcs12 ? undefined : 'false',
-    // The Entity Operator pod is replaced after the nodes, so all nodes already trust this CA generation.
+    // The Entity Operator pod is replaced after the Kafka nodes, so all nodes already trust this generation of the
+    // clients CA.
     SAMSA_CLIENTS_CA_GENERATION: annotations[annotation.clientsCaCertGeneration],
   }
 }

@@ -54,7 +54,7 @@ export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): Desire
     desired(deploymentKind, sectionMetadata(plan, 'deployment'), {
       spec: {
         replicas: 1,
-        // Two instances must never run together, because they would conflict.
+        // Two Entity Operator pods must never run at the same time, because they would conflict.
         strategy: { type: 'Recreate' },
         selector,
         template: podTemplateOf(plan, facts),

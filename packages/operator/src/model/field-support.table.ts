@@ -1,4 +1,7 @@
-/** How the operator supports each field of `Kafka` and `KafkaNodePool`, across all schema versions. */
+/**
+ * The support table: whether the operator honors, ignores or rejects each field of `Kafka` and `KafkaNodePool`,
+ * across all schema versions.
+ */
 import type { Labels } from '../kube/objects.ts'
 import { PROBE_FIELDS } from './containers.ts'
 import { isStrimziImage } from './images.ts'
@@ -280,7 +283,7 @@ const ca = section(
     certificateExpirationPolicy`),
 )
 
-/** Support for the fields of `Kafka.spec`. */
+/** The support table entries for the fields of `Kafka.spec`. */
 export const kafkaFieldSupport: FieldSupport = section({
   kafka,
   entityOperator,
@@ -296,7 +299,7 @@ export const kafkaFieldSupport: FieldSupport = section({
   jmxTrans: noJmx,
 })
 
-/** Support for the fields of `KafkaNodePool.spec`. */
+/** The support table entries for the fields of `KafkaNodePool.spec`. */
 export const nodePoolFieldSupport: FieldSupport = section({
   ...all('replicas roles resources'),
   storage,

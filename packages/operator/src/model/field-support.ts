@@ -1,8 +1,8 @@
-/** Building blocks for `field-support.table.ts`. */
+/** Types and helpers for the table of supported Strimzi fields in `field-support.table.ts`. */
 import type { Fields } from '../kube/objects.ts'
 import type { ClusterPlan } from './plan.ts'
 
-/** A field's value in a resource, with its context. */
+/** A field that is set in a resource: its value, its parent and the cluster's plan. */
 export interface GivenField {
   readonly value: unknown
   /** The object or list that contains the field. */
@@ -14,13 +14,13 @@ export interface GivenField {
 export interface FieldSupport {
   readonly outcome: 'honoured' | 'warned' | 'refused'
   /**
-   * The explanation: a short phrase for a warning; for an error, the rest of a sentence that starts with the
-   * field's path.
+   * Why the field is unsupported. For a warning, a short phrase; for an error, the rest of a sentence that starts
+   * with the field's path.
    */
   readonly why?: string
   readonly fields?: FieldSupportMap
   readonly items?: FieldSupport
-  /** Returns a different rule if the value or its sibling fields require one. */
+  /** Returns another support table entry to use instead, if the field's value or its sibling fields require one. */
   readonly instead?: (given: GivenField) => FieldSupport | undefined
 }
 
@@ -32,7 +32,7 @@ export const refused = (why: string): FieldSupport => ({ outcome: 'refused', why
 export const section = (fields: FieldSupportMap): FieldSupport => ({ ...honoured, fields })
 export const listOf = (items: FieldSupport): FieldSupport => ({ ...honoured, items })
 
-/** Applies one rule to all fields in `names`, a whitespace-separated list. */
+/** Gives the same support table entry to all fields in `names`, a whitespace-separated list. */
 export function all(names: string, support: FieldSupport = honoured): FieldSupportMap {
   return Object.fromEntries(names.split(/\s+/).map((name) => [name, support]))
 }
@@ -44,7 +44,10 @@ export function unless(
   return { ...support, instead: (given) => instead(given) ?? support.instead?.(given) }
 }
 
-/** Limits a field to objects of the given types. A CRD schema lists the fields of all types together. */
+/**
+ * Marks a field as supported only if its parent object has one of the given `type` values. A CRD schema lists the
+ * fields of all types together.
+ */
 export function forType(type: string, support: FieldSupport = honoured): FieldSupport {
   return unless(({ owner }) => {
     const given = String(owner['type'])

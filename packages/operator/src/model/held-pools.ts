@@ -1,4 +1,4 @@
-/** Holds back pool changes that the cluster is not ready for. */
+/** Postpones node pool changes that are not safe yet, such as removing a broker that still hosts replicas. */
 import { annotation } from '../resources/labels.ts'
 import type { NodePoolSpec } from '../resources/node-pool.ts'
 import type { ClusterInput, PoolPlan, Warn } from './plan.ts'
@@ -7,8 +7,8 @@ import { nodeIdIn, type Remembered, type RememberedPool } from './remembered-poo
 type NodeRole = NodePoolSpec['roles'][number]
 
 /**
- * Returns the pools with unsafe changes held back. A deleted pool is included while its set has pods, so it is
- * scaled down like any other pool.
+ * Returns the node pools with unsafe changes postponed. A deleted pool is included while its StrimziPodSet has
+ * pods, so it is scaled down like any other pool.
  */
 export function heldPools(
   planned: readonly PoolPlan[],
@@ -30,7 +30,7 @@ export function heldPools(
   })
 }
 
-/** Plans a deleted pool with its previous roles, so that its pods are not restarted. */
+/** Reconstructs a deleted KafkaNodePool with its previous roles, so that its remaining pods are not restarted. */
 function deletedPool(
   name: string,
   { nodeIds, brokerIds, podFields, storage = { type: 'ephemeral' } }: RememberedPool,
@@ -47,12 +47,12 @@ function deletedPool(
   }
 }
 
-/** Returns the `ids` that the pool no longer has in the given role. */
+/** Returns the nodes among `ids` that the pool no longer has in the given role. */
 function leaving({ nodeIds, spec }: PoolPlan, role: NodeRole, ids: readonly number[]): number[] {
   return ids.filter((id) => !spec.roles.includes(role) || !nodeIds.includes(id))
 }
 
-/** Reverts any change that would remove the nodes `ids` or their role. */
+/** Returns the pool with the nodes `ids` kept in the given role, even if its spec removes them. */
 function keeping(pool: PoolPlan, role: NodeRole, ids: readonly number[]): PoolPlan {
   if (leaving(pool, role, ids).length === 0) return pool
   const nodeIds = [...new Set([...pool.nodeIds, ...ids])].sort((one, other) => one - other)
@@ -61,8 +61,8 @@ function keeping(pool: PoolPlan, role: NodeRole, ids: readonly number[]): PoolPl
 }
 
 /**
- * Reverts any change that would add controllers other than `controllerIds`. `brokerIds` are the pool's current
- * brokers.
+ * Returns the pool without any new controllers, keeping only those in `controllerIds`. `brokerIds` are the pool's
+ * current brokers.
  */
 function withOnly(
   pool: PoolPlan,

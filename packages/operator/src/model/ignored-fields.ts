@@ -7,7 +7,10 @@ import type { ClusterPlan, Warn } from './plan.ts'
 /** A field that is ignored, rejected or unknown. */
 interface Finding {
   readonly path: string
-  /** The field's rule; undefined if it is not in the table, since Strimzi's CRDs may be newer than this operator. */
+  /**
+   * The field's entry in the support table; undefined if it has none, since Strimzi's CRDs may be newer than this
+   * operator.
+   */
   readonly support: FieldSupport | undefined
 }
 

@@ -5,9 +5,9 @@
 import type { ClusterPlan, Warn } from './plan.ts'
 import type { ModelSettings } from './settings.ts'
 
-/** Matches Strimzi's repositories in any registry, because they are often mirrored. */
+/** Matches Strimzi's image repositories in any registry, because they are often mirrored. */
 const STRIMZI_REPOSITORY = /(^|\/)(strimzi\/(kafka|operator)|amq-streams\/[\w-]+)$/
-/** Matches Strimzi's repositories in mirrors that flatten nested paths. */
+/** Matches Strimzi's image repositories in mirrors that flatten nested paths. */
 const FLATTENED_REPOSITORY = /strimzi[-_.](kafka|operator)$/
 /** Matches Strimzi's tags, such as `0.45.0-kafka-3.9.0`. Mirrors and derived images usually keep the tag. */
 const STRIMZI_TAG = /^(latest|(0\.\d\d|[1-9]\d*\.\d+)\.\d+(-rc\d+)?)-kafka-\d+\.\d+\.\d+/

@@ -11,7 +11,7 @@ import { INIT_ROLE, initBindingName, kafkaName, mountPaths } from './names.ts'
 import type { ClusterPlan, DesiredObject, NodePlan } from './plan.ts'
 import { topologyKeyOf } from './rack.ts'
 
-/** The parts that the init container adds to a node's pod. */
+/** The containers, volumes and mounts that a node's pod needs for its init container. */
 export interface InitParts {
   readonly containers?: readonly Container[]
   readonly volumes: readonly Named[]
@@ -35,7 +35,8 @@ export function initPartsOf(plan: ClusterPlan, node: NodePlan): InitParts {
     args: ['operator', 'init-node'],
     env: [{ name: 'NODE_NAME', valueFrom: fieldOf('spec.nodeName') }, ...variables],
     jvmOptions: undefined,
-    // Reusing the Kafka container's resources keeps the pod's total requests and its QoS class unchanged.
+    // The init container reuses the Kafka container's resources, which keeps the pod's total requests and its QoS
+    // class unchanged.
     resources,
     volumeMounts: [
       findings,
@@ -54,7 +55,7 @@ export function initPartsOf(plan: ClusterPlan, node: NodePlan): InitParts {
   return {
     containers: [containerOf(plan.settings, parts, template?.['initContainer'])],
     volumes: [
-      // Stored on disk, not in memory, so that the output survives a reboot of the machine.
+      // The init container's output is stored on disk, not in memory, so that it survives a reboot of the machine.
       { name: FINDINGS_VOLUME, emptyDir: {} },
       { name: TOKEN_VOLUME, projected: { sources } },
     ],

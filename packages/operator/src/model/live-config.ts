@@ -4,7 +4,7 @@ import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import type { NodePlan } from './plan.ts'
 import { hasPlaceholder, userConfigOf } from './user-config.ts'
 
-/** Prefixes of keys that only brokers read. The config key tables do not distinguish between roles. */
+/** Prefixes of config keys that brokers read but controllers do not. The config key definitions do not record this. */
 const BROKER_PREFIXES: readonly string[] =
   'auto.create.topics. group. log.cleaner. log.retention. log.roll. offsets. replica. share. transaction.'.split(
     ' ',
@@ -24,8 +24,8 @@ export function liveConfigOf(spec: KafkaClusterSpec): ReadonlyMap<string, string
 }
 
 /**
- * Returns the user's keys whose change does not restart `node`. They are still written to its file, for the next
- * start.
+ * Returns the keys of `spec.kafka.config` that can change without restarting the node. They are still written to
+ * its config file, for the next start.
  */
 export function keysWithoutRestart(spec: KafkaClusterSpec, node: NodePlan): ReadonlySet<string> {
   const isForBrokers = (key: string): boolean => BROKER_PREFIXES.some((one) => key.startsWith(one))

@@ -1,4 +1,4 @@
-/** The log levels from `logging` of type `inline`, whose keys are log4j 1 or log4j 2 properties. */
+/** Reads log levels from a `logging` section of type `inline`, whose keys are log4j 1 or log4j 2 properties. */
 import { type LogLevel, logLevels, ROOT_LOGGER } from '@samsa/base'
 import { loggerNames } from '@samsa/config'
 import type { Labels } from '../kube/objects.ts'
@@ -7,13 +7,16 @@ import type { Logging } from '../resources/shared.ts'
 export interface LogLevels {
   /** Log levels by logger name. */
   readonly levels: ReadonlyMap<string, LogLevel>
-  /** For each ignored key, the reason that it has no effect. */
+  /** For each ignored logging key, the reason that it has no effect. */
   readonly unused: ReadonlyMap<string, string>
 }
 
 const ROOT_KEY = /^(kafka\.root\.logger\.level|log4j\.rootLogger|rootLogger(\.level)?)$/
 
-/** Logger names for the log4j 2 IDs that Strimzi's default configuration defines, so a manifest need not name them. */
+/**
+ * Maps the log4j 2 logger IDs in Strimzi's default configuration to logger names, so that a manifest can use the
+ * IDs without defining them.
+ */
 const NAMES_OF_IDS: ReadonlyMap<string, string> = new Map([
   ['kafka', 'kafka'],
   ['controller', 'kafka.controller'],
@@ -72,7 +75,7 @@ function loggerOf(key: string, loggers: Labels): string | undefined {
     id === undefined
       ? /^log4j\.logger\.(.+)$/.exec(key)?.[1]
       : (loggers[`logger.${id}.name`] ?? NAMES_OF_IDS.get(id) ?? id)
-  // Newer Kafka classes are in `org.apache.kafka` packages; map them to `kafka`.
+  // Newer Kafka classes are in `org.apache.kafka` packages; map their logger names to the `kafka` prefix.
   return name?.replace(/^org\.apache\.(?=kafka\.)/, '')
 }
 

@@ -24,8 +24,8 @@ export const LOST_LOG_DIRS = 'samsa.lost.log.dirs'
 
 /**
  * Builds each node's ConfigMap, which is named after its pod and read by `samsa operator start-node`. Nodes in
- * `givingUp` discard their lost log directories at their next start; that is not part of the pod revision, so it
- * causes no restart.
+ * `givingUp` are configured to discard their lost log directories at their next start; this setting alone does not
+ * trigger a restart.
  */
 export function nodeConfigMapsOf(
   plan: ClusterPlan,
@@ -61,7 +61,7 @@ function serverConfigOf(
   return propertiesText(properties)
 }
 
-/** Returns the part of `serverConfigOf` whose change requires a restart. */
+/** Returns the part of a node's `server.config` that requires a restart when it changes. */
 export function restartConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
   const spared = new Set([...keysWithoutRestart(plan.spec.kafka, node), VOTERS])
   return propertiesText(propertiesOf(plan, node, facts).filter(([key]) => !spared.has(key)))

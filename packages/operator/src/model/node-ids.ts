@@ -11,8 +11,8 @@ const REPLICAS_MAX = 300
 const NODE_ID_MAX = 2 ** 31 - 1
 
 /**
- * Scales a pool's node IDs to `spec.replicas` and returns them in ascending order. Adds the lowest IDs not in
- * `taken` (which is updated) and removes the highest, unless the pool's annotations specify others.
+ * Adjusts a pool's node IDs to `spec.replicas` and returns them in ascending order. Adds the lowest free IDs or
+ * removes the highest, unless the pool's annotations specify others. New IDs are also added to `taken`.
  */
 export function scaledNodeIds(
   pool: WantedPool,

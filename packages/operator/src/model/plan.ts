@@ -16,13 +16,16 @@ import type { ModelSettings } from './settings.ts'
 export interface ClusterInput {
   readonly kafka: Kafka
   readonly pools: readonly KafkaNodePool[]
-  /** The existing pod sets, which record the current nodes, their roles and their storage. */
+  /** The existing StrimziPodSets, which record the current nodes, their roles and their storage. */
   readonly podSets: readonly StrimziPodSet[]
-  /** The records on the cluster's claims, used for pools whose pod set was deleted. */
+  /** The pool state stored in annotations on the cluster's PVCs, used for pools whose StrimziPodSet was deleted. */
   readonly records?: readonly ClaimRecord[]
   /** Brokers that must be kept regardless of their pool's spec, because they host partitions. */
   readonly occupiedBrokers: ReadonlySet<number>
-  /** Set if it is unknown whether those brokers host partitions: a sentence that explains why the query failed. */
+  /**
+   * A sentence that explains why the cluster could not be queried, if it is unknown whether the brokers being
+   * removed host partitions.
+   */
   readonly occupancyDoubt?: string | undefined
   /** Pools that must keep their current volumes, by name, with the reason. */
   readonly occupiedStorage?: ReadonlyMap<string, string>

@@ -1,4 +1,4 @@
-/** Recovers a cluster's current nodes from its StrimziPodSets, or from its claims if a set was deleted. */
+/** Recovers a cluster's current nodes from its StrimziPodSets, or from its PVCs if a set was deleted. */
 import type { Pod } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { NodePoolSpec } from '../resources/node-pool.ts'
@@ -56,8 +56,9 @@ export function rememberedPools(
 }
 
 /**
- * Returns the pod names of the controllers; empty for a new cluster. Every StrimziPodSet lists all of them, because
- * other sets may not exist yet. For its own pods, a set's spec takes precedence.
+ * Returns the pod names of the KRaft controllers; empty for a new cluster. Every StrimziPodSet lists all
+ * controllers in an annotation, because other sets may not exist yet. For a set's own pods, its spec overrides
+ * these lists.
  */
 export function rememberedVoters(
   podSets: readonly StrimziPodSet[],

@@ -15,7 +15,7 @@ export interface ModelSettings {
   readonly generatesPkcs12: boolean
   /** Whether the Entity Operator may watch a namespace other than its cluster's. */
   readonly allowsWatchedNamespace: boolean
-  /** Matches the labels of a resource that its objects do not inherit. */
+  /** Matches the labels that are not copied from a resource to the objects created for it. */
   readonly excludedLabels: RegExp
 }
 

@@ -48,7 +48,10 @@ const EXCEPTIONS: readonly RegExp[] = [
   /^listener\.name\..+\.connections\.max\.reauth\.ms$/,
 ]
 
-/** Keys for components that Samsa does not have. They stay out of the nodes' files, so they never cause a restart. */
+/**
+ * Config keys for components that Samsa does not have. They are left out of the nodes' config files, so they never
+ * cause a restart.
+ */
 const UNUSED_PREFIXES: readonly string[] =
   `zookeeper. cruise.control.metrics. client.quota.callback.static. prometheus.metrics.reporter.
   ssl.secure.random.implementation controller.socket.timeout.ms`.split(/\s+/)

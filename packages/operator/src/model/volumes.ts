@@ -51,7 +51,7 @@ export function logDirectoriesOf(storage: Storage, nodeId: number): string[] {
 
 const DATA_VOLUME = /^data(-\d+)?$/
 
-/** Returns the names of a pod's data claims, excluding claims added by a template. */
+/** Returns the names of a pod's data PVCs, excluding PVCs added by a template. */
 export function dataClaimNamesIn({ spec }: Pod): string[] {
   const volumes = (spec['volumes'] ?? []) as readonly {
     readonly name: string

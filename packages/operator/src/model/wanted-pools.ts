@@ -51,7 +51,10 @@ function givenPool(resource: KafkaNodePool): WantedPool {
   return { name: metadata.name, resource, spec }
 }
 
-/** Whether the `Kafka`'s annotations announce its own controller pool, in which case no implicit pool is added. */
+/**
+ * Whether the `Kafka`'s annotations indicate that the user will supply a controller KafkaNodePool, in which case
+ * the operator generates none.
+ */
 function awaitsPools({ metadata, spec }: Kafka, given: readonly WantedPool[]): boolean {
   const isEnabled = (name: string): boolean => metadata.annotations?.[name] === 'enabled'
   if (!isEnabled(annotation.nodePools)) return false
@@ -71,7 +74,7 @@ function implicitPool(spec: KafkaSpec, given: readonly WantedPool[]): WantedPool
   })
   const hasOwnNodes = spec.kafka.storage !== undefined || spec.kafka.replicas !== undefined
   if (hasOwnNodes && isFree('kafka')) return pool('kafka', ['controller', 'broker'], spec.kafka)
-  // For broker pools with ZooKeeper, add a controller pool that replaces ZooKeeper.
+  // If the manifest has broker pools and a `zookeeper` section, generate a controller pool from that section.
   const zookeeper = spec['zookeeper'] as Partial<NodePoolSpec> | undefined
   if (zookeeper === undefined || given.length === 0 || !isFree('controllers')) return undefined
   return pool('controllers', ['controller'], zookeeper)

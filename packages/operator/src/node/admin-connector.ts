@@ -2,7 +2,7 @@ import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { Admin } from '@samsa/client'
 import type { ConnectAdmin } from '../runtime/context.ts'
 
-/** Short timeouts, so that a pass does not hang on a node that is down. The next pass retries. */
+/** Short timeouts, so that a reconciliation does not hang on a node that is down. The next reconciliation retries. */
 const limits = { connectMsMax: 2000, requestMsMax: 5000, operationMsMax: 5000 } as const
 
 /** Returns a factory of admin clients that use the real network, for the Cluster Operator. */

@@ -8,7 +8,7 @@ import { isNodeRecovering } from './node-recovery.ts'
 import { type ProcessOptions, type RunningOperator, startProcess } from './operator-process.ts'
 import { ownImage } from './own-image.ts'
 
-/** Starts the Cluster Operator and the pod set controller. Rejects with `SettingsError`. */
+/** Starts the Cluster Operator and the StrimziPodSet controller. Rejects with `SettingsError`. */
 export function startClusterProcess(
   options: ProcessOptions & { readonly version: string },
 ): Promise<RunningOperator> {

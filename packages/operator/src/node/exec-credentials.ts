@@ -87,8 +87,8 @@ async function runPlugin(
 }
 
 /**
- * Collects the plugin's stdout. Its stderr is forwarded live, because it may show a login code that the user needs
- * now.
+ * Collects the kubeconfig credential plugin's stdout. Its stderr is forwarded live, because it may show a login
+ * code that the user needs now.
  */
 async function outputOf(child: ChildProcess): Promise<string> {
   let [stdout, stderr] = ['', '']

@@ -18,8 +18,8 @@ export interface InitNodeOptions {
 }
 
 /**
- * Writes the files and returns their contents by name. Rejects with `InvalidResourceError`, `KubeError` or a file
- * system error.
+ * Writes the init container's output files and returns their contents by name. Rejects with `InvalidResourceError`,
+ * `KubeError` or a file system error.
  */
 export async function initNode(
   api: KubeApi,

@@ -16,7 +16,10 @@ const PROTOCOL = 'STRIMZI_SECURITY_PROTOCOL'
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 
-/** Unsupported variables that cause an error instead of being ignored, because they may contain credentials. */
+/**
+ * Unsupported environment variables that cause an error instead of being ignored, because they may contain
+ * credentials.
+ */
 const javaVariables = [
   'STRIMZI_KAFKA_ADMIN_CLIENT_CONFIGURATION',
   'STRIMZI_SASL_CUSTOM_CONFIG_JSON',

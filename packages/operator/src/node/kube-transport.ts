@@ -19,7 +19,7 @@ export interface KubeResponse {
 
 /** Receives a successful response incrementally, instead of through `KubeResponse.text`. */
 export interface ResponseStream {
-  /** Aborts the request, which then rejects. */
+  /** Signal for aborting the request, whose promise then rejects. */
   readonly signal: AbortSignal
   readonly silenceMsMax: number
   onText(text: string): void
@@ -56,7 +56,7 @@ export class KubeTransport {
   readonly #access: KubeAccess
   readonly #clock: Clock
   readonly #agent: Agent
-  /** One controller for each request or retry delay in progress. */
+  /** One `AbortController` for each request or retry delay in progress. */
   readonly #pending = new Set<AbortController>()
   #isClosed = false
 

@@ -7,7 +7,7 @@ import { readSettingFile } from './read-setting-file.ts'
 /** A cluster, user or context of a kubeconfig. */
 export class KubeconfigEntry {
   readonly fields: Fields
-  /** Describes the entry in messages, such as `the user "me" of FILE`. */
+  /** Describes the kubeconfig entry in messages, such as `the user "me" of FILE`. */
   readonly title: string
   readonly #file: string
 
@@ -32,7 +32,7 @@ export class KubeconfigEntry {
     return path && readSettingFile(this.resolve(path), `the ${key} of ${this.title}`)
   }
 
-  /** Returns the base64-decoded value of `KEY-data`, or else the contents of the file at `KEY`. */
+  /** Reads a kubeconfig value that is either inline and base64-encoded (`KEY-data`) or in a file (`KEY`). */
   async pem(key: string): Promise<string | undefined> {
     const data = this.text(`${key}-data`)
     return data === undefined ? this.file(key) : Buffer.from(data, 'base64').toString()

@@ -18,7 +18,10 @@ export interface ProcessOptions extends KubeChoice {
   readonly httpAddress: Address
 }
 
-/** The operator-specific part of a process: its controller and optional leader election. */
+/**
+ * What differs between the Cluster, Topic and User Operator processes: the Kubernetes controller and optional
+ * leader election.
+ */
 export interface OperatorWork {
   /** Leader election settings. If absent, the controller starts immediately. */
   readonly lease?: LeaseSettings | undefined
@@ -76,7 +79,7 @@ async function run(
   election = work.lease && new LeaderElection(context, work.lease, start)
   const running = election ?? start()
   // Close the API client as soon as leadership is lost: another replica may take over within seconds, so running
-  // passes must stop writing.
+  // reconciliations must stop writing.
   const failed = election?.lost.finally(kube.close) ?? new Promise<Error>(() => {})
   return {
     httpAddress: port.address,

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path'
 
 const METADATA_LOG = '__cluster_metadata-0'
 /**
- * Holds a metadata log that is partly copied or being deleted. It is in the volume's root, which a node never
- * reads.
+ * The temporary directory for a metadata log that is partly copied or being deleted. It is in the volume's root,
+ * which a node never reads.
  */
 const IN_TRANSIT = 'metadata-in-transit'
 
@@ -22,7 +22,7 @@ export async function moveMetadataLog(
   for (const directory of logDirs) await rm(transitOf(directory), { recursive: true, force: true })
   const hasLog = (directory: string): boolean => existsSync(join(directory, METADATA_LOG))
   const [source, another] = logDirs.filter((one) => one !== target && hasLog(one))
-  // If there are several logs, do nothing: the node reports the conflict when it starts.
+  // If several other directories have a metadata log, do nothing: the node reports the conflict when it starts.
   if (source === undefined || another !== undefined) return undefined
   if (!hasLog(target)) await copyLog(source, target)
   await rename(join(source, METADATA_LOG), transitOf(source))

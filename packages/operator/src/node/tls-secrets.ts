@@ -15,7 +15,7 @@ export interface TlsSecretVariables {
   readonly certificateName: string
 }
 
-/** PEM texts by Kafka client config key. `variable` is the environment variable to name in error messages. */
+/** PEM contents, keyed by Kafka client config key, each with the environment variable to name in error messages. */
 export type PemTexts = ReadonlyMap<string, { readonly variable: string; readonly text: string }>
 
 /** Reads the TLS Secrets that the environment variables refer to. Rejects with `SettingsError`. */

@@ -9,7 +9,7 @@ import type { WorkQueue } from '../runtime/work-queue.ts'
 export interface EventSourceOptions {
   readonly kind: Kind
   readonly labels: ListScope['labels']
-  /** Maps an object to the name of the resource to reconcile, in the same namespace; undefined for none. */
+  /** Maps a watched object to the name of the resource to reconcile, in the same namespace; undefined for none. */
   readonly resourceOf: (object: KubeObject) => string | undefined
   /** Ignores status-only changes. Set for kinds whose status the operator writes itself. */
   readonly ignoresStatus?: boolean
@@ -23,7 +23,10 @@ export interface WatchedSummary extends KubeObject {
 
 export type EventSource = Informer<KubeObject, WatchedSummary>
 
-/** Starts one informer per namespace. They only trigger passes, which read the objects that they need themselves. */
+/**
+ * Starts one informer per namespace. Informers only trigger reconciliations; each reconciliation reads the objects
+ * that it needs itself.
+ */
 export function startEventSources(
   doors: InformerDoors,
   queue: WorkQueue,
@@ -47,8 +50,8 @@ export function startEventSources(
 }
 
 /**
- * Combines a queue and its informers into a `ResourceController`. It is synced once every namespace has been tried and one
- * has been listed, so a failing namespace does not make the operator unready.
+ * Combines a work queue and its informers into a `ResourceController`. It counts as synced once listing has been
+ * attempted in every namespace and has succeeded in one, so a failing namespace does not make the operator unready.
  */
 export function controllerOf(
   queue: WorkQueue,
@@ -81,7 +84,7 @@ function summarize(
     kind: kind.name,
     metadata: { name, namespace, resourceVersion },
     wakes: resource === undefined ? undefined : keyOf({ namespace, name: resource }),
-    // The metadata digest covers spec changes too, through `generation`.
+    // A digest of the metadata is enough to detect spec changes, because they increment `generation`.
     digest: ignoresStatus === true ? digestOf(rest) : undefined,
   }
 }

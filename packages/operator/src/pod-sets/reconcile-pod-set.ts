@@ -19,8 +19,8 @@ import { writeStatus } from '../runtime/write-status.ts'
 import { isPodCurrent } from './revision.ts'
 
 /**
- * Reconciles a pod set. A failure for one pod does not block the others; it is written to the status, and the pass
- * then rejects.
+ * Reconciles a StrimziPodSet. A failure for one pod does not block the others; it is written to the status, and the
+ * reconciliation then rejects.
  */
 export async function reconcilePodSet(
   context: OperatorContext,
@@ -62,7 +62,7 @@ async function reconcilePod(
   if (live.metadata.deletionTimestamp !== undefined) return undefined
   const phase = live.status?.phase
   if (listed === undefined || phase === 'Failed' || phase === 'Succeeded') {
-    // The deletion triggers another pass, which recreates the pod if it is still listed.
+    // The deletion triggers another reconciliation, which recreates the pod if it is still listed.
     await api.delete(podKind, live.metadata)
     return undefined
   }
@@ -77,7 +77,7 @@ function memberLabels(set: ObjectName): Labels {
   return { [label.controllerName]: set.name, [label.managed]: 'true' }
 }
 
-/** Excludes pods that have the operator's labels but belong to another kind of controller. */
+/** Whether a StrimziPodSet may adopt the pod: false if it belongs to another kind of Kubernetes controller. */
 function isAdoptable({ metadata }: Pod): boolean {
   const owners = metadata.ownerReferences ?? []
   return owners.every(({ controller, kind }) => controller !== true || kind === podSetKind.name)

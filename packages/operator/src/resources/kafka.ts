@@ -12,7 +12,7 @@ export interface KafkaSpec extends Fields {
   readonly entityOperator?: EntityOperatorSpec
   readonly clusterCa?: CaSpec
   readonly clientsCa?: CaSpec
-  /** Quartz cron expressions, in UTC. */
+  /** The maintenance windows, as Quartz cron expressions in UTC. */
   readonly maintenanceTimeWindows?: readonly string[]
 }
 
@@ -115,7 +115,7 @@ export interface EntityContainerSpec extends Fields {
   readonly watchedNamespace?: string
   readonly image?: string
   readonly reconciliationIntervalMs?: number
-  /** Exists only in v1beta2. */
+  /** This field exists only in Strimzi's v1beta2 API. */
   readonly reconciliationIntervalSeconds?: number
   readonly startupProbe?: Probe
   readonly livenessProbe?: Probe

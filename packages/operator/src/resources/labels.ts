@@ -27,7 +27,7 @@ export const annotation = {
   removeNodeIds: 'strimzi.io/remove-node-ids',
   forceRenew: 'strimzi.io/force-renew',
   forceReplace: 'strimzi.io/force-replace',
-  /** On a pod: the digest of its definition in the StrimziPodSet when it was created. */
+  /** Annotation on a pod: the digest of the StrimziPodSet's pod definition that it was created from. */
   revision: 'strimzi.io/revision',
   storage: 'strimzi.io/storage',
   deleteClaim: 'strimzi.io/delete-claim',
@@ -39,25 +39,34 @@ export const annotation = {
   clusterCaCertGeneration: 'strimzi.io/cluster-ca-cert-generation',
   clientsCaCertGeneration: 'strimzi.io/clients-ca-cert-generation',
   serverCertHash: 'strimzi.io/server-cert-hash',
-  /** On a pod: the digest of the CA certificates that it trusts. */
+  /** Annotation on a pod: the digest of the CA certificates that it trusts. */
   trustHash: 'samsa/trust-hash',
   nodePools: 'strimzi.io/node-pools',
   kraft: 'strimzi.io/kraft',
-  /** On a StrimziPodSet: the comma-separated pod names of all controllers in the cluster. */
+  /** Annotation on a StrimziPodSet: the comma-separated pod names of all KRaft controllers in the cluster. */
   voters: 'samsa/voters',
-  /** On a StrimziPodSet, as JSON: the pool settings that its pods need, in case the pool is deleted. */
+  /**
+   * Annotation on a StrimziPodSet, as JSON: the KafkaNodePool settings that its pods need, in case the pool is
+   * deleted.
+   */
   poolSpec: 'samsa/pool-spec',
-  /** On a StrimziPodSet, as JSON: the dynamic configs and quotas that the operator has set in Kafka. */
+  /** Annotation on a StrimziPodSet, as JSON: the dynamic configs and quotas that the operator has set in Kafka. */
   liveSettings: 'samsa/live-settings',
-  /** On a StrimziPodSet, as JSON: the brokers that the operator is draining, and those that it has cordoned. */
+  /**
+   * Annotation on a StrimziPodSet, as JSON: the brokers that the operator is moving replicas off, and those that it
+   * has cordoned.
+   */
   drains: 'samsa/drains',
-  /** On a claim, as JSON: the cluster and the nodes that it belongs to. */
+  /** Annotation on a PVC, as JSON: the cluster and the nodes that the volume belongs to. */
   claimRecord: 'samsa/claim-record',
-  /** On a pod, set by the user: restart the pod and discard its lost log directories. */
+  /** Annotation that the user sets on a pod, to restart it and discard its lost log directories. */
   giveUpLostVolumes: 'samsa/give-up-lost-volumes',
-  /** On a node's ConfigMap: its `server.config` discards lost log directories, until the next pod is ready. */
+  /**
+   * Annotation on a node's ConfigMap: its `server.config` discards lost log directories. Removed once the new pod
+   * is ready.
+   */
   givingUp: 'samsa/giving-up-lost-volumes',
-  /** The digest of the object as it was last applied. */
+  /** Annotation with the digest of the object as the operator last applied it. */
   appliedHash: 'samsa/applied-hash',
 } as const
 

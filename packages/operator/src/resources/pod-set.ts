@@ -1,6 +1,9 @@
 import type { Condition, KubeObject, Labels, Pod } from '../kube/objects.ts'
 
-/** A list of complete pod definitions. Its controller creates missing pods and never replaces a running one. */
+/**
+ * A StrimziPodSet: a list of complete pod definitions. Its controller creates missing pods and never replaces a
+ * running one.
+ */
 export interface StrimziPodSet extends KubeObject {
   readonly spec: {
     readonly selector: { readonly matchLabels: Labels }

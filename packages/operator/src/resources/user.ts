@@ -30,6 +30,6 @@ export interface AclRule {
   }
   readonly host?: string
   readonly operations?: readonly string[]
-  /** Exists only in v1beta2. */
+  /** This field exists only in Strimzi's v1beta2 API. */
   readonly operation?: string
 }

@@ -6,8 +6,8 @@ import { annotation } from '../resources/labels.ts'
 import { digestOf } from './digest.ts'
 
 /**
- * Applies `desired` unless `live` already matches it, so that an idle pass writes nothing. A digest annotation
- * detects fields removed from `desired`; a field comparison detects changes by other writers.
+ * Applies `desired` unless `live` already matches it, so that an idle reconciliation writes nothing. A digest
+ * annotation detects fields removed from `desired`; a field comparison detects changes by other writers.
  */
 export async function applyChanged<Of extends KubeObject>(
   api: KubeApi,

@@ -22,9 +22,9 @@ export interface BatchQueueOptions {
 }
 
 /**
- * A work queue that processes keys in batches. A key is never in two batches at once, and adding it any number of
- * times during a pass causes one more pass. An idle queue starts immediately. Keys that fail together are retried
- * together.
+ * A work queue that processes keys in batches. A key is never in two batches at once. If it is added while being
+ * processed, however often, it is processed once more. An idle queue starts a batch immediately. Keys that fail
+ * together are retried together.
  */
 export class BatchQueue {
   readonly #options: BatchQueueOptions
@@ -49,7 +49,7 @@ export class BatchQueue {
     this.#waiting.add(key)
     if (this.#isStartScheduled) return
     this.#isStartScheduled = true
-    // Start at the end of the event loop turn, so that its other events join the same batch.
+    // Start at the end of the event loop turn, so that other keys added in this turn join the same batch.
     this.#options.clock.endOfTurn(() => {
       this.#isStartScheduled = false
       this.#startWaiting()

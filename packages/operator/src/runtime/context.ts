@@ -2,7 +2,7 @@ import type { Address, Clock, Logger, Metrics, Random, TlsSettings } from '@sams
 import type { Admin } from '@samsa/client'
 import type { KubeApi } from '../kube/api.ts'
 
-/** The dependencies passed to every controller. */
+/** The dependencies passed to every Kubernetes controller in the operator. */
 export interface OperatorContext {
   readonly api: KubeApi
   readonly clock: Clock
@@ -17,10 +17,10 @@ export type AdminOf<Method extends keyof Admin> = Pick<Admin, Method | 'close'>
 /** Creates an admin client, which the caller must close. */
 export type ConnectAdmin<Client> = (bootstrap: readonly Address[], tls: TlsSettings) => Client
 
-/** A controller, which starts running when it is created. */
+/** A Kubernetes controller, which starts running when it is created. */
 export interface ResourceController {
   /** Resolves once the initial list of all watched objects is complete. */
   readonly synced: Promise<void>
-  /** Stops the controller. Resolves when the running passes have finished. */
+  /** Stops the controller. Resolves when the running reconciliations have finished. */
   stop(): Promise<void>
 }

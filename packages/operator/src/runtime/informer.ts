@@ -16,13 +16,13 @@ export interface InformerDoors {
 export interface InformerOptions<Of extends KubeObject, Kept extends KubeObject> {
   readonly kind: Kind<Of>
   readonly scope: ListScope
-  /** Reduces an object to the part that is cached. */
+  /** Strips a watched object down to the fields that are kept in the cache. */
   readonly keep: (object: Of) => Kept
   /** Called after the cache is updated. `previous` is undefined for a new object, and `current` for a deleted one. */
   readonly onChange: (current: Kept | undefined, previous: Kept | undefined) => void
   /**
-   * Called after `onChange` for a DELETED watch event, with the object's last state. Not called for an object that
-   * is only missing from a relist.
+   * Receives an object's last state when a DELETED watch event arrives, after `onChange`. Not called for an object
+   * that is only missing from a relist.
    */
   readonly onDeletedEvent?: (object: Of) => void
 }
@@ -39,9 +39,9 @@ const WATCH_MS_MIN = 1000
  * again and reports the differences.
  */
 export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
-  /** Resolves after the first list. */
+  /** Resolves once the objects have been listed for the first time. */
   readonly synced: Promise<void>
-  /** Resolves after the first list or the first failure. */
+  /** Resolves once the first attempt to list the objects has succeeded or failed. */
   readonly attempted: Promise<void>
   readonly namespace: string | undefined
   readonly #doors: InformerDoors

@@ -5,14 +5,20 @@ import type { ResourceController, OperatorContext } from './context.ts'
 import { LeaseClaim, type LeaseSettings } from './lease.ts'
 import { messageOf } from './message-of.ts'
 
-/** Attempts per renew deadline, so that one hanging request leaves time for others. */
+/**
+ * The number of attempts to renew the Lease within one renew deadline, so that one hanging request leaves time for
+ * others.
+ */
 const ATTEMPTS_PER_RENEWAL = 4
 
-/** Runs a controller while this process holds the Lease. After losing leadership, the process must exit. */
+/**
+ * Runs a Kubernetes controller while this process holds the leader election Lease. After losing leadership, the
+ * process must exit.
+ */
 export class LeaderElection {
   /**
-   * Resolves when leadership is lost. Passes may still be running, and the caller must stop their writes
-   * immediately.
+   * Resolves when this operator replica loses leadership. Reconciliations may still be running, and the caller must
+   * stop their writes immediately.
    */
   readonly lost: Promise<Error>
   readonly #context: OperatorContext
@@ -24,7 +30,7 @@ export class LeaderElection {
   #holder: string | undefined
   #attempt: Promise<void>
   #startedAttempts = 0
-  /** The number of the latest attempt that learned who holds the Lease. */
+  /** Sequence number of the latest attempt to acquire or renew the Lease that found out who holds it. */
   #latestResolvedAttempt = 0
   #retry: Timer | undefined
   #deadline: Timer | undefined
@@ -39,12 +45,15 @@ export class LeaderElection {
     this.#attempt = this.#try()
   }
 
-  /** Whether this process is a standby that has seen another leader. */
+  /** Whether this operator replica is on standby, having seen another replica hold the Lease. */
   get isStandingBy(): boolean {
     return this.#controller === undefined && this.#holder !== undefined
   }
 
-  /** Stops the controller, renewing the Lease until its last pass has finished, and then releases the Lease. */
+  /**
+   * Stops the Kubernetes controller, renewing the Lease until its last reconciliation has finished, and then
+   * releases the Lease.
+   */
   async stop(): Promise<void> {
     if (this.#state === 'running') this.#state = 'stopping'
     await this.#controller?.stop()
@@ -61,11 +70,11 @@ export class LeaderElection {
   async #try(): Promise<void> {
     const { clock } = this.#context
     const { identity, renewMsMax, retryMs } = this.#settings
-    // Measure the deadline from before the request, because others may see the write long before its response
-    // arrives.
+    // Measure the Lease deadline from before the request, because other replicas may see the write long before its
+    // response arrives.
     const untilMs = clock.monotonicMs() + renewMsMax
     const attempt = ++this.#startedAttempts
-    // Schedule the next attempt without cancelling this one, which may still succeed first.
+    // Schedule the next attempt to claim the Lease without cancelling this one, which may still succeed first.
     this.#retryAfter(Math.max(retryMs, Math.floor(renewMsMax / ATTEMPTS_PER_RENEWAL)))
     const holder = await this.#claim.claim().catch((error: unknown) => {
       if (!hasStatus(error, httpStatus.conflict)) this.#warn('acquire or renew', error)

@@ -9,7 +9,7 @@ export interface LeaseSettings {
   readonly identity: string
   /** Other candidates may take over a Lease that has been unchanged for this long. */
   readonly durationMs: number
-  /** The leader steps down if it cannot renew the Lease for this long. */
+  /** The leading operator replica steps down if it cannot renew the Lease for this long. */
   readonly renewMsMax: number
   /** Interval between attempts to acquire or renew the Lease. */
   readonly retryMs: number
@@ -72,9 +72,9 @@ export class LeaseClaim {
   }
 
   /**
-   * Returns the other holder if its Lease is still valid. The Lease's timestamps come from another clock, so expiry
-   * is measured from when this process last saw it change. A deleted Lease stays valid just as long, because its
-   * holder does not know yet.
+   * Returns the other operator replica that holds the Lease, if the Lease is still valid. Its timestamps come from
+   * another clock, so expiry is measured from when this process last saw it change. A deleted Lease stays valid
+   * just as long, because its holder has not noticed the deletion yet.
    */
   #otherHolder(lease: KubeLease | undefined): string | undefined {
     const nowMs = this.#clock.monotonicMs()

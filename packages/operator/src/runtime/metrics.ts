@@ -1,6 +1,6 @@
 import type { OperatorContext } from './context.ts'
 
-/** Counts and times a pass, using Strimzi's metric names. A rejection counts as a failure. */
+/** Counts and times a reconciliation, using Strimzi's metric names. A rejection counts as a failure. */
 export async function measured<Result>(
   { clock, metrics }: OperatorContext,
   kind: string,
@@ -8,7 +8,7 @@ export async function measured<Result>(
   pass: () => Promise<Result>,
 ): Promise<Result> {
   const labels = { kind, namespace }
-  // Register both counters on the first pass, so that the first failure shows as an increase.
+  // Register both counters on the first reconciliation, so that the first failure shows as an increase.
   const successful = metrics.counter('strimzi_reconciliations_successful_total', labels)
   const failed = metrics.counter('strimzi_reconciliations_failed_total', labels)
   metrics.counter('strimzi_reconciliations_total', labels).add(1)

@@ -19,7 +19,7 @@ export interface ClusterOperatorSettings {
   readonly resyncMs: number
   readonly operationMsMax: number
   readonly identity: string
-  /** If true, the operator only keeps existing pod sets running and changes nothing else. */
+  /** If true, the operator only keeps existing StrimziPodSets running and changes nothing else. */
   readonly runsPodSetsOnly: boolean
   /** The image for Kafka nodes; undefined to use the operator's own image. */
   readonly image: string | undefined

@@ -2,9 +2,9 @@ import type { Clock, Logger, Random, Timer } from '@samsa/base'
 import { backoffMs } from './backoff.ts'
 import { messageOf } from './message-of.ts'
 
-/** The result of a pass: when to run the next one. A watch event can trigger it sooner. */
+/** The result of a reconciliation: when to run the next one. A watch event can trigger it sooner. */
 export interface PassResult {
-  /** The requeue delay. If absent, the next pass runs only after a change. */
+  /** The requeue delay. If absent, the next reconciliation runs only after a change. */
   readonly againMs?: number | undefined
 }
 
@@ -14,13 +14,13 @@ export interface WorkQueueOptions {
   readonly logger: Logger
   /** Maximum number of keys processed concurrently. */
   readonly concurrency: number
-  /** Runs one pass. If it rejects, the error is logged and the key is retried with backoff. */
+  /** Runs one reconciliation. If it rejects, the error is logged and the key is retried with backoff. */
   readonly reconcile: (key: string) => Promise<PassResult>
 }
 
 /**
- * A work queue keyed by resource. A key is never processed concurrently, and adding it any number of times during a
- * pass causes one more pass.
+ * A work queue keyed by resource. A key is never processed concurrently. If it is added while being processed,
+ * however often, it is processed once more.
  */
 export class WorkQueue {
   readonly #options: WorkQueueOptions
@@ -43,7 +43,7 @@ export class WorkQueue {
     this.#startWaiting()
   }
 
-  /** Stops the queue. Resolves when the running passes have finished. */
+  /** Stops the queue. Resolves when the running reconciliations have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#waiting.clear()
@@ -56,8 +56,8 @@ export class WorkQueue {
       if (this.#running.size >= this.#options.concurrency) return
       if (this.#running.has(key)) continue
       this.#waiting.delete(key)
-      // Start in a microtask, so that other events from the same read, which usually have the same key, are
-      // coalesced.
+      // Start in a microtask, so that watch events that arrive together, which usually have the same key, cause
+      // only one reconciliation.
       this.#running.set(
         key,
         Promise.resolve(key).then((it) => this.#run(it)),

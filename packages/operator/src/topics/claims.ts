@@ -7,13 +7,13 @@ export const MANAGED = 'strimzi.io/managed'
 export const CONFLICT = 'ResourceConflict'
 
 export type TopicClaimRole =
-  /** The resource whose spec is applied to the topic. */
+  /** This KafkaTopic owns the topic: its spec is the one that is applied. */
   | { readonly is: 'owner' }
   | { readonly is: 'rival'; readonly owner: KafkaTopic }
   | { readonly is: 'paused' | 'unmanaged' }
-  /** The resource is being deleted, and its topic is deleted with it. */
+  /** This KafkaTopic is being deleted, and its topic is deleted with it. */
   | { readonly is: 'deleter' }
-  /** The resource is being deleted, and its topic is kept. */
+  /** This KafkaTopic is being deleted, but its topic is kept. */
   | { readonly is: 'leaver' }
 
 export interface TopicClaim {
@@ -26,7 +26,10 @@ export function wantedName({ spec, metadata }: KafkaTopic): string {
   return spec?.topicName ?? metadata.name
 }
 
-/** Returns the topic that a resource is bound to. Once set in the status, it does not follow changes to the spec. */
+/**
+ * Returns the name of the topic that a KafkaTopic manages. Once the name is in the status, changes to the spec do
+ * not affect it.
+ */
 export function claimedName(resource: KafkaTopic): string {
   return resource.status?.topicName ?? wantedName(resource)
 }
@@ -47,14 +50,14 @@ function hasLost({ status }: KafkaTopic): boolean {
   return status?.conditions?.some(({ reason }) => reason === CONFLICT) ?? false
 }
 
-/** Assigns a role to each selected resource that claims `topic`. */
+/** Decides the role (such as owner, rival or paused) of each KafkaTopic that refers to `topic`. */
 export function claimsOn(
   topic: string,
   resources: readonly KafkaTopic[],
   usesFinalizers: boolean,
 ): TopicClaim[] {
   const ranked = resources.filter(isManaged).sort(byRank)
-  // A paused resource still counts as the owner, so that others cannot take its topic.
+  // A paused KafkaTopic still counts as the owner, so that other KafkaTopics cannot take over its topic.
   const owner = ranked.find((one) => !isDeleted(one))
   const firstHeld = usesFinalizers ? ranked.find(hasFinalizer) : undefined
   const roleOf = (resource: KafkaTopic): TopicClaimRole => {
@@ -71,15 +74,15 @@ export function claimsOn(
 }
 
 /**
- * Whether deleting a resource also deletes its topic. If another resource claims the topic, that one inherits it
- * with its records.
+ * Whether deleting a KafkaTopic also deletes its topic. If another KafkaTopic refers to the same topic, it inherits
+ * the topic and its records instead.
  */
 export function takesTopic(deleted: KafkaTopic, others: readonly KafkaTopic[]): boolean {
   const isWanted = others.some((one) => isManaged(one) && !isDeleted(one))
   return !isWanted && isManaged(deleted) && !isPaused(deleted) && !hasLost(deleted)
 }
 
-/** Sorts the oldest resource first. Timestamps have one-second resolution; in a tie, the current owner wins. */
+/** Sorts KafkaTopics oldest first. Timestamps have one-second resolution; in a tie, the topic's current owner wins. */
 function byRank(one: KafkaTopic, other: KafkaTopic): number {
   const rankOf = (resource: KafkaTopic): string => {
     const { creationTimestamp = '', name } = resource.metadata

@@ -21,7 +21,7 @@ export type TopicResults = ReadonlyMap<string, TopicResult>
 
 const DONE: TopicResult = { problems: [], shouldRetry: false }
 
-/** Applies a batch of topic changes to Kafka, with one request per kind of change. */
+/** Applies a batch of topic changes to Kafka, with one request for each kind of change. */
 export class KafkaTopics {
   readonly #admin: TopicAdmin
   readonly #alterable: AlterableConfigs
@@ -45,8 +45,8 @@ export class KafkaTopics {
   }
 
   /**
-   * Creates or alters topics to match their owners. For a new resource, CreateTopics is tried first, because the
-   * controller's response is authoritative and a broker may still describe a topic that was just deleted.
+   * Creates or alters topics to match their KafkaTopics. For a new KafkaTopic, CreateTopics is tried first, because
+   * the controller's response is authoritative and a broker may still describe a topic that was just deleted.
    */
   async converge(owners: readonly KafkaTopic[]): Promise<TopicResults> {
     const results = new Map<string, TopicResult>()

@@ -1,4 +1,4 @@
-/** Computes the changes needed to make a topic match its resource. No I/O. */
+/** Computes the changes needed to make a topic match its KafkaTopic. No I/O. */
 import type { ConfigChange, MorePartitions, NewTopic } from '@samsa/client'
 import type { Warning } from '../runtime/conditions.ts'
 import { configText } from '../resources/config-text.ts'
@@ -28,7 +28,7 @@ export interface LiveTopic {
 export interface TopicChanges {
   readonly partitions: MorePartitions | undefined
   readonly configs: ConfigChange | undefined
-  /** Requested changes that are not supported. They do not block the other changes. */
+  /** Requested topic changes that are not supported. They do not block the other changes. */
   readonly problems: readonly TopicProblem[]
 }
 
@@ -39,7 +39,7 @@ function alterableEntries({ spec }: KafkaTopic, alterable: AlterableConfigs): [s
   return Object.entries(spec?.config ?? {}).filter(([key]) => isAlterable(alterable, key))
 }
 
-/** Returns a problem that prevents applying any part of the spec. */
+/** Returns a problem that prevents applying any part of the KafkaTopic's spec. */
 export function specProblem(
   resource: KafkaTopic,
   alterable: AlterableConfigs,
@@ -66,7 +66,7 @@ export function warningsOf({ spec }: KafkaTopic, alterable: AlterableConfigs): W
   return [{ reason: 'InvalidConfig', message }]
 }
 
-/** Builds the CreateTopics entry for a resource without a `specProblem`. Unset fields use the broker's defaults. */
+/** Builds the CreateTopics entry for a KafkaTopic with a valid spec. Unset fields use the broker's defaults. */
 export function newTopicOf(
   resource: KafkaTopic,
   alterable: AlterableConfigs,
@@ -80,7 +80,7 @@ export function newTopicOf(
 }
 
 /**
- * Computes the changes for a resource without a `specProblem`. Unset partition and replica counts are left
+ * Computes the topic changes for a KafkaTopic with a valid spec. Unset partition and replica counts are left
  * unchanged.
  */
 export function changesOf(

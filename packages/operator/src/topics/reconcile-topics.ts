@@ -7,7 +7,7 @@ import type { TopicResources } from './topic-resources.ts'
 import { bystanderStatus, ownerStatus, type TopicResult } from './topic-status.ts'
 import { TopicWrites } from './topic-writes.ts'
 
-/** State shared by all passes of one Topic Operator. */
+/** State shared by all reconciliations of one Topic Operator. */
 export interface TopicWork {
   readonly context: OperatorContext
   readonly namespace: string
@@ -16,8 +16,8 @@ export interface TopicWork {
   readonly kafka: KafkaTopics
   readonly resources: TopicResources
   /**
-   * If finalizers are disabled: topics whose resources were deleted and that must still be deleted. Kept only in
-   * memory.
+   * Topics that still have to be deleted because their KafkaTopics were deleted. Used only if finalizers are
+   * disabled, and kept only in memory.
    */
   readonly abandoned: Set<string>
 }
@@ -25,26 +25,26 @@ export interface TopicWork {
 export interface BatchResult {
   /** Topics to retry with backoff. */
   readonly open: ReadonlySet<string>
-  /** Topics that do not match their resources. */
+  /** Topics that do not match their KafkaTopics. */
   readonly failed: ReadonlySet<string>
 }
 
-/** Reconciles a batch of topics and all resources that claim them. */
+/** Reconciles a batch of topics and all KafkaTopics that refer to them. */
 export async function reconcileTopics(
   work: TopicWork,
   topics: readonly string[],
 ): Promise<BatchResult> {
   const { context, resources, usesFinalizers, alterableConfigs } = work
   const writes = new TopicWrites(context, (resource) => resources.written(resource))
-  // Read together with the claims, so that a later owner finds the topic already deleted instead of losing it
-  // afterwards.
+  // Take the topics that await deletion at the same moment as their KafkaTopics are read. A KafkaTopic created
+  // later then finds its topic already deleted, instead of losing it afterwards.
   const abandoned = topics.filter((topic) => work.abandoned.delete(topic))
   const claims = topics.flatMap((topic) =>
     claimsOn(topic, resources.claiming(topic), usesFinalizers),
   )
   const results = new Map(await deleteAbandoned(work, abandoned))
 
-  // Add finalizers before calling Kafka, so that no topic is created that could outlive its resource.
+  // Add finalizers before calling Kafka, so that no topic is created that could outlive its KafkaTopic.
   await writes.forEach(claims, async ({ resource, role }) => {
     if (!usesFinalizers || role.is === 'leaver') await writes.setFinalizer(resource, false)
     else if (role.is === 'owner') await writes.setFinalizer(resource, true)
@@ -82,8 +82,8 @@ function isDone({ problems, shouldRetry }: TopicResult): boolean {
 }
 
 /**
- * Deletes abandoned topics and returns those to retry. A permanent error is only logged, because no resource is
- * left to report it.
+ * Deletes topics whose KafkaTopic is already gone, and returns those to retry. A permanent error is only logged,
+ * because there is no status to report it in.
  */
 async function deleteAbandoned(work: TopicWork, topics: readonly string[]): Promise<TopicResults> {
   const pending = new Map<string, TopicResult>()

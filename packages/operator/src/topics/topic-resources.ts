@@ -4,26 +4,32 @@ import { isPaused } from '../runtime/conditions.ts'
 import { claimedName, hasFinalizer, isDeleted, isManaged } from './claims.ts'
 
 /**
- * Indexes the selected KafkaTopics of a namespace by topic name. Updated from watch events and the operator's own
- * writes.
+ * Indexes a namespace's KafkaTopics that match the label selector, by topic name. Updated from watch events and the
+ * operator's own writes.
  */
 export class TopicResources {
   readonly #selector: string
   readonly #usesFinalizers: boolean
   readonly #wake: (topic: string) => void
-  /** All resources by name, including unselected ones, to track their resource versions. */
+  /**
+   * All KafkaTopics by name, including those that do not match the label selector, to track their resource
+   * versions.
+   */
   readonly #byName = new Map<string, KafkaTopic>()
   readonly #byTopic = new Map<string, Map<string, KafkaTopic>>()
   #count = 0
 
-  /** `wake` is called for changes that need a pass. The operator's own writes do not trigger it. */
+  /**
+   * `wake` is called with the topic name when a change needs reconciliation. The operator's own writes do not
+   * trigger it.
+   */
   constructor(selector: string, usesFinalizers: boolean, wake: (topic: string) => void) {
     this.#selector = selector
     this.#usesFinalizers = usesFinalizers
     this.#wake = wake
   }
 
-  /** The number of selected resources. */
+  /** The number of KafkaTopics that match the label selector. */
   get count(): number {
     return this.#count
   }
@@ -41,8 +47,8 @@ export class TopicResources {
   }
 
   /**
-   * Records the result of the operator's own write immediately, so that the next pass does not depend on watch
-   * latency.
+   * Records the result of the operator's own write immediately, so that the next reconciliation does not depend on
+   * watch latency.
    */
   written(resource: KafkaTopic): void {
     const { name, uid } = resource.metadata
@@ -50,8 +56,8 @@ export class TopicResources {
   }
 
   /**
-   * Records a watch event. `before` is the previously watched version; versions go backwards only if the API server
-   * was restored from a backup.
+   * Updates the index from a watch event. `before` is the KafkaTopic in the previous event. Resource versions go
+   * backwards only if the API server was restored from a backup.
    */
   watched(current: KafkaTopic, before: KafkaTopic | undefined): void {
     if (before !== undefined && isOlder(current, before)) this.remove(current.metadata.name)
@@ -76,7 +82,7 @@ export class TopicResources {
   remove(name: string): void {
     const previous = this.#byName.get(name)
     this.#byName.delete(name)
-    // A resource that was already terminating has released its topic, so no pass is needed.
+    // A KafkaTopic that was already terminating has released its topic, so no reconciliation is needed.
     if (previous !== undefined) this.#unlink(previous, !isDeleted(previous))
   }
 
@@ -105,7 +111,7 @@ export class TopicResources {
     )
   }
 
-  /** Detects that the finalizer was removed, as `kubectl replace` does. */
+  /** Whether someone removed the finalizer from a live KafkaTopic, as `kubectl replace` does. */
   #isUnprotected(current: KafkaTopic, previous: KafkaTopic): boolean {
     return (
       this.#usesFinalizers &&

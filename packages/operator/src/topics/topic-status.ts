@@ -12,7 +12,7 @@ export interface TopicResult {
   /** The topic's ID, if the topic is known to exist. */
   readonly topicId?: string
   readonly problems: readonly TopicProblem[]
-  /** True if a retry may help. If there are also no problems, the outcome is not known yet. */
+  /** True if a retry may help. If `problems` is empty as well, the outcome is not known yet. */
   readonly shouldRetry: boolean
 }
 
@@ -21,8 +21,8 @@ function unready(reason: string, message: string): Condition {
 }
 
 /**
- * Builds the status of a resource that does not control its topic. Only a paused one keeps `topicName`, which binds
- * it to the topic.
+ * Builds the status of a KafkaTopic that does not control its topic. Only a paused one keeps `status.topicName`,
+ * which reserves the topic for it.
  */
 export function bystanderStatus({ topic, resource, role }: TopicClaim): TopicStatus | undefined {
   const observedGeneration = resource.metadata.generation

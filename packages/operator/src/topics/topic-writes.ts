@@ -9,7 +9,7 @@ import { writeStatus } from '../runtime/write-status.ts'
 import { type TopicClaim, FINALIZER, hasFinalizer } from './claims.ts'
 import type { TopicStatus } from './topic-status.ts'
 
-/** The Kubernetes writes of one batch. A failed write blocks only its own topic. */
+/** The Kubernetes API writes for one batch of topics. A failed write blocks only its own topic. */
 export class TopicWrites {
   readonly failedTopics: Set<string> = new Set()
   readonly #context: OperatorContext
@@ -20,7 +20,7 @@ export class TopicWrites {
     this.#onWritten = onWritten
   }
 
-  /** Runs `write` for each claim, skipping topics that have already failed. */
+  /** Runs `write` for each KafkaTopic, skipping those whose topic already had a failed write. */
   async forEach(
     claims: readonly TopicClaim[],
     write: (claim: TopicClaim) => Promise<void>,

@@ -6,7 +6,7 @@ import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 
 /** The desired ACLs, quotas and password of one user, who authenticates as `name` or `CN=name`. */
 export interface Access {
-  /** The username that gets the access: `name` or `CN=name`. */
+  /** The Kafka username that the ACLs and quotas apply to: `name` or `CN=name`. */
   readonly username: string
   readonly acls: readonly Acl[]
   /** Quotas by Kafka quota key. */

@@ -23,14 +23,14 @@ export interface LiveUsers {
 
 const mechanism = 'SCRAM-SHA-512'
 
-/** Reads and changes users in Kafka, with one request per kind of change. */
+/** Reads and changes users' ACLs, quotas and credentials in Kafka, with one request for each kind of change. */
 export class KafkaUsers {
   readonly #admin: UserAdmin
   readonly #managesAcls: boolean
   readonly #logger: Logger
   /**
-   * Passwords that this process has set. Kafka cannot report a credential's password, so each is set once after
-   * every start.
+   * Passwords that this process has set. Kafka cannot report a credential's password, so each is set again once
+   * after every operator start.
    */
   readonly #knownPasswords = new Map<string, string>()
 
@@ -111,7 +111,7 @@ export class KafkaUsers {
   }
 
   async #setPasswords(changes: AccessChanges['passwords']): Promise<Outcome<void>[]> {
-    // Forget the passwords first: a request that gets no response may still have been applied.
+    // Clear the cached passwords first: a request that gets no response may still have changed them.
     for (const { user } of changes) this.#knownPasswords.delete(user)
     const outcomes = await this.#admin.alterScramCredentials(
       changes.map((change) => ({ ...change, mechanism })),
@@ -119,7 +119,8 @@ export class KafkaUsers {
     return changes.map(({ user, password }) => {
       const outcome = outcomes.get(user)!
       if (outcome.ok && password !== null) this.#knownPasswords.set(user, password)
-      // The credential was already removed, and the broker that described it had stale metadata.
+      // Ignore RESOURCE_NOT_FOUND: the credential was already removed, and the broker that listed it had stale
+      // metadata.
       const isGone = !outcome.ok && isKafkaError(outcome.failure, 'RESOURCE_NOT_FOUND')
       return isGone ? success(undefined) : outcome
     })

@@ -14,7 +14,7 @@ import type { KafkaUsers, LiveUsers } from './kafka-users.ts'
 import { reconcileSecret } from './reconcile-secret.ts'
 import { statusOf } from './user-status.ts'
 
-/** State shared by all passes of one User Operator. */
+/** State shared by all reconciliations of one User Operator. */
 export interface UserWork {
   readonly context: OperatorContext
   readonly settings: UserOperatorSettings
@@ -58,7 +58,8 @@ export async function reconcileUsers(
   await forEachUser(async (user, name) => {
     if (isPaused(user)) return
     const access = accessOf(user)
-    // Set the access first, so that permissions are revoked even if the Secret cannot be written.
+    // Record the desired ACLs and quotas first, so that permissions are revoked even if the Secret cannot be
+    // written.
     wanted.set(name, access)
     const secret = await reconcileSecret({ context, settings, ca }, user)
     if (secret !== undefined) secrets.set(name, secret.metadata.name)
@@ -94,7 +95,10 @@ async function converge(
   ])
 }
 
-/** Filters names without a KafkaUser to those that have state in Kafka and are not exempt from removal. */
+/**
+ * Given user names that have no KafkaUser, returns those that have ACLs, quotas or credentials in Kafka and are not
+ * exempt from removal.
+ */
 export function removable(
   { ignoredUsers, ownUser }: UserOperatorSettings,
   live: LiveUsers,

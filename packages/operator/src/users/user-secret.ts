@@ -8,8 +8,8 @@ import type { KafkaUser } from '../resources/user.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 
 /**
- * Annotations that list the label and annotation keys copied from the KafkaUser, so that only those are removed
- * later.
+ * Annotations on a user's Secret that list the label and annotation keys copied from the KafkaUser, so that only
+ * those are removed later.
  */
 const GIVEN_LABELS = 'samsa/given-labels'
 const GIVEN_ANNOTATIONS = 'samsa/given-annotations'
@@ -48,7 +48,7 @@ export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: 
     ),
     ...template?.labels,
   }
-  // Drop `force-renew` from the template, or every pass would issue a new certificate.
+  // Drop `force-renew` from the template, or every reconciliation would issue a new certificate.
   const { [annotation.forceRenew]: _, ...annotations } = template?.annotations ?? {}
   const keysOf = (given: Labels): string => Object.keys(given).sort().join()
   return {
@@ -77,7 +77,10 @@ export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: 
   }
 }
 
-/** Builds a merge patch that is conditional on the resource version of `live`; undefined if nothing differs. */
+/**
+ * Builds a merge patch for the user's Secret that is conditional on its resource version; undefined if nothing
+ * differs.
+ */
 export function secretPatch(wanted: Secret, live: Secret): Fields | undefined {
   const { labels, annotations, resourceVersion, ownerReferences: owners = [] } = live.metadata
   const listed = (name: string): string[] => annotations?.[name]?.split(',') ?? []

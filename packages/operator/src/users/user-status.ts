@@ -8,7 +8,10 @@ import { InvalidResourceError } from '../runtime/invalid-resource-error.ts'
 import { KAFKA_UNREACHABLE } from '../topics/kafka-failures.ts'
 import { usernameOf } from './access.ts'
 
-/** Returns undefined if the failure is unrelated to the user: a write conflict, or the operator stopping. */
+/**
+ * Returns the KafkaUser's new status; undefined if reconciliation failed for a reason unrelated to the user: a
+ * write conflict, or the operator stopping.
+ */
 export function statusOf(
   user: KafkaUser,
   secret: string | undefined,

@@ -125,8 +125,8 @@ class Cluster {
   }
 
   /**
-   * Runs passes until nothing changes, checking mutual trust throughout. With `isKilled`, each pass stops after its
-   * first write.
+   * Reconciles until nothing changes, checking throughout that the nodes and the operator trust each other's
+   * certificates. With `isKilled`, each reconciliation stops after its first write.
    */
   async settle({ isKilled = false } = {}): Promise<void> {
     const { api } = this.context

@@ -20,12 +20,12 @@ export function kafka(spec: KafkaOverrides = {}): Kafka {
   return kafkaOf(spec, cluster)
 }
 
-/** Builds a pool with a single node, because each node needs a generated key. */
+/** Builds a node pool with a single node by default, because generating each node's TLS key is slow. */
 export function pool(name: string, spec: Partial<NodePoolSpec> = {}): KafkaNodePool {
   return poolOf(name, { replicas: 1, ...spec }, { labels: { [label.cluster]: cluster.name } })
 }
 
-/** A `ClusterWorld` whose operator runs until the test ends. */
+/** An in-memory Kubernetes and Kafka environment whose operator runs until the test ends. */
 export class Story extends ClusterWorld {
   /** Operator requests to fail, such as `apply Service`, with the HTTP status to return. */
   readonly failing: Map<string, number> = new Map()

@@ -76,7 +76,7 @@ test('queries to unresponsive brokers time out, and the status reports it', asyn
     },
   })
   await story.apply(pool('dual'), kafka())
-  // A pass makes two queries that time out: first the voters, then the brokers.
+  // A reconciliation makes two queries that time out: first for the KRaft voters, then for the brokers.
   await story.clock.advance(10_000)
   expect(story.condition()?.message).toMatch(/cannot reach the brokers on port 9091/)
   await Promise.all([story.stopOperator(), story.clock.advance(10_000)])

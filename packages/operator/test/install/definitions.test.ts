@@ -22,7 +22,7 @@ interface DefinitionSpec {
   }[]
 }
 
-/** Lists the places where `ours` rejects or drops something that `theirs` accepts. CEL rules are ignored. */
+/** Lists the places where Samsa's schema rejects or drops something that Strimzi's accepts. CEL rules are ignored. */
 function narrowings(ours: Schema | undefined, theirs: Schema | undefined, path: string): string[] {
   if (theirs === undefined) return []
   if (ours === undefined) return [`${path} is unknown`]

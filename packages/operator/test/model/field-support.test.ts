@@ -11,13 +11,16 @@ import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.t
 import { kafkaOf, poolOf } from '../support/resources.ts'
 
 interface Field {
-  /** The field's path. It starts with `Kafka` or `KafkaNodePool`, meaning that resource's `spec`. */
+  /** The field's path. Its first element is `Kafka` or `KafkaNodePool`, and stands for that resource's `spec`. */
   readonly path: FieldPath
   readonly schema: Schema | undefined
   readonly support: FieldSupport | undefined
 }
 
-/** Lists the fields of both the schema and the support table, down to the table's depth. */
+/**
+ * Recursively lists the fields that are in the CRD schema or in the table of supported fields, as deep as the table
+ * goes.
+ */
 function fieldsOf(field: Field): Field[] {
   const { path, schema, support } = field
   if (support?.items !== undefined) {
@@ -57,7 +60,7 @@ test('only OAuth, Keycloak and OPA fields are rejected', () => {
   )
 })
 
-/** Supported fields whose effect is not visible in the model's objects. */
+/** Supported fields whose effect is not visible in the rendered Kubernetes objects. */
 const ELSEWHERE: readonly (readonly [RegExp, where: string])[] = [
   [/^Kafka\.(clusterCa|clientsCa|maintenanceTimeWindows)/, 'certificates/'],
   [/\.(clusterCaCert|brokerCertChainAndKey|alternativeNames)\b/, 'certificates/'],
@@ -75,8 +78,8 @@ const volumes = [{ name: 'mine', emptyDir: {} }]
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
 /**
- * Other fields that must be set for a field to take effect, by dotted path. `$` is the object that contains the
- * field.
+ * Prerequisites: other fields that must be set for the tested field to take effect, by dotted path. `$` is the
+ * tested field's parent object.
  */
 const BESIDE: readonly (readonly [RegExp, Readonly<Record<string, unknown>>])[] = [
   [/^Kafka\.kafka\.(replicas|storage)/, { KafkaNodePool: undefined, 'Kafka.kafka.storage': claim }],
@@ -137,10 +140,10 @@ function withValue(tree: unknown, [step, ...rest]: FieldPath, value: unknown): u
 }
 
 const settings = { ...defaultModelSettings('samsa:test'), allowsWatchedNamespace: true }
-/** Annotations that copy a pool's spec, whether or not it has an effect. */
+/** Annotations that contain a copy of a pool's spec, and so change even for a field that has no effect. */
 const ECHOES: readonly string[] = [annotation.storage, annotation.poolSpec]
 
-/** Renders the specs as JSON; undefined if they are rejected. */
+/** Returns the Kubernetes objects generated for the specs, as JSON; undefined if the specs are rejected. */
 function madeOf(specs: unknown): string | undefined {
   const { Kafka, ...pools } = JSON.parse(JSON.stringify(specs)) as Record<string, never>
   try {
@@ -170,7 +173,8 @@ function hasEffect(field: Field): boolean {
   const given = path.reduce((tree, step) => (tree as Record<string, unknown>)?.[step], specs)
   const made = new Set<string | undefined>([undefined])
   const samples = SAMPLES[path.at(-1)!] ?? samplesOf(schema!)
-  // An absent item would leave a hole in its list.
+  // For a list item, use a placeholder as the baseline value, because omitting the item would leave a hole in the
+  // list.
   const first = given ?? (path.at(-1) === 0 ? { name: 'other' } : undefined)
   return [first, ...samples].some(
     (value) => made.add(madeOf(withValue(specs, path, value))).size > 2,

@@ -17,7 +17,7 @@ import { prepareVolumes } from '../../src/node/start-node.ts'
 const MARKED = { 'a/written-by-samsa': '', 'b/written-by-samsa': '' }
 const segmentOn = (volume: string): string => `${volume}/kafka-log0/__cluster_metadata-0/0.log`
 
-/** Creates the volumes `a` and `b` with these files. The metadata log belongs on `b`. */
+/** Creates two volumes, `a` and `b`, with the given files. The metadata log is configured to be on `b`. */
 function volumesWith(files: Readonly<Record<string, string>>) {
   const root = mkdtempSync(join(tmpdir(), 'samsa-volumes-'))
   onTestFinished(() => rmSync(root, { recursive: true }))

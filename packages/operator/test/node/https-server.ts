@@ -21,7 +21,7 @@ export interface ReceivedRequest {
   readonly response: ServerResponse
 }
 
-/** A canned response. A handler returns undefined to respond manually through `response`, or never. */
+/** A canned HTTP response. A handler returns undefined if it writes the response itself, or never responds. */
 export type Reply = readonly [status: number, body: unknown, headers?: Record<string, string>]
 
 export interface HttpsServer {

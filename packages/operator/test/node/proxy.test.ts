@@ -16,8 +16,9 @@ const ESTABLISHED = 'HTTP/1.1 200 OK\r\n\r\n'
 const SOCKS_LOGIN = ['\x05\x02', '\x01\x00', '\x05\x00\x00\x01\x7f\x00\x00\x01\x00\x00']
 
 /**
- * An API server behind a proxy on loopback. The proxy sends one of `replies` for each message of the client, and then
- * forwards to that server alone. An empty reply closes the connection; undefined leaves it hanging.
+ * Starts a test API server behind a proxy on loopback. The proxy responds to each handshake message with the next
+ * of `replies`, and then forwards traffic to that server only. An empty reply closes the connection; undefined
+ * leaves it hanging.
  */
 async function behindProxy(
   protocol: string,

@@ -15,7 +15,10 @@ const KEPT = 'ScaleDownPreventionCheck'
 const MOVING = 'PartitionsMoving'
 const REFUSED = 'ScaleDownRefused'
 
-/** Node 0 has both roles; 1 and 2 are brokers in pool `b`. Reassignments stall until the test lets them finish. */
+/**
+ * Creates a cluster with a topic. Node 0 is both controller and broker; 1 and 2 are brokers in pool `b`.
+ * Reassignments stall until the test lets them finish.
+ */
 async function withTopic(replicas: readonly (readonly number[])[]) {
   const story = new Story()
   await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2 }), kafka())
@@ -192,7 +195,8 @@ describe('a volume that is being removed', () => {
     await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2, storage }), kafka())
     const memory = story.kafka.memoryOf(cluster)
     const cordon = memory.cordons.set.bind(memory.cordons)
-    // By the time the cordon is set, the plan has already dropped the volumes.
+    // Make broker 2 stop responding when its log directory is cordoned. By then, the operator has already decided
+    // to drop the volumes.
     memory.cordons.set = (id, paths) => {
       memory.silent.add(2)
       return cordon(id, paths)

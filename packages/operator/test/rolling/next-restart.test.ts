@@ -65,7 +65,10 @@ function healthOf(nodes: readonly RollNode[], facts: Facts): ClusterHealth {
   }
 }
 
-/** Returns the name of the pod to restart, the wait message, or `none`. */
+/**
+ * Returns the rolling restart's next decision as text: the name of the pod to restart, the reason for waiting, or
+ * `none`.
+ */
 function decide(nodes: readonly RollNode[], health: RollView['health']): string {
   const view = { nodes, health: undefined, voterLagMsMax: 2000 }
   const first = nextRestart(view)

@@ -7,7 +7,10 @@ import { annotation } from '../../src/resources/labels.ts'
 import { cluster, kafka, pool, Story } from '../cluster/fixture.ts'
 import { changeSpec, restartsOf, until, warningOf } from './fixture.ts'
 
-/** Node IDs with a marker: `1-` is lagging; `1+` has a new directory ID and has just fetched. Node 0 is the leader. */
+/**
+ * In these cases, a node ID may have a suffix: `1-` is lagging; `1+` has a new directory ID and has just fetched.
+ * Node 0 is the KRaft leader.
+ */
 test.for<[string, string, string, number[], string | RegExp]>([
   ['a controller that has caught up is added', '0', '1- 2', [0, 1, 2], 'add 2'],
   ['a lagging controller is not added yet', '0', '1-', [0, 1], /caught up: 1\./],

@@ -4,7 +4,10 @@ import { roleKind, typeOf } from '../../src/kube/kinds.ts'
 import { applyChanged } from '../../src/runtime/apply-changed.ts'
 import { MemoryApi } from '../support/index.ts'
 
-/** Whether applying `wanted` writes to an object that was created from `before` and is now `live`. */
+/**
+ * Whether applying the spec `wanted` causes an API write, if the object was created with the spec `before` and now
+ * has the spec `live`.
+ */
 async function isWritten(before: object, live: object, wanted: object): Promise<boolean> {
   const api = new MemoryApi(new ManualClock())
   const head = { ...typeOf(roleKind), metadata: { namespace: 'n', name: 'a' } }

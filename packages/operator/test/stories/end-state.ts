@@ -35,15 +35,15 @@ const madeKinds: readonly Kind[] = [
   disruptionBudgetKind,
 ]
 
-/** Fields that differ between runs: times, counters and values chosen by Kubernetes. */
+/** Matches object fields that differ between test runs: times, counters and values chosen by Kubernetes. */
 const CHANCE =
   /^(resourceVersion|creationTimestamp|lastTransitionTime|generation|observedGeneration|generateName|clusterIPs?|volumeName|pod-template-hash|topology\.kubernetes\.io\/.*|.*\.kubernetes\.io\/(revision|bound-by-controller))$/
 const DIGEST = /(hash|revision)$/
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
 /**
- * Returns the cluster's objects by kind and name, without nondeterministic fields. IDs and digests are replaced by
- * numbers in order of first appearance, so equal values remain recognizable.
+ * Returns the cluster's Kubernetes objects by kind and name, without nondeterministic fields. IDs and digests are
+ * replaced by numbers in order of first appearance, so equal values remain recognizable.
  */
 export async function endStateOf(stage: Stage): Promise<Record<string, unknown>> {
   const { api, namespace } = stage

@@ -7,15 +7,18 @@ export interface Call {
   readonly isWrite: boolean
 }
 
-/** Decides before each call, across all restarts of the operator, whether to kill it instead. */
+/**
+ * A policy that decides, before each API call, whether to kill the operator instead. It keeps its state across
+ * operator restarts.
+ */
 export type KillPolicy = (call: Call) => boolean
 
 export const neverDies: KillPolicy = () => false
 
 /**
- * Kills the operator before each call that it has not yet been killed before. Each repetition of a write counts as
- * a new call. Reads count `'once'`, since a kill before a read leaves the same state as the last write, or again
- * `'after each write'`.
+ * A kill policy that kills the operator once before each distinct API call. Each repetition of a write counts as a
+ * new call. With `'once'`, a repeated read does not, since a kill before a read leaves the same state as the last
+ * write. With `'after each write'`, reads count as new again after every write.
  */
 export function diesBeforeEveryCall(reads: 'once' | 'after each write'): KillPolicy {
   const writesDue = new Set<string>()

@@ -14,8 +14,9 @@ import { type Call, type KillPolicy, neverDies } from './kill-policies.ts'
 type Connect = ClusterOperatorOptions['connect']
 
 /**
- * Runs the Cluster Operator and its pod set controller, and kills them as `killPolicy` decides: the current call is
- * not sent, calls in flight lose their responses, later calls fail, and a new operator starts.
+ * Runs the Cluster Operator and its StrimziPodSet controller, and simulates crashes when `killPolicy` says so. In a
+ * crash, the current API call is not sent, calls in flight lose their responses, later calls fail, and a new
+ * operator starts.
  */
 export class MortalOperator {
   killPolicy: KillPolicy = neverDies
@@ -59,7 +60,8 @@ export class MortalOperator {
       this.lastCallMs = this.#context.clock.monotonicMs()
       if (!this.killPolicy(call)) return false
       this.deaths.push(call)
-      // Restart asynchronously, because the first calls are made while the controllers are being created.
+      // Restart the operator asynchronously, because it can be killed while its controllers are still being
+      // constructed.
       this.#restart = Promise.resolve()
         .then(() => this.#end())
         .then(() => this.#start())
@@ -82,7 +84,7 @@ class Incarnation {
     this.#killPolicy = killPolicy
   }
 
-  /** Throws if this incarnation is dead or is killed at this call. */
+  /** Throws if this operator instance has already been killed, or if the kill policy kills it before this call. */
   before(call: Call): void {
     this.#isOver ||= this.#killPolicy(call)
     this.#check()

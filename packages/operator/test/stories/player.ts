@@ -11,7 +11,7 @@ export interface End {
   readonly restarts: Record<string, number>
 }
 
-/** Runs test scenarios (`Story`) in one environment (`Stage`). */
+/** Runs test scenarios one after another in one test environment. */
 export class Player {
   readonly stage: Stage
   readonly #played = new Set<Story>()
@@ -20,7 +20,7 @@ export class Player {
     this.stage = stage
   }
 
-  /** Runs any prerequisites of `story` that have not run yet, so that a test can run alone. */
+  /** Runs the test scenarios that `story` depends on, unless they have already run, so that a test can run alone. */
   async prepare({ after }: Story): Promise<void> {
     if (after === undefined || this.#played.has(after)) return
     await this.prepare(after)
@@ -75,7 +75,7 @@ export async function restartsDuring(
   )
 }
 
-/** Returns the node restarts that a story expects. */
+/** Returns the node restarts that a test scenario expects. */
 export function expectedRestarts({
   restarts,
   otherRestarts,

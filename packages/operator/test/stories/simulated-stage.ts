@@ -7,7 +7,7 @@ import { Player } from './player.ts'
 import { CLUSTER, type Stage } from './stage.ts'
 import { DISK_BROKER } from './stories.ts'
 
-/** Creates a `Player` whose operator runs in this process against the simulated `kafka`. */
+/** Creates a test scenario runner whose operator runs in this process against a simulated Kafka cluster. */
 export function simulatedPlayer(
   context: OperatorContext,
   kafka: SimulatedKafka,

@@ -9,16 +9,16 @@ import { brokerPods, CLUSTER, clusterPods, type ConfigKind, named, type Stage } 
 
 export interface Story {
   readonly name: string
-  /** The story that must run before this one. */
+  /** The test scenario that must run before this one. */
   readonly after?: Story
-  /** How often each of the first three nodes is restarted. */
+  /** The expected restart count for each of the first three nodes. */
   readonly restarts: number
   /** Expected restart counts of other nodes, by pod name. */
   readonly otherRestarts?: Readonly<Record<string, number>>
   begin(stage: Stage): Promise<unknown>
   /**
-   * Whether the change is complete. Called only while the cluster is ready, which it also is before the operator
-   * notices the change.
+   * Whether the scenario's change has taken effect. Readiness alone does not show this, because the cluster is also
+   * ready before the operator notices the change. Called only while the cluster is ready.
    */
   isOver(stage: Stage): Promise<boolean>
 }
@@ -117,7 +117,10 @@ export const keyReplacement: Story = {
   },
 }
 
-/** The ID of the broker in `diskPool`. A stage may put a partition on its second volume. */
+/**
+ * The ID of the two-volume broker that the `diskPool` scenario adds. The test environment may put a partition on
+ * its second volume.
+ */
 export const DISK_BROKER = 10
 const DISK_POOL = 'disks'
 
@@ -169,7 +172,7 @@ export const moreControllers: Story = {
   isOver: (stage) => hasBrokers(stage, 5),
 }
 
-/** Removes the first two nodes, so no story that restarts them can follow. */
+/** This scenario removes the first two nodes, so it must run after all scenarios that restart them. */
 export const fewerControllers: Story = {
   name: 'five controllers become three',
   after: moreControllers,
@@ -182,7 +185,7 @@ export const fewerControllers: Story = {
   isOver: (stage) => hasBrokers(stage, 3),
 }
 
-/** All stories, in an order in which they can run on one stage. */
+/** All test scenarios, ordered so that they can run one after another on the same cluster. */
 export const stories: readonly Story[] = [
   creation,
   dynamicConfig,

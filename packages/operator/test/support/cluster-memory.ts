@@ -49,16 +49,19 @@ export class ClusterMemory {
   readonly failedDirectories: Set<string> = new Set()
   /** Brokers that do not respond to DescribeLogDirs. */
   readonly silent: Set<number> = new Set()
-  /** Nodes that lag in the metadata log. They report all replicas as in sync. */
+  /** Nodes whose copy of the metadata is stale. They report all replicas as in sync. */
   readonly lagging: Set<number> = new Set()
-  /** Brokers that lead only partitions with no other possible leader, until a preferred leader election. */
+  /**
+   * Brokers that have lost partition leadership to other replicas wherever possible, until the next preferred
+   * leader election.
+   */
   readonly displaced: Set<number> = new Set()
   /** The cluster-wide dynamic broker configs. */
   readonly configs: Map<string, string> = new Map()
   readonly refusedKeys: Set<string> = new Set()
   /** Reassignments in progress, by partition name. `topics` still has the original replicas. */
   readonly moves: Map<string, SimulatedMove> = new Map()
-  /** The replicas that DescribeLogDirs reports, independent of `topics`. */
+  /** The replicas that DescribeLogDirs reports. Tests set them separately from `topics`. */
   readonly stored: StoredReplica[] = []
   /** If true, reassignments and moves between log directories never finish. */
   isCopyingStalled = false

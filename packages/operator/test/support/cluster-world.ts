@@ -16,8 +16,8 @@ const ROUND_MS = 1000
 const ROUNDS_MAX = 300
 
 /**
- * An in-memory API server, kubelet and Kafka, with the Cluster Operator and its pod set controller running against
- * them.
+ * An in-memory API server, kubelet and Kafka, with the Cluster Operator and its StrimziPodSet controller running
+ * against them.
  */
 export class ClusterWorld {
   readonly clock: ManualClock = new ManualClock()
@@ -49,7 +49,10 @@ export class ClusterWorld {
     await Promise.all(this.#controllers.map((controller) => controller.stop()))
   }
 
-  /** Runs rounds of one kubelet step and one second each, until a round has no writes. */
+  /**
+   * Repeatedly runs one simulated kubelet step and advances the clock by a second, until a round makes no API
+   * writes.
+   */
   async settle(): Promise<void> {
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const before = this.api.writes.length

@@ -20,7 +20,7 @@ const manifests = fileURLToPath(new URL('../model/manifests/', import.meta.url))
 
 export const outcomesPath: string = join(manifests, 'outcomes.txt')
 
-/** Loads Strimzi's examples. `reference` is the directory in SAMSA_REFERENCE. */
+/** Loads Strimzi's example manifests from `reference`, the directory named by SAMSA_REFERENCE. */
 export function strimziExamples(reference: string): Example[] {
   return RELEASES.flatMap((release) => {
     const folder = join(reference, 'strimzi', release, 'examples')
@@ -45,7 +45,10 @@ function objectsIn(path: string): KubeObject[] {
   return readManifests(text, path).filter(({ kind }) => KINDS.test(kind))
 }
 
-/** Formats the outcome of an accepted cluster, such as `made: KafkaVersion NoTransactions`. */
+/**
+ * Formats the test outcome for an accepted cluster: `made`, followed by its warning reasons, as in `made:
+ * KafkaVersion NoTransactions`.
+ */
 export function madeOutcome(warnings: readonly { readonly reason?: string | undefined }[]): string {
   const reasons = [...new Set(warnings.map(({ reason }) => reason ?? ''))].sort()
   return reasons.length === 0 ? 'made' : `made: ${reasons.join(' ')}`
@@ -74,7 +77,10 @@ function outcomeOf(conditions: readonly Condition[]): string {
   return isRefused ? refusedOutcome(reason, message) : `waits: ${reason}: ${message}`
 }
 
-/** Reads the expected outcomes, keyed by example name and `Kafka` name, separated by a space. */
+/**
+ * Reads the expected outcome of each example manifest. The key is the example's name, a space, and the name of the
+ * `Kafka`.
+ */
 export function expectedOutcomes(): Map<string, string> {
   const paragraphs = readFileSync(outcomesPath, 'utf8').trim().split('\n\n')
   return new Map(

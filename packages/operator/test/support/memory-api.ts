@@ -8,7 +8,7 @@ import { canonicalJson } from '../../src/runtime/digest.ts'
 interface Stored {
   readonly kind: Kind
   readonly object: KubeObject
-  /** The fields set by the last apply. */
+  /** The fields set by the last server-side apply. */
   readonly applied: Fields | undefined
 }
 
@@ -45,7 +45,10 @@ export class MemoryApi implements KubeApi {
       .sort((one, other) => (keyOf(one.metadata) < keyOf(other.metadata) ? -1 : 1))
   }
 
-  /** Ends all watches. With `forgets`, resuming from an older resource version fails with 410. */
+  /**
+   * Ends all watches. If `forgets` is true, resuming a watch from an older resource version then fails with 410
+   * Gone.
+   */
   endWatches({ forgets = false }: { readonly forgets?: boolean } = {}): void {
     if (forgets) [this.#history, this.#forgottenVersion] = [[], ++this.#version]
     for (const end of [...this.#watchers.values()]) end()

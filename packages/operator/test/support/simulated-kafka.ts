@@ -27,8 +27,8 @@ import { endMoves } from './simulated-moves.ts'
 export type SimulatedAdmin = ClusterAdmin
 
 /**
- * Simulates every cluster whose pod sets exist in `api`. A node is up and in sync while its pod is ready. Requests
- * fail unless a majority of the voters is up. The quorum leader changes only when a request finds it down.
+ * Simulates every cluster whose StrimziPodSets exist in `api`. A node is up and in sync while its pod is ready.
+ * Requests fail unless a majority of the voters is up. The quorum leader changes only when a request finds it down.
  */
 export class SimulatedKafka {
   /** The number of admin clients created and not yet closed. */
@@ -40,7 +40,7 @@ export class SimulatedKafka {
   readonly #api: KubeApi
   readonly #clock: Clock
   readonly #memories = new Map<string, ClusterMemory>()
-  /** Directory IDs, by UID of the claim or pod. */
+  /** Log directory IDs, by UID of the PVC or pod. */
   readonly #directories = new Map<string | undefined, Uuid>()
 
   constructor(api: KubeApi, clock: Clock) {
@@ -83,7 +83,7 @@ export class SimulatedKafka {
   readonly isRecovering = async ({ host }: Address): Promise<boolean> =>
     this.recovering.has(host.split('.')[0]!)
 
-  /** Wraps `api` to record unsafe pod deletions in `harms`. */
+  /** Wraps the Kubernetes API to record pod deletions that break the KRaft quorum or `min.insync.replicas`. */
   guarded(api: KubeApi): KubeApi {
     return {
       ...interceptedApi(api, () => {}),
@@ -95,7 +95,10 @@ export class SimulatedKafka {
     }
   }
 
-  /** Lists the harm of deleting a pod. A pod that its set no longer lists is being removed, not restarted. */
+  /**
+   * Describes how deleting a pod would break the KRaft quorum or `min.insync.replicas`. A pod that its
+   * StrimziPodSet no longer lists is being removed, not restarted.
+   */
   async #harmsOf({ name, namespace = '' }: ObjectName): Promise<string[]> {
     const pod = await this.#api.get(podKind, { name, namespace })
     const { [label.cluster]: cluster = '', [label.controllerName]: set = '' } =

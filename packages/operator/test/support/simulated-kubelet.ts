@@ -49,7 +49,7 @@ export class SimulatedKubelet {
     this.network = new SimulatedNetwork(api)
   }
 
-  /** Forces this status on pods with this name, from the next step until `release`. */
+  /** Forces the given status on any pod with this name, from the next kubelet step until `release` is called. */
   hold(pod: string, status: PodStatus = { phase: 'Running' }): void {
     this.#held.set(pod, status)
   }
@@ -58,7 +58,7 @@ export class SimulatedKubelet {
     this.#held.delete(pod)
   }
 
-  /** Binds claims, marks pods ready once their volumes exist, and advances each Deployment by one step. */
+  /** Binds PVCs, marks pods ready once their volumes exist, and advances each Deployment by one step. */
   async step(): Promise<void> {
     await this.network.step()
     for (const claim of await this.#all(claimKind)) {

@@ -7,10 +7,13 @@ const NODE_PORT_FIRST = 31_000
 
 /** Allocates node ports and load balancer addresses to Services. */
 export class SimulatedNetwork {
-  /** Services of these names get no load balancer. */
+  /** Names of the Services that get no load balancer address. */
   readonly withheld: Set<string> = new Set()
   readonly #api: KubeApi
-  /** Allocated numbers by Service UID, so that each Service keeps its port and address. */
+  /**
+   * The number from which each Service's node port and address are derived, by Service UID, so that they stay the
+   * same.
+   */
   readonly #numbers = new Map<string | undefined, number>()
 
   constructor(api: KubeApi) {

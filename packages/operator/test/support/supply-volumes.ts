@@ -3,7 +3,7 @@ import { claimKind, defineKind, typeOf } from '../../src/kube/kinds.ts'
 
 const volumeKind = defineKind('', 'PersistentVolume', 'persistentvolumes', { isNamespaced: false })
 
-/** Creates a PersistentVolume for each unbound claim in the namespace, because simulated nodes have no provisioner. */
+/** Creates a PersistentVolume for each unbound PVC in the namespace, because simulated nodes have no provisioner. */
 export async function supplyVolumes(api: KubeApi, namespace: string): Promise<void> {
   for (const { metadata, spec, status } of (await api.list(claimKind, { namespace })).items) {
     if (status?.phase === 'Bound') continue

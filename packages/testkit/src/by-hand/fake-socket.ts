@@ -55,7 +55,7 @@ export class FakeSocket implements Socket {
     this.isDestroyed = true
   }
 
-  /** Completes all pending writes, as if the peer had read everything. */
+  /** Completes all pending socket writes, as if the peer had read everything. */
   drain(): void {
     const waiting = this.#waiting
     this.#waiting = []

@@ -1,15 +1,15 @@
 import { assert, type Doors } from '@samsa/base'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 
-/** The real or simulated environment in which door conformance cases run. */
+/** The real or simulated environment in which the conformance tests for the I/O interfaces run. */
 export interface DoorWorld {
-  /** Doors of the node under test. */
+  /** The I/O interfaces of the node under test. */
   readonly doors: Doors
-  /** Doors of the node's network peer; the same as `doors` if both run in one process. */
+  /** The I/O interfaces of the node's network peer; the same as the node's if both run in one process. */
   readonly peer: Doors
   /** Host name under which the peer reaches the node. */
   readonly host: string
-  /** An empty directory of the node. */
+  /** An empty directory on the node's disk, for the test's files. */
   readonly root: string
   /** Runs `work` to completion, advancing virtual time in a simulation. */
   run(work: () => Promise<void>): Promise<void>
@@ -18,13 +18,16 @@ export interface DoorWorld {
   close(): Promise<void>
 }
 
-/** One guarantee that every implementation of a door must meet. */
+/**
+ * A conformance test: one guarantee that both the real and the simulated implementation of an I/O interface must
+ * meet.
+ */
 export interface DoorCase {
   readonly promise: string
   check(world: DoorWorld): Promise<void>
 }
 
-/** Defines a test for each case, each with a new `DoorWorld`. */
+/** Registers each conformance case as a test that runs in a new environment. */
 export function defineConformanceTests(
   title: string,
   cases: readonly DoorCase[],

@@ -12,7 +12,7 @@ export function readAt(
   })
 }
 
-/** Writes all of `pieces`, continuing after short writes as every caller must. */
+/** Writes all buffers to the file, continuing after short writes. */
 export async function writeAt(
   disk: Disk,
   file: FileDescriptor,
@@ -26,7 +26,7 @@ export async function writeAt(
   }
 }
 
-/** A single write call, which may be short. */
+/** Makes a single write call, which may write fewer bytes than requested. */
 export function writeOnce(
   disk: Disk,
   file: FileDescriptor,

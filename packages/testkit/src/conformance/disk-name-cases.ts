@@ -14,7 +14,7 @@ async function failureOf(work: Promise<unknown>): Promise<DiskFailure | 'none'> 
   }
 }
 
-/** Conformance cases for operations on paths: open, directories, rename and locking. */
+/** Conformance tests for operations on paths: open, directories, rename and locking. */
 export const diskNameCases: readonly DoorCase[] = [
   {
     promise: 'a missing file can be created but not opened for reading or writing',

@@ -5,7 +5,7 @@ import { acceptOne, pattern, pingPong } from './net-probe.ts'
 
 const MIB = 1024 * 1024
 
-/** Conformance cases for data transfer over an established connection. */
+/** Conformance tests for data transfer over an established connection. */
 export const netDataCases: readonly DoorCase[] = [
   {
     promise: 'bytes arrive complete and in order, both ways at once',

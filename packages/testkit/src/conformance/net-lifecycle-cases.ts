@@ -4,7 +4,7 @@ import { expect } from 'vitest'
 import type { DoorCase } from './conformance.ts'
 import { acceptOne, beginOne, listenOptions, pattern, pingPong, SocketProbe } from './net-probe.ts'
 
-/** Conformance cases for opening and closing connections and listeners. */
+/** Conformance tests for opening and closing connections and listeners. */
 export const netLifecycleCases: readonly DoorCase[] = [
   {
     promise: 'a listener on port 0 reports its assigned port',

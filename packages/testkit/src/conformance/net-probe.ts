@@ -51,7 +51,7 @@ export class SocketProbe {
     })
   }
 
-  /** Resolves with the outcome of the write. */
+  /** Writes to the socket, and resolves with the write's outcome. */
   write(...pieces: readonly Uint8Array[]): Promise<NetError | null> {
     return new Promise((resolve) => {
       this.socket.write(pieces, resolve)
@@ -80,7 +80,10 @@ export class SocketProbe {
   }
 }
 
-/** A connection between the peer (`near`) and the node (`far`), and the node's listener. */
+/**
+ * A test connection: the client socket (`near`), the socket that the node under test accepted (`far`), and the
+ * node's listener.
+ */
 export interface ProbedConnection {
   readonly listener: Listener
   readonly near: SocketProbe
@@ -94,7 +97,10 @@ export function listenOptions(world: DoorWorld, port: number): ListenOptions {
   return { host: world.host === 'localhost' ? '127.0.0.1' : '', port, backlog: 10 }
 }
 
-/** Starts a connection from the peer (`near`) without waiting for it; `accepted` resolves to the node's side. */
+/**
+ * Starts connecting a client socket (`near`) to the node under test, without waiting. `accepted` resolves to the
+ * node's socket.
+ */
 export async function beginOne(world: DoorWorld): Promise<{
   readonly listener: Listener
   readonly near: SocketProbe

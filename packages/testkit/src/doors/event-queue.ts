@@ -6,12 +6,12 @@ export const Phase = { timer: 0, io: 1, afterIo: 2 } as const
 export type Phase = (typeof Phase)[keyof typeof Phase]
 
 export interface SimEvent {
-  /** Microseconds of virtual time. */
+  /** The virtual time at which the event is due, in microseconds. */
   atUs: number
   readonly phase: Phase
   /** Scheduling order, the final tie-breaker between events. */
   readonly seq: number
-  /** The process that owns the event; `undefined` for network events between hosts. */
+  /** The simulated process that owns the event; `undefined` for network events between hosts. */
   readonly owner: EventOwner | undefined
   run: (() => void) | undefined
 }

@@ -11,7 +11,10 @@ import timersPromises from 'node:timers/promises'
 import workerThreads from 'node:worker_threads'
 import zlib from 'node:zlib'
 
-/** The simulation's access to the real Node.js runtime: event loop turns, and guards against bypassing the doors. */
+/**
+ * The simulation's access to the real Node.js runtime: running event loop turns, and blocking real time, randomness
+ * and I/O.
+ */
 
 /** Calls `turn` repeatedly until it returns false, draining microtasks between calls. */
 export function runTurns(turn: () => boolean, onPause: (isPaused: boolean) => void): Promise<void> {
@@ -50,9 +53,9 @@ interface GuardedFunction {
 }
 
 /**
- * Guards every global and module function through which code could bypass its doors. While `isForbidden` is true, a
- * guard throws, and also calls `onViolation` in case the code swallows the error. Returns a function that removes
- * the guards.
+ * Intercepts every global and module function that gives access to real time, randomness or I/O. While
+ * `isForbidden` is true, calling one throws, and also calls `onViolation` in case the caller swallows the error.
+ * Returns a function that restores the originals.
  */
 export function guardGlobals(
   isForbidden: () => boolean,
@@ -73,7 +76,10 @@ export function guardGlobals(
   }
 }
 
-/** Runs `action` with the door guards active. Throws if it bypassed a door, even if it swallowed the error. */
+/**
+ * Runs `action` with real time, randomness and I/O blocked. Throws if it tried to use them, even if it swallowed
+ * the error.
+ */
 export function withPoisonedGlobals<Value>(action: () => Value): Value {
   const violations: Error[] = []
   const remove = guardGlobals(
@@ -230,7 +236,8 @@ function guardedDate(isForbidden: () => boolean, onViolation: (error: Error) => 
 
 function replace(holder: Holder, key: string, value: unknown): () => void {
   const own = Object.getOwnPropertyDescriptor(holder, key)
-  // `getRandomValues` of node:crypto cannot be redefined and stays unguarded; the linter bans it in product code.
+  // `getRandomValues` of node:crypto cannot be redefined, so the simulation cannot block it. The linter bans it in
+  // product code instead.
   if (own?.configurable === false) return () => {}
   Object.defineProperty(holder, key, {
     value,

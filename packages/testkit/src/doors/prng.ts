@@ -18,7 +18,7 @@ export class Prng {
     this.#nextWord = () => this.word()
   }
 
-  /** Uniform in 0 … 2^32 − 1. */
+  /** Returns a uniform random integer from 0 to 2^32 − 1. */
   word(): number {
     const state = this.#state
     const s0 = state[0] ?? 0
@@ -35,17 +35,17 @@ export class Prng {
     return result
   }
 
-  /** Uniform in 0 … `below` − 1; `below` is 1 … 2^32. */
+  /** Returns a uniform random integer from 0 to `below` − 1. `below` must be from 1 to 2^32. */
   integer(below: number): number {
     return uniformInteger(below, this.#nextWord)
   }
 
-  /** Uniform in `low` … `high`, both included. */
+  /** Returns a uniform random integer from `low` to `high`, inclusive. */
   between(low: number, high: number): number {
     return low + this.integer(high - low + 1)
   }
 
-  /** Uniform in [0, 1). */
+  /** Returns a uniform random number in [0, 1). */
   fraction(): number {
     const high = this.word() >>> 6
     const low = this.word() >>> 5
@@ -85,7 +85,7 @@ function rotateLeft(word: number, bits: number): number {
   return (word << bits) | (word >>> (32 - bits))
 }
 
-/** The finalizer of splitmix32. */
+/** The final bit-mixing step of the splitmix32 generator. */
 function mix32(word: number): number {
   let mixed = word
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x21f0aaad)

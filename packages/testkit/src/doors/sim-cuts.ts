@@ -38,7 +38,7 @@ export class SimCuts {
     }
   }
 
-  /** Unblocks the paths of this fault and immediately retries held traffic. */
+  /** Unblocks the network paths that this fault blocked, and immediately retransmits undelivered data. */
   heal(): void {
     this.#paths.clear()
     this.#onHealed()

@@ -23,9 +23,12 @@ export interface DiskFault {
   readonly code: DiskFailure
   /** Only fail paths that contain this text. */
   readonly path?: string
-  /** Number of matching operations that succeed first. Default 0. */
+  /** Number of matching disk operations that succeed before the fault takes effect. Default 0. */
   readonly skip?: number
-  /** Number of operations that then fail. Default 1; `Infinity` means until the fault is removed. */
+  /**
+   * Number of matching operations that fail, after the skipped ones. Default 1; `Infinity` means until the fault is
+   * removed.
+   */
   readonly times?: number
 }
 
@@ -46,7 +49,7 @@ export type DiskWatcher = (operation: DiskOperation, path: string) => void
 /** The disk faults injected by a test. A failed datasync loses the data that it should have made durable. */
 export class DiskFaults {
   readonly #rules: Set<Rule>
-  /** Called right before every disk operation takes effect. */
+  /** A test hook that is called right before every disk operation takes effect. */
   watcher: DiskWatcher | undefined
 
   constructor() {

@@ -31,9 +31,9 @@ interface Descriptor {
 }
 
 /**
- * The disk door of a simulated volume. Every operation takes virtual time, and operations may be reordered as on a
- * thread pool. A write copies its bytes on completion, which exposes callers that modify the buffer too early.
- * Synchronous calls advance the virtual clock directly.
+ * The `Disk` implementation for a simulated volume. Every operation takes virtual time, and operations may be
+ * reordered as on a thread pool. A write copies its bytes on completion, which exposes callers that modify the
+ * buffer too early. Synchronous calls advance the virtual clock directly.
  */
 export class SimDisk implements Disk {
   readonly #process: SimProcess
@@ -42,7 +42,7 @@ export class SimDisk implements Disk {
   readonly #files: OpenFiles
   readonly #descriptors: Map<FileDescriptor, Descriptor>
   readonly #syncs: SyncScheduler<OpenFile>
-  /** No descriptor number below this one is free. */
+  /** The lowest file descriptor that may be free. */
   #lowestFree: number
 
   constructor(process: SimProcess, volume: SimVolume) {

@@ -37,7 +37,7 @@ export class SimFile {
     return this.#unsynced.length
   }
 
-  /** Number of changes so far; pass it to `syncTo` or `dropTo`. */
+  /** The number of changes made to the file so far. A sync passes it to `syncTo` or `dropTo`. */
   get mark(): number {
     return this.#syncedCount + this.#unsynced.length
   }
@@ -79,7 +79,7 @@ export class SimFile {
     this.#durable.replace(bytes)
   }
 
-  /** Makes durable every change made before `mark` was taken. */
+  /** Makes the file's first `mark` changes durable. */
   syncTo(mark: number): void {
     for (const change of this.#takeTo(mark)) apply(this.#durable, change)
   }

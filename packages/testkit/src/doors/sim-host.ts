@@ -49,7 +49,7 @@ export class SimHost implements SimMachine {
     this.#incarnation = this.#newIncarnation(0)
   }
 
-  /** Doors of the currently running node. They stop working when it is killed. */
+  /** The I/O interfaces of the currently running node. They stop working when it is killed. */
   get doors(): Doors {
     return this.#incarnation.doors
   }
@@ -74,7 +74,7 @@ export class SimHost implements SimMachine {
     if (isPowerCut) this.volume.crash(mode)
   }
 
-  /** Starts a new process and returns its doors. The volume is as the previous node left it. */
+  /** Starts a new simulated process and returns its I/O interfaces. The volume is as the previous process left it. */
   restart(): Doors {
     assert(this.#state !== 'running', `${this.name} is already running`)
     this.#state = 'running'

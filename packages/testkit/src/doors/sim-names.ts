@@ -79,7 +79,7 @@ export class NameJournal {
     this.#entries = left
   }
 
-  /** Copies the journal, mapping its files and directories through `twinOf`. */
+  /** Copies the journal for a cloned volume. `twinOf` maps each file and directory to its clone. */
   clone(twinOf: TwinOf): NameJournal {
     const clone = new NameJournal()
     clone.#entries = this.#entries.map((entry) =>

@@ -6,7 +6,7 @@ import type { SimNetwork } from './sim-network.ts'
 import type { SimProcess } from './sim-process.ts'
 import { checksumOfText } from './trace.ts'
 
-/** The TCP door of one simulated process. */
+/** The TCP interface of one simulated process. */
 export class SimNet implements Net {
   readonly #process: SimProcess
   readonly #network: SimNetwork

@@ -70,7 +70,7 @@ export class SimNetwork implements Wire {
     this.#cuts.isolate(name)
   }
 
-  /** Unblocks all paths of all faults and immediately retries held traffic. */
+  /** Unblocks all network paths, and immediately retransmits undelivered data. */
   heal(): void {
     for (const cuts of this.#causes) cuts.heal()
   }
@@ -126,7 +126,10 @@ export class SimNetwork implements Wire {
     return this.random.between(low, high) + (from === to ? 0 : delayUs)
   }
 
-  /** Retries held traffic. After a host restarts, segments sent to it in the meantime arrive and trigger resets. */
+  /**
+   * Retransmits TCP segments that could not be delivered. After a host restarts, segments sent to it in the
+   * meantime arrive and trigger resets.
+   */
   retryHeld(): void {
     for (const pipe of this.#pipes) {
       if (pipe.sender.isDestroyed && pipe.receiver.isDestroyed) this.#pipes.delete(pipe)
@@ -134,7 +137,7 @@ export class SimNetwork implements Wire {
     }
   }
 
-  /** Throws `NET_ADDRESS_IN_USE`. Port 0 picks a free port. */
+  /** Binds a listener to a port; port 0 picks a free one. Throws `NET_ADDRESS_IN_USE`. */
   listen(
     process: SimProcess,
     wanted: Address,

@@ -8,21 +8,21 @@ import type { SimWorld } from './sim-world.ts'
 /** A TCP segment: data, or the FIN that ends the stream. */
 export type TcpSegment = Uint8Array | 'fin'
 
-/** A socket at the end of a pipe. */
+/** The socket at one end of a simulated connection. */
 export interface PipeEnd {
   readonly process: SimProcess
   readonly isConnected: boolean
   readonly isDestroyed: boolean
-  /** Called when a segment arrives from the peer. */
+  /** Receives a TCP segment from the peer. */
   onSegment(segment: TcpSegment): void
-  /** Called when all bytes of a write have entered the send window. */
+  /** Completes a write once all its bytes have entered the TCP send window. */
   onWritten(sizeBytes: number, done: QueuedWrite['done']): void
   onEndSent(): void
-  /** Called when the connection fails for an external reason, such as a reset or timeout. */
+  /** Fails the socket for an external reason, such as a connection reset or timeout. */
   onFailed(code: NetFailure, detail: string): void
 }
 
-/** The network between the two hosts of a pipe. */
+/** The simulated network between the two hosts of a connection. */
 export interface Wire {
   readonly random: Prng
   reaches(from: SimMachine, to: SimMachine): boolean
@@ -60,7 +60,7 @@ export class Pipe {
   readonly #windowBytes: number
   readonly #tinyChance: number
   readonly #queue: QueuedWrite[]
-  /** Bytes in flight or waiting for the reader. */
+  /** Number of bytes in flight or not yet consumed by the receiver. */
   #windowUsedBytes: number
   #lastArrivalUs: number
   #isPumpScheduled: boolean
@@ -126,7 +126,7 @@ export class Pipe {
     return this.#queue.splice(0)
   }
 
-  /** Called when the sender closes: data already in the window is still delivered, followed by a FIN. */
+  /** Closes the sending side. Data already in the send window is still delivered, followed by a FIN. */
   closeAfterWindow(): void {
     if (this.#isFinSent) return
     this.#isFinSent = true
@@ -144,7 +144,7 @@ export class Pipe {
     this.#simulation.schedule(latencyUs, Phase.io, undefined, () => this.#onAcknowledged(bytes))
   }
 
-  /** Retransmits held segments. Called every second and when the network changes. */
+  /** Retransmits undelivered TCP segments. Runs every second, and whenever network reachability changes. */
   retry(): void {
     const sinceUs = this.#stallsSinceUs
     const held = this.#held
@@ -243,7 +243,7 @@ export class Pipe {
     if (this.#queue.length > 0 || this.#isFinWanted) this.schedulePump()
   }
 
-  /** Retries every second of virtual time, and fails the connection after the retransmit timeout. */
+  /** Starts retransmitting every second of virtual time, and fails the connection after the retransmit timeout. */
   #stall(): void {
     this.#stallsSinceUs = Math.min(this.#stallsSinceUs, this.#simulation.nowUs)
     if (this.#isRetryScheduled) return

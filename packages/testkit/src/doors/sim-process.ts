@@ -1,10 +1,13 @@
 import type { EventOwner } from './event-queue.ts'
 import type { SimWorld } from './sim-world.ts'
 
-/** `stopped`: the OS is up and refuses connections. `down`: the host does not respond at all. */
+/**
+ * The state of a simulated host. `stopped`: the OS is up and refuses connections. `down`: the host does not respond
+ * at all.
+ */
 export type HostState = 'running' | 'stopped' | 'down'
 
-/** The view of a host that processes and the network need. */
+/** The part of a simulated host that its processes and the network use. */
 export interface SimMachine {
   readonly name: string
   readonly address: string
@@ -13,11 +16,11 @@ export interface SimMachine {
   readonly wallOffsetMs: number
 }
 
-/** One incarnation of a node on its host. Its pending events are dropped when it dies. */
+/** One run of a simulated node on its host, from start to death. Its pending events are dropped when it dies. */
 export class SimProcess implements EventOwner {
   readonly host: SimMachine
   readonly simulation: SimWorld
-  /** Incarnation number, starting at 0. */
+  /** How often the host's process has been restarted; 0 for its first run. */
   readonly incarnation: number
   isAlive: boolean
   frozenUntilUs: number

@@ -4,7 +4,7 @@ import type { Prng } from './prng.ts'
 import type { SimProcess } from './sim-process.ts'
 import { checksumOf } from './trace.ts'
 
-/** Seeded randomness, with a separate stream for each incarnation of each host. */
+/** A seeded random source for a simulated node. Each host gets a separate random stream after each restart. */
 export class SimRandom implements Random {
   readonly #process: SimProcess
   readonly #prng: Prng

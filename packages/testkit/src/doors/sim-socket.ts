@@ -29,7 +29,7 @@ export class SimSocket implements Socket, PipeEnd {
   readonly remote: Address
   isConnected: boolean
   isDestroyed: boolean
-  /** Set by the network once both ends exist. */
+  /** The two directions of the connection, which the network sets once both sockets exist. */
   outbound: Pipe | undefined
   inbound: Pipe | undefined
   readonly #scratch: Uint8Array
@@ -43,7 +43,10 @@ export class SimSocket implements Socket, PipeEnd {
   #isEndWanted: boolean
   #received: TcpSegment[]
 
-  /** `scratch` is the read buffer, shared by all sockets of a process. `onGone` is called just before `onClose`. */
+  /**
+   * `scratch` is the read buffer, shared by all sockets of a process. `onGone` is a cleanup callback that runs just
+   * before `onClose`.
+   */
   constructor(
     process: SimProcess,
     local: Address,
@@ -123,7 +126,7 @@ export class SimSocket implements Socket, PipeEnd {
     this.#close('NET_CLOSED', null)
   }
 
-  /** Called when the connection is established; `outbound` and `inbound` are set. */
+  /** Marks the socket as connected and sends the writes queued so far. `outbound` and `inbound` must already be set. */
   onConnected(): void {
     this.isConnected = true
     for (const { pieces, sizeBytes, done } of this.#early.splice(0)) {
@@ -165,7 +168,10 @@ export class SimSocket implements Socket, PipeEnd {
     else this.#notifyPeerOfClose()
   }
 
-  /** Notifies the peer: with a reset if unread data remains, otherwise with a FIN after the data in flight. */
+  /**
+   * Notifies the peer that the socket closed: with a reset if unread data remains, otherwise with a FIN after the
+   * data in flight.
+   */
   #notifyPeerOfClose(): void {
     this.isDestroyed = true
     if (!this.isConnected || this.outbound === undefined) return
@@ -211,7 +217,7 @@ export class SimSocket implements Socket, PipeEnd {
     try {
       this.#handlers?.onData(bytes)
     } finally {
-      // The bytes are valid only during the call. Overwrite them to expose handlers that keep a reference.
+      // The received bytes are valid only during `onData`. Overwrite them to expose handlers that keep a reference.
       bytes.fill(0xdb)
     }
   }

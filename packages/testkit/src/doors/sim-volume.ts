@@ -78,7 +78,7 @@ export class SimVolume {
     }
   }
 
-  /** Replaces the volume's content with a copy of `image`. No node may be running. */
+  /** Replaces the volume's content with a copy of a snapshot. No node may be running. */
   restore(image: VolumeImage): void {
     const twinOf = twins()
     this.#root = twinOf(image.root)

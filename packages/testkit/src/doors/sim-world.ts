@@ -3,7 +3,7 @@ import type { Prng } from './prng.ts'
 import type { SimulationSettings } from './simulation-options.ts'
 import type { Trace } from './trace.ts'
 
-/** The interface of a simulation to its components: virtual time, randomness and the trace. */
+/** What a simulation provides to its hosts, disks and network: virtual time, randomness and the I/O trace. */
 export interface SimWorld {
   readonly settings: SimulationSettings
   readonly trace: Trace

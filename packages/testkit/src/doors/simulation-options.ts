@@ -1,8 +1,8 @@
 /** Parameters of the simulation. Times are virtual; values are drawn at random from ranges, both ends included. */
 export interface SimulationSettings {
-  /** Wall time at the start, ms since 1970. */
+  /** Wall-clock time at the start of the simulation, in ms since 1970. */
   readonly startWallMs: number
-  /** Maximum delay of a timer after its due time. */
+  /** Maximum time by which a simulated timer fires late. */
   readonly timerLatenessUsMax: number
 
   readonly diskReadUs: Range
@@ -22,7 +22,10 @@ export interface SimulationSettings {
   readonly windowBytes: Range
   /** Maximum number of bytes delivered to a reader at once. */
   readonly deliveryBytesMax: number
-  /** Average probability that a segment is split to 1 … 16 bytes, 0 … 0.5; varies by connection. */
+  /**
+   * Average probability, from 0 to 0.5, that a TCP segment is cut to between 1 and 16 bytes. It varies by
+   * connection.
+   */
   readonly tinyDeliveryChance: number
   /** Time after which a connection attempt without a response fails. */
   readonly connectTimeoutMs: number
@@ -37,7 +40,7 @@ export interface Range {
   readonly high: number
 }
 
-/** Models a fast machine with a slow disk on a local network. */
+/** The default simulation settings: a fast machine with a slow disk on a local network. */
 export const defaultSettings: SimulationSettings = {
   startWallMs: 1_780_000_000_000,
   timerLatenessUsMax: 1000,

@@ -18,16 +18,16 @@ export interface SimulationOptions {
 }
 
 export interface RunLimits {
-  /** Checked after every event; the run ends when it returns true. */
+  /** A stop condition that is checked after every event; the run ends when it returns true. */
   readonly until?: () => boolean
   /** Virtual time to end at, in ms since the simulation began. */
   readonly untilMs?: number
-  /** Ends the run after this many events: a bound on real time. Default 10 million. */
+  /** Ends the run after this many events, which limits how much real time it takes. Default 10 million. */
   readonly eventsMax?: number
 }
 
 export interface RunEnd {
-  /** Why the run ended; `idle` means that no events are left. */
+  /** Why the simulation run ended; `idle` means that no events are left. */
   readonly reason: 'until' | 'time' | 'events' | 'idle'
   readonly events: number
   readonly nowMs: number
@@ -45,7 +45,8 @@ export class SimulationError extends Error {
  * one runs with all its microtasks before the next. Time advances only between events, and by one microsecond per
  * clock read, so that busy-wait loops terminate.
  *
- * While events run, code that bypasses the doors (`Date.now`, `setTimeout`, `fs`, …) fails the run.
+ * While events run, code that bypasses the injected I/O interfaces (with `Date.now`, `setTimeout`, `fs`, …) fails
+ * the run.
  */
 export class Simulation implements SimWorld {
   readonly seed: number
@@ -127,7 +128,10 @@ export class Simulation implements SimWorld {
     this.schedule(Math.round(delayMs * 1000), Phase.io, undefined, happen)
   }
 
-  /** Ends the run with this error. For failures that the running code might swallow. */
+  /**
+   * Ends the simulation run with this error. Use it for failures that the simulated code might swallow if they were
+   * thrown.
+   */
   fail(error: unknown): void {
     this.#failure ??= { error }
   }
@@ -185,7 +189,7 @@ export class Simulation implements SimWorld {
     let events = 0
     let reason = 'idle' as RunEnd['reason']
     const turn = (): boolean => {
-      // The previous event's microtasks have run, so only now is it known whether it failed.
+      // Check for failure here, because only now have the previous event's microtasks run.
       if (this.#failure !== undefined) return false
       if (this.#holds(limits.until)) reason = 'until'
       else if (events === eventsMax) reason = 'events'
@@ -219,7 +223,7 @@ export class Simulation implements SimWorld {
     }
   }
 
-  /** Runs the next event, or returns the reason why there is none. */
+  /** Runs the next simulation event, or returns the reason why there is none. */
   #step(untilUs: number): 'time' | 'idle' | undefined {
     for (;;) {
       const next = this.#queue.peek()

@@ -1,16 +1,16 @@
-/** One call through a door. */
+/** One traced call to an I/O interface, such as a disk write. */
 export interface TraceEntry {
   readonly atUs: number
   readonly host: string
-  /** Name of the call as `door.call`, for example `disk.write`. */
+  /** The name of the I/O interface and its method, for example `disk.write`. */
   readonly call: string
   /** Checksum of the transferred bytes, or of the arguments that identify the call. */
   readonly checksum: number
 }
 
 /**
- * A running hash of all door calls, in order. Two runs with the same seed must have the same hash; otherwise
- * something is nondeterministic. Individual entries are kept only on request.
+ * A running hash of all I/O calls in a simulation, in order. Two runs with the same seed must have the same hash;
+ * otherwise something is nondeterministic. Individual entries are kept only on request.
  */
 export class Trace {
   readonly #entries: TraceEntry[] | undefined
@@ -31,12 +31,12 @@ export class Trace {
     return this.#count
   }
 
-  /** 16 hexadecimal digits. */
+  /** The hash of all I/O calls so far, as 16 hexadecimal digits. */
   get hash(): string {
     return hex8(this.#hashHigh) + hex8(this.#hashLow)
   }
 
-  /** Empty unless the simulation was created with `keepsTrace`. */
+  /** The individual traced calls. Empty unless the simulation was created with `keepsTrace`. */
   get entries(): readonly TraceEntry[] {
     return this.#entries ?? []
   }

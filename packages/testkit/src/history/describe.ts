@@ -2,14 +2,14 @@ import { anomalies } from './findings.ts'
 import type { HistoryReport } from './history-checker.ts'
 import { lineOf, type Operation } from './operation.ts'
 
-/** Returns the history indexes of the operations that `describe` prints. */
+/** Returns the positions of the recorded operations that prove the report's anomalies. */
 export function anomalyIndexes({ anomalies: reported }: HistoryReport): ReadonlySet<number> {
   return new Set(reported.flatMap(({ operations }) => operations))
 }
 
 /**
- * Formats a report as text: up to `eachMax` anomalies of each kind, with the operations that prove them. Empty if
- * there are no anomalies.
+ * Formats a consistency report as text: up to `eachMax` anomalies of each kind, with the client operations that
+ * prove them. Empty if there are no anomalies.
  */
 export function describe(
   { anomalies: reported, counts }: HistoryReport,

@@ -30,7 +30,7 @@ export type AnomalyName = keyof typeof anomalies
 export interface Anomaly {
   readonly name: AnomalyName
   readonly what: string
-  /** Zero-based history indexes of the operations that prove the anomaly. */
+  /** Zero-based positions, in the list of recorded operations, of the operations that prove the anomaly. */
   readonly operations: readonly number[]
 }
 
@@ -47,7 +47,10 @@ export class Findings {
     this.counts = new Map()
   }
 
-  /** Records an anomaly. Negative indexes, which mean that the operation is not in the history, are dropped. */
+  /**
+   * Records an anomaly with the positions of the operations that prove it. Negative positions mean that the
+   * operation was not recorded, and are dropped.
+   */
   add(name: AnomalyName, what: string, ...operations: readonly number[]): void {
     const count = (this.counts.get(name) ?? 0) + 1
     this.counts.set(name, count)

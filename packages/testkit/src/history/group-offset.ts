@@ -5,31 +5,40 @@ interface Commit {
   readonly offset: number
   readonly client: string
   readonly sentAt: number
-  /** History index of the response; −1 while the outcome is unknown and the commit may still take effect, once. */
+  /**
+   * Position of the commit's response in the list of recorded operations; −1 while the outcome is unknown and the
+   * commit may still take effect (at most once).
+   */
   doneAt: number
-  /** History index from which a later commit has certainly replaced this one; −1 until then. */
+  /**
+   * Position, in the list of recorded operations, from which a later commit has certainly overwritten this one; −1
+   * until then.
+   */
   replacedAt: number
 }
 
-/** An unexpected offset fetch result. Later operations decide whether it is a stale or a lost commit. */
+/**
+ * An offset fetch that did not return the latest commit. Later operations show whether the fetch was stale or the
+ * commit was lost.
+ */
 interface SuspectFetch {
   readonly what: string
   readonly after: Commit
   readonly at: number
 }
 
-/** If more commits than this are retained, pending offset fetches are abandoned. */
+/** The most commits that the checker retains. Beyond that, it stops tracking pending offset fetches. */
 const HELD_MAX = 1000
 
 /**
- * Models a group's committed offset for one partition as a register with concurrent reads and writes. A fetched
- * value must have been sent, and must not have been definitely replaced before the fetch began.
+ * Checks a group's committed offset for one partition under concurrent commits and fetches. A fetched offset must
+ * come from a commit that was sent, and that was not definitely overwritten before the fetch began.
  */
 export class GroupOffset {
   readonly #name: string
   readonly #findings: Findings
   #commits: Commit[]
-  /** History index of each client's pending offset fetch. */
+  /** For each client with a pending offset fetch, the position of its request in the list of recorded operations. */
   readonly #pendingFetches: Map<string, number>
   #suspect: SuspectFetch | undefined
   #highest: number
@@ -80,7 +89,8 @@ export class GroupOffset {
     )
     const fitting = current.find((commit) => commit.offset === offset)
     if (fitting !== undefined) {
-      // If the commit that preceded the suspect fetch is visible again, it was only stale, not lost.
+      // If an earlier fetch missed a commit that is now visible again, that fetch was stale and the commit was not
+      // lost.
       this.#decide(fitting === this.#suspect?.after ? 'stale-commit' : 'lost-commit')
       return
     }
@@ -90,7 +100,7 @@ export class GroupOffset {
     else this.#suspect ??= { what, after: last, at }
   }
 
-  /** Ends the history. An unresolved suspect fetch counts as a lost commit. */
+  /** Runs the final check. If a fetch missed a commit that never reappeared, the commit counts as lost. */
   finish(): void {
     this.#decide('lost-commit')
   }

@@ -16,7 +16,10 @@ export interface HistoryReport {
   /** The first few anomalies of each kind. */
   readonly anomalies: readonly Anomaly[]
   readonly counts: ReadonlyMap<AnomalyName, number>
-  /** Statistics of the history. A test should require minimums, because a nearly empty run proves nothing. */
+  /**
+   * Statistics about the recorded operations. A test should require minimums, because a nearly empty run proves
+   * nothing.
+   */
   readonly figures: HistoryFigures
 }
 
@@ -47,7 +50,10 @@ export class HistoryChecker {
   readonly #topics: Map<string, TopicHistory>
   readonly #clients: Map<string, Client>
   readonly #offsets: Map<string, GroupOffset>
-  /** Owner of each partition per group generation, with the history index of the assignment. */
+  /**
+   * For each group generation, the member that owns each partition, and the position of that assignment in the list
+   * of recorded operations.
+   */
   readonly #owners: Map<string, { readonly client: string; readonly at: number }>
   readonly #figures: HistoryFigures
 
@@ -95,7 +101,7 @@ export class HistoryChecker {
     }
   }
 
-  /** Runs the final checks. Call it once, after all operations are added. */
+  /** Runs the final consistency checks. Call it once, after all client operations have been added. */
   finish(): HistoryReport {
     for (const topic of this.#topics.values()) {
       topic.finish()

@@ -26,7 +26,7 @@ export type Operation =
   | GroupOperation
 
 interface ClientOperation {
-  /** Name of one client incarnation; a restarted client has a new name. */
+  /** The name of a client instance; a restarted client has a new name. */
   readonly client: string
   /** Time on a clock shared by all clients, used to merge their histories. */
   readonly atMs?: number
@@ -39,7 +39,7 @@ interface PartitionOperation extends ClientOperation {
 
 export interface SendOperation extends PartitionOperation {
   readonly kind: 'send'
-  /** −1 if the producer's partitioner chooses. */
+  /** The target partition; −1 if the producer's partitioner chooses it. */
   readonly partition: number
   readonly value: string
   readonly acks: -1 | 0 | 1
@@ -84,7 +84,7 @@ export interface ReadOperation extends PartitionOperation {
 export interface GroupOperation extends PartitionOperation {
   readonly kind: 'commit' | 'committed' | 'commitFailed' | 'offsetAsked' | 'offsetFetched'
   readonly group: string
-  /** Absent for `offsetAsked`. */
+  /** The offset that was committed or fetched. Absent for a fetch request (`offsetAsked`). */
   readonly offset?: number
 }
 

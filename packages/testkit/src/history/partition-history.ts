@@ -1,35 +1,41 @@
 import type { Findings } from './findings.ts'
 import type { Write } from './write.ts'
 
-/** Why a partition may have offsets that readers never receive: never, control records, or compaction. */
+/**
+ * Why a partition may have offsets that consumers never receive: control records or compaction. `never` allows no
+ * such gaps.
+ */
 export type GapRule = 'never' | 'control' | 'compaction'
 
 /** A contiguous range of offsets that one client has read. */
 interface Span {
-  /** First offset; −1 until the first record is read. */
+  /** The first offset in the range; −1 until the first record is read. */
   from: number
   to: number
-  /** History index at which the range began. */
+  /** Position, in the list of recorded operations, at which the client began reading this offset range. */
   readonly at: number
 }
 
-/** A client that reads the partition. */
+/** The state of one consumer that reads the partition. */
 interface Reader {
   span: Span
   /** Leader epoch of the last record read; −1 if unknown. */
   epoch: number
-  /** History index of the reader's last read. */
+  /** Position of the consumer's last read in the list of recorded operations. */
   at: number
   readonly group: string | undefined
 }
 
-/** Only this many offsets of a gap are compared with other readers. */
+/** When a consumer skips offsets, at most this many of them are compared with what other consumers read. */
 const GAP_OFFSETS_MAX = 10_000
 
 /** The combined observations of all readers of one partition. */
 export class PartitionHistory {
   readonly name: string
-  /** For each offset, the write found there, or the history index at which a reader found no record. */
+  /**
+   * For each offset, the record that was read there. If a consumer found no record there, the position of that read
+   * in the list of recorded operations.
+   */
   readonly found: Map<number, Write | number>
   readonly #gaps: GapRule
   readonly #findings: Findings
@@ -48,7 +54,10 @@ export class PartitionHistory {
     this.#end = undefined
   }
 
-  /** Records that the client continues at `offset`; −1 means at the next record it reads. */
+  /**
+   * Records that the consumer continues reading at `offset`. −1 means unknown: the next record that it reads sets
+   * the position.
+   */
   position(client: string, group: string | undefined, offset: number, at: number): Reader {
     const span = { from: offset, to: offset, at }
     const reader = { span, epoch: -1, at, group }
@@ -93,17 +102,23 @@ export class PartitionHistory {
     this.#end = { offset, from: reader?.span.from ?? -1, at }
   }
 
-  /** History index at which a reader reached the log end. */
+  /** Position, in the list of recorded operations, at which a consumer reached the log end. */
   get endedAt(): number | undefined {
     return this.#end?.at
   }
 
-  /** If `offset` is at or past the final log end, returns the history index of that `end` operation. */
+  /**
+   * If `offset` is at or past the final log end offset, returns the position of the recorded operation that
+   * observed the log end.
+   */
   endBefore(offset: number): number | undefined {
     return this.#end !== undefined && offset >= this.#end.offset ? this.#end.at : undefined
   }
 
-  /** History index at which a reader finished reading the partition from offset 0 to its end. */
+  /**
+   * Position, in the list of recorded operations, at which a consumer finished reading the partition from offset 0
+   * to its end.
+   */
   get readThroughAt(): number | undefined {
     return this.#end?.from === 0 ? this.#end.at : undefined
   }
@@ -126,14 +141,15 @@ export class PartitionHistory {
     }
   }
 
-  /** Moves the reader to `offset`. It received no records for the offsets in between. */
+  /** Advances the consumer's position to `offset`. It received no records for the offsets in between. */
   #advance(reader: Reader, offset: number, at: number): void {
     const { span } = reader
     if (span.from < 0) span.from = span.to = offset
     if (offset < span.to) {
       const what = `${this.name}: read offset ${offset}, but expected ${span.to}`
       this.#findings.add('read-back', what, reader.at, at)
-      // Continue from the earlier offset; records that are read again are compared with the first reads.
+      // The consumer went backwards. Continue from the earlier offset, and compare reread records with their first
+      // reads.
       span.to = offset
     }
     if (offset === span.to || this.#gaps === 'compaction') return

@@ -3,20 +3,20 @@ import type { AcknowledgedOperation, SendOperation, SettledOperation } from './o
 import { type GapRule, PartitionHistory, textAt } from './partition-history.ts'
 import { Write } from './write.ts'
 
-/** A value that was read at more than one position. */
+/** A duplicate: a record value that was read at more than one partition or offset. */
 interface Copy {
   readonly write: Write
   readonly where: string
   readonly at: number
 }
 
-/** All writes to one topic and the positions at which they were read. */
+/** All records sent to one topic, and the partitions and offsets at which they were read. */
 export class TopicHistory {
   readonly partitions: Map<number, PartitionHistory>
-  /** Writes by value, in send order. */
+  /** The records that producers sent, keyed by record value, in send order. */
   readonly #writes: Map<string, Write>
   readonly #copies: Copy[]
-  /** Acknowledged writes at offsets that no reader reached, by partition and offset. */
+  /** Acknowledged records at offsets that no consumer reached, by partition and offset. */
   readonly #unread: Map<string, Write>
   readonly #name: string
   readonly #gaps: GapRule
@@ -46,7 +46,7 @@ export class TopicHistory {
     if (write.sentAt >= 0) {
       this.#findings.add('sent-twice', `${this.#name}: ${value}`, write.sentAt, at)
     }
-    // The read may have been recorded before the send. Reinsert the write to keep the map in send order.
+    // The history may list a record's read before its send. Reinsert the entry to keep the map in send order.
     if (known !== undefined) this.#writes.delete(value)
     this.#writes.set(value, write)
     write.client = client
@@ -146,11 +146,12 @@ export class TopicHistory {
     const partition = this.partition(index)
     const there = partition.found.get(offset)
     if (there === write) return
-    // Some reader found the write at its offset. A conflicting read is reported separately.
+    // Some consumer read the record at its acknowledged offset. A conflicting read is reported separately.
     if (write.readPartition === index && write.readOffset === offset) return
     const what = `${partition.name}: ${textAt(offset, write)}`
     if (readAt >= 0) {
-      // Without idempotence, the read may be of a duplicate while no reader has reached the acknowledged copy.
+      // A non-idempotent producer may write a record twice, so the record that was read may be a duplicate, with
+      // the acknowledged copy still unread.
       const isMissed = offset >= 0 ? write.isIdempotent || there !== undefined : false
       const isElsewhere = index !== write.readPartition
       if (!isMissed && !isElsewhere) return
@@ -175,7 +176,10 @@ export class TopicHistory {
     if (ended !== undefined) this.#findings.add('unseen', what, sentAt, settledAt, ended.endedAt!)
   }
 
-  /** Returns the history index of a read that should have returned the acknowledged record. */
+  /**
+   * Finds a recorded read that should have returned the acknowledged record, and returns its position in the list
+   * of operations.
+   */
   #missedAt(
     partition: PartitionHistory,
     offset: number,
@@ -187,7 +191,10 @@ export class TopicHistory {
     return this.#gaps === 'compaction' ? undefined : partition.readThroughAt
   }
 
-  /** Checks the order of one client's acknowledged writes to one partition. Unacknowledged writes may land later. */
+  /**
+   * Checks that one producer's acknowledged records are in send order within a partition. Unacknowledged records
+   * may be written later.
+   */
   #checkOrder(write: Write, lasts: Map<string, Write>): void {
     if (offsetOf(write) < 0) return
     const key = `${write.partition} ${write.client}`

@@ -1,20 +1,20 @@
-/** Everything known about one value: its sender, its outcome and where it was read. */
+/** Everything known about one produced record: its producer, the outcome of the send, and where it was read. */
 export class Write {
   readonly value: string
   client: string
-  /** Partition from the send or acknowledgement; −1 while unknown. */
+  /** The record's partition, taken from the send or its acknowledgement; −1 while unknown. */
   partition: number
-  /** Sent with acks=all, so an acknowledged write must not be lost. */
+  /** True if the record was sent with acks=all, so it must not be lost once it is acknowledged. */
   isDurable: boolean
   isIdempotent: boolean
   outcome: 'unknown' | 'acknowledged' | 'failed'
-  /** Acknowledged offset; −1 if unknown. */
+  /** The offset at which the record was acknowledged; −1 if unknown. */
   offset: number
-  /** History indexes of the send, the outcome and the first read; −1 for none. */
+  /** Positions of the record's send, outcome and first read in the list of recorded operations; −1 for none. */
   sentAt: number
   settledAt: number
   readAt: number
-  /** Position of the first read; −1 if the value was never read. */
+  /** The partition, offset and leader epoch at which the record was first read; −1 if it was never read. */
   readPartition: number
   readOffset: number
   readEpoch: number

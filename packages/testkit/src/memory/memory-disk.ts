@@ -184,7 +184,7 @@ export class MemoryDisk implements Disk {
     throw new DiskError('DISK_EXISTS', 'open', path, 'it exists already')
   }
 
-  /** Completes in a microtask, because there is no device to wait for. */
+  /** Runs a read or write in a microtask, because there is no device to wait for. */
   #transfer(open: OpenFile, done: TransferDone, move: () => number): void {
     queueMicrotask(() => {
       let bytes = 0
@@ -200,7 +200,7 @@ export class MemoryDisk implements Disk {
     })
   }
 
-  /** Also works for a file that is closing, or that was closed while held. */
+  /** Reads from a file, even if it is closing, or was closed while a `HeldFile` keeps it readable. */
   #read(file: FileDescriptor, into: Uint8Array, position: number): number {
     return this.#descriptorOf(file).file.read(position, into)
   }

@@ -78,7 +78,7 @@ export class MemoryFile {
     this.truncate(0)
   }
 
-  /** Returns the chunk, grown to at least `end` bytes; undefined if the volume is full. */
+  /** Returns one chunk of the file, grown to at least `end` bytes; undefined if the volume is full. */
   #chunkFor(index: number, end: number): Uint8Array | undefined {
     const known = this.#chunks[index]
     if (known !== undefined && known.length >= end) return known

@@ -1,7 +1,7 @@
 import { DiskError, type FileStatus } from '@samsa/base'
 import { MemoryFile, type MemoryUse } from './memory-file.ts'
 
-/** A directory in memory. */
+/** A directory of the in-memory file system. */
 export class MemoryDirectory {
   readonly inode: number
   readonly names: Map<string, MemoryFile | MemoryDirectory>

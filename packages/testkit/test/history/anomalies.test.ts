@@ -23,10 +23,10 @@ import {
 } from './steps.ts'
 
 interface AnomalyCase {
-  /** Exactly the anomalies that must be found. */
+  /** The anomalies that the checker must report, and no others. */
   readonly name: AnomalyName | readonly AnomalyName[]
   readonly history: readonly Operation[]
-  /** History indexes of the operations that prove the first anomaly. */
+  /** Positions in `history` of the operations that prove the first anomaly. */
   readonly proof: readonly number[]
   readonly rules?: HistoryRules
 }

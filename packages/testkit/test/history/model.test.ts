@@ -21,7 +21,10 @@ type Edit = (
 
 const isAudit = ({ client }: Operation): boolean => client === 'auditor'
 
-/** Replacements for an operation that make the history invalid; undefined if the edit does not apply. */
+/**
+ * Corruptions of a valid history. Each returns what replaces the given operation, or undefined if it does not apply
+ * to that operation.
+ */
 const edits: Readonly<Record<string, Edit>> = {
   'a record is not given to the last reader': (operation) =>
     operation.kind === 'read' && isAudit(operation) ? [] : undefined,

@@ -6,12 +6,18 @@ export const PARTITIONS = 2
 export interface Step {
   readonly what: 'write' | 'lose' | 'refuse' | 'read' | 'rebalance' | 'commit' | 'ask'
   readonly partition: number
-  /** `isOne` selects one of two clients; `isDone` decides whether an uncertain operation takes effect. */
+  /**
+   * `isOne` selects which of two clients acts; `isDone` decides whether an operation with an unknown outcome takes
+   * effect.
+   */
   readonly isOne: boolean
   readonly isDone: boolean
 }
 
-/** A sequential, lossless cluster as its clients see it. At the end, one client reads everything. */
+/**
+ * A model of a correct cluster that runs one operation at a time and never loses records. It generates valid client
+ * histories, each ending with one client reading everything.
+ */
 export class Model {
   readonly history: Operation[]
   readonly #logs: readonly string[][]
@@ -69,7 +75,7 @@ export class Model {
     return this.#record({ kind: 'offsetFetched', ...ofGroup, offset: committed })
   }
 
-  /** The next member resumes at the committed offsets. */
+  /** Replaces the group's member with a new one, which resumes at the committed offsets. */
   #rebalance(): void {
     const client = `member ${++this.#member}`
     const partitions = this.#logs.map((_, partition) => ({ topic: TOPIC, partition }))

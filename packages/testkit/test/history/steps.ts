@@ -1,6 +1,6 @@
 import type { Operation } from '@samsa/testkit/history'
 
-/** Helpers for hand-written histories with one partition and one group. */
+/** Helpers for writing test histories (lists of client operations) with one partition and one group. */
 
 export const TOPIC = 'story'
 export const GROUP = 'readers'
@@ -47,7 +47,7 @@ export function group(kind: GroupKind, offset: number, client = 'reader'): Opera
   return { kind, client, group: GROUP, ...place, offset }
 }
 
-/** A send and its acknowledgement at `offset`. */
+/** Builds two operations: a record's send, and its acknowledgement at `offset`. */
 export function written(value: string, offset: number, client = 'producer'): readonly Operation[] {
   return [send(value, client), acknowledged(value, offset, client)]
 }

@@ -4,8 +4,8 @@ import { syncFile, writeAt } from '../../src/conformance/disk-calls.ts'
 import type { Simulation } from '../../src/index.ts'
 
 /**
- * A small program that uses every door on three hosts. Each node logs what it receives to a file, with timers,
- * random sizes and compute tasks in between.
+ * A small test workload that uses the clock, randomness, disk, network and worker threads on three hosts. Each node
+ * logs what it receives to a file.
  */
 export async function chatter(simulation: Simulation, rounds: number): Promise<void> {
   const names = ['one', 'two', 'three']

@@ -8,7 +8,7 @@ import type { DoorWorld } from '../../src/conformance/conformance.ts'
 import { Simulation } from '../../src/doors/simulation.ts'
 import { MemoryDisk, MemoryVolume } from '../../src/memory/index.ts'
 
-/** A world on the real machine, with loopback and a temporary directory. */
+/** Creates a conformance test environment on the real machine, with loopback and a temporary directory. */
 export async function realWorld(options: NodeDoorsOptions = {}): Promise<DoorWorld> {
   const root = await mkdtemp(join(tmpdir(), 'samsa-doors-'))
   const doors = createNodeDoors(options)
@@ -29,7 +29,7 @@ export async function realWorld(options: NodeDoorsOptions = {}): Promise<DoorWor
   }
 }
 
-/** Two simulated hosts; the peer is on the other one. */
+/** Creates a conformance test environment with two simulated hosts: the node under test and its network peer. */
 export async function simulatedWorld(seed: number): Promise<DoorWorld> {
   const simulation = new Simulation({ seed })
   const node = simulation.host('node')
@@ -46,7 +46,7 @@ export async function simulatedWorld(seed: number): Promise<DoorWorld> {
   }
 }
 
-/** A world on the real machine with an in-memory disk. */
+/** Creates a conformance test environment on the real machine, with an in-memory disk. */
 export async function worldInMemory(): Promise<DoorWorld> {
   const doors = createNodeDoors()
   const volume = new MemoryVolume({ bytesMax: 2 ** 26, wallMs: () => doors.clock.wallMs() })

@@ -4,16 +4,16 @@ import { type DrainContext, MOVING, REFUSED, reportProgress } from './draining.t
 import { nextReassignments } from './next-reassignments.ts'
 
 /**
- * Starts the next reassignments off the `leaving` brokers. Nothing is cordoned or reassigned unless every partition
- * has a target.
+ * Starts the next reassignments off the brokers that are being removed. Nothing is cordoned or reassigned unless
+ * every partition has a target broker.
  */
 export async function drainBrokers(
   { admin, record, findings, running }: DrainContext,
   staying: readonly number[],
   leaving: readonly number[],
 ): Promise<void> {
-  // List reassignments first. One that finishes between the two requests then counts as in progress, not as a
-  // partition with extra replicas.
+  // List reassignments before topics. A reassignment that finishes between the two requests then counts as in
+  // progress, not as a partition with extra replicas.
   const moving = await admin.listPartitionReassignments()
   const assignments = (await admin.listTopics()).flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partition, replicas, leaderId }) => ({
@@ -38,7 +38,8 @@ export async function drainBrokers(
   await record.add('emptied', leaving)
   const reached = leaving.filter((id) => running.has(id) && unfenced.some((it) => it.nodeId === id))
   await setCordons(admin, record, new Map(reached.map((id) => [id, WHOLE_BROKER])))
-  // The broker's metadata may be stale and still list the extra replicas of a finished reassignment.
+  // Have the controller reject replication factor changes, because the broker's metadata may be stale and still
+  // list the extra replicas of a finished reassignment.
   const options = { allowsReplicationFactorChange: false }
   const outcomes =
     next.moves.length === 0 ? [] : await admin.alterPartitionReassignments(next.moves, options)
@@ -49,8 +50,8 @@ export async function drainBrokers(
 }
 
 /**
- * Cancels the reassignments off brokers that are no longer being removed. One that cannot be cancelled runs to
- * completion.
+ * Cancels reassignments that move replicas off brokers whose removal was reverted. A reassignment that cannot be
+ * cancelled runs to completion.
  */
 export async function cancelReassignments(
   { admin, record }: DrainContext,

@@ -1,6 +1,6 @@
 /**
- * The reassignments and cordons that the operator started. Kafka does not track who started one, so the operator
- * records its own beforehand.
+ * Tracks the reassignments and cordons that the operator started. Kafka does not store who started one, so the
+ * operator records each before starting it.
  */
 import type { StoredState } from '../stored-state.ts'
 
@@ -8,8 +8,8 @@ export interface Drains {
   /** Brokers being drained. If one is no longer to be removed, its reassignments are cancelled. */
   readonly emptied: readonly number[]
   /**
-   * Brokers that the operator has cordoned. A cordon outlives its broker, so it is lifted when a new broker reuses
-   * the ID.
+   * Brokers that the operator has cordoned against new partitions. The setting outlives its broker, so it is
+   * removed when a new broker reuses the ID.
    */
   readonly cordoned: readonly number[]
 }

@@ -17,8 +17,8 @@ export interface VolumeDrain {
 }
 
 /**
- * Finds brokers with volumes to drain. Checks pods, not pod sets: a volume can receive partitions until its node
- * restarts without it.
+ * Finds brokers with volumes that are being removed. Checks pods, not StrimziPodSets: a volume can receive
+ * partitions until its node restarts without it.
  */
 export function findVolumeDrains({ inventory }: ClusterPass, wanted: ClusterPlan): VolumeDrain[] {
   const pods = new Map(inventory.observed(podKind).map((pod) => [pod.metadata.name, pod]))

@@ -1,4 +1,7 @@
-/** Drains brokers and volumes that are being removed. The plan drops them once they are empty (`guarded-plan.ts`). */
+/**
+ * Moves replicas off brokers and volumes that are being removed. `guarded-plan.ts` keeps them in the cluster until
+ * they are empty.
+ */
 import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesOf } from '../../model/volumes.ts'
 import { annotation } from '../../resources/labels.ts'
@@ -14,8 +17,8 @@ import { cancelReassignments, drainBrokers } from './drain-brokers.ts'
 import { drainVolumes, type VolumeDrain, findVolumeDrains } from './drain-volumes.ts'
 
 /**
- * Advances draining by one step. The cluster stays ready meanwhile; this returns a wait only if a restart would
- * remove a volume or broker role that still holds replicas.
+ * Takes the next step in moving replicas off removed brokers and volumes. The cluster stays ready meanwhile.
+ * Returns a reason to wait only if a restart would remove a volume or broker role that still holds replicas.
  */
 export async function drain(
   pass: ClusterPass,
@@ -29,7 +32,8 @@ export async function drain(
   )
   const brokers = readyNodesOf(pass, 'brokerRole')
   const running = new Set(brokers.map(({ id }) => id))
-  // Run each part as a separate query, so that one unresponsive broker does not block the other parts.
+  // Run each draining task as a separate admin query, so that one unresponsive broker does not block the other
+  // tasks.
   const attempt = async <Value>(part: (draining: DrainContext) => Promise<Value>) => {
     const response = await queryCluster(brokers, (admin) =>
       part({ admin, record, findings, running }),
@@ -42,7 +46,8 @@ export async function drain(
 
   const staying = brokersOf(wanted).map(({ id }) => id)
   const volumeDrains = skipsScaleDownCheck ? [] : findVolumeDrains(pass, wanted)
-  // Drained nodes that still run as brokers until the rolling restart reaches them.
+  // Nodes that are losing the broker role. Their replicas have moved, but they run as brokers until the rolling
+  // restart reaches them.
   const retiring = plan.nodes.filter(({ id, isBroker }) => !isBroker && running.has(id))
   const present = [...brokersOf(plan), ...retiring].map(({ id }) => id)
   const gone = record.of('emptied').filter((id) => !present.includes(id))
@@ -74,8 +79,8 @@ export async function drain(
 }
 
 /**
- * Finds retiring brokers that host replicas again. Returns none if the cluster is unreachable, since no ready node
- * is restarted then.
+ * Finds nodes that are losing the broker role but have received new replicas. Returns none if the cluster is
+ * unreachable, since no ready node is restarted then.
  */
 async function refilledOf(
   retiring: readonly BrokerPod[],

@@ -2,7 +2,7 @@ import type { Outcome } from '@samsa/client'
 import type { ClusterAdmin, PassFindings } from '../cluster-pass.ts'
 import type { DrainRecord } from './drain-record.ts'
 
-/** State shared by the draining steps of one pass. */
+/** State shared by the steps that move replicas off removed brokers and volumes, for one reconciliation. */
 export interface DrainContext {
   readonly admin: ClusterAdmin
   readonly record: DrainRecord
@@ -11,11 +11,14 @@ export interface DrainContext {
   readonly running: ReadonlySet<number>
 }
 
-/** Reasons of the Warning conditions about draining. */
+/** The `reason` values of Warning conditions about moving replicas off removed brokers and volumes. */
 export const MOVING = 'PartitionsMoving'
 export const REFUSED = 'ScaleDownRefused'
 
-/** Reports draining progress and the first rejected reassignment, which the next pass retries. */
+/**
+ * Reports in the status how many replicas are left to move, and the first rejected reassignment, which the next
+ * reconciliation retries.
+ */
 export function reportProgress(
   findings: PassFindings,
   progress: string,

@@ -1,4 +1,4 @@
-/** Chooses the replicas of one broker to move next off the volumes that are being removed. */
+/** Chooses which of a broker's replicas to move next off the volumes that are being removed. */
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { LogDirectory } from '@samsa/client'
 
@@ -9,11 +9,11 @@ export interface NextCopies {
   readonly copies: readonly (TopicPartition & { readonly path: string })[]
   /** The number of replicas still in the removed directories, including those being copied. */
   readonly left: number
-  /** The name of a partition that does not fit in any remaining directory. */
+  /** The name of a partition that does not fit in any remaining log directory. */
   readonly unplaceable: string | undefined
 }
 
-/** Assigns each replica to the directory with the most free space; ties go to the one with the fewest replicas. */
+/** Assigns each replica to the log directory with the most free space; ties go to the one with the fewest replicas. */
 export function nextCopies(
   directories: readonly LogDirectory[],
   leavingPaths: readonly string[],

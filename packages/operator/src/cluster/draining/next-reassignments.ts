@@ -1,6 +1,6 @@
 /**
- * Chooses the partitions to reassign next off the brokers that are being removed. Recomputed from the cluster's
- * state in every pass.
+ * Chooses the next partitions to move off the brokers that are being removed. Recomputed from the cluster's state
+ * in every reconciliation.
  */
 import { partitionNameOf } from '@samsa/base'
 import {
@@ -33,7 +33,7 @@ export type NextReassignments =
       readonly moves: readonly PartitionAssignment[]
       /** The number of partitions still on the removed brokers, including those being reassigned. */
       readonly left: number
-      /** The name of one such partition that has no leader. */
+      /** The name of one partition on the removed brokers that has no leader, if any. */
       readonly offline: string | undefined
     }
   | { readonly kind: 'refuse' | 'wait'; readonly message: string }
@@ -61,7 +61,8 @@ export function nextReassignments(view: ReassignmentView): NextReassignments {
       `${staying.length} broker(s) would remain. Keep more brokers, or lower its replication factor.`
     return { kind: 'refuse', message }
   }
-  // Wait for fenced target brokers: the others would get their share of the replicas, and their racks are unknown.
+  // Wait until no target broker is fenced. Otherwise the unfenced brokers would get too many replicas, and the
+  // racks of the fenced ones are unknown.
   const fenced = staying.filter((id) => unfenced.every(({ nodeId }) => nodeId !== id))
   if (fenced.length > 0) {
     return {

@@ -4,18 +4,15 @@ import { userConfigOf } from '../../model/user-config.ts'
 
 const FETCH_TIMEOUT_MS_DEFAULT = 2000
 
-/**
- * Returns the maximum lag of a metadata log replica. One that has not been caught up with the leader for this long
- * is lagging.
- */
+/** Returns how long a metadata log replica may stay behind the KRaft leader before it counts as lagging. */
 export function voterLagMsMaxOf({ spec }: ClusterPlan): number {
   const timeout = userConfigOf(spec.kafka).get('controller.quorum.fetch.timeout.ms')
   return Number(timeout) || FETCH_TIMEOUT_MS_DEFAULT
 }
 
 /**
- * Returns a test for whether a replica is caught up. Uses the leader's own timestamp as the current time, to avoid
- * clock skew.
+ * Returns a predicate for whether a metadata log replica is caught up. Uses the KRaft leader's own timestamp as the
+ * current time, to avoid clock skew.
  */
 export function caughtUpOf(
   { voters }: QuorumDescription,

@@ -8,13 +8,13 @@ import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
 import { nextVoterChange, type VoterStep } from './next-voter-change.ts'
 
 export interface VotersWait extends PassWait {
-  /** True if a voter was added or removed, which is the pass's one disruptive action. */
+  /** True if a KRaft voter was added or removed. The same reconciliation then takes no other disruptive action. */
   readonly hasActed?: boolean
 }
 
 /**
- * Adds or removes at most one voter. Returns undefined if the voters already match the plan or the quorum is
- * static.
+ * Adds or removes at most one KRaft voter. Returns undefined if the voters already match the desired controllers or
+ * the quorum is static.
  */
 export async function changeVoters(
   pass: ClusterPass,

@@ -1,5 +1,5 @@
 /**
- * Chooses the next voter to add or remove. Recomputed in every pass from the quorum leader's state.
+ * Chooses the next KRaft voter to add or remove. Recomputed in every reconciliation from the KRaft leader's state.
  *
  * 1. A voter whose node restarted with a new directory ID is removed first. The node is then added like a new one.
  * 2. A controller is added once its pod is ready and it has caught up.
@@ -16,7 +16,10 @@ export interface VotersView {
   readonly wanted: readonly number[]
   /** The IDs of the nodes that are ready and running as controllers. */
   readonly running: ReadonlySet<number>
-  /** Brokers kept because they host replicas. They remain voters meanwhile, because draining may never finish. */
+  /**
+   * Nodes that are being removed but still host replicas. They remain KRaft voters meanwhile, because moving the
+   * replicas may never finish.
+   */
   readonly occupied: ReadonlySet<number>
   readonly lagMsMax: number
 }
@@ -35,7 +38,7 @@ export function nextVoterChange(view: VotersView): VoterChange {
   const { quorum, wanted, running, occupied, lagMsMax } = view
   const { voters, observers, leaderId } = quorum
   const hasCaughtUp = caughtUpOf(quorum, lagMsMax)
-  // The leader keeps listing a node's previous directory IDs for a while. The entry that fetched last is the
+  // The KRaft leader keeps listing a node's previous directory IDs for a while. The entry that fetched last is the
   // current one.
   const presentOf = (id: number): QuorumReplica | undefined =>
     [...voters, ...observers]

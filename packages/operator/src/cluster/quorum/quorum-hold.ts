@@ -1,4 +1,4 @@
-/** Changes that the plan must hold back to keep the KRaft quorum safe. */
+/** Determines which node pool changes must be postponed to keep the KRaft quorum safe. */
 import type { QuorumDescription } from '@samsa/client'
 import type { ClusterInput, ClusterPlan } from '../../model/plan.ts'
 import { nodeIdIn, rememberedPools, rememberedVoters } from '../../model/remembered-pools.ts'
@@ -8,8 +8,8 @@ import type { ClusterPass } from '../cluster-pass.ts'
 import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
 
 /**
- * Keeps controllers that are still voters, and blocks new ones until the quorum is known to be dynamic. Returns an
- * empty object if nothing is held back.
+ * Postpones removing controllers that are still KRaft voters, and adding controllers until the quorum is known to
+ * be dynamic. Returns an empty object if nothing is postponed.
  */
 export async function quorumHoldOf(
   pass: ClusterPass,
@@ -33,8 +33,8 @@ export async function quorumHoldOf(
 }
 
 /**
- * Whether the leader's whole log is committed. DescribeQuorum reports the latest voter set even if it is
- * uncommitted, and a removed voter may be needed until it commits.
+ * Whether the KRaft leader's whole log is committed. DescribeQuorum reports the latest voter set even if it is
+ * uncommitted, and a removed voter may be needed until that set is committed.
  */
 function isCommitted({ voters, leaderId, highWatermark }: QuorumDescription): boolean {
   const leader = voters.find(({ replicaId }) => replicaId === leaderId)
@@ -57,7 +57,8 @@ export async function metadataObstaclesOf(
     if (before === undefined || !spec.roles.includes('controller')) return false
     return metadataVolumeOf(before).name !== metadataVolumeOf(spec.storage).name
   })
-  // Voters change one at a time, so the quorum passes through every size between these two.
+  // KRaft voters change one at a time, so the quorum has every size between its current and its desired size at
+  // some point.
   const sizes = [rememberedVoters(podSets, records).size, controllersOf(wanted).length]
   if (moved.length === 0 || Math.min(...sizes) > 2 || Math.max(...sizes) < 2) return new Map()
   const response = await queryCluster(readyNodesOf(pass, 'brokerRole'), isQuorumDynamic)

@@ -7,9 +7,9 @@ import { boundedList, warnWithEvent } from '../events.ts'
 import { claimsOfPod, isAnnotated, type RestartReason } from './roll-nodes.ts'
 
 /**
- * Blocks the restart of a pod whose claim was deleted (rule 11 in `next-restart.ts`), and returns the status
- * message. Kubernetes keeps a deleted claim while its pod exists, so after an accidental prune a rolling restart
- * would wipe one node after another.
+ * Blocks the restart of a pod whose PVC was deleted (rule 11 in `next-restart.ts`), and returns the status message.
+ * Kubernetes keeps a deleted PVC while its pod exists, so after an accidental prune a rolling restart would wipe
+ * one node after another.
  */
 export function claimLossOf(
   pod: Pod,
@@ -27,7 +27,7 @@ export function claimLossOf(
 }
 
 /**
- * Warns about deleted claims even if no restart is pending, because an eviction or a machine failure also ends the
+ * Warns about deleted PVCs even if no restart is pending, because an eviction or a machine failure also ends the
  * pod and loses the data.
  */
 export async function warnOfDeletedClaims(pass: ClusterPass): Promise<void> {
@@ -53,8 +53,8 @@ export async function warnOfDeletedClaims(pass: ClusterPass): Promise<void> {
 }
 
 /**
- * Whether a pod is running on its volumes. A pod created after its claim was deleted cannot start and has no data
- * to lose.
+ * Whether a pod is running on its volumes. A pod created after its PVC was deleted cannot start and has no data to
+ * lose.
  */
 function isUsingVolumes({ metadata, status }: Pod): boolean {
   const isLeaving =
@@ -63,8 +63,8 @@ function isUsingVolumes({ metadata, status }: Pod): boolean {
 }
 
 /**
- * Whether a pod's claim was deleted while in use. If its finalizer was removed, the claim disappears immediately
- * and the operator creates a new one that the pod does not use.
+ * Whether a pod's PVC was deleted while in use. If its finalizer was removed, the PVC disappears immediately and
+ * the operator creates a new one that the pod does not use.
  */
 function isDeletedUnder({ status }: Pod, claim: PersistentVolumeClaim | undefined): boolean {
   if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return true

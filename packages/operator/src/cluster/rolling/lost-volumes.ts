@@ -1,6 +1,6 @@
 /**
- * A broker keeps the partitions of a missing log directory offline until it is restarted with that directory
- * declared lost.
+ * After a log directory goes missing, a broker keeps its partitions offline until it is restarted with that
+ * directory declared lost.
  */
 import { configMapKind } from '../../kube/kinds.ts'
 import type { ClusterPlan } from '../../model/plan.ts'
@@ -11,9 +11,9 @@ import type { ClusterPass } from '../cluster-pass.ts'
 import { isAnnotated, observedNodesOf } from './roll-nodes.ts'
 
 /**
- * Returns the IDs of the brokers whose next start discards lost log directories. This applies from the pass that
- * sees the annotation until the new pod is ready, so a later loss is never discarded without consent. Ephemeral
- * storage is lost with every pod and needs no annotation.
+ * Returns the IDs of the brokers that will discard their lost log directories at their next start. The user
+ * consents with a pod annotation, and the consent ends once the new pod is ready, so that a later loss is never
+ * discarded by accident. Ephemeral storage is lost with every pod and needs no annotation.
  */
 export function brokersDiscardingLostVolumes(
   { inventory, kafka }: ClusterPass,

@@ -9,15 +9,17 @@ import { isAnnotated } from './roll-nodes.ts'
 const MANUAL = annotation.manualRollingUpdate
 
 /**
- * Moves the manual-rolling-update annotation from a pod set to its pods, where it disappears with each pod. No pod
- * restarts while the set still has it, so each restarts exactly once even if the operator crashes.
+ * Moves the manual-rolling-update annotation from a StrimziPodSet to its pods, where it disappears as each pod is
+ * replaced. No pod restarts while the set still has the annotation, so each restarts exactly once even if the
+ * operator crashes.
  */
 export async function propagateManualRoll(
   { context: { api }, inventory }: ClusterPass,
   plan: ClusterPlan,
   sets: readonly StrimziPodSet[],
 ): Promise<PassWait | undefined> {
-  // Ignore an annotation from a template, because the next pass would add it again.
+  // Ignore a manual-rolling-update annotation that comes from a template, because the next reconciliation would add
+  // it again.
   const isTemplated = ({ metadata }: StrimziPodSet): boolean => {
     const pool = plan.pools.find(({ name }) => name === metadata.labels?.[label.poolName])
     return isAnnotated(pool?.spec.template?.['podSet']?.metadata, MANUAL)

@@ -1,7 +1,7 @@
 /**
- * Chooses the next pod in a rolling restart. Recomputed from the current state in every pass.
+ * Chooses the next pod in a rolling restart. Recomputed from the current state in every reconciliation.
  *
- * 1. A node needs a restart if its pod differs from its pod set, an annotation requests one, or a claim awaits a
+ * 1. A node needs a restart if its pod differs from its StrimziPodSet, an annotation requests one, or a PVC awaits a
  *    resize.
  * 2. No pod restarts while another is being created or deleted.
  * 3. A node with no running process restarts immediately: it serves no clients, and the change may fix it.
@@ -18,7 +18,7 @@
  * 10. Volumes are deleted only if the cluster responds. Never those of the last in-sync replica, of the only voter
  *    (it would lead with empty metadata), or of one of two voters in a dynamic quorum (it could not be added back). A
  *    single-node cluster is exempt.
- * 11. A pod whose claim was deleted restarts only if its annotation requests empty volumes (`claim-loss.ts`).
+ * 11. A pod whose PVC was deleted restarts only if its annotation requests empty volumes (`claim-loss.ts`).
  * 12. A partition without a leader blocks no restart, with two exceptions. If all its replicas are back, the
  *    controller gets a minute to elect a leader. And a replica that may still be elected is never deleted.
  */
@@ -39,16 +39,16 @@ export interface RollView {
   readonly nodes: readonly RollNode[]
   /** The cluster's health; undefined until it has been queried. */
   readonly health: Result<ClusterHealth, QueryFailure> | undefined
-  /** `controller.quorum.fetch.timeout.ms`. */
+  /** How long a KRaft voter may be behind before it counts as lagging (`controller.quorum.fetch.timeout.ms`). */
   readonly voterLagMsMax: number
   /** A broker has become ready within the last minute. */
   readonly hasRecentStart?: boolean
 }
 
 export type RollStep =
-  /** No restart is needed, or the pods' own status explains the wait. */
+  /** No restart is needed, or the pods' status already explains why the rolling restart has to wait. */
   | { readonly kind: 'none' }
-  /** The caller must fetch the cluster's health and call again. */
+  /** No decision yet: the caller must fetch the cluster's health and call `nextRestart` again. */
   | { readonly kind: 'ask' }
   | { readonly kind: 'restart'; readonly node: RollNode }
   | { readonly kind: 'wait'; readonly message: string }
@@ -76,7 +76,10 @@ export function nextRestart(view: RollView): RollStep {
   return free ? { kind: 'restart', node: free } : waitOf(candidates[0]!, obstacles[0]!)
 }
 
-/** Whether the decision needs the cluster's health. If rule 5 alone decides, the query is skipped. */
+/**
+ * Whether choosing the next pod to restart needs the cluster's health. The query is skipped if an unready node
+ * blocks the restart anyway (rule 5).
+ */
 function mayNeedHealth(nodes: readonly RollNode[], due: readonly RollNode[]): boolean {
   return nodes.every(isReady) || hasOnlyControllers(nodes) || due.some(hasOldCertificates)
 }

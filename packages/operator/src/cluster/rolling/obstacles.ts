@@ -8,7 +8,10 @@ import type { ClusterHealth } from '../health.ts'
 import { caughtUpOf } from '../quorum/caught-up.ts'
 import type { RollNode } from './roll-nodes.ts'
 
-/** Checks that the quorum keeps a majority. A voter that has not been caught up for `lagMsMax` is lagging. */
+/**
+ * Checks that the KRaft quorum keeps a majority while the node restarts. A voter that has been behind for
+ * `lagMsMax` does not count.
+ */
 export function quorumObstacle(
   node: RollNode,
   { quorum }: ClusterHealth,
@@ -19,14 +22,18 @@ export function quorumObstacle(
   const hasCaughtUp = caughtUpOf(quorum, lagMsMax)
   const others = voters.filter(({ replicaId }) => replicaId !== node.id)
   const behind = others.filter((voter) => !hasCaughtUp(voter))
-  // A quorum of one or two loses its majority in any restart, so only require all other voters to be caught up.
+  // A KRaft quorum of one or two loses its majority in any restart, so require only that all other voters are
+  // caught up.
   const needed = Math.min(Math.floor(voters.length / 2) + 1, others.length)
   if (others.length - behind.length >= needed) return undefined
   const ids = behind.map(({ replicaId }) => replicaId).join(', ')
   return `the quorum would lose its majority, because these voters have not caught up: ${ids}`
 }
 
-/** Checks a quorum of one or two, in which every voter is needed to elect a leader or change the voters. */
+/**
+ * Returns why a node cannot restart in a KRaft quorum of one or two, where every voter is needed to elect a leader
+ * or change the voters.
+ */
 export function smallQuorumObstacle(
   node: RollNode,
   nodes: readonly RollNode[],
@@ -73,7 +80,8 @@ function candidateObstacle(
   const offline = partitions.find(({ leaderId, replicas, offlineReplicas }) => {
     if (leaderId >= 0 || replicas.length === 1 || !replicas.includes(id)) return false
     const isLost = unfenced.has(id) && offlineReplicas.includes(id)
-    // If no replica is online, no election could end this wait.
+    // Block the restart only if some replica is online. Otherwise no leader could be elected, and the wait would
+    // never end.
     return !isLost && replicas.some((one) => unfenced.has(one) && !offlineReplicas.includes(one))
   })
   return (
@@ -83,7 +91,10 @@ function candidateObstacle(
   )
 }
 
-/** The controller waits for all replicas, so a restart just before the election would keep the partition offline. */
+/**
+ * Blocks the restart while one of the broker's partitions is about to get a leader. The controller waits for all
+ * replicas before that election, so a restart would keep the partition offline.
+ */
 export function electionObstacle(
   { id }: RollNode,
   { partitions, unfenced }: ClusterHealth,

@@ -15,7 +15,7 @@ const NOTES: Readonly<Record<RestartReason, string>> = {
   FileSystemResizeNeeded: 'a file system needs to be resized',
 }
 
-/** Deletes a pod so that its pod set recreates it. Returns a sentence for the status. */
+/** Deletes a pod so that its StrimziPodSet recreates it. Returns a sentence for the status. */
 export async function restartPod(
   pass: ClusterPass,
   pod: Pod,
@@ -32,8 +32,8 @@ export async function restartPod(
     note,
   })
   if (reason === 'DeletePodAndPvc') {
-    // Delete the claims first, because the annotation disappears with the pod. Kubernetes keeps them until then and
-    // starts no new pod on them.
+    // Delete the PVCs before the pod, because the annotation that requests this disappears with the pod. Kubernetes
+    // keeps the PVCs until the pod is gone, and starts no new pod on them.
     for (const claim of claimsOfPod(pod, pass.inventory.observed(claimKind))) {
       await api.delete(claimKind, claim.metadata)
     }

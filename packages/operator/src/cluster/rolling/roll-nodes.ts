@@ -1,4 +1,4 @@
-/** Derives each node's rolling restart state from its pod, pod set and claims. */
+/** Derives each node's rolling restart state from its pod, StrimziPodSet and PVCs. */
 import { claimKind, podKind } from '../../kube/kinds.ts'
 import { isPodReady, type PersistentVolumeClaim, type Pod } from '../../kube/objects.ts'
 import { nodeIdOf } from '../../model/remembered-pools.ts'
@@ -7,7 +7,7 @@ import { annotation, label } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
 import type { Inventory } from '../inventory.ts'
 
-/** The reasons of restart Events. All but the first two are Strimzi's. */
+/** The `reason` values of the Events that report a pod restart. All but the first two are also used by Strimzi. */
 export type RestartReason =
   | 'DeletePodAndPvc'
   | 'GiveUpLostVolumes'
@@ -37,7 +37,7 @@ export interface RollNode {
 }
 
 export interface RollObjects {
-  /** The desired pods, as listed in the pod sets. */
+  /** The desired pods, as listed in the StrimziPodSets. */
   readonly listed: readonly Pod[]
   readonly pods: readonly Pod[]
   readonly claims: readonly PersistentVolumeClaim[]
@@ -99,7 +99,7 @@ function reasonsOf(
   listed: Pod,
   claims: readonly PersistentVolumeClaim[],
 ): RestartReason[] {
-  // Ignore an annotation from a template: every new pod would have it and restart forever.
+  // Ignore a restart annotation that comes from the pod template: every new pod would have it and restart forever.
   const isRequested = (name: string): boolean =>
     isAnnotated(pod.metadata, name) && !isAnnotated(listed.metadata, name)
   const differs = (name: string): boolean =>
@@ -119,7 +119,7 @@ function reasonsOf(
 }
 
 /**
- * Whether a claim needs a pod restart to finish resizing. The condition can outlast the restart, so compare
+ * Whether a PVC needs a pod restart to finish resizing. The condition can outlast the restart, so compare
  * timestamps.
  */
 function awaitsRestart({ status }: PersistentVolumeClaim, { metadata }: Pod): boolean {

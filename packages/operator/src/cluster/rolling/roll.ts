@@ -21,7 +21,7 @@ import { returnObstacle, youngestBrokers } from './obstacles.ts'
 import { restartPod } from './restart-pod.ts'
 import { observedNodesOf, type RollNode } from './roll-nodes.ts'
 
-/** How long a restart waits for a pending leader election (rule 12 in `next-restart.ts`). */
+/** How long a rolling restart waits for a pending partition leader election (rule 12 in `next-restart.ts`). */
 const RECOVERY_WAIT_MS = 60_000
 
 export interface RollWait extends PassWait {
@@ -30,8 +30,8 @@ export interface RollWait extends PassWait {
 }
 
 /**
- * Restarts at most one pod. Returns undefined if no restart is needed, or if the pods' own status explains the
- * wait.
+ * Advances the rolling restart by at most one pod. Returns undefined if no restart is needed, or if the pods'
+ * status already explains why it has to wait.
  */
 export async function advanceRoll(
   pass: ClusterPass,
@@ -125,8 +125,8 @@ function withRecovery(
 }
 
 /**
- * Orders the brokers to query: ready ones first, most recently restarted first, because its metadata must include
- * its own restart.
+ * Sorts the brokers in the order in which to query them: ready ones first, starting with the most recently
+ * restarted, because only that broker's metadata is certain to reflect its restart.
  */
 function brokersToQuery(nodes: readonly RollNode[]): RollNode[] {
   const brokers = nodes.filter(({ isBroker }) => isBroker)
@@ -140,8 +140,8 @@ function brokersToQuery(nodes: readonly RollNode[]): RollNode[] {
 }
 
 /**
- * Whether any pod changed during the health query. That can take seconds, in which another pod may have been
- * evicted or crashed.
+ * Whether any pod changed while the cluster's health was queried. The query can take seconds, during which a pod
+ * may have been evicted or crashed.
  */
 async function havePodsChanged(
   { context }: ClusterPass,
