@@ -12,7 +12,10 @@ export interface LoneNodeOptions {
   readonly overrides?: readonly string[]
 }
 
-/** For development and tests: kafkajs and kafka-go do not retry the first Metadata response for a new topic. */
+/**
+ * Makes a Metadata response wait for auto-created topics, for development and tests. kafkajs and kafka-go do not
+ * retry if the first response for a new topic is an error.
+ */
 export const WAIT_FOR_AUTO_CREATED_TOPICS = 'samsa.auto.create.topics.wait.ms=3000'
 
 /** The `server.properties` of a single-node cluster. */

@@ -44,7 +44,7 @@ const facts = readFileSync(new URL('support/apache-keys.jsonl', import.meta.url)
   .split('\n')
   .map((line) => JSON.parse(line) as Fact)
 
-/** Samsa's listeners cannot change at runtime. */
+/** Keys that are dynamic in Apache Kafka but read-only in Samsa, whose listeners cannot change at runtime. */
 const fixedHere: readonly string[] = ['listeners', 'listener.security.protocol.map']
 
 function expectDefined(keys: Keys, theirs: readonly Definition[]): void {

@@ -13,14 +13,14 @@ export interface SaslClient {
 export interface SaslLogin {
   /** The mechanism name used in SaslHandshake. */
   readonly mechanism: string
-  /** Absent if the server takes the user name from a token. */
+  /** The user name; absent if the server takes it from a token. */
   readonly username?: string
   begin(): SaslClient
 }
 
 /** TLS and SASL settings for outgoing connections. Both are absent for PLAINTEXT. */
 export interface ClientSecurity {
-  /** Called for each connection, so that renewed certificates are used. */
+  /** Returns the TLS settings. Called for each connection, so that renewed certificates are used. */
   readonly tls?: (() => TlsSettings) | undefined
   readonly login?: SaslLogin | undefined
   /** Called when a SASL login or TLS handshake fails, with a message that says where and why. */

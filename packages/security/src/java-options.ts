@@ -25,7 +25,7 @@ export function javaSystemProperties(environment: Environment): ReadonlyMap<stri
   for (const variable of OPTION_VARIABLES) {
     for (const [word] of (environment[variable] ?? '').matchAll(/(?:"[^"]*"|'[^']*'|\S)+/g)) {
       const option = word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2')
-      // Accept `==`, which makes Java ignore the files in its own security settings.
+      // Also accept `-Dname==value`, which makes Java ignore the files listed in its own security settings.
       const [, name, value] = /^-D([^=]+)==?(.+)$/s.exec(option) ?? []
       if (name !== undefined && value !== undefined) found.set(name, { variable, value })
     }

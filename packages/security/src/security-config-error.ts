@@ -6,7 +6,7 @@ export class SecurityConfigError extends BrokerError {
   readonly code = 'SECURITY_CONFIG_INVALID'
   readonly key: string
 
-  /** `problem` says what is wrong and what to do. */
+  /** Creates an error for the config `key`. `problem` says what is wrong and how to fix it. */
   constructor(key: string, problem: string, options?: ErrorOptions) {
     super(`${key}: ${problem}`, options)
     this.key = key

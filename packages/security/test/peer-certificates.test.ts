@@ -111,7 +111,8 @@ describe.for(['client', 'server'] as const)("a %s's certificate", (role) => {
   const permitted = sequence(der(tags.explicit, sequence(dnsName('example.com'))))
   const expiredTwin = ca('root', { isExpired: true })
 
-  // OpenSSL rejects all of these because two CAs share a name, so the fallback path search decides.
+  // OpenSSL rejects all of these certificates because two CAs share a name, so Samsa's own certification path
+  // search decides.
   test.for([
     ['of a third CA with that name', leaf(ca('root'))],
     ['that has expired', certificate('peer', { by: twin, isExpired: true })],

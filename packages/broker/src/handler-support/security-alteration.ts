@@ -7,8 +7,9 @@ const TLS_KEY = /^(listener\.name\.[^.]+\.)?ssl\./
 const SASL_KEY = /(^|\.)sasl\./
 
 /**
- * If a request alters this node's TLS or SASL settings, returns a function that loads the files they refer to and
- * returns the resources, with an error set if the node cannot use them. Returns undefined for other requests.
+ * If a request alters this node's TLS or SASL settings, returns a function that validates them; otherwise
+ * undefined. The function loads the files that the settings refer to, and returns the request's resources with an
+ * error set if the node cannot use the settings.
  */
 export function securityValidation(
   { certificates, config: { startup }, metadata, nodeId, sasl }: SharedServices,

@@ -69,7 +69,8 @@ function decide<
   const local = alterConfigsErrorResponse({ ...input, resources }, ErrorCode.REQUEST_TIMED_OUT)
   const isUndecided = (index: number): boolean => resources[index]!.outcome === undefined
   const undecided = request.resources.filter((_, index) => isUndecided(index))
-  // If no resource was handled locally, the whole request was already forwarded and timed out.
+  // If none of the resources was handled locally, the dispatcher has already forwarded the whole request and it
+  // timed out, so do not send it again.
   if (undecided.length === 0 || (wasForwardable && undecided.length === resources.length))
     return respondWith(local)
   const effect = new Completion<void>()

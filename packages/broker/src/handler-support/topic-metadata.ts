@@ -13,9 +13,15 @@ import type { ListenerView } from './listener-view.ts'
 
 /** Version-dependent behavior of the Metadata response. */
 export interface MetadataFlavor {
-  /** v0: replicas on offline brokers are omitted, and the partition gets REPLICA_NOT_AVAILABLE. */
+  /**
+   * Whether replicas on offline brokers are omitted and their partition gets REPLICA_NOT_AVAILABLE, as in Metadata
+   * v0.
+   */
   readonly hidesUnavailable: boolean
-  /** v6+: LISTENER_NOT_FOUND if the leader lacks the listener. Older versions get LEADER_NOT_AVAILABLE. */
+  /**
+   * Whether a partition whose leader lacks the client's listener gets LISTENER_NOT_FOUND (v6+) instead of
+   * LEADER_NOT_AVAILABLE.
+   */
   readonly namesMissingListener: boolean
 }
 

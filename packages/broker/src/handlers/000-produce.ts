@@ -25,7 +25,7 @@ import {
   type TopicResource,
 } from '@samsa/replica'
 
-/** First version that identifies topics by id (KIP-516). */
+/** First Produce version that identifies topics by ID (KIP-516). */
 const TOPIC_ID_VERSION = 13
 /** Client id of Apache Kafka's own tools that write to internal topics. */
 const ADMIN_CLIENT_ID = '__admin_client'
@@ -186,6 +186,6 @@ function errorResponse(
   return produceResponse({ responses })
 }
 
-/** Shared by all responses and never modified. */
+/** Empty field values that all Produce responses share. They are never modified. */
 const { currentLeader: NO_LEADER } = produceResponseTopicPartition()
 const NO_RECORD_ERRORS: ProduceResponseTopicPartition['recordErrors'] = []

@@ -31,7 +31,7 @@ const CONSUMER = -1
 /** Kafka's debugging replica id: any replica responds to it, not only the leader. */
 const DEBUGGER = -2
 const NOT_AVAILABLE_VERSION = 5
-/** First version whose response includes the offset's leader epoch (KIP-320). */
+/** First ListOffsets version whose response includes the offset's leader epoch (KIP-320). */
 const LEADER_EPOCH_VERSION = 4
 
 /**

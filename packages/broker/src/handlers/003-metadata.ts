@@ -23,7 +23,7 @@ import { topicMetadata } from '../handler-support/topic-metadata.ts'
 import type { TopicImage } from '@samsa/metadata'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
-/** First version whose requests may name topics by id. */
+/** First Metadata version whose requests may name topics by ID. */
 const IDS_SINCE = 12
 
 /**

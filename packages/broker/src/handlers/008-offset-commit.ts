@@ -13,7 +13,7 @@ import { mapAdmission, commitErrorResponse } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 
-/** First version that identifies topics by id (KIP-516). */
+/** First OffsetCommit version that identifies topics by ID (KIP-516). */
 const TOPIC_ID_VERSION = 10
 
 /**
@@ -87,7 +87,7 @@ function merged(
   rejected: readonly OffsetCommitResponseTopic[],
   response: OffsetCommitResponse,
 ): OffsetCommitResponse {
-  // An unknown topic has either an id or a name.
+  // Group by both topic ID and name, because an unknown topic has only one of them.
   const byTopic = Map.groupBy(
     [...rejected, ...response.topics],
     ({ name, topicId }) => `${topicId} ${name}`,

@@ -22,11 +22,11 @@ import {
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 
-/** First version with a group-level error code. */
+/** First OffsetFetch version with a group-level error code. */
 const GROUP_ERROR_VERSION = 2
-/** First version that accepts several groups in one request (KIP-709). */
+/** First OffsetFetch version that accepts several groups in one request (KIP-709). */
 const GROUPS_VERSION = 8
-/** First version that identifies topics by id (KIP-516). */
+/** First OffsetFetch version that identifies topics by ID (KIP-516). */
 const TOPIC_ID_VERSION = 10
 
 /**

@@ -15,7 +15,7 @@ import { INVALID_REQUEST_MESSAGE } from '@samsa/metadata'
 import { ListenerView } from '../handler-support/listener-view.ts'
 import { CLUSTER, groupResource } from '../security/authorizer.ts'
 
-/** First version that accepts several keys in one request (KIP-699). */
+/** First FindCoordinator version that accepts several keys in one request (KIP-699). */
 const KEYS_VERSION = 4
 const GROUP = 0
 const TRANSACTION = 1

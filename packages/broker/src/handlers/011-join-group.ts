@@ -10,7 +10,7 @@ import { groupClientOf } from '../handler-support/group-client.ts'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
-/** First version in which a missing protocol name is null instead of the empty string. */
+/** First JoinGroup version in which a missing protocol name is null instead of the empty string. */
 const NULL_PROTOCOL_VERSION = 7
 
 /**

@@ -11,7 +11,7 @@ import { mapAdmission } from '@samsa/coordinator'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
-/** First version that accepts several members in one request (KIP-345). */
+/** First LeaveGroup version that accepts several members in one request (KIP-345). */
 const MEMBERS_VERSION = 3
 
 /**

@@ -9,12 +9,12 @@ import { syncErrorResponse } from '@samsa/coordinator'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
-/** First version in which members send the protocol type and name (KIP-559). */
+/** First SyncGroup version in which members send the protocol type and name (KIP-559). */
 const PROTOCOL_VERSION = 5
 
 /**
- * SyncGroup, v0-5. The request is parked until the leader's assignments are stored. If storing fails, all waiting
- * members get the error and the group rebalances.
+ * SyncGroup, v0-5. The request is parked until the group leader's assignments are stored. If storing fails, all
+ * waiting members get the error and the group rebalances.
  */
 export const syncGroupHandler: NodeHandler<SyncGroupRequest, SyncGroupResponse> = {
   api: syncGroupApi,

@@ -12,7 +12,7 @@ import { type TopicAccessError, deleteTopics, type TopicReference } from '@samsa
 import type { SharedContext, SharedHandler } from './services.ts'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
-/** First version that names topics in `topics`, by name or by id (KIP-516). */
+/** First DeleteTopics version with the `topics` field, which identifies topics by name or by ID (KIP-516). */
 const REFERENCES_SINCE = 6
 
 /**

@@ -64,7 +64,7 @@ export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecor
   },
 }
 
-/** Builds an admission whose effect completes together with the response. */
+/** Wraps a response so that the connection's next request waits until this response is ready. */
 function admission(
   response: DeleteRecordsResponse | Completion<DeleteRecordsResponse>,
 ): ReturnType<(typeof deleteRecordsHandler)['admit']> {

@@ -17,7 +17,7 @@ import { isCordoned } from '@samsa/metadata'
 import { ResponseCollector } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
 
-/** First version whose response includes the volume's size (KIP-827). */
+/** First DescribeLogDirs version whose response includes the volume's size (KIP-827). */
 const VOLUME_VERSION = 4
 /** Offset lag reported for a log that is on disk but is not an active replica on this node. */
 const UNKNOWN_LAG = -1
@@ -121,7 +121,7 @@ async function addTruncations(
   { services }: NodeContext,
 ): Promise<void> {
   const truncations = await services.recovery.truncated.list()
-  // A truncation whose records were not saved to a file is listed under the first directory.
+  // A log truncation whose removed records were not saved to a file is listed under the first log directory.
   const byDirectory = Map.groupBy(truncations, ({ path }) =>
     path === '' ? response.results[0]!.logDir : path.slice(0, path.lastIndexOf('/')),
   )

@@ -10,7 +10,7 @@ import { electLeaders, electLeadersErrorResponse } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
-/** First version with a top-level error code. Version 0 also supports only preferred leader elections. */
+/** First ElectLeaders version with a top-level error code. Version 0 also supports only preferred leader elections. */
 const REQUEST_ERROR_VERSION = 1
 
 /** ElectLeaders, v0-2 (KIP-183, KIP-460). The controller handles each partition separately. */

@@ -16,7 +16,7 @@ import type { SharedContext, SharedHandler } from './services.ts'
 import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 import { hasForwardingTimedOut } from '../handler-support/remote-controller.ts'
 
-/** First version that includes the voters' directory ids and addresses (KIP-853). */
+/** First DescribeQuorum version that includes the voters' directory IDs and addresses (KIP-853). */
 const DIRECTORY_VERSION = 2
 
 /**
@@ -41,7 +41,7 @@ export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, Describ
     }
     if (!isMetadataLog(request)) return respondWith(unknownPartitionResponse(request))
     const { quorum } = context.services
-    // Only the leader knows the replicas' progress. The error makes the client retry with the leader.
+    // Only the KRaft leader knows the replicas' progress. The error makes the client retry with that node.
     if (quorum.leaderAndEpoch().leaderId !== quorum.nodeId) return respondWith(notLeaderResponse())
     const partitions = [quorumOf(context)]
     return respondWith(

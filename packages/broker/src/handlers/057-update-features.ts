@@ -9,7 +9,7 @@ import { updateFeatures } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 import { checkClusterAccess } from '../handler-support/authorized-operations.ts'
 
-/** Last version whose response has per-feature results. Later versions have only a top-level error. */
+/** Last UpdateFeatures version whose response has per-feature results. Later versions have only a top-level error. */
 const FEATURES_VERSION_MAX = 1
 
 /** UpdateFeatures, v0-2 (KIP-584). Handled by the controller. Either all features change or none does. */

@@ -45,11 +45,11 @@ export interface ControllerServices {
    */
   advertised(listenerName: string, local: Address): Address
   readonly metadata: MetadataReader
-  /** Undefined if delegation tokens are disabled. */
+  /** Issues delegation tokens; undefined if they are disabled. */
   readonly tokens: TokenIssuer | undefined
-  /** Absent if the node has no TLS listener. */
+  /** Validates changes to the TLS configs; absent if the node has no TLS listener. */
   readonly certificates?: Pick<NodeCertificates, 'validateConfig'> | undefined
-  /** Undefined on a node without SASL. */
+  /** Validates changes to the SASL configs; undefined on a node without SASL. */
   readonly sasl?: Pick<NodeSasl, 'validateConfig'> | undefined
   readonly controller: Controller
   readonly quorum: Pick<
@@ -73,7 +73,7 @@ export interface ControllerServices {
 /** Services available to handlers on broker listeners. */
 export interface NodeServices extends Omit<ControllerServices, 'innerRequests' | 'missingBrokers'> {
   readonly replicas: ReplicaManager
-  /** For admin APIs only. Reads and writes of a partition go through `replicas`. */
+  /** The log manager, for admin APIs only. Partition reads and writes go through the replica manager. */
   readonly logs: Pick<LogManager, 'all' | 'directories' | 'futures' | 'move' | 'volumeOf'>
   readonly recovery: {
     readonly incomplete: Pick<IncompleteReplicas, 'has'>

@@ -8,7 +8,7 @@ import {
 } from './http-message.ts'
 import { mayBeRequest, parseRequestHead } from './request-head.ts'
 
-/** Size and time limits of one HTTP connection. */
+/** Size and time limits for one HTTP connection. */
 export interface HttpLimits {
   /** Limit on the request line and headers together. */
   readonly headBytesMax: number
@@ -16,14 +16,14 @@ export interface HttpLimits {
   readonly headMsMax: number
   /** Time limit from the end of a request's headers to the last byte of its response. */
   readonly responseMsMax: number
-  /** Time limit between two requests. */
+  /** How long a connection may stay idle between two requests. */
   readonly idleMsMax: number
 }
 
 export interface HttpConnectionHost {
   readonly clock: Clock
   readonly limits: HttpLimits
-  /** Handles a request. An exception is a bug and results in status 500. */
+  /** Returns the response to an HTTP request. An exception is a bug and results in status 500. */
   handle(request: HttpRequest): HttpResponse | Promise<HttpResponse>
   failed(error: Error): void
   closed(connection: HttpConnection): void

@@ -23,8 +23,8 @@ export const defaultHttpLimits: HttpLimits & HttpServerLimits = {
 }
 
 /**
- * A minimal HTTP/1.1 server for metrics and health probes, GET and HEAD only, on top of the Net door
- * (docs/adr/0016-http.md). At the connection limit, an idle connection is closed to accept a new one.
+ * A minimal HTTP/1.1 server for metrics and health probes (docs/adr/0016-http.md). It supports only GET and HEAD,
+ * and uses the `Net` interface for I/O. At the connection limit, an idle connection is closed to accept a new one.
  */
 export class HttpServer {
   readonly #options: HttpServerOptions
@@ -55,7 +55,7 @@ export class HttpServer {
     return this.#listener?.address
   }
 
-  /** Rejects with `NetError`. */
+  /** Starts listening. Rejects with `NetError`. */
   async listen(at: Address): Promise<void> {
     const options = { ...at, backlog: this.#connectionsMax }
     this.#listener = await this.#options.net.listen(options, (socket) => this.#accept(socket))

@@ -10,7 +10,7 @@ export interface HealthFacts {
   readonly isFenced: boolean
   /** Paths of the offline log directories. */
   readonly offlineDirectories: readonly string[]
-  /** Undefined until the metadata log is open. */
+  /** The cluster's state; undefined until the metadata log is open. */
   readonly cluster: ClusterHealthFacts | undefined
 }
 

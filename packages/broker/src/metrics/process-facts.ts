@@ -8,7 +8,7 @@ export interface HeapSpace {
 
 /** Garbage collections of one kind since the first scrape. */
 export interface Collections {
-  /** `major`, `minor`, `incremental` or `weakcb`, as Node's own metrics call them. */
+  /** The kind of garbage collection, named as in Node's own metrics: `major`, `minor`, `incremental` or `weakcb`. */
   readonly kind: string
   readonly count: number
   readonly seconds: number

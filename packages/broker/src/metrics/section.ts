@@ -4,7 +4,7 @@ import type { Scrape } from './scrape.ts'
 /** A Prometheus metric family: all samples with one name. */
 export interface MetricFamily<Row> {
   readonly name: string
-  /** Counters never decrease while the node runs. */
+  /** The Prometheus metric type. Counters never decrease while the node runs. */
   readonly type: 'counter' | 'gauge'
   /** One-sentence description, used for `# HELP` and in docs/metrics.md. */
   readonly help: string
@@ -14,7 +14,10 @@ export interface MetricFamily<Row> {
 
 export interface SectionOptions<Row> {
   readonly labels: readonly string[]
-  /** The objects to sample, one sample per family each. Empty if the node does not run this component. */
+  /**
+   * Returns the objects to report, such as partitions. Each gives one sample per metric family. Empty if the node
+   * does not run this component.
+   */
   rows(scrape: Scrape): Iterable<Row>
   /** A row's label values. Empty values are omitted, since Prometheus treats them as absent. */
   labelsOf?(row: Row): readonly string[]

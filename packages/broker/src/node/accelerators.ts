@@ -13,9 +13,12 @@ import {
  * correctness.
  */
 export interface NodeAccelerators {
-  /** CRC-32C of the optional dependency `@node-rs/crc32`. */
+  /** The CRC-32C function from the optional dependency `@node-rs/crc32`. */
   readonly nativeCrc32c: NativeCrc32c | undefined
-  /** The module of the dependency `lz4-wasm`; without it lz4 frames hold stored blocks. */
+  /**
+   * The module from the optional dependency `lz4-wasm`. Without it, lz4 frames are written with uncompressed
+   * blocks.
+   */
   readonly lz4WasmBytes: Uint8Array | undefined
   /** Whether native zlib contexts may be reused on this Node.js version (docs/adr/0001-compression.md). */
   readonly reuseContexts: boolean
@@ -91,7 +94,7 @@ export function loadSystemCalls(): SystemCalls | undefined {
   })
 }
 
-/** POLLERR of a pipe, POLLHUP of a socket or terminal. */
+/** The poll events that signal a closed reader: POLLERR for a pipe, POLLHUP for a socket or terminal. */
 const READER_CLOSED = 8 | 16
 
 /**

@@ -30,7 +30,7 @@ export interface BrokerPartOptions {
 
 /** Longest time a forwarded client request waits for the controller. */
 const FORWARDING_MS_MAX = 30_000
-/** Timeout of AlterPartition requests. The retry is built from the partitions' current state. */
+/** Timeout for AlterPartition requests. The retry is built from the partitions' current state. */
 const PARTITIONS_MS_MAX = 5000
 
 /** The broker role of a node: its logs, its client-facing services, and its registration with the controller. */
@@ -117,7 +117,8 @@ export class BrokerPart {
     followCordoned(nodeConfig, logs, () => this.#lifecycle.heartbeatNow())
     // Send a heartbeat to a new active controller immediately.
     metadata.leaders.onChange(() => this.#lifecycle.heartbeatNow())
-    // Reconnect at once: the controller starts checking a broker that has had no connection for 100 ms.
+    // Reconnect at once, because the controller starts checking whether a broker is dead once it has had no
+    // heartbeat connection for 100 ms.
     this.#heartbeats.onDisconnected = () => this.#lifecycle.heartbeatNow()
     watched.stage = 'opening partitions'
     metadata.reader.subscribe(this.#recovery.incomplete)

@@ -37,7 +37,7 @@ function formattedIds(directory: string): readonly number[] {
       .filter((name) => /^node-\d+$/.test(name) && isFormatted(join(directory, name)))
       .map((name) => Number(name.slice('node-'.length)))
   } catch {
-    // Formatting later creates the directory or reports the error.
+    // If the directory cannot be listed, formatting will later create it or report the error.
     return []
   }
 }

@@ -19,7 +19,10 @@ export class ControllerServing implements LocalController {
   readonly #inner: InnerRequests<ControllerServices>
   readonly #self: InnerConnection
 
-  /** `replicas` refers to this node's replica manager once the broker role has started. */
+  /**
+   * Creates the controller role. `replicas` delegates to this node's replica manager once the broker role has
+   * started.
+   */
   constructor(parts: NodeParts, replicas: Pick<ReplicaManager, 'whenOpened'>) {
     const { config, intercept, metadata, quotas, requests } = parts
     const { apiVersions, table } = servedBy(controllerHandlers, parts)

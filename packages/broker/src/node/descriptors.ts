@@ -21,8 +21,9 @@ export interface DescriptorShares {
 }
 
 /**
- * Splits the file descriptor limit between logs and connections. Connections must not exhaust it, because a segment
- * that cannot be opened takes its log directory offline. `filesWanted` is `samsa.open.files.max`.
+ * Splits the file descriptor limit between logs and connections. Connections must not exhaust it, because a Produce
+ * or Fetch that cannot open a segment gets KAFKA_STORAGE_ERROR until a descriptor is free. `filesWanted` is
+ * `samsa.open.files.max`.
  */
 export function shareDescriptors(descriptors: number, filesWanted: number): DescriptorShares {
   const openFilesMax = Math.min(filesWanted, Math.floor(descriptors * FILES_SHARE))

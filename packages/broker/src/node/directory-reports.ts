@@ -35,8 +35,8 @@ export class DirectoryReports {
   /** Directories that have gone offline since startup. Every heartbeat lists them. */
   readonly #lost: Set<Uuid>
   /**
-   * Offline directories not yet reported. Pending assignments go first, so replicas already moved off them stay
-   * online.
+   * Offline log directories not yet reported to the controller. Pending directory assignments are sent first, so
+   * that replicas that have already moved to another directory stay online.
    */
   #lostNow: Uuid[]
   /** The latest assignment of each partition, kept until the controller acknowledges it. */
@@ -89,8 +89,8 @@ export class DirectoryReports {
   }
 
   /**
-   * Requests a move's assignment, and returns true once the controller has committed it. The metadata image is not
-   * consulted, because it may lag.
+   * Asks the controller to assign a moving replica to its target log directory, and returns true once the
+   * controller has committed that. The metadata image is not consulted, because it may lag.
    */
   assignMove(log: PartitionLog, directoryId: Uuid): boolean {
     const key = keyOf(log)
@@ -101,7 +101,10 @@ export class DirectoryReports {
     return !this.#assignments.has(key)
   }
 
-  /** Reverts the assignment of a move that did not complete. */
+  /**
+   * Ends a replica's move between log directories. If the move did not complete, assigns the replica back to its
+   * current directory.
+   */
   moveEnded(log: PartitionLog): void {
     const target = this.#moves.get(keyOf(log))
     this.#moves.delete(keyOf(log))

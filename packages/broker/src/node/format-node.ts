@@ -17,12 +17,12 @@ export interface FormatNodeOptions extends Pick<FormatOptions, 'scramUsers'> {
   readonly config: StaticConfig
   readonly doors: Pick<Doors, 'disk' | 'clock' | 'random'>
   readonly tools: BatchTools
-  /** Defaults to a random id. */
+  /** The cluster ID. Defaults to a random one. */
   readonly clusterId?: string | undefined
   readonly ignoresFormatted?: boolean
   /** The initial voters. By default they are inferred from the configuration; see `initialVotersOf`. */
   readonly initialQuorum?: InitialQuorum | undefined
-  /** Defaults to the newest version that this release supports. */
+  /** The initial `metadata.version`. Defaults to the newest that this release supports. */
   readonly metadataVersion?: number | undefined
   /** Feature levels that override the defaults of the `metadata.version`. */
   readonly features?: ReadonlyMap<string, number>
@@ -30,7 +30,7 @@ export interface FormatNodeOptions extends Pick<FormatOptions, 'scramUsers'> {
   readonly prepare?: ((paths: readonly string[]) => Promise<void>) | undefined
 }
 
-/** Formats the directories named in a configuration, using the given doors. */
+/** Formats the log directories named in a configuration, using the given I/O interfaces. */
 export async function formatNode(options: FormatNodeOptions): Promise<FormatResult> {
   const { doors, metadataVersion = METADATA_VERSION_MAX, tools } = options
   const config = await locateDirectories(doors.disk, options.config)

@@ -59,8 +59,9 @@ export function sharedServicesOf(
 }
 
 /**
- * This broker's registered address, which other brokers advertise for it. It must advertise the same one, because
- * clients reconnect when a broker's address changes. Undefined if there is no other unfenced broker.
+ * Returns the address that this broker registered for a listener; undefined if there is no other unfenced broker.
+ * Other brokers give that address to clients, and this broker must give the same one, because clients reconnect
+ * when a broker's address changes.
  */
 function addressAmongBrokers(
   { metadata, nodeId }: NodeParts,

@@ -64,8 +64,9 @@ export async function loadLogs(
 }
 
 /**
- * A missing directory counts as replaced if its path now holds a different directory, or if its path is unknown
- * because all directories are new. A directory that is unmounted or was removed from `log.dirs` may return.
+ * Whether a missing log directory has been replaced by a new disk: its path now holds a different directory, or its
+ * path is unknown because all directories are new. A directory that is unmounted or was removed from `log.dirs`
+ * does not count, because it may return.
  */
 function isReplaced({ logs, survey }: LoadLogsOptions, directoryId: Uuid): boolean {
   if (logs.directories.some(({ isOffline }) => isOffline)) return false

@@ -65,7 +65,7 @@ export interface NodeAssemblyOptions {
   readonly closeDoors: () => Promise<void>
 }
 
-/** Timeout of a ControllerRegistration request. */
+/** Timeout for a ControllerRegistration request. */
 const REGISTRATION_MS_MAX = 5000
 
 /**
@@ -448,7 +448,10 @@ export class NodeAssembly implements RunningNode {
   }
 }
 
-/** This voter's endpoints, or none if a listener has port 0; the endpoints written by formatting then stay in use. */
+/**
+ * This node's endpoints as a KRaft voter. Empty if a listener has port 0, in which case the endpoints written when
+ * the node was formatted stay in use.
+ */
 function knownEndpoints({ config, doors }: NodeAssemblyOptions): readonly VoterEndpoint[] {
   const endpoints = quorumEndpoints(config, 0, doors.net.hostName?.())
   return endpoints.every(({ port }) => port > 0) ? endpoints : []

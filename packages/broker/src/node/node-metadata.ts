@@ -56,8 +56,8 @@ export class NodeMetadata {
   }
 
   /**
-   * The quorum leader, or undefined if it has stopped responding. The Raft state keeps the old leader's id until a
-   * new one is elected.
+   * The KRaft leader's ID, or undefined if it has stopped responding. The Raft state alone is not enough: it keeps
+   * the old leader's ID until a new one is elected.
    */
   get liveLeaderId(): NodeId | undefined {
     return this.raft.hasLiveLeader ? this.raft.state.leaderId : undefined
@@ -86,7 +86,7 @@ export class NodeMetadata {
     this.#failure.fail(error)
   }
 
-  /** Rejects every wait made through `orFailed`, since a wait for other nodes can last indefinitely. */
+  /** Rejects all pending `orFailed` calls. They may be waiting for other nodes, which can take indefinitely long. */
   abortWaits(reason: Error): void {
     this.#failure.abort(reason)
   }

@@ -95,7 +95,7 @@ export class NodeProcessStats implements ProcessStats {
   #lag(): LoopLag | undefined {
     const delays = this.#delays
     if (delays === undefined || delays.count === 0) return undefined
-    // Each sample includes the monitor's own interval, so subtract it.
+    // Each event loop delay sample includes the monitor's own sampling interval, so subtract that.
     const seconds = (ns: number): number =>
       Math.max(0, ns / NS_PER_SECOND - LAG_RESOLUTION_MS / 1000)
     const lag = {

@@ -36,12 +36,12 @@ export class NodeSecurity {
     this.#sasl = undefined
   }
 
-  /** Undefined if the node neither serves nor connects to a TLS listener. */
+  /** The node's TLS certificates; undefined if the node neither serves nor connects to a TLS listener. */
   get certificates(): NodeCertificates | undefined {
     return this.#certificates
   }
 
-  /** Undefined if the node neither serves nor connects to a SASL listener. */
+  /** The node's SASL setup; undefined if the node neither serves nor connects to a SASL listener. */
   get sasl(): NodeSasl | undefined {
     return this.#sasl
   }

@@ -57,9 +57,12 @@ export interface OpenMetadataOptions {
   /** `controller.quorum.voters`: the voters to use while the log has no voter set. */
   readonly staticVoters: readonly QuorumVoter[]
   readonly transport: RaftTransport
-  /** Ids of all log directories of this node, because an operator may have moved the metadata log between them. */
+  /**
+   * IDs of all of this node's log directories. All are needed because an administrator may have moved the metadata
+   * log from one to another.
+   */
   readonly nodeDirectories?: ReadonlySet<Uuid>
-  /** `controller.quorum.append.linger.ms`: how long the leader batches records before writing them. */
+  /** `controller.quorum.append.linger.ms`: how long the KRaft leader batches records before writing them. */
   readonly appendLingerMs: number
   readonly wheel: Wheel
   readonly snapshots: SnapshotLimits & { readonly retention: SnapshotRetention }
@@ -223,7 +226,8 @@ async function checkedBootstrap(
     checkFeatures(isLoaded ? image.features : featuresOf(records), toleratesFeatures)
   } catch (error) {
     if (!(error instanceof FeatureLevelError)) throw error
-    // A cluster member has loaded at most a snapshot so far. Later records in the log may have lowered the level.
+    // In a multi-node cluster, at most a snapshot has been loaded so far. Later records in the metadata log may
+    // have lowered the unsupported feature level.
     const latest = await levelsAtLogEnd(image, log, doors.clock, tools)
     if (latest.metadataVersion === 0) throw error
     checkFeatures(latest, toleratesFeatures)

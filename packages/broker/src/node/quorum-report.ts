@@ -83,8 +83,8 @@ export class QuorumReport {
   }
 
   /**
-   * Logs the current leader. A sole voter logs nothing, and starts no timer until a leader change with other voters
-   * present.
+   * Logs the current KRaft leader. A node that is the only voter logs nothing, and starts no timer until the leader
+   * changes with other voters present.
    */
   #report(): void {
     const { logger, metadata } = this.#options
@@ -97,7 +97,7 @@ export class QuorumReport {
   }
 
   /**
-   * Warns only after two consecutive checks without a leader, because one check can coincide with a normal
+   * Warns only after two consecutive checks without a KRaft leader, because one check can coincide with a normal
    * election.
    */
   #watch(missesBefore: number): void {

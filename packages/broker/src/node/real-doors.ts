@@ -14,7 +14,7 @@ export interface RealDoorsOptions {
   readonly acceptedMax?: number
 }
 
-/** Creates the doors for a real node. CPU-heavy work runs in worker threads on the spare cores. */
+/** Creates the I/O interfaces (`Doors`) for a real node. CPU-heavy work runs in worker threads on the spare cores. */
 export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}): NodeDoors {
   const { acceptedMax = Infinity } = options
   return createNodeDoors({

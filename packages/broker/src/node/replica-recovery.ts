@@ -20,7 +20,10 @@ export class ReplicaRecovery {
     this.truncator = new Truncator({ logger, kept: this.truncated, uncleanElections })
   }
 
-  /** Call after the logs are loaded and before the broker registers. */
+  /**
+   * Loads the lists of incomplete replicas and saved truncations. Call after the logs are loaded and before the
+   * broker registers.
+   */
   async load(): Promise<void> {
     await this.incomplete.load(this.#parts.metadata.reader.image())
     await this.truncated.list()

@@ -55,7 +55,7 @@ async function run(
   post: PostEvent,
   { config, logLevel, mayLackHttp }: NodeThreadData,
 ): Promise<void> {
-  /** Resolves with the command to stop cleanly or to abandon the node. */
+  /** Resolves with the parent thread's command to end the node, either cleanly or as in a crash. */
   const ending = Promise.withResolvers<Exclude<NodeThreadCommand, 'leave'>>()
   const starting = new AbortController()
   const leaving = Promise.withResolvers<void>()

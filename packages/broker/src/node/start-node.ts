@@ -26,7 +26,7 @@ export interface StartNodeOptions {
   readonly processStats?: ProcessStats
   /** For client tests: replaces or modifies the handlers' responses. */
   readonly intercept?: Interceptor | undefined
-  /** Releases the doors' resources as the last step of shutdown. */
+  /** Releases the resources behind the node's I/O interfaces (`Doors`), as the last step of shutdown. */
   readonly closeDoors?: () => Promise<void>
   /**
    * Aborts the startup, which could otherwise wait for other nodes indefinitely. Local work such as log recovery

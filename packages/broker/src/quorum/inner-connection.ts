@@ -28,7 +28,10 @@ export class InnerConnection implements ConnectionInfo {
     this.softwareVersion = 'unknown'
   }
 
-  /** Never calls back, because an inner connection does not close and its requests always get a response. */
+  /**
+   * Never calls the close callback, because this stand-in connection does not close and its requests always get a
+   * response.
+   */
   onClose(): () => void {
     return () => undefined
   }

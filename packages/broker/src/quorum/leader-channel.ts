@@ -24,7 +24,7 @@ export interface LeaderChannelOptions {
   readonly local: LocalController
   /** Total time to find the active controller and get a response. After that the request resolves with undefined. */
   readonly responseMsMax: number
-  /** Timeout of one attempt, after which the request is retried on a new connection. Defaults to `responseMsMax`. */
+  /** Timeout for one attempt, after which the request is retried on a new connection. Defaults to `responseMsMax`. */
   readonly attemptMsMax?: number | undefined
 }
 
@@ -40,11 +40,11 @@ const RETRY_MS = 50
 export class LeaderChannel implements ControllerChannel {
   readonly #options: LeaderChannelOptions
   readonly #stopWatching: () => void
-  /** Wake-up callbacks of requests waiting to retry. A leader change calls them early. */
+  /** Wake-up callbacks for requests that are waiting to retry. They are called early when the KRaft leader changes. */
   readonly #pauses: Set<() => void>
   #connection: ClientConnection | undefined
   #isClosed: boolean
-  /** Called when the connection closes, unless this channel closed it. */
+  /** Notifies the owner that the connection to the controller has closed, unless this channel closed it. */
   onDisconnected: () => void
 
   constructor(options: LeaderChannelOptions) {
@@ -108,7 +108,7 @@ export class LeaderChannel implements ControllerChannel {
       const leftMs = Math.max(1, untilMs - this.#options.clock.monotonicMs())
       return await connection.send(api, connection.versionOf(api), request, leftMs)
     } catch (error) {
-      // Retry: another controller may have become active.
+      // Let the caller retry, because another controller may have become active.
       if (error instanceof ClientError) return undefined
       throw error
     }
@@ -153,7 +153,7 @@ export class LeaderChannel implements ControllerChannel {
   #leaderChanged(): void {
     const address = this.#options.quorum.leaderAddress()
     const current = this.#connection
-    // Disconnect from the old leader: if it is frozen, pending requests would wait until they time out.
+    // Disconnect from the previous KRaft leader: if it is frozen, pending requests would wait until they time out.
     if (current !== undefined && (address === undefined || !isSame(current.address, address))) {
       this.#disconnect()
     }

@@ -8,7 +8,7 @@ export class LeaderWatch implements RaftListener {
     this.#callbacks = new Set()
   }
 
-  /** Subscribes to leader changes. Returns a function that unsubscribes. */
+  /** Subscribes to changes of the KRaft leader. Returns a function that unsubscribes. */
   onChange(callback: () => void): () => void {
     this.#callbacks.add(callback)
     return () => {

@@ -43,7 +43,7 @@ const LACKS_ALTER =
   'this controller is not authorized to add itself as a voter: allow its principal Alter on the cluster, or add it to super.users'
 
 /**
- * Sends Raft requests over the Net door. Each connection has one request in flight, so a long-polling fetch blocks
+ * Sends Raft requests over the network. Each connection has one request in flight, so a long-polling fetch blocks
  * nothing else, and a timeout closes only that connection. Connections are reused; a new one is opened if none is
  * free.
  */

@@ -62,8 +62,8 @@ export class ClientQuota {
   }
 
   /**
-   * The meter that records this client's usage; undefined if no quota applies. Clients share a meter if they match
-   * on the parts (user, client id) of the quota's entity.
+   * The meter that records this client's usage; undefined if no quota applies. Clients share a meter if they have
+   * the same user, client ID or both, depending on which of these the quota is set for.
    */
   meterOf(client: Client, nowMs: number): Meter | undefined {
     const setting = this.#settingOf(client)

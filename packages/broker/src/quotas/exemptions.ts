@@ -52,7 +52,8 @@ export class Exemptions {
 
   covers(context: AuthorizingContext, request: unknown): boolean {
     const { apiKey, connection } = context
-    // Other nodes also start their connections with ApiVersions, and may share a principal with throttled clients.
+    // Exempt a connection's first ApiVersions request. Other nodes send one too, and they may share a principal
+    // with throttled clients.
     if (apiKey === apiVersionsApi.key && !this.#greeted.has(connection)) {
       this.#greeted.add(connection)
       return true

@@ -1,4 +1,7 @@
-/** Clients choose their ids, so both the number of keys and their length need a limit. */
+/**
+ * Limits on the number of map keys and their total length, because the keys contain client IDs, which clients
+ * choose.
+ */
 const ENTRIES_MAX = 20_000
 const KEY_CHARACTERS_MAX = 4 * 1024 * 1024
 /** An entry's position in the LRU order is updated at most this often. */

@@ -20,9 +20,9 @@ import { type ChargedQuotas, RequestCharge } from './request-charge.ts'
 import { ThrottledConnections } from './throttled-connections.ts'
 
 /**
- * Enforces the cluster's client quotas on one node. The dispatcher gets a `RequestCharge` for each request. The
- * charge records usage on the client's `Meter`, found by a `ClientQuota`, and passes a connection that exceeds its
- * quota to `ThrottledConnections`.
+ * Enforces the cluster's client quotas on one node. The dispatcher gets a `RequestCharge` for each request. That
+ * object records the request's usage on the client's `Meter`, and has `ThrottledConnections` pause the connection
+ * if a quota is exceeded.
  */
 export class NodeQuotas
   implements ChargedQuotas, MetadataPublisher, RequestQuotas<AuthorizingContext['services']>

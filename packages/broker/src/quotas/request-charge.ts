@@ -32,7 +32,10 @@ const strictSince: ReadonlyMap<number, number> = new Map([
 const PERCENT_PER_MS = 0.1
 /** Throttle times are an int32 in responses. */
 const THROTTLE_MS_MAX = 0x7fffffff
-/** A fetch whose quota is exhausted still reads this many seconds' worth of quota, and is throttled accordingly. */
+/**
+ * Minimum size of a fetch, in seconds' worth of quota. A fetch reads this much even if the quota is exhausted, and
+ * is throttled accordingly.
+ */
 const FETCH_SECONDS_MIN = 0.1
 
 /**
@@ -51,7 +54,10 @@ export class RequestCharge implements Charge, Client {
   /** When the event loop started working on this request; −1 while it is not. */
   #workingSinceMs: number
   #untilMs: number
-  /** Record bytes charged for a fetch; −1 if the records were withheld. */
+  /**
+   * Record bytes that this fetch counted against the quota; −1 if its records were withheld because the quota was
+   * exceeded.
+   */
   #fetchedBytes: number
 
   constructor(
@@ -97,8 +103,8 @@ export class RequestCharge implements Charge, Client {
   }
 
   /**
-   * Records the encoding time and response overhead. The throttle time is already set, so they count toward the
-   * next request.
+   * Charges the encoding time and, for a fetch, the response bytes other than records. This response's throttle
+   * time is already set, so they affect only the next request.
    */
   encoded(sizeBytes: number): void {
     const nowMs = this.#quotas.nowMs()
@@ -122,7 +128,8 @@ export class RequestCharge implements Charge, Client {
     const meter = fetch.meterOf(this, nowMs)
     if (meter === undefined) return true
     const { limit, rate } = meter
-    // A batch larger than the whole quota window would never fit, so it is sent first and throttled afterwards.
+    // A batch larger than a whole window's quota would never fit, so it is sent anyway and the client is throttled
+    // afterwards.
     const isOnCredit = sizeBytes > this.#windowBytes(meter) && rate.room(limit, nowMs) >= 0
     rate.record(sizeBytes, nowMs)
     const delayMs = rate.delayMs(limit, nowMs)

@@ -2,7 +2,10 @@ import type { Clock, Timer } from '@samsa/base'
 import type { ThrottledConnection } from '@samsa/network'
 import type { Client, ClientQuota } from './client-quota.ts'
 
-/** Limit on a pause. A paused connection is not read, so the node cannot detect that it has died. */
+/**
+ * Longest time that a connection is paused. A paused connection is not read, so the node cannot detect that it has
+ * died.
+ */
 const PAUSE_MS_MAX = 600_000
 
 interface Pause {
@@ -47,7 +50,7 @@ export class ThrottledConnections {
     const pause: Pause = { quota, client, limit, untilMs, timer, stopWatching: undefined }
     this.#pauses.set(connection, pause)
     connection.beginThrottle()
-    // Register this last, because `onClose` calls back immediately if the connection is already closed.
+    // Register the close callback last, because it is called immediately if the connection is already closed.
     pause.stopWatching = connection.onClose(() => this.#resume(connection))
   }
 

@@ -69,7 +69,7 @@ export interface BrokerLifecycleOptions {
 const REGISTER_RETRY_MS = 100
 /** Heartbeat interval while the broker waits to be unfenced or to shut down. */
 const FAST_HEARTBEAT_MS = 20
-/** Timeout of a controlled shutdown. The broker then stops anyway, and its partitions fail over. */
+/** Timeout for a controlled shutdown. The broker then stops anyway, and its partitions fail over. */
 const LEAVING_MS_MAX = 30_000
 /**
  * A controlled shutdown ends if no controller responds for this long, as when the whole cluster stops. An election
@@ -99,7 +99,10 @@ export class BrokerLifecycle {
   #brokerEpoch: number
   #timer: Timer | undefined
   #isHeartbeatInFlight: boolean
-  /** Whether the state changed after the in-flight heartbeat was sent. */
+  /**
+   * Whether another heartbeat must follow the one in flight, because the broker's state has changed since that one
+   * was sent.
+   */
   #isStale: boolean
   /** Error code of the last heartbeat; 0 if none. */
   #heartbeatError: number

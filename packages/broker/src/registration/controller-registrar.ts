@@ -33,7 +33,7 @@ export class ControllerRegistrar implements MetadataPublisher {
   readonly name = 'controller registration'
   readonly #options: ControllerRegistrarOptions
   #isInFlight: boolean
-  /** Whether this incarnation has been registered at some point. */
+  /** Whether this controller process has been registered at some point. */
   #wasRegistered: boolean
   /** Whether another process has since registered with this node id. */
   #isReplaced: boolean
@@ -92,7 +92,7 @@ export class ControllerRegistrar implements MetadataPublisher {
     await Promise.resolve()
     const response = await channel.send(controllerRegistrationApi, this.#request()).toPromise()
     const { errorCode = ErrorCode.REQUEST_TIMED_OUT, errorMessage = null } = response ?? {}
-    // The next metadata change triggers a retry.
+    // A failed registration is retried on the next metadata change.
     if (errorCode !== ErrorCode.NONE) {
       logger.log('warn', 'controller registration failed', { errorCode, errorMessage })
     }

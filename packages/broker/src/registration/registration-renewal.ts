@@ -23,7 +23,7 @@ export class RegistrationRenewal implements MetadataPublisher {
 
   #isIncomplete({ cluster, features }: MetadataImage): boolean {
     const broker = cluster.brokers.get(this.#nodeId)
-    // An unregistered broker sends its directories when it next registers.
+    // An unregistered broker needs no renewal: it sends its log directories when it next registers.
     if (broker === undefined) return false
     return hasDirectoryAssignment(features.metadataVersion) && broker.directories.length === 0
   }

@@ -61,7 +61,8 @@ describe('a broker', () => {
   test('is fenced after registering and unfenced on request, in every version', async () => {
     for (const version of versions(brokerRegistrationApi)) {
       using node = controller()
-      // Log directories are sent from v2.
+      // BrokerRegistration includes log directories only from v2, so older versions need an older
+      // `metadata.version`.
       if (version < 2) node.bench.write([level('metadata.version', 16)])
       const registered = await node.ask(brokerRegistrationApi, version, registration())
       const { brokerEpoch, errorCode } = registered
@@ -155,7 +156,7 @@ describe('a broker', () => {
     using node = controller()
     const another = registration({ incarnationId: testUuid(2) })
     const first = await node.ask(brokerRegistrationApi, 4, registration())
-    // No heartbeat yet, so the first process may already have exited.
+    // The second registration is accepted: the first process has sent no heartbeat, so it may already have exited.
     const { brokerEpoch } = await node.ask(brokerRegistrationApi, 4, another)
     expect(brokerEpoch).toBeGreaterThan(first.brokerEpoch)
     const heartbeat = brokerHeartbeatRequest({ brokerId: 7, brokerEpoch, wantFence: true })

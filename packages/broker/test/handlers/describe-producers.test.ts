@@ -13,7 +13,10 @@ const producer = {
   currentTransactionFirstOffset: -1,
 }
 
-/** The context of a node whose one partition has `count` producers. Calls back each time they are listed. */
+/**
+ * Builds a request context for a node whose only partition has `count` producers. `asked` is called each time they
+ * are listed.
+ */
 function contextOf(count: number, asked: () => void): NodeContext {
   const activeProducers = (): unknown[] => {
     asked()

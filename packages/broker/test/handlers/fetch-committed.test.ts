@@ -36,7 +36,7 @@ function end(node: TestNode, producerId: number, outcome: 'commit' | 'abort'): P
   return append(node, buildEndMarker(tools, outcome, 0, TIMESTAMP, fields))
 }
 
-/** A record, an aborted transaction of producer 7, an open one of producer 8, another record. */
+/** Writes a record, an aborted transaction from producer 7, an open transaction from producer 8, and another record. */
 async function fill(node: TestNode, client: TestClient): Promise<void> {
   await put(client, 't', 'a')
   await write(node, 7, 'aborted')

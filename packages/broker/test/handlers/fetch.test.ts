@@ -303,7 +303,8 @@ test('a fetch beyond the end of its last fetched epoch returns the diverging epo
   }
   expect(await at(3 - 1, 0)).toEqual([0, -1, -1, true])
   expect(await at(3, 0)).toEqual([0, 0, 2, false])
-  // An epoch between two: the earlier one ends where the later begins.
+  // For a leader epoch between two that the log has, the earlier epoch is returned. It ends where the later one
+  // begins.
   expect(await at(2, 1)).toEqual([0, 0, 2, false])
   // An unknown epoch has no end offset.
   expect(await at(2, 9)).toEqual([1, -1, -1, false])
@@ -350,7 +351,7 @@ test('deleting a topic completes its parked fetches immediately', async () => {
   expect(await byName.isParked()).toBe(true)
   expect(await byId.isParked()).toBe(true)
   node.deleteTopic('t')
-  // The partition was valid when the fetch arrived, so it keeps its position.
+  // The deleted partition was valid when the fetch arrived, so it keeps its position in the response.
   const named = await byName.completed()
   expect(summarizeFetch(named)).toEqual(['t-0: error 3', 'u-0:'])
   expect(partitionsOf(named)[0]?.abortedTransactions).toBeNull()

@@ -193,7 +193,7 @@ test("an unknown coordinator type is rejected with Apache Kafka's message", asyn
       expect(coordinators.map(({ errorCode }) => errorCode)).toEqual([42, 42])
       for (const { errorMessage } of coordinators) expect(errorMessage).toMatch(words)
     }
-    // A known but unsupported type.
+    // A coordinator type that Kafka defines but Samsa does not support.
     const find = findCoordinatorRequest({ ...request, keyType: 2 })
     const { coordinators } = await client.call(findCoordinatorApi, version, find)
     expect(coordinators).toMatchObject([

@@ -218,7 +218,7 @@ describe('a missing topic', () => {
 })
 
 describe('a leader', () => {
-  /** Broker 2 leads partition 0 of `a`, and is then fenced or loses its listener. */
+  /** Sets up a cluster in which broker 2 leads partition 0 of topic `a` and is then fenced or loses its listener. */
   async function withLeader(how: 'fenced' | 'without listener'): Promise<Node> {
     const node = await Node.with({}, { brokers: 2 })
     const request = createTopicsRequest({
@@ -327,7 +327,7 @@ describe('rights', () => {
 test('the cost per topic does not depend on the number of topics', async () => {
   using node = await Node.with({})
   let count = 0
-  /** Fastest of three, per topic. */
+  /** Measures the time per topic, as the fastest of three runs. */
   const cost = async (topics: number): Promise<number> => {
     while (count < topics) {
       const request = createTopicsRequest({

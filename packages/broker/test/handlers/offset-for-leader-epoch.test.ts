@@ -10,7 +10,7 @@ import type { TestClient } from '../replica/support/test-client.ts'
 import { TestNode } from '../replica/support/test-node.ts'
 import { denyEverything } from './support/deny-everything.ts'
 
-/** `[error, epoch, end offset]` of one partition. */
+/** Runs OffsetForLeaderEpoch for one partition, and returns `[error, epoch, end offset]`. */
 async function endOf(
   client: TestClient,
   topic: string,
@@ -47,7 +47,7 @@ test.each([2, 3, 4])(
     expect(await endOf(client, 't', 2, { version })).toEqual([0, 0, 2])
     expect(await endOf(client, 't', 4, { version })).toEqual([0, -1, -1])
     expect(await endOf(client, 't', -1, { version })).toEqual([0, -1, -1])
-    // Only −1 means "no epoch".
+    // Only −1 means "no leader epoch"; other negative values are treated as epochs.
     expect(await endOf(client, 't', -5, { version })).toEqual([0, -5, 0])
   },
 )

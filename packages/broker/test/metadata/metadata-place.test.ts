@@ -58,8 +58,8 @@ function lay(
 }
 
 /**
- * Surveys the directories; the first holds the metadata unless `chosen` is set. Resolves with the unavailable or
- * ignored ones.
+ * Inspects the named log directories, and resolves with those that are unavailable or ignored. The first one holds
+ * the metadata log unless `chosen` is set.
  */
 async function survey(
   names: readonly string[],

@@ -33,7 +33,7 @@ async function write({ metadata }: Opened, records: readonly MetadataRecord[]): 
   ).toPromise()
 }
 
-/** About 2,500 bytes of records. */
+/** Builds the metadata records for one topic, about 2,500 bytes in total. */
 function topicRecords(number: number): MetadataRecord[] {
   const id = testUuid(number)
   const partitions = Array.from({ length: 20 }, (_, index) => partition(id, index))

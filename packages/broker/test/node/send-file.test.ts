@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { ChunkBuffers, PieceSender } from '@samsa/network'
 import { loadSystemCalls } from '../../src/node/accelerators.ts'
 
-/** Larger than a connection's kernel buffers. */
+/** A file size larger than a connection's kernel buffers. */
 const FILE_BYTES = 24 * 1024 * 1024
 
 class CountedSpan implements FileSpan {
@@ -37,7 +37,10 @@ class CountedSpan implements FileSpan {
   }
 }
 
-/** Sends the pieces to a local reader that pauses now and then, and returns what it received. */
+/**
+ * Sends response pieces over a local socket to a reader that pauses now and then, and returns what the reader
+ * received.
+ */
 async function sendAndReceive(
   loads: boolean,
   piecesOf: (held: HeldFile) => readonly Piece[],

@@ -17,7 +17,7 @@ test.each([
   await new Promise<void>((resolve) => {
     disk.writeBack!(file, 0, 4_000_000, resolve)
   })
-  // Closing must wait for the write-back, because the descriptor can be reused immediately.
+  // Closing the file must wait for the pending write-back, because its descriptor can be reused immediately.
   let isWritten = false
   disk.writeBack!(file, 4_000_000, 4_000_000, () => (isWritten = true))
   await disk.close(file)

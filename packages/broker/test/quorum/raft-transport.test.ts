@@ -16,14 +16,14 @@ import {
   voted,
 } from './support/scene.ts'
 
-/** Responds to votes and never to anything else. */
+/** A fake Raft replica that responds to Vote requests and ignores all others. */
 const voting: RaftService = {
   handle(request, answer) {
     if (request.api === 'Vote') answer(voted)
   },
 }
 
-/** A scene in which `raft` is listening and already connected. */
+/** Sets up a test scene in which `raft` is listening and the requesting replica is already connected to it. */
 async function connected(raft: RaftService, options?: SceneOptions): Promise<Scene> {
   const scene = new Scene(options)
   await scene.listen(raft)

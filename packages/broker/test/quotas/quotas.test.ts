@@ -164,7 +164,7 @@ describe('describing quotas', () => {
   const [EXACT, DEFAULT, SPECIFIED] = [0, 1, 2]
   const clientQuotas = new Map(levels.map((record) => [String(record.value), record]))
 
-  /** The ranks that a filter matches, or its error message. */
+  /** Returns the precedence ranks of the quota entities that a filter matches, or the filter's error message. */
   function found(strict: boolean, ...parts: [type: string, matchType: number, match?: string][]) {
     const components = parts.map(([entityType, matchType, match]) => ({
       entityType,

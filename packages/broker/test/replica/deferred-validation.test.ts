@@ -34,7 +34,7 @@ class HeldCompute implements Compute {
   }
 }
 
-/** Too large to be validated on the main thread. */
+/** A batch size that is too large to be validated on the main thread. */
 const LARGE = 1_500_000
 const largeBatch = (text: string, more: BatchOptions = {}): Uint8Array =>
   batch([text, 'x'.repeat(LARGE)], { codec: CODEC_ZSTD, ...more })

@@ -32,7 +32,7 @@ interface PartitionPlan {
 const topic = fc.constantFrom(...TOPICS)
 const index = fc.nat(PARTITIONS)
 const limit = fc.constantFrom(0, 1, 150, 400, 1000, 1 << 20)
-// Mostly the log end, where consumers usually are.
+// Fetch position as a fraction of the log. Usually 1, the log end, where most consumers are.
 const part = fc.oneof(
   { weight: 3, arbitrary: fc.constant(1) },
   fc.double({ min: -0.1, max: 1.1, noNaN: true }),
@@ -82,7 +82,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 )
 
-/** Runs the real node and the naive model through the same steps. */
+/** Runs a real node and a simple reference model of Fetch through the same steps. */
 class Pair {
   readonly #node: TestNode
   readonly #client: TestClient
@@ -206,7 +206,7 @@ class Pair {
       maxBytes,
       forget: forget.map(([name, at]) => [name, [at]] as const),
     })
-    // Once the session has ended, only the session id is comparable.
+    // Once the fetch session has ended, only the session ID can be compared with the model.
     const isOver = expected === undefined
     const actual = isOver ? response.sessionId : resultsOf(response)
     this.answers.push({ actual, expected: expected ?? 0 })

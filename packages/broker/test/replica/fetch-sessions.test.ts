@@ -19,7 +19,7 @@ import { denyEverything } from '../handlers/support/deny-everything.ts'
 const PLENTY_MS = 60_000
 const TWO_MINUTES_MS = 120_000
 
-/** A client's side of a session. */
+/** The client side of a fetch session. */
 class Session {
   readonly client: TestClient
   id: number = 0
@@ -113,7 +113,7 @@ test('a partition that returned records moves to the end, so small responses ser
     partitionsOf(await response)
       .filter(({ records }) => records!.sizeBytes > 0)
       .map(({ partitionIndex }) => partitionIndex)
-  // A new session's order is that of its first response.
+  // A new fetch session orders its partitions as in its first response.
   expect(await served(session.fetch(all, options))).toEqual([0])
   expect(await served(session.fetch([], options))).toEqual([0])
   expect(await served(session.fetch([], options))).toEqual([1])
@@ -296,13 +296,13 @@ test('a full cache evicts a session that is idle for two minutes, or older and s
   await first.fetch(parts(2))
   const second = new Session(client)
   await second.fetch(parts(1))
-  // Both sessions are too new to evict.
+  // Both fetch sessions are too new to evict.
   expect(await open(3)).toBe(0)
   await node.clock.advance(TWO_MINUTES_MS)
   await first.fetch([])
   await second.fetch([])
   await node.clock.advance(1001)
-  // Old enough, but not smaller.
+  // The smaller cached session is now old enough to evict, but the new session is not larger than it.
   expect(await open(1)).toBe(0)
   // The smaller session is evicted.
   const third = await open(2)
@@ -310,7 +310,7 @@ test('a full cache evicts a session that is idle for two minutes, or older and s
   expect(node.sessions.get(second.id)).toBeUndefined()
   expect(node.sessions.get(first.id)).toBeDefined()
   await node.clock.advance(TWO_MINUTES_MS + 1)
-  // Both are idle, so the least recently polled is evicted, regardless of size.
+  // Both sessions are idle, so the least recently polled one is evicted, regardless of size.
   expect(await open(1)).toBeGreaterThan(0)
   expect(node.sessions.get(first.id)).toBeUndefined()
   expect(node.sessions.get(third)).toBeDefined()
@@ -491,7 +491,7 @@ test("every poll counts as a fetch of all the session's partitions, even unchang
   expect(counted()).toBe(17)
   await session.fetch([['t', 1, 0]])
   expect(counted()).toBe(20)
-  // Removing the session must not lose its counts.
+  // Removing the fetch session must not lose the fetches that it has counted.
   await session.fetch([])
   node.sessions.remove(node.sessions.get(session.id)!)
   expect(counted()).toBe(23)

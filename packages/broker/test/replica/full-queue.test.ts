@@ -10,7 +10,10 @@ import { TestNode, type TestNodeOptions } from './support/test-node.ts'
 const VERSION = 12
 const QUEUE_BYTES_MAX = 100_000
 const RECORD_BYTES = 30_000
-/** The first batch leaves the queue only once it is written, so the fourth exceeds the limit. */
+/**
+ * Number of requests accepted before reading pauses. The first batch stays in the append queue until it is written,
+ * so the fourth exceeds the limit.
+ */
 const ADMITTED = 4
 
 /** A disk whose writes wait until the test releases them, one by one. */
@@ -45,7 +48,7 @@ async function start(options: TestNodeOptions = {}): Promise<{ node: TestNode; d
     diskOn: (below) => disk.on(below),
     logLimits: {
       writeNowBytesMax: 0,
-      // One batch per write.
+      // Limit each log write to one batch.
       appendGroupBytesMax: RECORD_BYTES + 1000,
       partitionAppendQueueBytesMax: QUEUE_BYTES_MAX,
     },
@@ -77,7 +80,8 @@ for (const acks of [0, 1, -1]) {
     expect(client.socket.isPaused).toBe(true)
     expect(log.appendQueueBytes).toBeLessThan(QUEUE_BYTES_MAX + 2 * RECORD_BYTES)
 
-    // Another client adds only one request, and a client writing to another partition is not affected.
+    // A second client of the same partition gets only one request in before it is paused. A client writing to
+    // another partition is not affected.
     sendAll(other, 1, acks)
     expect([other.connection.inFlight, other.socket.isPaused]).toEqual([1, true])
     using elsewhere = node.client()

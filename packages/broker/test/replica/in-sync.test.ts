@@ -62,7 +62,7 @@ test('the high watermark waits for a proposed ISR member even before the control
   await until(() => node.partition('t').log.logEndOffset === 3, 'it is written')
   await node.clock.advance(LAG_MS * 3)
   expect(node.partition('t').highWatermark).toBe(2)
-  // The proposal fails, and the follower has been lagging for too long to count.
+  // The ISR change fails, and the follower has now been lagging too long to hold back the high watermark.
   controller.respond({ errorCode: 107 })
   expect((await produced)[0]!.errorCode).toBe(0)
 })
@@ -200,7 +200,7 @@ test('a metadata update resolves a proposal with an unknown outcome, and a late 
   controller.respond({ errorCode: 95 })
   await three.read('t', 2)
   await turn()
-  // The proposal may have been committed, so no other is sent until the metadata shows the result.
+  // The ISR change may have been committed, so no other is proposed until the metadata shows the result.
   expect(controller.wanted).toEqual([])
   node.alterTopic('t', () => ({ isr: [nodeId(1), nodeId(2)] }))
   await three.read('t', 2)

@@ -9,7 +9,7 @@ import type { TestClient } from './support/test-client.ts'
 import { TestNode } from './support/test-node.ts'
 
 const PLENTY_MS = 60_000
-/** Too large to be read synchronously. */
+/** A record size that is too large to be read synchronously. */
 const LARGE = 400_000
 const readNowBytesMax = 10_000
 /** Disables file spans, so the fetch must wait for its bytes to be read. */

@@ -49,7 +49,7 @@ async function mounted(overrides: readonly string[] = [], dynamic: Record<string
     overrides: [...listeners, ...stores, ...overrides],
   })
   const clock = new ManualClock()
-  // OpenSSL uses the machine's clock.
+  // Set the manual clock to the real time, because OpenSSL uses the machine's clock.
   clock.advanceWithoutTimers(nowMs - clock.wallMs())
   const lines: string[] = []
   const logger = entryLogger('warn', ({ fields, message }) =>

@@ -179,7 +179,7 @@ test.for([
       if (at % 50 === 0) {
         if (random.integer(2 * size) < store.acls.length) store.remove(random.pick(store.acls))
         else store.add(newAcl())
-        // No ACL contains "?", so these names represent everything that an ACL can allow.
+        // No ACL contains "?", so these test names cover every case that an ACL can allow.
         const names = [
           '?',
           ...store.acls.flatMap(({ resourceName }) => [resourceName, `${resourceName}?`]),

@@ -22,7 +22,7 @@ export interface KeyDescription {
   /** The default as text; null if there is none. */
   readonly defaultText: string | null
   readonly isRequired: boolean
-  /** Allowed values in words. */
+  /** A description of the allowed values, for users. */
   readonly validValues: string
   /** `read-only` keys need a restart to change, and `per-broker` keys cannot be set cluster-wide. */
   readonly update: UpdateMode

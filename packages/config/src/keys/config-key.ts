@@ -45,7 +45,7 @@ export type Constraint =
   | { readonly kind: 'quorumVoters' }
   /** A list of `host:port`. */
   | { readonly kind: 'bootstrapServers' }
-  /** `host:port`, `:port` or `port`; empty for none. */
+  /** An HTTP address: `host:port`, `:port` or `port`; empty for none. */
   | { readonly kind: 'httpAddress' }
 
 /** The definition of a config key. */

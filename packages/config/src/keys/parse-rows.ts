@@ -81,7 +81,10 @@ function defaultOf(text: string): string | null {
 
 interface Row {
   readonly key: ConfigKey
-  /** The sixth column: the update mode for broker keys, the fallbacks for other keys. */
+  /**
+   * The sixth column of the config table row: the update mode for a broker key; for other keys, the broker keys
+   * that provide the default.
+   */
   readonly last: string
 }
 

@@ -92,8 +92,8 @@ export function valueOrDefault(
 }
 
 /**
- * A number in the unit of its primary key: `log.retention.ms` is minutes × 60,000 if only `log.retention.minutes`
- * is set.
+ * Returns a numeric config in the unit of the given key, converting from a synonym if needed: `log.retention.ms` is
+ * minutes × 60,000 if only `log.retention.minutes` is set.
  */
 export function scaledNumber(
   parsed: ReadonlyMap<string, ConfigValue>,

@@ -11,7 +11,10 @@ export interface ReportedValue {
   readonly key: string
   /** The value; null if it is secret. */
   readonly value: string | null
-  /** `server.properties`, `environment variable KAFKA_X`, `-o`; null for the key's default. */
+  /**
+   * Where the value came from: `server.properties`, `environment variable KAFKA_X` or `-o`; null for the key's
+   * default.
+   */
   readonly source: string | null
   readonly isSecret: boolean
 }

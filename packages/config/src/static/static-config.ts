@@ -15,10 +15,10 @@ export interface Endpoint extends Address {
 /** A configuration problem that does not prevent the node from starting. */
 export interface ConfigWarning {
   readonly key: string
-  /** `server.properties`, `environment variable KAFKA_X` or `-o`. */
+  /** Where the value came from: `server.properties`, `environment variable KAFKA_X` or `-o`. */
   readonly source: string
   readonly message: string
-  /** The value contains what looks like a comment. */
+  /** True if the warning is about a value that seems to end in a `#` comment. */
   readonly isTrailingComment?: boolean
 }
 
@@ -34,8 +34,8 @@ export interface StaticConfig {
   readonly isController: boolean
   readonly listeners: readonly Endpoint[]
   /**
-   * Null if not configured. `advertisedAddress` then uses the listener's address or the one that the client
-   * connected to.
+   * `advertised.listeners`; null if it is not set. The node then advertises the listener's address or the one that
+   * the client connected to.
    */
   readonly advertisedListeners: readonly Endpoint[] | null
   readonly interBrokerListenerName: string

@@ -8,8 +8,9 @@ import type { ElectionConfig } from './topic-config.ts'
 export type ElectionConfigs = (configs: StoredConfigs) => (topic: string) => ElectionConfig
 
 /**
- * The controller resolves election settings from the topic's configs, then from its own node's layers. It reads
- * them from the image it is deciding on, which can be ahead of the node's running configuration.
+ * Builds the controller's lookup of leader election settings: the topic's configs first, then the controller node's
+ * own. Dynamic configs come from the metadata image that the controller is working on, which can be ahead of the
+ * node's running configuration.
  */
 export function electionConfigsOf(
   startup: Pick<StaticConfig, 'given' | 'nodeId'>,

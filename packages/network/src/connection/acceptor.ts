@@ -42,7 +42,8 @@ export class Acceptor {
 
   accept(socket: Socket): void {
     const { clock, quotas } = this.#options
-    // Check the per-IP rate first, so that an address over its quota uses up no slots or rate of other clients.
+    // Check the per-IP rate first, so that an address over its quota does not use up the connection count and rate
+    // limits of other clients.
     const closeAfterMs = quotas.admitAddress(socket.remote.host, clock.monotonicMs())
     if (closeAfterMs > 0) return this.#rejected.closeAfter(socket, closeAfterMs)
     if (this.#waiting.length >= this.#options.waitingMax) {
@@ -54,7 +55,7 @@ export class Acceptor {
     if (this.#waiting.length === 1) this.acceptQueued()
   }
 
-  /** Accepts as many queued connections as the limits allow. Call when a slot is freed or the limits change. */
+  /** Accepts as many queued connections as the limits allow. Call when a connection closes or the limits change. */
   acceptQueued(): void {
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       if (!this.#canAcceptFirst()) return

@@ -9,9 +9,9 @@ export interface Authenticator {
    * `apiKey`.
    */
   claims(apiKey: number): boolean
-  /** Takes ownership of a claimed frame. Its response goes into `slot`. */
+  /** Takes ownership of a frame for which `claims` returned true. Its response goes into `slot`. */
   take(frame: Lease, slot: ResponseSlot): void
-  /** Called when the connection closes. */
+  /** Cleans up when the connection closes. */
   close(): void
 }
 

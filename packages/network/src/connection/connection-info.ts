@@ -9,7 +9,7 @@ export interface ConnectionInfo {
   readonly local: Address
   readonly remote: Address
   readonly principal: Principal
-  /** From ApiVersions v3+ (KIP-511); `unknown` until then. */
+  /** The client software's name, from ApiVersions v3+ (KIP-511); `unknown` until the client sends it. */
   softwareName: string
   softwareVersion: string
   /** False once the connection has closed. Work pending for it can then be dropped. */

@@ -1,6 +1,6 @@
 import type { RateWindow } from '../throttling/sampled-rate.ts'
 
-/** Connection limits of one listener, or of all broker or all controller listeners together. */
+/** Connection limits for one listener, or for all broker or all controller listeners together. */
 export interface ConnectionBounds {
   /** `max.connections`. */
   readonly connectionsMax: number

@@ -55,7 +55,10 @@ export class ConnectionQuotas {
     return this.#count
   }
 
-  /** Number of connections on unprotected listeners that must be closed to meet `max.connections`. */
+  /**
+   * Number of connections that must be closed to meet `max.connections`. They are taken from listeners other than
+   * the inter-broker listener.
+   */
   get excessCount(): number {
     return Math.max(0, this.#count - this.#limits.connectionsMax)
   }

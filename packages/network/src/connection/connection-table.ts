@@ -56,7 +56,7 @@ export class ConnectionTable {
 
   #schedule(): void {
     const shortest = Math.min(this.#limits.connectionIdleMsMax, this.#limits.frameMsMax)
-    // Checking at a quarter of the limit closes a connection within 1.25 times its limit.
+    // Checking four times per timeout period closes a connection within 1.25 times its timeout.
     const delayMs = Math.max(10, Math.floor(shortest / 4))
     this.#timer = this.#clock.setTimer(delayMs, () => {
       // Read the sockets first: after an event loop stall, a connection that seems idle may have pending data.

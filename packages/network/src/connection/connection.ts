@@ -27,7 +27,7 @@ export interface ConnectionHost {
   readonly turns: RequestTurns
   readonly foreignProtocols: ForeignProtocolLog
   readonly rejectedRequests: RejectedRequestLog
-  /** Absent on a listener without SASL. */
+  /** Creates a connection's SASL authenticator; absent on a listener without SASL. */
   readonly authenticatorOf?:
     | ((connection: Connection, host: ConnectionHost) => Authenticator)
     | undefined
@@ -46,8 +46,8 @@ const FULL_READ_BYTES = 16_000
 /** Bytes of a large request read in one event loop turn, which takes about 0.05 ms. */
 const TURN_READ_BYTES_MAX = 131_072
 /**
- * Only requests of this size are read over several turns. Default-sized produce requests are smaller, and cheapest
- * to read at once.
+ * Only requests of at least this size are read over several event loop turns. Default-sized produce requests are
+ * smaller, and cheapest to read at once.
  */
 const LARGE_REQUEST_BYTES = 2_097_152
 
@@ -79,25 +79,28 @@ export class Connection implements ConnectionInfo, TurnJob {
   readonly #gate: EffectGate
   #authenticator: Authenticator | undefined
   #state: 'open' | 'closing' | 'ending' | 'gone'
-  /** A complete frame that cannot be admitted yet. */
+  /** A complete request frame that cannot be processed yet. */
   #heldFrame: Lease | undefined
   #heldSinceMs: number
-  /** Arrival time of the most recently admitted request. */
+  /** Arrival time of the most recently started request. */
   #arrivedMs: number
   #wasHeld: boolean
-  /** True while stashed bytes, which arrived earlier, are being parsed. */
+  /** True while parsing bytes that were buffered when the connection was not being read. */
   #isDrainingStash: boolean
   /** Bytes that arrived after the connection stopped being read. */
   #stash: Uint8Array[]
   #holdsCount: number
   #awaitsHangUp: boolean
   #isThrottled: boolean
-  /** Whether the held frame or unread data is waiting for other connections to be served. */
+  /**
+   * Whether this connection has a pending request or unread data that is waiting for other connections to be
+   * served.
+   */
   #awaitsTurn: boolean
   #isPaused: boolean
   /** Whether a Kafka request has arrived, which rules out a foreign protocol. */
   #hasKafkaRequest: boolean
-  /** Bytes received in consecutive full reads. */
+  /** Bytes received in consecutive socket reads that were large enough to suggest that more data is waiting. */
   #fullReadBytes: number
   #isReading: boolean
   #isFlushDue: boolean
@@ -168,12 +171,12 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#lastActiveMs
   }
 
-  /** Monotonic arrival time of the request being admitted. */
+  /** Monotonic arrival time of the request that is being started. */
   get arrivedMs(): number {
     return this.#arrivedMs
   }
 
-  /** Whether the request being admitted had to wait after it arrived. */
+  /** Whether the request that is being started had to wait after it arrived. */
   get wasHeld(): boolean {
     return this.#wasHeld
   }
@@ -264,7 +267,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     if (this.#holdsCount === 0) this.#pump()
   }
 
-  /** While reading is held, keeps the socket readable until data arrives, so that a disconnect is noticed. */
+  /**
+   * While request processing is paused, keeps the socket readable until data arrives, so that a disconnect is
+   * noticed.
+   */
   awaitHangUp(): void {
     this.#awaitsHangUp = true
     if (this.#state !== 'open' || !this.#isPaused || this.#stash.length > 0) return
@@ -289,7 +295,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#pump()
   }
 
-  /** Sets a slot's response. The socket owns `pieces` until `onDone` is called. */
+  /** Puts a response into its place in the response queue. The socket owns `pieces` until `onDone` is called. */
   respond(
     slot: ResponseSlot,
     apiKey: number,
@@ -303,7 +309,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#settled(apiKey, rule)
   }
 
-  /** Completes a slot whose request gets no response. */
+  /** Marks a request that gets no response as complete in the response queue. */
   skip(slot: ResponseSlot, apiKey: number, rule: OrderRule): void {
     if (this.#state === 'gone' || slot.state === 'dropped') return
     this.#order.silent(slot)
@@ -316,8 +322,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   #flushLater(): void {
-    // Batch responses into one write: at the end of the current read, or otherwise in a microtask, since one group
-    // of appends completes several requests.
+    // Combine responses into one socket write, because one log write can complete several requests. Flush at the
+    // end of the current socket read or, if there is none, in a microtask.
     if (this.#isFlushDue) return
     this.#isFlushDue = true
     if (!this.#isReading) queueMicrotask(this.#flushSoon)
@@ -349,8 +355,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   /**
-   * Schedules the next piece of a file: at the end of this event loop turn if it has time left, otherwise in a
-   * later one.
+   * Schedules sending the next piece of a file: at the end of this event loop turn if the turn has time left,
+   * otherwise in a later one.
    */
   #scheduleSend(job: TurnJob): void {
     const { clock, turns } = this.#host
@@ -423,7 +429,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#socket.unsentBytes + this.#sender.unsentBytes + this.#order.readyBytes
   }
 
-  /** Admits a frame, or holds it if it must wait. With `isTurn`, it need not yield to other connections. */
+  /**
+   * Starts processing a request frame, or keeps it for later if it must wait. If `isTurn` is true, it does not have
+   * to wait for other connections to be served.
+   */
   #offer(frame: Lease, isTurn: boolean): void {
     const bytes = frame.bytes
     const apiKey =
@@ -483,7 +492,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     }
   }
 
-  /** Resumes processing: first the held frame, then the stashed bytes, then the socket. */
+  /** Resumes processing requests: first the frame that had to wait, then the buffered bytes, then the socket. */
   #pump(isTurn: boolean = false): void {
     if (this.#state !== 'open' || this.#isReading || this.#awaitsTurn) return
     const held = this.#heldFrame

@@ -16,9 +16,15 @@ export interface OrderRule {
  */
 export class EffectGate {
   #pendingEffects: number
-  /** API key of the pending effects if that API keeps its own order, otherwise −1. */
+  /**
+   * API key of the requests that have not taken effect yet, if that API orders its own requests (as Produce does);
+   * otherwise −1.
+   */
   #pendingApiKey: number
-  /** One-at-a-time APIs with a request in flight; almost always none or one. */
+  /**
+   * Keys of the APIs that allow only one request at a time and have one in flight. There is almost never more than
+   * one.
+   */
   #inFlight: readonly number[]
 
   constructor() {

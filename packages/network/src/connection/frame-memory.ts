@@ -4,7 +4,7 @@ import { assert, type Lease, type MemoryPool } from '@samsa/base'
 export interface FrameMemory {
   /** Allocates the start of a frame of `sizeBytes`, at most 1 MiB. Returns undefined if no memory is available. */
   first(sizeBytes: number): Lease | undefined
-  /** Grows a full lease from `first`. Returns false if no memory is available. */
+  /** Grows a frame's buffer, allocated by `first`, once it is full. Returns false if no memory is available. */
   grow(lease: Lease, sizeBytes: number): boolean
   /** Calls back when memory for a frame of `sizeBytes` may be available again. */
   whenAvailable(sizeBytes: number, callback: () => void): void
@@ -86,7 +86,7 @@ export class BudgetedFrameMemory implements FrameMemory {
   }
 
   #lease(lane: Lane, sizeBytes: number): Lease | undefined {
-    // Always admit one frame, or a frame larger than the budget would wait forever.
+    // Always allow one frame, or a frame larger than the memory budget would wait forever.
     if (lane.usedBytes > 0 && lane.usedBytes + sizeBytes > lane.bytesMax) return undefined
     lane.usedBytes += sizeBytes
     return new BudgetedLease(this.#pool.lease(sizeBytes), lane)

@@ -19,7 +19,7 @@ const PREFIX_BYTES = 4
 export class FrameReader {
   /** Size limit for frames whose size has not been read yet. */
   frameBytesMax: number
-  /** The frame allocator. It may be replaced between frames. */
+  /** Allocates memory for request frames. It may be replaced between frames. */
   memory: FrameMemory
   readonly #prefix: Uint8Array
   #prefixBytes: number
@@ -43,7 +43,7 @@ export class FrameReader {
     return this.#fault
   }
 
-  /** After a fault, the protocol that the invalid size bytes seem to belong to. */
+  /** After an invalid frame size, returns the protocol (TLS or HTTP) that those bytes seem to belong to. */
   foreignProtocol(): ForeignProtocol | undefined {
     return foreignProtocol(this.#prefix)
   }

@@ -1,17 +1,23 @@
 import type { Clock, Timer } from '@samsa/base'
 
-/** Handshakes may use this much time in a burst before their share is enforced. Requests are slower meanwhile. */
+/**
+ * Time that a burst of TLS handshakes may use before they are limited to their share of the event loop. Requests
+ * are slower during the burst.
+ */
 const BURST_MS = 250
 /** The burst allowance of a newly opened listener, because all clients of a restarted broker reconnect at once. */
 const OPENING_BURST_MS = 3000
 const OPENING_MS = 20_000
-/** Target for responding to a ClientHello. After longer, the client may have timed out. */
+/** Target time for responding to a ClientHello. If it takes longer, the client may have timed out. */
 const WAIT_MS = 2000
 /** Estimated cost of the rest of a handshake. Only the response to the ClientHello can be timed. */
 const UNTIMED_MS = 0.5
-/** If event loop turns are long, handshakes may extend each by this fraction instead of by a single handshake. */
+/**
+ * Handshakes may lengthen an event loop turn by this fraction of its duration, so that a long turn is not limited
+ * to a single handshake.
+ */
 const TURN_SHARE = 0.25
-/** The node counts as serving requests for this long after the last one. */
+/** The node counts as busy with requests for this long after its latest request. */
 const SERVING_MS = 1000
 
 export interface HandshakeThrottleOptions {
@@ -55,7 +61,7 @@ export class HandshakeThrottle {
     return (Math.max(0, this.#creditMs) + share * WAIT_MS) / this.#costMs
   }
 
-  /** Called when a ClientHello is queued. */
+  /** Schedules the processing of queued handshakes. Call when a ClientHello is queued. */
   wake(): void {
     if (this.#isDue) return
     this.#isDue = true
@@ -90,7 +96,7 @@ export class HandshakeThrottle {
     return nowMs - this.#options.lastRequestMs() < SERVING_MS
   }
 
-  /** Adds the time credit earned since the last call, and returns the current time. */
+  /** Adds the handshake time budget that has accrued since the last call, and returns the current time. */
   #earn(): number {
     const nowMs = this.#options.clock.monotonicMs()
     const earnedMs = (nowMs - this.#creditedAtMs) * this.#options.share

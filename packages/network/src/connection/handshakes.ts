@@ -44,7 +44,10 @@ export interface HandshakesOptions {
   readonly tls: ListenerTls
   /** Monotonic time of the node's latest request. */
   readonly lastRequestMs: () => number
-  /** Each `begin` is followed by exactly one call of `onSecured` or `onClosed`. */
+  /**
+   * Receives a connection whose handshake has succeeded. Every handshake ends with exactly one call of this or
+   * `onClosed`.
+   */
   readonly onSecured: (socket: Socket, principal: Principal) => void
   readonly onClosed: (remote: Address, hasFailed: boolean) => void
 }
@@ -57,9 +60,9 @@ interface Pending {
 }
 
 /**
- * The TLS handshakes of one listener. Each waits for the ClientHello, then in a queue, then for the client again.
- * Only the queue uses CPU time, so idle clients delay no others. Each listener has its own limits, so overload on
- * one does not lock brokers out of another.
+ * The TLS handshakes of one listener. Each handshake waits for the ClientHello, then in a queue for the server's
+ * response, then for the client again. Only queued handshakes need CPU time, so idle clients do not delay others.
+ * Each listener has its own limits, so that overload on one listener does not lock brokers out of another.
  */
 export class Handshakes {
   readonly #options: HandshakesOptions

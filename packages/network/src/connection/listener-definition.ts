@@ -7,7 +7,7 @@ export interface ListenerDefinition {
   /** The host to bind; '' means all interfaces. */
   readonly host: string
   readonly port: number
-  /** Absent on a listener without TLS. */
+  /** The listener's TLS settings; absent if it does not use TLS. */
   readonly tls?: ListenerTls | undefined
 }
 

@@ -6,7 +6,7 @@ export interface NetLimits {
   readonly connectionInFlightMax: number
   /** Limit on a connection's unsent response bytes, above which it is not read. */
   readonly connectionUnsentBytesMax: number
-  /** Time spent on pipelined requests before other connections are served. */
+  /** Time per event loop turn that may be spent on pipelined requests before other connections are served. */
   readonly turnMsMax: number
   /** `connections.max.idle.ms`. */
   readonly connectionIdleMsMax: number

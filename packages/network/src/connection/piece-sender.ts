@@ -2,7 +2,10 @@ import type { DiskError, FileSend, FileSpan, NetError, Piece, Socket, TurnJob } 
 
 /** Chunk size, small enough to stay in the CPU cache until the kernel copies it to the socket. */
 const CHUNK_BYTES = 131_072
-/** If sendfile finds the socket full, this much is read and written normally, to get a callback when it drains. */
+/**
+ * If sendfile finds the socket full, this many bytes are read from the file and written normally, because a normal
+ * write calls back when the socket drains.
+ */
 const PROBE_BYTES = 32_768
 const IDLE_CHUNKS_MAX = 16
 
@@ -26,16 +29,17 @@ export class ChunkBuffers {
 
 /** Callbacks from the sender to its connection. */
 export interface PieceSenderHost {
-  /** A span's bytes could not be read, so the partly sent response cannot be completed. */
+  /** Reports that a file span could not be read, so the partly sent response cannot be completed. */
   onSpanLost(reason: string): void
   /** Schedules `job` to continue sending after other connections have been served. */
   yieldTurn(job: TurnJob): void
 }
 
 /**
- * Sends response pieces, one group at a time. In-memory bytes go straight to the socket, and file spans go through
- * sendfile if available. If sendfile is unavailable or the socket is full, one chunk is read and written before
- * trying again. A response therefore needs only one chunk of memory, regardless of its size or the peer's speed.
+ * Sends the pieces of responses, one `send` call at a time. In-memory bytes go straight to the socket, and file
+ * spans go through sendfile if available. If sendfile is unavailable or the socket is full, one chunk is read and
+ * written before trying again. A response therefore needs only one chunk of memory, regardless of its size or the
+ * peer's speed.
  */
 export class PieceSender implements TurnJob {
   readonly #socket: Socket
@@ -49,7 +53,7 @@ export class PieceSender implements TurnJob {
   #index: number
   #at: number
   #chunk: Uint8Array | undefined
-  /** Size of the chunk read in progress. */
+  /** Size of the file read that is in progress. */
   #readBytes: number
   /** Whether sendfile has worked on this connection. */
   #usesSendFile: boolean
@@ -79,12 +83,12 @@ export class PieceSender implements TurnJob {
     this.#done = undefined
   }
 
-  /** Whether a group with file spans is being sent. The next group must wait for its `done`. */
+  /** Whether a `send` call that includes file spans is in progress. The next call must wait for it to finish. */
   get isBusy(): boolean {
     return this.#done !== undefined
   }
 
-  /** Bytes of the current group not yet passed to the socket. */
+  /** Bytes of the current `send` call that have not yet been passed to the socket. */
   get unsentBytes(): number {
     return this.#unsentBytes
   }
@@ -113,7 +117,8 @@ export class PieceSender implements TurnJob {
         this.#index++
         continue
       }
-      // Bytes before a span are written with its first chunk, or on their own if sendfile is in use.
+      // In-memory bytes that precede a file span are written together with the span's first chunk, or on their own
+      // if sendfile is in use.
       if (this.#group.length > 0) {
         if (this.#usesSendFile) return this.#write()
         return this.#readChunk(piece)

@@ -56,7 +56,8 @@ function readHeaderFields(frame: Uint8Array): object {
   if (bytes.length < CLIENT_ID_POSITION) return {}
   const apiKey = bytes.readInt16BE(0)
   const declared = bytes.readInt16BE(CLIENT_ID_POSITION - 2)
-  // This is not a request header. It may be a bare SASL token containing a password, so log nothing.
+  // The frame does not start with a request header. It may be a bare SASL token containing a password, so log
+  // nothing.
   if (CLIENT_ID_POSITION + declared > bytes.length) return {}
   const length = Math.min(declared, CLIENT_ID_BYTES_MAX)
   return {

@@ -2,12 +2,13 @@ import type { Clock, TurnJob } from '@samsa/base'
 
 /**
  * Shares the event loop fairly between busy connections and the rest. In each turn of the loop, a connection's
- * first request is admitted immediately. Its further requests, and further data of a large one, are processed only
- * during the first `turnMsMax` of the turn. Connections with work left are queued here and resume in order, with at
- * least one step per run.
+ * first request starts immediately. Its further requests, and further data of a large request, are processed only
+ * during the first `turnMsMax` of the turn. Connections with work left are queued here and resume in order; each
+ * run of the queue makes at least one step of progress.
  *
- * The loop turns once between two runs, so requests that arrived during a run are read, written and completed
- * before the next. The log writes at the end of a turn, after the run.
+ * The event loop turns once between two runs of the queue, so requests that arrived during one run are read,
+ * written and completed before the next. Partition logs do their writes at the end of a turn, after the queue has
+ * run.
  */
 export class RequestTurns {
   readonly #clock: Clock
@@ -16,7 +17,7 @@ export class RequestTurns {
   readonly #onRun: () => void
   #waiting: TurnJob[]
   #isRunDue: boolean
-  /** End of the current turn's time slice; −1 if no turn is being timed. */
+  /** When the time for pipelined requests runs out in the current event loop turn; −1 if no turn is being timed. */
   #endMs: number
 
   constructor(clock: Clock, turnMsMax: number) {
@@ -33,7 +34,7 @@ export class RequestTurns {
     return this.#waiting.length
   }
 
-  /** Whether the current turn has time left for a connection that has already been served in it. */
+  /** Whether the current event loop turn has time left for a connection that has already been served in it. */
   hasTime(): boolean {
     if (this.#endMs >= 0) return this.#clock.monotonicMs() < this.#endMs
     this.#begin()

@@ -11,7 +11,7 @@ export interface ResponseSlot {
   sizeBytes: number
   /** Monotonic time until which this response waited for earlier ones; −1 if it did not wait. */
   sentFromMs: number
-  /** Called when the bytes have been sent or discarded. */
+  /** Callback that runs once the response has been sent or discarded. */
   onDone: (() => void) | undefined
 }
 
@@ -29,7 +29,7 @@ export class ResponseOrder {
     return this.#slots.length
   }
 
-  /** Bytes that are ready but wait for an earlier response. */
+  /** Bytes of responses that are ready but are waiting for an earlier response. */
   get readyBytes(): number {
     return this.#readyBytes
   }
@@ -58,7 +58,7 @@ export class ResponseOrder {
     slot.state = 'silent'
   }
 
-  /** Removes and returns the completed slots at the head of the queue. */
+  /** Removes and returns the completed entries at the head of the response queue. */
   takeReady(): readonly ResponseSlot[] {
     let count = 0
     while (count < this.#slots.length && (this.#slots[count] as ResponseSlot).state !== 'waiting') {
@@ -74,13 +74,13 @@ export class ResponseOrder {
     return this.#slots.splice(0, count)
   }
 
-  /** Drops `last` and all later slots. */
+  /** Drops `last` and everything after it from the response queue. */
   endBefore(last: ResponseSlot): void {
     const at = this.#slots.indexOf(last)
     if (at >= 0) this.#drop(this.#slots.splice(at))
   }
 
-  /** Drops all slots when the connection closes. */
+  /** Drops all queued responses when the connection closes. */
   discard(): void {
     this.#drop(this.#slots.splice(0))
   }

@@ -34,11 +34,11 @@ export interface ServedListener {
   readonly quotas: ConnectionQuotas
   /** Request memory budget, which several listeners may share. */
   readonly memory: FrameMemory
-  /** Absent on a listener without SASL. */
+  /** The listener's SASL settings; absent if it does not use SASL. */
   readonly sasl?: SaslListener | undefined
 }
 
-/** Connection counters of one listener since the node started. */
+/** Connection counters for one listener since the node started. */
 export interface ConnectionTally {
   readonly listenerName: string
   openedCount: number
@@ -207,13 +207,17 @@ export class Server {
         if (hasFailed) tally.handshakes!.failedCount++
         tally.closedCount++
         quotas.leave(name, remote.host)
-        // Deferred, because this callback can run inside the acceptor.
+        // Accept the next queued connection later, because this callback can run while a connection is being
+        // accepted.
         queueMicrotask(() => this.#acceptQueued(quotas))
       },
     })
   }
 
-  /** Builds the `ConnectionHost` that all connections of a listener share, since there can be tens of thousands. */
+  /**
+   * Builds the services that a listener's connections use. They share one object, because there can be tens of
+   * thousands of connections.
+   */
   #hostOf(
     { definition, dispatcher, quotas, memory, sasl }: ServedListener,
     tally: ConnectionTally,

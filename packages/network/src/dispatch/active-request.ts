@@ -7,14 +7,14 @@ import type { RequestContext } from './context.ts'
 import type { ServedApi } from './handler-table.ts'
 
 /**
- * A request from admission until the last byte of its response is sent. If the decoded request refers to its frame,
- * the frame is held until both the effect and the response have settled. Otherwise it is released after decoding,
- * so parked requests hold no frame memory.
+ * Tracks a request from the start of processing until the last byte of its response is sent. If the decoded request
+ * points into its frame, the frame is kept until the request has taken effect and its response is ready. Otherwise
+ * the frame is released after decoding, so parked requests hold no frame memory.
  */
 export class ActiveRequest<Services> {
   readonly served: ServedApi<Services>
   readonly context: RequestContext<Services>
-  /** Undefined if request metrics are disabled. */
+  /** The request's timings; undefined if request metrics are disabled. */
   readonly times: RequestTimes | undefined
   readonly connection: Connection
   readonly #slot: ResponseSlot
@@ -56,7 +56,7 @@ export class ActiveRequest<Services> {
     return frame.bytes
   }
 
-  /** Releases the frame once nothing refers to its bytes. */
+  /** Releases the request's frame once nothing refers to its bytes. */
   releaseFrame(): void {
     const frame = this.#frame
     this.#frame = undefined
@@ -102,7 +102,7 @@ export class ActiveRequest<Services> {
   #sent(): void {
     this.context.sent()
     const { connection } = this
-    // If the connection closed first, nothing was sent.
+    // If the connection closed first, the response was not sent, so record no timings.
     if (connection.isOpen) this.times?.sent(this.#slot.sentFromMs, connection.lastActiveMs)
   }
 
@@ -118,7 +118,10 @@ export class ActiveRequest<Services> {
     this.connection.closeInOrder(reason, this.#slot)
   }
 
-  /** Marks the request as completed. Returns false if it already was, as when an effect fails after the response. */
+  /**
+   * Marks the request as responded to. Returns false if it already was, as when its operation fails after the
+   * response.
+   */
   #markResponded(): boolean {
     if (this.#hasResponded) return false
     this.#hasResponded = true

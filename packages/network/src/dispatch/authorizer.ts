@@ -23,7 +23,7 @@ export interface AuthorizedRequest {
 export type Audited = 'always' | 'ifAllowed' | 'never'
 
 export interface Authorizer {
-  /** False if `authorizer.class.name` is not set. */
+  /** Whether ACLs are enforced; false if `authorizer.class.name` is not set. */
   readonly isEnabled: boolean
   /** False until the ACLs are loaded. Until then only super users are allowed. */
   readonly isReady: boolean

@@ -77,8 +77,8 @@ export class Dispatcher<Services extends DispatcherServices> {
   }
 
   /**
-   * Takes ownership of `frame`. It is released after decoding or, if the request refers to it, once effect and
-   * response have settled.
+   * Decodes and dispatches a request, taking ownership of `frame`. The frame is released after decoding or, if the
+   * request points into it, once the request has taken effect and its response is ready.
    */
   admit(connection: Connection, frame: Lease, slot: ResponseSlot): void {
     const negotiated = negotiate(frame.bytes, this.#versionsOf)
@@ -154,7 +154,7 @@ export class Dispatcher<Services extends DispatcherServices> {
   #route(active: ActiveRequest<Services>, request: unknown): void {
     const { handler } = active.served
     if (handler.isForController?.(request, active.context) === true) {
-      // With an interceptor, it sees the request before it is forwarded.
+      // If a test interceptor is installed, it sees the request before the request is forwarded.
       if (this.#intercept !== undefined) return this.#run(active, request)
       if (this.#forward(active, request)) return
     }
@@ -168,7 +168,7 @@ export class Dispatcher<Services extends DispatcherServices> {
     const forwarded = this.#forwarder?.forward(active.frameBytes, connection)
     if (forwarded === undefined) return false
     active.releaseFrame()
-    // As for a local request, the connection's next request waits for this one.
+    // The connection's next request waits for the forwarded request, as it would for a local one.
     active.effectBegins()
     active.respondLater()
     forwarded.whenSettled(

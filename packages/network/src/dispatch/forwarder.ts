@@ -17,8 +17,8 @@ export interface Forwarder {
 }
 
 /**
- * Wraps a forwarded request as an admission. `forwarded` resolves with the controller's response (header and body),
- * or with undefined, in which case this node handles the request.
+ * Presents a forwarded request's result like a local handler's. `forwarded` resolves with the controller's response
+ * (header and body), or with undefined, in which case this node handles the request.
  */
 export function forwardedAdmission(
   forwarded: Completion<Uint8Array | undefined>,

@@ -12,7 +12,7 @@ export interface Handler<Request, Response, in Services> {
   readonly versions: readonly [min: number, max: number]
   /**
    * True if a later request of the same API may start before this one has taken effect, because another queue keeps
-   * their order (for Produce, the partition's).
+   * them in order. For Produce, that is the partition's append queue.
    */
   readonly keepsOwnOrder?: boolean
   /**
@@ -33,9 +33,10 @@ export interface Handler<Request, Response, in Services> {
    */
   isForController?(request: Request, context: RequestContext<Services>): boolean
   /**
-   * Handles a request. Called synchronously, in the connection's request order. The frame that `view` fields refer
-   * to stays valid until effect and response have settled. An exception is a bug: it is logged and the connection
-   * is closed, because not every response can express UNKNOWN_SERVER_ERROR.
+   * Starts processing a request. Called synchronously, in the connection's request order. Request fields of type
+   * `view` point into the request's frame, which stays valid until the request has taken effect and its response is
+   * ready. An exception is a bug: it is logged and the connection is closed, because not every response can express
+   * UNKNOWN_SERVER_ERROR.
    */
   admit(request: Request, context: RequestContext<Services>): Admission<RequestOutcome<Response>>
 }

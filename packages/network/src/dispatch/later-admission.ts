@@ -1,6 +1,6 @@
 import { type Admission, Completion } from '@samsa/base'
 
-/** Builds the admission of a request that must wait for `awaited` before it is handled. */
+/** Defers a request's handler until `awaited` has completed, and returns the pending result. */
 export function laterAdmission<Value, Response>(
   awaited: Completion<Value>,
   admit: (value: Value) => Admission<Response>,

@@ -8,11 +8,11 @@ import { ErrorCounts } from './error-counts.ts'
  */
 export type RequestWait = 'remote' | 'requestQueue' | 'responseQueue' | 'throttle'
 
-/** Request metrics of one API. Times are in milliseconds, split into the same phases as in Apache Kafka. */
+/** Request metrics for one API. Times are in milliseconds, split into the same phases as in Apache Kafka. */
 export class ApiMetrics {
   readonly key: number
   readonly name: string
-  /** Completed requests by version. */
+  /** Number of completed requests, indexed by API version. */
   readonly requests: number[]
   readonly errors: ErrorCounts
   /** Total time from the request's last byte to the response's last byte. */

@@ -14,11 +14,14 @@ export class RequestTimes {
   readonly #version: number
   readonly #queueMs: number
   readonly #startedMs: number
-  /** Start of the remote wait and time of the response; −1 until reached. */
+  /**
+   * When the request began waiting for replicas, group members or records, and when its response was ready. Each is
+   * −1 until then.
+   */
   #waitsFromMs: number
   #respondedMs: number
 
-  /** `wasHeld` is true if the request had to wait after `arrivedMs`. */
+  /** Starts timing a request. `wasHeld` is true if the request was queued after it arrived. */
   constructor(
     metrics: RequestMetrics,
     api: AnyApi,
@@ -61,7 +64,10 @@ export class RequestTimes {
     else errors.count(response, this.#version)
   }
 
-  /** Records a sent response. It was queued until `sentFromMs` (−1 if not at all) and sent at `endMs`. */
+  /**
+   * Records the timings of a request whose response has been sent. The response waited for earlier ones until
+   * `sentFromMs` (−1 if it did not wait), and was sent at `endMs`.
+   */
   sent(sentFromMs: number, endMs: number): void {
     const api = this.#api
     const queueMs = this.#queueMs

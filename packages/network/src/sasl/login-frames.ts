@@ -20,7 +20,10 @@ export interface LoginRequestHeader {
 }
 
 export type LoginRequest =
-  /** `isRejected`: the response will be an error, after which the client may send ApiVersions again. */
+  /**
+   * An ApiVersions request. If `isRejected`, the response will be an error, after which the client may send
+   * ApiVersions again.
+   */
   | { readonly kind: 'versions'; readonly header: LoginRequestHeader; readonly isRejected: boolean }
   | { readonly kind: 'handshake'; readonly header: LoginRequestHeader; readonly mechanism: string }
   | {

@@ -33,7 +33,7 @@ interface Session {
   readonly endsAtMs: number
 }
 
-/** One client token that is being evaluated. */
+/** One SASL message from the client that is being evaluated. */
 interface Round {
   readonly exchange: Exchange
   readonly slot: ResponseSlot
@@ -44,8 +44,9 @@ interface Round {
 /** As in Kafka, a re-authentication sooner than this after the previous one gets ILLEGAL_SASL_STATE. */
 const REAUTHENTICATION_INTERVAL_MS_MIN = 1000
 /**
- * Time for a rejected client to disconnect first. Closing with its TLS close_notify unread resets the connection,
- * and some clients then report the reset instead of the authentication error.
+ * How long to wait for a rejected client to disconnect first. If the node closes the socket with the client's TLS
+ * close_notify unread, the connection is reset, and some clients report the reset instead of the authentication
+ * error.
  */
 const HANG_UP_MS = 500
 

@@ -10,7 +10,10 @@ export interface SaslOffer {
 
 /** Receives authentication events for metrics and logging. */
 export interface LoginObserver {
-  /** `knowsLifetime` is true if the client's version supports session lifetimes and re-authentication. */
+  /**
+   * Reports a successful login. `knowsLifetime` is true if the client's version supports session lifetimes and
+   * re-authentication.
+   */
   authenticated(knowsLifetime: boolean): void
   reauthenticated(latencyMs: number): void
   failed(clientHost: string, reason: string, isReauthentication: boolean): void

@@ -2,11 +2,17 @@
 export interface Charge {
   /** The longest throttle time that the request has caused so far. */
   readonly throttleMs: number
-  /** Called by the dispatcher once the request has been passed to its handler or forwarded. */
+  /**
+   * Charges the processing time so far. The dispatcher calls this once the request has been passed to its handler
+   * or forwarded.
+   */
   admitted(): void
-  /** Called by the dispatcher to set the throttle time. Responses can be shared, so it modifies a copy. */
+  /** Returns the response with its throttle time set. Responses can be shared, so it modifies a copy. */
   withThrottleTime(response: unknown): unknown
-  /** Called by the dispatcher after the response is encoded. */
+  /**
+   * Charges the encoding time and, for a fetch, the response bytes other than records. The dispatcher calls this
+   * after encoding the response.
+   */
   encoded(sizeBytes: number): void
   /** The most record bytes that a fetch should read. */
   fetchBytesMax(): number

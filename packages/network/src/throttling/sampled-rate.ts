@@ -11,8 +11,8 @@ interface Sample {
 }
 
 /**
- * A rate per second, measured like a Kafka quota: over the last few samples, and never over less than the length of
- * all but one of them. Quota left unused in idle seconds can therefore be spent in a burst.
+ * A rate per second, measured as Kafka measures quotas: over the last few samples, and over a period no shorter
+ * than the whole window minus one sample. Quota left unused in idle seconds can therefore be spent in a burst.
  */
 export class SampledRate {
   readonly #window: RateWindow

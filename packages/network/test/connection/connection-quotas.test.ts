@@ -30,7 +30,7 @@ describe('the rate of new connections', () => {
       expect(rate.boundedDelayMs(5, 1000)).toBe(0)
     }
     rate.record(1, 1000)
-    // 51 in ten seconds is 5.1 per second, 2% over the limit.
+    // 51 connections in ten seconds is 5.1 per second, 2% over the limit.
     expect(rate.boundedDelayMs(5, 1000)).toBe(200)
   })
 

@@ -10,7 +10,7 @@ function frameOf(body: Uint8Array): Buffer {
   return frame
 }
 
-/** Feeds the chunks and collects the frames. */
+/** Feeds the chunks to the reader and returns the frames that it produces. */
 function framesOf(reader: FrameReader, chunks: readonly Uint8Array[]): Uint8Array[] {
   const frames: Uint8Array[] = []
   for (const chunk of chunks) {

@@ -5,7 +5,10 @@ import { FakeSocket } from '@samsa/testkit/by-hand'
 
 const CHUNK = new ChunkBuffers().take().length
 
-/** A span whose byte at `n` is `n % 251`; reads beyond `presentBytes` come back short. */
+/**
+ * A fake file span whose byte at position `n` is `n % 251`. Reads beyond `presentBytes` return fewer bytes than
+ * requested.
+ */
 function spanOf(byteLength: number, presentBytes: number = byteLength): FileSpan {
   return {
     byteLength,

@@ -17,7 +17,7 @@ class HandLoop implements Clock {
     this.#atEnd.push(callback)
   }
 
-  /** Ends a turn. Returns false if no callback was pending, so an idle node would sleep. */
+  /** Ends an event loop turn. Returns false if no callback was pending, so an idle node would sleep. */
   endTurn(): boolean {
     const callbacks = this.#atEnd
     this.#atEnd = []
@@ -38,7 +38,7 @@ test('queued connections resume in order, at least one request every other turn,
           if (!isFirst && !turns.hasTime()) return turns.add(job)
           left--
           log.push(name)
-          // Each request takes longer than the time slice.
+          // Each request takes longer than the time allowed per event loop turn.
           loop.nowMs += 2
         }
       },

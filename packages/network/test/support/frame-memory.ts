@@ -1,7 +1,7 @@
 import type { Lease, MemoryPool } from '@samsa/base'
 import { BudgetedFrameMemory, type FrameBudgetLimits } from '../../src/connection/frame-memory.ts'
 
-/** Unpooled memory of exact sizes that tracks the leased bytes. */
+/** A test allocator that returns unpooled buffers of exactly the requested size and tracks the bytes in use. */
 class ExactPool implements MemoryPool {
   leasedBytes = 0
 

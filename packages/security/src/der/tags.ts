@@ -16,8 +16,8 @@ export const tags = {
   bmpString: 0x1e,
   sequence: 0x30,
   set: 0x31,
-  /** Add the field number to get an implicit context-specific tag. */
+  /** Base of the implicit context-specific ASN.1 tags. Add the field number to get the tag. */
   implicit: 0x80,
-  /** Add the field number to get an explicit context-specific tag. */
+  /** Base of the explicit context-specific ASN.1 tags. Add the field number to get the tag. */
   explicit: 0xa0,
 } as const

@@ -20,7 +20,7 @@ import { extensionOids, extensionsOf, subjectOf, type TlsRole, usageOids } from 
 import { encodeHost, encodeSubject, type Subject } from './names.ts'
 
 export interface Validity {
-  /** The certificate is valid from one hour before this time, to allow for clock skew. */
+  /** The current time. The certificate is valid from one hour earlier, to allow for clock skew. */
   readonly nowMs: number
   /** Days of validity from `nowMs`; 365 by default. */
   readonly days?: number | undefined
@@ -35,7 +35,7 @@ export interface IssuingOptions extends Validity {
 export interface CertificateOptions extends IssuingOptions {
   /** Subject alternative names: DNS names and IP addresses. */
   readonly hosts?: readonly string[] | undefined
-  /** Defaults to both server and client, as a broker needs. */
+  /** The TLS roles that the certificate may be used in. Defaults to both server and client, as a broker needs. */
   readonly usages?: readonly TlsRole[] | undefined
 }
 
@@ -72,7 +72,8 @@ export function issueIntermediateCa(issuer: TlsIdentity, options: IssuingOptions
 export function issueCertificate(issuer: TlsIdentity, options: CertificateOptions): TlsIdentity {
   const { hosts = [], usages = ['server', 'client'], keyType } = options
   if (usages.length === 0) throw new RangeError('a certificate needs at least one usage')
-  // digitalSignature, plus keyEncipherment for RSA. The first byte is the number of unused bits.
+  // The key usage bits for digitalSignature, plus keyEncipherment for RSA. The first byte is the number of unused
+  // bits.
   const keyUsage = keyType === 'rsa' ? Buffer.of(5, 0xa0) : Buffer.of(7, 0x80)
   return certify(newParty(options), readCa(issuer), options, [
     critical(ids.basicConstraints, sequence()),
@@ -183,7 +184,7 @@ function signatureAlgorithm({ asymmetricKeyType: type }: KeyObject): Buffer {
 function caExtensions(): Buffer[] {
   return [
     critical(ids.basicConstraints, sequence(der(tags.boolean, Buffer.of(0xff)))),
-    // keyCertSign and cRLSign.
+    // The key usage bits for keyCertSign and cRLSign.
     critical(ids.keyUsage, der(tags.bitString, Buffer.of(1, 0x06))),
   ]
 }

@@ -31,7 +31,8 @@ export function readMechanismConfig(
   if (text === undefined) section.forEach(checkNoSystemProperty)
   const module = loginModules[mechanism]
   const own = entries.filter((entry) => entry.module === module)
-  // Fall back to any entry. Java takes a user name and password from any module, and users rely on that.
+  // If no JAAS entry has this mechanism's login module, use any entry. Java takes a user name and password from any
+  // module, and users rely on that.
   const [first = entries[0] ?? { module, options: new Map(), key }, ...others] = own
   const options = new Map([...others.toReversed(), first].flatMap((entry) => [...entry.options]))
   return { mechanism, properties, jaas: { ...first, options } }

@@ -6,7 +6,7 @@ export interface SaslEnvironment {
   readonly random: Random
   /** Stops background fetching of an OAuth provider's keys. */
   readonly signal?: AbortSignal
-  /** Needed for OAUTHBEARER with a provider or a token file. */
+  /** HTTPS and file access, needed for OAUTHBEARER with an OAuth provider or a token file. */
   readonly oauth?: {
     readonly fetchHttps: FetchHttps
     readonly readFile: (path: string) => Promise<Uint8Array>

@@ -10,7 +10,7 @@ export interface SaslIdentity {
 export type SaslStep =
   | { readonly kind: 'challenge'; readonly message: Uint8Array }
   | { readonly kind: 'complete'; readonly message: Uint8Array; readonly identity: SaslIdentity }
-  /** `reason` is only logged, and never contains a secret. */
+  /** The login failed. `reason` is only logged, and never contains a secret. */
   | { readonly kind: 'failed'; readonly reason: string }
 
 /** The server side of one SASL exchange. */
@@ -19,7 +19,10 @@ export interface SaslServer {
   readonly failureText?: string
   /** Returns the failure reason if the last challenge was an error. Some clients ignore that challenge and continue. */
   pendingFailure?(): string | undefined
-  /** `message` is valid only during the call. Not called again after `complete` or `failed`. */
+  /**
+   * Processes one client message, which is valid only during the call. It is not called again after it has returned
+   * `complete` or `failed`.
+   */
   evaluate(message: Uint8Array): SaslStep | Promise<SaslStep>
 }
 

@@ -7,7 +7,7 @@ export function escapeName(name: string): string {
   return name.replaceAll('=', '=3D').replaceAll(',', '=2C')
 }
 
-/** Returns undefined if a `=` is not followed by `2C` or `3D`. */
+/** Reverses `escapeName`. Returns undefined if a `=` is not followed by `2C` or `3D`. */
 export function unescapeName(escaped: string): string | undefined {
   if (/=(?!2C|3D)/.test(escaped)) return undefined
   return escaped.replaceAll('=2C', ',').replaceAll('=3D', '=')

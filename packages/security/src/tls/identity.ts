@@ -33,7 +33,8 @@ export function chooseIdentity(
       firstError ??= error
     }
   }
-  // Do not fall back to a key for the other role if another key was unusable, for example expired.
+  // Fall back to a key meant for the other TLS role (client or server) only if no key was unusable, for example
+  // expired.
   if (fallback !== undefined && firstError === undefined) return fallback
   throw (
     firstError ??
@@ -45,7 +46,7 @@ export function chooseIdentity(
 export interface OutOfDateIssuer {
   /** Position in the chain. 1 is the issuer of the key's own certificate. */
   readonly index: number
-  /** The certificate's name and the relevant date. */
+  /** Text for error messages: the certificate's name, and when it expired or becomes valid. */
   readonly description: string
 }
 

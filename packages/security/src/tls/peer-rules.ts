@@ -50,7 +50,8 @@ export class JavaPeerRules implements TlsPeerRules {
   }
 
   namesHost(certificate: Uint8Array, host: string): boolean | undefined {
-    // Applies only with a truststore. Java is also stricter about wildcards in certificates from public CAs.
+    // Java's host name rules are applied only with a truststore. Java is also stricter about wildcards in
+    // certificates from public CAs.
     return this.#trusted && orFalse(() => namesHost(certificate, host))
   }
 }

@@ -10,7 +10,7 @@ function gauge(
   return { name: full, type: 'gauge', help, read }
 }
 
-/** Metrics of the consumer groups that this node coordinates. */
+/** Metrics for the consumer groups that this node coordinates. */
 export const groupsSection: MetricsSection = unlabeledSection(
   ({ node }) => node.serving?.groups.counts(),
   [

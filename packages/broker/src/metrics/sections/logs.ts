@@ -9,7 +9,7 @@ function gauge(
   return { name: `kafka_log_log_${name}`, type: 'gauge', help, read }
 }
 
-/** Metrics of each log on this node, including the metadata log. */
+/** Metrics for each log on this node, including the metadata log. */
 export const logsSection: MetricsSection = section<PartitionLog>({
   labels: ['topic', 'partition'],
   labelsOf: ({ partition, topic }) => [topic, String(partition)],

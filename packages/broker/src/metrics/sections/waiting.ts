@@ -6,7 +6,7 @@ interface Waiting {
   readonly count: number
 }
 
-/** Metrics of parked requests, which Apache Kafka calls the purgatory. */
+/** Metrics for parked requests, which Apache Kafka calls the purgatory. */
 export const waitingSection: MetricsSection = section<Waiting>({
   labels: ['delayedOperation'],
   labelsOf: ({ operation }) => [operation],

@@ -8,14 +8,20 @@ const ANY_PRINCIPAL = 'User:*'
 /** The ACLs in the metadata image, indexed so that an authorization check reads only the client's own. */
 export class AclIndex {
   #acls: MetadataImage['acls'] = new Map()
-  /** ACL groups by `clientKey`, plus one group per resource type that holds all clients' ACLs. */
+  /**
+   * One set of ACLs per resource type, principal and host, plus one per resource type that holds the ACLs of all
+   * clients.
+   */
   readonly #groups: Map<string | number, AclPatterns> = new Map()
 
   get size(): number {
     return this.#acls.size
   }
 
-  /** Applies the differences from the previous call. Returns false if `acls` is the same map. */
+  /**
+   * Updates the index with the ACLs added or removed since the previous call. Returns false if `acls` is the same
+   * map as before.
+   */
   follow(acls: MetadataImage['acls']): boolean {
     const before = this.#acls
     if (acls === before) return false
@@ -63,7 +69,10 @@ export class AclIndex {
 const clientKey = (resourceType: number, principal: string, host: string): string =>
   `${resourceType} ${host.length} ${host}${principal}`
 
-/** The all-clients group comes first, because the per-client group refers to it. */
+/**
+ * The keys of the two index entries that hold an ACL. The entry for all clients comes first, because the per-client
+ * entry refers to it.
+ */
 const keysOf = ({ host, principal, resourceType }: Acl): (string | number)[] => [
   resourceType,
   clientKey(resourceType, principal, host),

@@ -10,7 +10,10 @@ const NO_ACLS: ByOperation = Array.from(
   () => undefined,
 )
 
-/** With up to this many prefixes, searching the group's own table is faster than the shared search. */
+/**
+ * With up to this many ACL prefixes, searching a client's own prefix table is faster than searching the table
+ * shared by all clients.
+ */
 const FEW_PREFIXES = 3
 
 /** ACLs of one resource type, indexed by literal name and by prefix. */
@@ -23,7 +26,7 @@ export class AclPatterns {
   #ranges: PrefixTable<Set<Acl>, true> | undefined = undefined
   readonly #whole: AclPatterns
 
-  /** `whole` must be a superset of this group's ACLs. */
+  /** Creates an empty set of ACLs. `whole`, if given, must always contain all of this set's ACLs. */
   constructor(whole?: AclPatterns) {
     this.#whole = whole ?? this
   }
@@ -61,7 +64,7 @@ export class AclPatterns {
     return literal === undefined ? prefixed : strongest(literal, operation, prefixed)
   }
 
-  /** The deciding ACL among the prefixed and wildcard patterns only. */
+  /** Finds the ACL that decides an operation on a resource, considering only prefixed and wildcard patterns. */
   findPrefixed(name: string, operation: number): Acl | undefined {
     if (this.#prefixed.size === 0) return undefined
     this.#table ??= new PrefixTable(this.#prefixed, merged)

@@ -6,9 +6,12 @@ export class PrefixTable<Given, Merged> {
   /** Sorted range starts. `#values[i]` applies from `#starts[i]` up to the next start. */
   readonly #starts: string[]
   readonly #values: (Merged | undefined)[]
-  /** For each table with a subset of these prefixes, the positions of its range starts in `#starts`. */
+  /**
+   * Cache for `getThrough`: maps each table that has a subset of this table's prefixes to the positions at which
+   * its ranges start in this table.
+   */
   readonly #positions: WeakMap<object, readonly number[]> = new WeakMap()
-  /** Cache of the latest search. */
+  /** The most recently searched name and its position, cached for the next lookup. */
   #name = ''
   #position = 0
 
@@ -37,8 +40,8 @@ export class PrefixTable<Given, Merged> {
   }
 
   /**
-   * Like `get`, but searches `whole`, a table with a superset of these prefixes. Several tables can then share one
-   * string search, which costs much more than a numeric one.
+   * Looks up a name like `get`, but does the string search in `whole`, a table with a superset of this table's
+   * prefixes. Several tables can then share one string search, and each adds only a much cheaper numeric search.
    */
   getThrough(whole: PrefixTable<Given, unknown>, name: string): Merged | undefined {
     let positions = whole.#positions.get(this)
@@ -48,7 +51,8 @@ export class PrefixTable<Given, Merged> {
     }
     const position = whole.#positionOf(name)
     let low = 0
-    // This binary search is duplicated on purpose: V8 optimizes a comparison for one operand type.
+    // This binary search over numbers deliberately duplicates the one over strings below, because V8 optimizes each
+    // comparison for a single operand type.
     for (let high = positions.length; high - low > 1;) {
       const middle = (low + high) >>> 1
       if (positions[middle]! <= position) low = middle

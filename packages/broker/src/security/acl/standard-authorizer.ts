@@ -26,7 +26,10 @@ import { ClientRights } from './client-rights.ts'
 /** The ACL or built-in rule that decided an authorization check. */
 type Rule = Acl | 'super user' | 'no ACL on the resource' | 'no matching ACL' | 'ACLs not loaded'
 
-/** Apache Kafka checks this resource name first in `allowsAny`, which makes `allow.everyone.if.no.acl.found` apply. */
+/**
+ * The resource name that Apache Kafka checks first when asked whether any resource of a type is allowed. That check
+ * makes `allow.everyone.if.no.acl.found` apply.
+ */
 const PROBE_NAME = 'hardcode'
 
 /**

@@ -51,7 +51,7 @@ export class NodeSasl {
   /** SCRAM credentials used until a controller has joined its quorum. */
   #early: StoredCredentials['scramCredentials'] | undefined
 
-  /** Throws `SecurityConfigError`. */
+  /** Throws `SecurityConfigError` if the SASL configuration is invalid. */
   constructor(options: NodeSaslOptions) {
     const { clock, config, logger, random } = options
     const tokenSecret = config.optionalText('delegation.token.secret.key')
@@ -71,7 +71,7 @@ export class NodeSasl {
     )
   }
 
-  /** Undefined for a listener without SASL. */
+  /** Returns a listener's SASL settings; undefined if it does not use SASL. */
   ofListener(name: string, memory: FrameMemory): SaslListener | undefined {
     const observer = this.tallies.get(name)
     if (observer === undefined) return undefined
@@ -103,7 +103,7 @@ export class NodeSasl {
   /** Returns why the node cannot use these SASL configs, or undefined if they are valid. */
   validateConfig(layers: ConfigLayers): string | undefined {
     try {
-      // The aborted signal prevents validation from fetching OAuth keys.
+      // Pass an already aborted signal, so that validation does not fetch OAuth keys.
       this.#build(layers, { ...this.#environment, signal: AbortSignal.abort() })
       return undefined
     } catch (error) {
@@ -112,7 +112,10 @@ export class NodeSasl {
     }
   }
 
-  /** Loads the early SCRAM credentials. Call before a controller starts listening. */
+  /**
+   * Loads the SCRAM credentials that a controller uses until it has joined its quorum. Call before the controller
+   * starts listening.
+   */
   async beforeQuorum(sources: EarlySources): Promise<void> {
     const {
       config: { startup },
@@ -130,7 +133,7 @@ export class NodeSasl {
     )
   }
 
-  /** Switches from the early credentials to those in the metadata image, which is now up to date. */
+  /** Switches from the SCRAM credentials read at startup to those in the metadata image, which is now up to date. */
   joinedQuorum(): void {
     this.#early = undefined
   }

@@ -14,7 +14,10 @@ import {
 } from '@samsa/security'
 
 export type StoredCredentials = Pick<MetadataImage, 'scramCredentials' | 'delegationTokens'> & {
-  /** Set if the credentials may be stale: the wall-clock time at which sessions based on them expire. */
+  /**
+   * Wall-clock time at which sessions authenticated with these credentials expire. Set only if the credentials may
+   * be stale.
+   */
   readonly trustedUntilMs?: number
 }
 
@@ -43,7 +46,7 @@ export class StoredAccounts implements ScramAccounts {
   user(mechanism: ScramMechanism, name: string): ScramAccount {
     const { scramCredentials, trustedUntilMs: expiresAtMs } = this.#stored()
     const model = scramCredentials.values().find((other) => other.mechanism === mechanism.code)
-    // Build the decoy for known users too, so that timing does not reveal whether a user exists.
+    // Build the fake account for known users too, so that timing does not reveal whether a user exists.
     const decoy = this.#decoy(mechanism, `user ${name}`, model)
     const credential = scramCredentials.get(scramKey(mechanism.code, name))
     if (credential === undefined) return decoy

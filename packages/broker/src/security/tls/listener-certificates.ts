@@ -7,7 +7,10 @@ import { TlsInputs } from './tls-inputs.ts'
 import { staticStoreFallbacks, tlsPropertiesOf, type TlsUse } from './tls-uses.ts'
 
 const DAY_MS = 86_400_000
-/** Warn this long before a certificate expires or, for a short-lived one, within this fraction of its lifetime. */
+/**
+ * Warn this long before a certificate expires. For a short-lived certificate, warn when only `NEAR_SHARE` of its
+ * lifetime is left.
+ */
 const NEAR_MS = 14 * DAY_MS
 const NEAR_SHARE = 0.1
 /**

@@ -39,7 +39,7 @@ export class NodeCertificates implements MetadataPublisher {
   #timer: Timer | undefined
   #isClosed: boolean
 
-  /** Throws `SecurityConfigError`. */
+  /** Throws `SecurityConfigError` if the network implementation does not support TLS. */
   constructor(options: NodeCertificatesOptions) {
     const { startup } = options.config
     const door = options.net.tls?.()

@@ -45,7 +45,8 @@ export async function readTlsEnds(
   const identity = (server ?? client)?.identity
   const chain = identity?.chain.map((pem) => new X509Certificate(pem)) ?? []
   const outOfDate = identity === undefined ? [] : outOfDateIssuers(identity, nowMs)
-  // An expired cross-certificate must not hide the expiry of the certificates below it.
+  // Cut the chain at an expired cross-signed certificate, so that it does not hide the expiry of the certificates
+  // below it.
   const needed = chain.slice(0, outOfDate.find(({ index }) => index > 1)?.index)
   // Skip root certificates, because peers use their own copy.
   const checked = needed.filter(({ issuer, subject }, index) => index === 0 || issuer !== subject)
@@ -63,7 +64,8 @@ export async function handshakeError(
   if (server?.identity === undefined || client === undefined) return undefined
   const reason = await checkWithOpenSsl(door, server, client)
   if (reason === undefined || client.trusted === undefined) return reason
-  // Prefer the trust error, because it names the certificate.
+  // Prefer the explanation of why the certificate is untrusted to OpenSSL's error, because it names the
+  // certificate.
   return whyUntrusted(server.identity, client.trusted, 'server', nowMs) ?? reason
 }
 

@@ -46,8 +46,9 @@ const storeKeys = {
 } as const
 
 /**
- * The fallbacks to try if the dynamic stores are unusable, smallest change first. Other dynamic configs are kept so
- * that `ssl.client.auth` is not weakened, and a truststore is never replaced by the public CAs.
+ * Lists the configurations to try if a dynamically configured keystore or truststore is unusable, smallest change
+ * first. Each reverts to static stores but keeps the other dynamic configs, so that `ssl.client.auth` is not
+ * weakened. A truststore is never replaced by the public CAs.
  */
 export function staticStoreFallbacks(layers: ConfigLayers, use: TlsUse): StoreFallback[] {
   const choices = [['keystore'], ['truststore'], ['keystore', 'truststore']] as const

@@ -25,7 +25,7 @@ const outcomesOf = (
   responses: readonly { readonly errorCode: number; readonly errorMessage: string | null }[],
 ): Outcomes => responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])
 
-/** Samsa's results for a recorded step. */
+/** Replays a recorded request against Samsa, and returns each resource's error code and message. */
 export function alter(client: ConfigClient, step: AlterStep): Outcomes {
   return outcomesOf(client.alter(alterRequest(step.alter, step.validateOnly), 1).responses)
 }

@@ -15,7 +15,10 @@ export interface AlterStep {
   readonly result: readonly (readonly [code: number, message: string | null])[]
 }
 
-/** Name, value, source, read-only, sensitive, type, synonyms (name, value, source). */
+/**
+ * One config in a DescribeConfigs response: name, value, source, read-only, sensitive, type, synonyms (name, value,
+ * source).
+ */
 export type DescribedConfig = readonly [
   string,
   string | null,
@@ -42,7 +45,7 @@ export interface CreateStep {
     configs: readonly (readonly [string, string | null])[],
   ])[]
   readonly validateOnly: boolean
-  /** Each config is: name, value, source, read-only, sensitive. */
+  /** The result for each topic. Each config is: name, value, source, read-only, sensitive. */
   readonly result: readonly (readonly [
     code: number,
     message: string | null,

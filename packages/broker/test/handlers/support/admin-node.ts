@@ -46,7 +46,7 @@ export class AdminNode implements Disposable {
     const config = new LayeredNodeConfig(startupWith(options.properties), silentLogger)
     this.bench.loader.subscribe(config)
     const { data } = options
-    // Not the bench's clock, which runs every pending timer.
+    // Use a separate clock, because the controller test bench's clock runs every pending timer.
     const clock = data?.clock ?? new FrozenClock()
     if (data !== undefined) this.bench.loader.subscribe(data.replicas)
     const self = new InnerConnection('CONTROLLER', THIS_NODE)

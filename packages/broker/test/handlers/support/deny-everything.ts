@@ -1,6 +1,9 @@
 import type { Authorizer } from '@samsa/network'
 
-/** Tests spread this and override `allows`, whose results may change at any time. */
+/**
+ * An authorizer that denies everything. Tests copy it and override `allows`, whose results may then change at any
+ * time.
+ */
 export const denyEverything: Authorizer = {
   isEnabled: true,
   isReady: true,

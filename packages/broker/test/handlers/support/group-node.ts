@@ -87,7 +87,7 @@ export class GroupNode implements SessionWorld, Disposable {
     for (const partition of this.#partitions.values()) partition.isHolding = true
   }
 
-  /** Number of appends being held. */
+  /** Number of appends that the simulated slow disk is delaying. */
   get heldCount(): number {
     let count = 0
     for (const partition of this.#partitions.values()) count += partition.heldCount

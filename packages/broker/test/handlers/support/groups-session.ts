@@ -525,7 +525,7 @@ export class GroupsSession {
     return this.#topicIds.get(name) ?? UNKNOWN_ID
   }
 
-  /** Partition, offset, metadata, leader epoch. */
+  /** Builds one topic of an OffsetCommit request. Each part is: partition, offset, metadata, leader epoch. */
   #offsets(
     name: string,
     ...parts: readonly (readonly [number, number, (string | null)?, number?])[]
@@ -605,7 +605,7 @@ function masked(key: string, value: unknown): unknown {
 
 function bytesOf(value: unknown): Uint8Array | undefined {
   if (value instanceof Uint8Array) return value
-  // A Buffer arrives in its toJSON form.
+  // During JSON serialization, a Buffer has already been converted by its `toJSON` method.
   const { type, data } = (value ?? {}) as { readonly type?: unknown; readonly data?: unknown }
   return type === 'Buffer' ? Uint8Array.from(data as number[]) : undefined
 }

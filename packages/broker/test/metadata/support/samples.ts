@@ -28,7 +28,7 @@ export interface ExpectedTopic {
 /** The cluster state that Apache Kafka's Admin client reported while the cluster ran. */
 export interface Expected {
   readonly topics: Readonly<Record<string, ExpectedTopic>>
-  /** A string instead of a list if the cluster has no authorizer. */
+  /** The cluster's ACLs; a string instead of a list if the cluster has no authorizer. */
   readonly acls: readonly string[] | string
   readonly quotas: Readonly<Record<string, Readonly<Record<string, number>>>>
   readonly scram: Readonly<Record<string, readonly string[]>>
@@ -38,7 +38,7 @@ export interface Expected {
 export interface Sample {
   readonly sample: string
   readonly node: string
-  /** The read-only log directory that Apache Kafka left. */
+  /** The log directory that Apache Kafka wrote. It is read-only. */
   readonly directory: string
   readonly expected: Expected
 }

@@ -101,7 +101,7 @@ export class Scene {
     return { ...outcome, ms: this.simulation.nowMs - startMs }
   }
 
-  /** Must be called within a simulation event. */
+  /** Sends a Raft request. Must be called within a simulation event. */
   send(request: RaftRequest, to: Peer = asked): Promise<RaftOutcome> {
     return new Promise((resolve) => this.transport.send(to, request, resolve))
   }

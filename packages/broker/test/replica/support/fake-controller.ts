@@ -49,7 +49,7 @@ export class FakeController implements BrokersController {
     )
   }
 
-  /** Accepts the pending request. `other` overrides fields of each partition's result. */
+  /** Accepts the pending AlterPartition request. `other` overrides fields of each partition's result. */
   respond(other: Partial<AlterPartitionResponseTopicPartition> = {}): void {
     const { request, completion } = this.#last()
     const topics = request.topics.map(({ topicId, partitions }) => ({

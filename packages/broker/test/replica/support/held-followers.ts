@@ -1,6 +1,6 @@
 import type { FollowedPartition, Followers } from '@samsa/replica'
 
-/** A fake replication that records its calls, and releases logs when the test allows. */
+/** A fake of the follower side of replication. It records its calls, and releases logs only when the test allows it. */
 export class HeldFollowers implements Followers {
   /** The recorded calls, such as `follow t-0 of 2 in 5` and `unfollow t-0`. */
   readonly calls: string[] = []

@@ -23,13 +23,13 @@ export class HeldOpens {
     return this.#held.length
   }
 
-  /** Releases all held opens and stops holding new ones. */
+  /** Lets all delayed file opens proceed, and stops delaying new ones. */
   release(): void {
     this.isHolding = false
     for (const { go } of this.#take('')) go(null)
   }
 
-  /** Fails the held opens of a partition. */
+  /** Fails the delayed file opens for a partition. */
   fail(partition: string): void {
     for (const { path, go } of this.#take(partition)) {
       go(new DiskError('DISK_IO', 'open', path, 'made to fail'))

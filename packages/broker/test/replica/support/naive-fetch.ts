@@ -38,7 +38,7 @@ export interface NaiveRequest {
   readonly currentLeaderEpoch: number
 }
 
-/** `topic-index`, error, high watermark, log start, records. */
+/** One partition's fetch result: `topic-partition`, error code, high watermark, log start offset, record values. */
 export type NaiveResult = readonly [string, number, number, number, readonly string[]]
 
 interface PartitionRead {
@@ -94,7 +94,7 @@ export class NaiveBroker {
     return reads.map(toResult)
   }
 
-  /** An incremental fetch; undefined when the session ended because nothing is left in it. */
+  /** Runs an incremental fetch. Returns undefined if the session ended because it has no partitions left. */
   incremental(
     asks: readonly NaiveRequest[],
     forgotten: readonly (readonly [topic: string, index: number])[],

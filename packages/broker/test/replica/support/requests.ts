@@ -25,7 +25,7 @@ import { uuid } from '@samsa/base'
 import { batch, values } from './batches.ts'
 import { CLOSED, type TestClient } from './test-client.ts'
 
-/** Topic (name, or id from v13 on), partition, bytes. */
+/** One partition of a produce request: topic (name, or ID from v13 on), partition and record bytes. */
 export type ProducePart = readonly [topic: string, partition: number, bytes: Uint8Array | null]
 
 const PRODUCE_VERSION = 12
@@ -79,7 +79,7 @@ export async function put(client: TestClient, topic: string, ...texts: string[])
   if (partition?.errorCode !== 0) throw new Error(`Produce gave error ${partition?.errorCode}`)
 }
 
-/** Topic (name, or id from v13 on), partition, offset, more. */
+/** One partition of a fetch request: topic (name, or ID from v13 on), partition, offset and any other fields. */
 export type FetchPart = readonly [
   topic: string,
   partition: number,

@@ -104,7 +104,7 @@ export class TestClient implements Disposable {
   }
 
   send(bytes: Uint8Array): void {
-    // The socket's bytes are valid only during the call, as with the real one.
+    // Overwrite the bytes afterwards, because a real socket's bytes are valid only during the call.
     const copy = Uint8Array.from(bytes)
     this.socket.receive(copy)
     copy.fill(0xdb)

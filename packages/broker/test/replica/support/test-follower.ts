@@ -54,7 +54,7 @@ export class TestFollower implements Disposable {
     return errorCode === 0 ? values(records).join(' ') : `error ${errorCode}`
   }
 
-  /** For a topic that the node does not know, `topic` is its id. */
+  /** Returns a topic's ID. If the node does not know the topic, the argument itself is taken as the ID. */
   #idOf(topic: string): Uuid {
     return this.#node.image.topics.byName(topic)?.id ?? uuid(topic)
   }

@@ -94,7 +94,7 @@ export interface TopicPlan {
   readonly configs?: Readonly<Record<string, string>>
   /** In-sync replicas; this node alone by default. */
   readonly isr?: readonly number[]
-  /** Defaults to the ISR. */
+  /** The partition's replicas. Defaults to the ISR. */
   readonly replicas?: readonly number[]
 }
 

@@ -27,7 +27,7 @@ export class JaasTokens {
   readonly #key: string
   #at: number
 
-  /** `key` is the property that errors name. */
+  /** `key` is the config property that the text came from, for error messages. */
   constructor(text: string, key: string) {
     this.#text = text
     this.#key = key

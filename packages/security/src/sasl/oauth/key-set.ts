@@ -3,7 +3,7 @@ import type { JsonObject } from './jwt.ts'
 
 /** Maximum keys to try for a token without a key id, which bounds its cost. */
 const CANDIDATES_MAX = 16
-/** Excludes `none` and the shared-secret algorithms. */
+/** The accepted JWT signature algorithms. `none` and the shared-secret algorithms are excluded. */
 const SIGNATURE_ALGORITHM = /^([REP]S(256|384|512)|EdDSA|Ed25519)$/
 
 /** A public key of a JSON Web Key Set (RFC 7517). */

@@ -9,16 +9,19 @@ export interface ProviderKeysOptions {
   readonly logger: Pick<Logger, 'log'>
   /** Aborts all fetching of keys. */
   readonly signal: AbortSignal | undefined
-  /** Maximum age of the keys before they are fetched again. */
+  /** Maximum age of the cached signing keys before they are fetched again. */
   readonly ageMsMax: number
-  /** Minimum delay between fetches. Doubles with each fetch that fails or returns no new keys. */
+  /**
+   * Minimum delay between fetches of the OAuth provider's keys. Doubles with each fetch that fails or returns no
+   * new keys.
+   */
   readonly backoffMs: number
   readonly backoffMsMax: number
 }
 
 /**
- * Maximum time that a login waits for an unknown key while the provider is healthy. Such a token is probably
- * invalid.
+ * Maximum time that a login waits for an unknown signing key while the OAuth provider is healthy. A token with an
+ * unknown key is probably invalid.
  */
 const UNKNOWN_KEY_WAIT_MS = 1000
 
@@ -38,7 +41,7 @@ export class ProviderKeys {
   #fetchedMs: number
   #nextMs: number
 
-  /** Starts the first fetch. */
+  /** Starts the first fetch of the OAuth provider's keys. */
   constructor(options: ProviderKeysOptions) {
     this.#options = options
     this.#keys = []
@@ -58,7 +61,8 @@ export class ProviderKeys {
     if (!isSignatureAlgorithm(header.get('alg'))) return false
     if (clock.monotonicMs() >= Math.max(this.#fetchedMs + ageMsMax, this.#nextMs)) {
       const refreshed = this.#refresh()
-      // Once the provider has failed, a login with a known key does not wait for it again.
+      // Once a fetch from the OAuth provider has failed, logins whose signing key is cached no longer wait for a
+      // refresh.
       if (!this.#hasFailed) await refreshed
     }
     const tried = this.#keys
@@ -75,7 +79,7 @@ export class ProviderKeys {
     while (this.#hasFailed && this.#nextMs < startMs + backoffMsMax && signal?.aborted !== true)
   }
 
-  /** Concurrent callers share one fetch. */
+  /** Concurrent callers share one request to the OAuth provider. */
   #refresh(): Promise<void> {
     this.#refreshing ??= this.#whenDue()
       .then(() => (this.#options.signal?.aborted === true ? undefined : this.#fetch()))

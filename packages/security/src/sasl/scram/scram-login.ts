@@ -49,7 +49,7 @@ export class ScramLogin implements SaslLogin {
     }
   }
 
-  /** Yields the client's messages and is resumed with the server's. */
+  /** Runs one SCRAM exchange as a generator: it yields the client's messages and is resumed with the server's. */
   *#exchange(): Generator<Uint8Array, undefined, string> {
     const scram = this.#scram
     const { isToken, username } = this.#user

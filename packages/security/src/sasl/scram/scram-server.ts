@@ -23,7 +23,7 @@ import {
 export interface ScramAccount {
   readonly salt: Uint8Array
   readonly iterations: number
-  /** Undefined if the name cannot log in. */
+  /** The identity that a successful login gets; undefined if this user name cannot log in. */
   readonly identity: SaslIdentity | undefined
   keys(): Pick<ScramCredential, 'storedKey' | 'serverKey'>
 }

@@ -69,7 +69,7 @@ function classInside(text: string): string {
   for (let first = atoms.shift(); first !== undefined; first = atoms.shift()) {
     inside += atom(first)
     const [dash, last] = atoms
-    // After a class, as in `[\w-.]`, a dash is literal.
+    // A dash after a character class, as in `[\w-.]`, is a literal dash.
     if (dash !== '-' || last === undefined || first in classes) continue
     if (last in classes) throw unsupported(`${first}-${last}`)
     inside += `-${atom(last)}`

@@ -16,7 +16,7 @@ import { type Store, StoreError } from './store.ts'
 export const STORE_BYTES_MAX: number = 4 * 1024 * 1024
 
 export interface TlsSources {
-  /** The message of any error that this throws is shown to the user. */
+  /** Reads a keystore or truststore file. The message of any error that it throws is shown to the user. */
   readFile(path: string): Promise<Uint8Array>
   /** Wall-clock time at which certificates must be valid. */
   readonly nowMs: number

@@ -55,7 +55,10 @@ export interface Derivation {
   readonly iterations: number
 }
 
-/** Use one instance per store, because it counts that store's iterations. */
+/**
+ * Password-based cryptography for one keystore or truststore. Use one instance per store, because it limits the
+ * store's total hash iterations.
+ */
 export class PasswordCrypto {
   #iterations = 0
 
@@ -65,8 +68,8 @@ export class PasswordCrypto {
   }
 
   /**
-   * Returns undefined if the password is wrong. Sometimes the padding is valid by chance, and only `read` detects
-   * it.
+   * Decrypts data and parses it with `read`. Returns undefined if the password is wrong. A wrong password sometimes
+   * gives valid padding by chance, and then only parsing detects it.
    */
   decrypt<Value>(
     algorithm: Der,

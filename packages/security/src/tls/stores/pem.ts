@@ -10,7 +10,7 @@ interface Block {
   readonly body: string
 }
 
-/** For a PEM file, both arguments are the same text. */
+/** Reads certificates and a private key from PEM text. For a PEM file, both arguments are the same text. */
 export function readPem(certificateText: string, keyText: string): Store {
   const certificates = certificatesOf(certificateText)
   const keys = blocksOf(keyText, 'PRIVATE KEY')

@@ -10,15 +10,15 @@ export interface Store {
 export interface KeyEntry {
   /** Decrypts the key. Returns undefined if the password is wrong. */
   unlock(password: string): KeyObject | undefined
-  /** Certificates that include the key's chain, in any order. */
+  /** Certificates in any order, among which is the key's chain. */
   readonly certificates: readonly X509Certificate[]
-  /** Whether `certificates` also includes those of other entries. */
+  /** Whether `certificates` also includes the certificates of other keystore entries. */
   readonly sharesCertificates: boolean
 }
 
 /** An unusable store. The message follows the store's name: "… contains no private key". */
 export class StoreError extends Error {
-  /** Determines which property the error names. */
+  /** The part of the store's configuration that is at fault. It determines which property the error message names. */
   readonly part: 'store' | 'certificates' | 'password' | 'keyPassword' | 'type'
 
   constructor(part: StoreError['part'], message: string) {
