@@ -66,7 +66,7 @@ class History {
   /** Responses that contradict an earlier response. */
   readonly contradictions: string[] = []
   #value = 0
-  /** No later fetch may return a lower offset. */
+  /** The highest offset that a client has seen. No later fetch may return a lower one. */
   #known = 0
 
   constructor(bench: GroupBench) {

@@ -169,7 +169,10 @@ function increments(state: TextState, keys: readonly number[]): TextRecord[] {
   })
 }
 
-/** Builds an operation that also appends its records to `records`. The model treats a marker as a record. */
+/**
+ * Builds a write operation that also collects its records in `records`. The model treats a transaction marker as a
+ * record.
+ */
 function operationOf(
   given: Operation,
   name: string,
@@ -243,11 +246,14 @@ class World {
     const batch = this.#log.batches.at(-1)!
     const transaction = this.#log.transactions.at(-1)
     const { writtenCount, records } = this.#model
-    // A marker has no records of its own.
+    // A transaction marker's batch has no records, so use the model's placeholder record.
     this.#model.written(transaction?.end === undefined ? batch : [records[writtenCount]!])
   }
 
-  /** The partition reports an error only to commit waiters. The runtime closes the shard in either case. */
+  /**
+   * Ends the shard's leadership. The partition's error reaches only operations that are waiting for a commit; the
+   * shard is closed either way.
+   */
   #end(kind: 'lost' | 'closed'): void {
     const model = this.#model
     const isNotifiedFirst = kind === 'lost' && model.writtenCount > model.committedCount
@@ -268,7 +274,7 @@ class World {
     for (const { answer } of pending)
       same([answer.value, answer.hasTakenEffect], [undefined, false])
     same(state.latest(), apply(records))
-    // Each part of a non-atomic operation commits with its batch.
+    // A non-atomic operation commits one batch at a time.
     same(state.committed(), apply(records.slice(0, committedCount)))
   }
 }

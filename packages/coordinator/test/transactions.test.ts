@@ -93,7 +93,7 @@ class Transactions {
     return value
   }
 
-  /** The result of fetching stable offsets: the offset or the error. */
+  /** The offset, or the error, that an OffsetFetch with `requireStable` returns now. */
   get offset(): string {
     const group = offsetFetchRequestGroup({
       groupId: 'g',

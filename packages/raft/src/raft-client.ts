@@ -101,7 +101,7 @@ export interface RaftClient {
    */
   append(epoch: LeaderEpoch, records: readonly MetadataRecord[]): Offset
 
-  /** Whether this node leads a static quorum whose voters have all reported their details. */
+  /** Whether this node leads a static quorum and all voters have reported what a `kraft.version` upgrade needs. */
   canFinalizeVoters(): boolean
 
   /**

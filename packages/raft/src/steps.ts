@@ -13,7 +13,7 @@ export function atOnce<Result>(steps: Steps<Result>): Result {
   }
 }
 
-/** Runs one step per event loop turn. */
+/** Runs a generator to completion, one step per event loop turn. */
 export async function inTurns<Result>(clock: Clock, steps: Steps<Result>): Promise<Result> {
   for (;;) {
     const { done, value } = steps.next()

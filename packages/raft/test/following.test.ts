@@ -109,7 +109,8 @@ test('if a snapshot replaces the log during delivery, listeners continue from th
     return fetches === 2 ? { ...fetched, highWatermark: offset(-1), snapshot: id } : undefined
   })
   const staticVoters = [1, 2, 3].map((voter) => staticVoter(nodeId(voter)))
-  // Listeners get one slice per turn, so the snapshot arrives long before they have the whole log.
+  // Listeners get one read of the log per event loop turn, so the snapshot arrives long before they have the whole
+  // log.
   const turns = new SlowTurns(workshop.doors.clock)
   const options = { staticVoters, transport, clock: turns.clock }
   const started = await workshop.load(workshop.doors.disk, options)
@@ -189,7 +190,7 @@ const threeVoters = [1, 2, 3].map((id) => ({
   endpoints: [{ name: 'CONTROLLER', host: `n${id}`, port: 9093 }],
 }))
 
-/** Makes the other voters report empty logs, so that a replica with a new log may vote. */
+/** Makes the other voters report empty logs, so that a replica whose own log started empty may vote. */
 function reportEmptyLogs(raft: RaftNode): void {
   for (const { id } of threeVoters) {
     if (id === SELF) continue
@@ -325,7 +326,7 @@ test('a node with records that the others lost does not restart until an operato
 test('a snapshot is fetched and loaded without holding all of it in memory', async () => {
   await using workshop = new Workshop()
   const id = { offset: offset(90_000), epoch }
-  // Batches of several sizes, the first one larger than a slice.
+  // Batches of several sizes, the first one larger than a single read.
   const records = Array.from({ length: 8000 }, (_, index) => {
     const salt = new Uint8Array(index < 1024 ? 300 : 100).fill(index)
     return metadataRecord(userScramCredentialRecordSchema, userScramCredentialRecord({ salt }))

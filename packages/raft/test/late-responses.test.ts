@@ -55,7 +55,7 @@ test('a late diverging response does not truncate an already truncated log again
   // The replica searches for a leader and reaches its current one as a bootstrap server.
   happens({ kind: 'tick' }, 2000)
   const first = sent.at(-1)!
-  // After a stall, the leader may not have timed out after all.
+  // After a process stall the fetch timeout is extended, so the replica fetches from its leader again.
   happens({ kind: 'stalled', forMs: 4000 }, 4000)
   const second = sent.at(-1)!
   expect([first.to.id, second.to.id]).toEqual([-2, 2])

@@ -392,7 +392,7 @@ test('a directory whose only voter has another directory id is reported and not 
   await writeSnapshot(workshop.doors.disk, workshop.logDirectory, snapshot, tools, 8)
   const foreign = await workshop.load()
   expect(() => expectOnly(foreign)).toThrow(RaftVotersError)
-  // A new disk that has started fetching may still find later voter sets.
+  // A replica on a new disk that has started fetching may still receive newer voter sets, so it is not rejected.
   const { state } = foreign.raft
   const fetching = { ...state, log: { ...state.log, endOffset: offset(3) } }
   expect(() =>

@@ -1,7 +1,7 @@
 import { type Admission, Completion } from '@samsa/base'
 import type { MaybeCompletion } from './group-coordinator.ts'
 
-/** Maps a value, immediately or when it completes. */
+/** Transforms a value now if it is available, or else when its `Completion` resolves. */
 export function mapCompletion<From, To>(
   input: MaybeCompletion<From>,
   change: (value: From) => To,
@@ -34,7 +34,7 @@ export function allCompletions<Value>(
   return all
 }
 
-/** Maps the response of an admission. */
+/** Transforms the response of an admitted request. When the request takes effect is unchanged. */
 export function mapAdmission<From, To>(
   admission: Admission<From>,
   change: (value: From) => To,
@@ -42,7 +42,7 @@ export function mapAdmission<From, To>(
   return { ...admission, response: mapCompletion(admission.response, change) }
 }
 
-/** Combines several writes into one admission, which takes effect once all of them have. */
+/** Combines the results of several writes into one, which takes effect once all of the writes have. */
 export function allAdmissions<Value>(written: readonly Admission<Value>[]): Admission<Value[]> {
   const effects = written.flatMap(({ effect }) => effect ?? [])
   const effect = mapCompletion(allCompletions<void>(effects), () => undefined)

@@ -64,12 +64,12 @@ export interface GroupCoordinator extends MetadataPublisher {
     requireStable: boolean,
   ): MaybeCompletion<OffsetFetchResponseGroup>
 
-  /** The request's topics must exist. */
+  /** Deletes a group's committed offsets. The request's topics must exist. */
   deleteOffsets(request: OffsetDeleteRequest): Admission<OffsetDeleteResponse>
 
   describeGroup(groupId: string, version: number): DescribeGroupsResponseGroup
   listGroups(request: ListGroupsRequest): ListGroupsResponse
-  /** `groupIds` must not contain duplicates. Results are in the same order. */
+  /** Deletes groups and returns the results in the same order. `groupIds` must not contain duplicates. */
   deleteGroups(groupIds: readonly string[]): Admission<readonly DeleteGroupsResponseResult[]>
 }
 

@@ -7,7 +7,7 @@ import type { GroupShard, DeletedTopicsCleaner } from './shard/group-shard.ts'
 
 /** Maximum number of groups processed per event loop turn. */
 const TURN_GROUPS_MAX = 200
-/** An event loop turn also ends once it has produced this many records. */
+/** A job over all groups also yields to the event loop once it has produced this many records. */
 const TURN_RECORDS_MAX = 1000
 
 type GroupVisitor = (groupId: string, nowMs: number) => CoordinatorRecord[]

@@ -51,7 +51,7 @@ export function splitIntoParts(
   return parts
 }
 
-/** Number of log offsets that the part uses. A transaction marker uses one. */
+/** Number of log offsets that these records use. A transaction marker uses one. */
 export function countOffsets({ records }: BatchPart): number {
   return Math.max(records.length, 1)
 }

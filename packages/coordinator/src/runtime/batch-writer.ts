@@ -26,7 +26,7 @@ export interface BatchListener {
   onUnexpectedOffset(): void
 }
 
-/** A replayed part of a write and the epoch it ends at. */
+/** Records that are applied in memory and waiting to be appended, with the log end offset after them. */
 interface QueuedPart extends BatchPart {
   readonly epoch: number
 }
@@ -61,17 +61,20 @@ export class BatchWriter {
     this.#isFlushing = false
   }
 
-  /** Queues a part. The log will end at `epoch` after it, unless an earlier batch is rejected. */
+  /**
+   * Queues records that fit in one batch. `epoch` is the log end offset after them, unless an earlier batch is
+   * rejected.
+   */
   add({ records, bytesMax, transaction }: BatchPart, epoch: number): void {
     this.#queued.push({ records, bytesMax, transaction, epoch })
   }
 
-  /** Discards the queued parts. */
+  /** Discards the records that are queued for appending. */
   drop(): void {
     this.#queued = []
   }
 
-  /** Appends the queued parts. If an append is in flight, its completion triggers the next one. */
+  /** Appends the queued records. If an append is in flight, the next one starts when it completes. */
   flush(): void {
     if (this.#isFlushing) return
     this.#isFlushing = true
@@ -98,7 +101,10 @@ export class BatchWriter {
     )
   }
 
-  /** Takes as many queued parts as fit in one batch, and at least one. A transactional part gets its own batch. */
+  /**
+   * Takes as many queued groups of records as fit in one batch, and at least one. Transactional records get their
+   * own batch.
+   */
   #takeForBatch(): QueuedPart[] {
     const room = this.#log.batchBytesMax - RECORD_BATCH_OVERHEAD
     let count = 0

@@ -4,7 +4,7 @@ import type { PartitionLog } from '@samsa/log'
 /** The result of an append: the batch's last offset, or an error code. */
 export interface AppendOutcome {
   readonly errorCode: number
-  /** −1 if the batch was rejected. */
+  /** The batch's last offset; −1 if the batch was rejected. */
   readonly lastOffset: Offset
 }
 
@@ -12,7 +12,7 @@ export interface AppendOutcome {
 export interface CommitWaiter {
   readonly awaitedOffset: Offset
   onCommitted(): void
-  /** The high watermark will not reach the awaited offset on this node. */
+  /** Called if the partition's high watermark will never reach the awaited offset on this node. */
   onFailed(errorCode: number): void
 }
 

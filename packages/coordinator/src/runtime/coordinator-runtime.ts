@@ -192,8 +192,8 @@ export class CoordinatorRuntime<State extends ShardState> {
       retryMs,
     })
     shard.close()
-    // Retry, because no other node can serve these groups while this one is leader, and a shortage of file
-    // descriptors or memory is usually temporary.
+    // Retry, because no other node can serve these groups while this one leads the partition, and a shortage of
+    // file descriptors or memory is usually temporary.
     entry.retry = wheel.schedule(clock.monotonicMs() + retryMs, () =>
       this.#load(log, Math.min(2 * retryMs, RETRY_MS_MAX)),
     )

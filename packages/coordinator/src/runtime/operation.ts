@@ -11,7 +11,7 @@ export interface CoordinatorRecord {
 /** The log position that a record has, or will have once it is written. */
 export interface CoordinatorRecordPosition {
   readonly offset: number
-  /** −1 for a non-transactional record. */
+  /** The producer ID of the record's transaction; −1 for a non-transactional record. */
   readonly producerId: number
 }
 
@@ -33,8 +33,8 @@ export interface TransactionEnd {
 export interface WriteResult<Response> {
   readonly records: readonly CoordinatorRecord[]
   /**
-   * A plain value is sent once these and all earlier records are committed. A `Completion` is a parked response
-   * that the operation completes itself.
+   * The response. A plain value is sent once this operation's records and all earlier ones are committed. A
+   * `Completion` is a delayed response that the operation completes itself.
    */
   readonly response: Response | Completion<Response>
   /**
@@ -45,8 +45,8 @@ export interface WriteResult<Response> {
   /** Set if the records belong to a transaction or end one. They then get their own batch. */
   readonly transaction?: BatchTransaction | undefined
   /**
-   * Runs right after the records are replayed, without waiting for the commit. Also runs if they are too large to
-   * write.
+   * Called right after the operation's records are applied in memory, before they commit. Also called if they are
+   * too large to write.
    */
   onDecided?(): void
   /** Runs when the records are committed. */
@@ -93,7 +93,7 @@ export interface ShardState {
 
 export type ShardFactory<State extends ShardState> = (context: ShardContext<State>) => State
 
-/** The parts of a shard that its state may use. */
+/** The services that a shard provides to its coordinator state. */
 export interface ShardContext<State extends ShardState> {
   readonly registry: SnapshotRegistry
   readonly partition: number

@@ -35,8 +35,8 @@ export class PendingOperations {
   }
 
   /**
-   * Adds an operation whose effect and response complete once `epoch` is committed. A parked response completes
-   * independently.
+   * Adds an operation that takes effect and responds once `epoch` is committed. A delayed response (a `Completion`)
+   * is left for the operation to complete.
    */
   add<State, Response>(
     epoch: number,
@@ -126,8 +126,8 @@ export class PendingOperations {
 }
 
 /**
- * Effects are resolved last. Resolving one admits the connection's next request, which must see the complete
- * outcome of the write.
+ * Marks operations as having taken effect. Call this last: it lets each connection start its next request, which
+ * must see the complete outcome of the write.
  */
 function settleEffects(entries: readonly PendingOperation[]): void {
   for (const { effect } of entries) effect.resolve()

@@ -130,7 +130,10 @@ export class Shard<State extends ShardState> {
     return this.#phase === 'closed'
   }
 
-  /** True while some loaded records are above the high watermark. The previous leader may have acknowledged them. */
+  /**
+   * True while some loaded records are above the high watermark. The previous partition leader may have
+   * acknowledged them.
+   */
   get hasUncommittedLoad(): boolean {
     return this.registry.committedEpoch < this.#loadedEpoch
   }
@@ -143,12 +146,15 @@ export class Shard<State extends ShardState> {
       : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
   }
 
-  /** Continues as leader in a new leader epoch, with the same log and state. */
+  /** Continues as partition leader in a new leader epoch, with the same log and state. */
   continueIn(leaderEpoch: LeaderEpoch): void {
     this.#writer.leaderEpoch = leaderEpoch
   }
 
-  /** Starts loading records below `nextOffset`. They count as committed once the high watermark reaches that offset. */
+  /**
+   * Prepares to replay loaded records that end at `nextOffset`. They count as committed once the high watermark
+   * reaches that offset.
+   */
   beginLoaded(nextOffset: Offset): void {
     assert(this.#phase === 'loading', 'records may be loaded only while the shard is loading')
     this.registry.begin(nextOffset)
@@ -185,7 +191,10 @@ export class Shard<State extends ShardState> {
     if (hasStarted) this.state.onClosed()
   }
 
-  /** Runs the operation now. Its effect and response complete once the state it depends on is committed. */
+  /**
+   * Runs a write operation now. The request takes effect and gets its response once the state it depends on is
+   * committed.
+   */
   write<Response>(operation: WriteOperation<State, Response>): Admission<Response> {
     const { errorCode } = this
     if (errorCode !== ErrorCode.NONE) {
@@ -236,8 +245,9 @@ export class Shard<State extends ShardState> {
   }
 
   /**
-   * Commits what is both written and below the high watermark, and waits for the rest. A response may synchronously
-   * trigger more operations; their responses are sent afterwards.
+   * Marks records as committed once they are both appended and below the high watermark, and waits for the
+   * remaining ones. Sending a response may synchronously start more operations; their responses are sent
+   * afterwards.
    */
   #commit(): void {
     if (this.#isCommitting) return
@@ -276,7 +286,7 @@ function rejectTooLarge<State, Response>(
   decided.onDecided?.()
   decided.onFailed?.(ErrorCode.MESSAGE_TOO_LARGE)
   const { response } = decided
-  // A parked response is completed by the operation itself.
+  // A delayed response (a `Completion`) is completed by the operation itself.
   const isParked = response instanceof Completion
   return {
     effect: undefined,

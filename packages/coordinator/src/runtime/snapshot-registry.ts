@@ -8,7 +8,7 @@ export interface Revertible {
   forgetKey(key: unknown, epoch: number): void
 }
 
-/** The changes of one epoch: `owners[i]` changed `keys[i]`. Each pair appears once. */
+/** The keys changed in one epoch: `keys[i]` changed in the map `owners[i]`. Each pair appears once. */
 interface Step {
   readonly epoch: number
   readonly owners: Revertible[]

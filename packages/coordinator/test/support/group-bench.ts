@@ -102,7 +102,7 @@ class CountingRandom implements Random {
 export const topicIdOf = (seed: number): Uuid =>
   uuid(Buffer.concat([Buffer.alloc(12, 1), Buffer.from([0, 0, 0, seed])]).toString('base64url'))
 
-/** Size of each leader's separate range of generated ids. */
+/** Each partition leader in a test generates IDs from its own range of this size. */
 const IDS_EACH = 1_000_000
 
 /** Holds a response; `value` is undefined while it is pending. */
@@ -203,7 +203,7 @@ export class GroupBench {
     return until(isLoaded, 'the groups are loaded')
   }
 
-  /** Publishes created and deleted topics. */
+  /** Notifies the coordinator of created and deleted topics. */
   publish(made: readonly (readonly [string, Uuid])[], deleted: readonly string[] = []): void {
     const before = this.#image
     const gone = deleted.map((name) => before.topics.byName(name)!)

@@ -43,7 +43,7 @@ export class MemoryPartition implements CoordinatorLog {
   logStartOffset = 0
   readonly #batches: Kept[]
   readonly #watermark: Watermark
-  /** End of the records committed under earlier leaders, even if this leader does not know it. */
+  /** End offset of the records committed under earlier partition leaders. This leader's high watermark may be lower. */
   #endBefore: number
   #held: Held[]
 
@@ -67,8 +67,8 @@ export class MemoryPartition implements CoordinatorLog {
   }
 
   /**
-   * Moves leadership to another replica. It has all committed batches and at most `uncommitted` more. `known` sets
-   * its high watermark, which may lag.
+   * Returns the partition after a failover. The new leader has all committed batches and at most `uncommitted`
+   * more. `known` is its high watermark, which may lag.
    */
   failedOver(
     options: { readonly uncommitted?: number; readonly known?: number } = {},

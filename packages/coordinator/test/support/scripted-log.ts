@@ -6,7 +6,7 @@ import { Watermark } from './watermark.ts'
 
 export interface TextRecord {
   readonly key: string
-  /** Null is a tombstone. */
+  /** Null for a tombstone. */
   readonly value: string | null
 }
 
@@ -52,7 +52,7 @@ export class ScriptedLog implements ShardLog {
     return this.batches.flat()
   }
 
-  /** The committed records. Valid only if every offset is a record in `batches`. */
+  /** The committed records. Correct only if each log offset corresponds to one record in `batches`. */
   get committed(): readonly TextRecord[] {
     return this.written.slice(0, this.highWatermark)
   }

@@ -94,7 +94,7 @@ export function textShard(
 export interface OperationOutcome {
   readonly name: string
   value: string | undefined
-  /** True once the operation admits its connection's next request. */
+  /** True once the operation has taken effect, which lets its connection start the next request. */
   hasTakenEffect: boolean
 }
 

@@ -93,7 +93,7 @@ export class ActiveController implements Controller, LoadedController {
   #periodicTasks: PeriodicTasks | undefined
   #recovery: RecoveryRunner | undefined
   #lastWriteMs: number
-  /** Offset of the last written record; undefined once the node's metadata image contains it. */
+  /** Offset of the last record that this controller wrote; undefined once the node's metadata image contains it. */
   #uncommittedOffset: Offset | undefined
   #waiters: Waiter[]
 
@@ -180,8 +180,8 @@ export class ActiveController implements Controller, LoadedController {
     }
     this.#recordHeartbeat(decision, lastOffset)
     if (decision.rest !== undefined) return this.#submitLater(decision.rest, errorResponse)
-    // The response also waits for uncommitted state that the operation read, and for records written by its earlier
-    // parts.
+    // The response waits until the uncommitted state that the operation read is committed, including records that
+    // it wrote in earlier event loop turns.
     const awaited = this.#uncommittedOffset
     if (awaited === undefined) return respondWith(decision.response)
     return this.#respondAfterCommit(awaited, decision.response, errorResponse)
@@ -195,7 +195,7 @@ export class ActiveController implements Controller, LoadedController {
       failureDetector.follow(image.cluster)
     const log = this.#log
     if (log === undefined) return
-    // A later leader's records may have replaced this controller's records at the same offsets.
+    // A later KRaft leader may have overwritten this controller's records at the same offsets.
     if (image.leaderEpoch > log.epoch) return this.resign()
     if (image.offset >= (this.#uncommittedOffset ?? Infinity)) this.#uncommittedOffset = undefined
     while (this.#waiters.length > 0 && this.#waiters[0]!.lastOffset <= image.offset) {
@@ -243,7 +243,7 @@ export class ActiveController implements Controller, LoadedController {
     if (leaderlessLogs.length > 0) this.#recovery?.onReport(brokerId, leaderlessLogs)
   }
 
-  /** Runs the rest of a multi-part operation after pending I/O events. */
+  /** Continues a large controller operation in the next event loop turn, after pending I/O events. */
   #submitLater<Response>(
     rest: ControllerOperation<Response>,
     errorResponse: (errorCode: number) => Response,
@@ -350,7 +350,7 @@ export class ActiveController implements Controller, LoadedController {
   }
 }
 
-/** Creates a pending admission whose effect and response complete together. */
+/** Creates a pending request result that takes effect and gets its response at the same time. */
 function createPendingAdmission<Response>(): {
   readonly admission: Admission<Response>
   readonly settle: (response: Response) => void

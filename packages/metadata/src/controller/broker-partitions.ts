@@ -15,7 +15,7 @@ import { isActive } from './placement/new-partition.ts'
 export interface LeaderEvent {
   /** A broker that leaves every ISR and gives up all leaderships. */
   readonly leaving?: NodeId
-  /** A broker that counts as active although the metadata image still shows it as fenced. */
+  /** A broker that is being unfenced. It counts as active although the metadata image still shows it as fenced. */
   readonly joining?: NodeId
   /** A broker that may have lost unsynced data. It leaves every ISR and ELR. */
   readonly uncleanlyStopped?: NodeId
@@ -52,9 +52,10 @@ export function isServedBy(brokerId: NodeId): (partition: PartitionImage) => boo
 }
 
 /**
- * Removes a broker from its partitions, then writes the records from `last`. After a crash in between, the next
- * controller fences the broker by session timeout. Partitions change over several event loop turns, during which
- * the broker may gain partitions again. The scan therefore repeats until a full pass fits in one turn.
+ * Removes a broker from its partitions, then writes the records that `last` returns. If the controller crashes in
+ * between, the next one fences the broker when its session times out. Partitions are updated over several event
+ * loop turns, during which the broker may gain new ones, so the scan repeats until it covers all partitions in one
+ * turn.
  */
 export function updatePartitionsThenWrite<Response>(
   name: string,
@@ -77,8 +78,8 @@ export function updatePartitionsThenWrite<Response>(
 }
 
 /**
- * Writes a broker's state change, then updates its partitions over several event loop turns. `eventIn` sees the
- * metadata image without the state change in the first part, and with it in later parts.
+ * Writes a broker's state change, then updates its partitions over several event loop turns. `eventIn` gets a
+ * metadata image without that state change in the first turn, and with it in later turns.
  */
 export function writeThenUpdatePartitions(
   name: string,
@@ -101,7 +102,7 @@ export function writeThenUpdatePartitions(
   return from(FIRST, announcement)
 }
 
-/** Computes the next set of partition changes. Returns none if there is no event. */
+/** Computes the next group of partition change records for a broker state change; none if `concerned` is undefined. */
 function partitionChanges(
   image: MetadataImage,
   context: DecisionContext,

@@ -40,13 +40,13 @@ export interface BrokerSession {
    */
   readonly shutdownOffset: number | undefined
   /**
-   * The session may belong to an earlier process on the controller's own node, so a new registration need not wait
-   * for it to expire.
+   * True if the session may belong to an earlier broker process on the controller's own node. A new registration
+   * then need not wait for it to expire.
    */
   readonly isReplaceable: boolean
   /** The broker has sent a heartbeat since this controller became active. */
   readonly hasHeartbeat: boolean
-  /** Logs of leaderless partitions, from the broker's last heartbeat. */
+  /** The log ends that the broker reported for its leaderless partitions in its last heartbeat. */
   readonly leaderlessLogs: ReportedLogs
 }
 
@@ -105,7 +105,8 @@ export class BrokerSessions {
       this.#sessions.delete(brokerId)
       return
     }
-    // Leaderships move in several steps, and other brokers must have seen the last one.
+    // Partition leaderships move over several writes, and other brokers must have seen the last write before this
+    // broker stops.
     const before = this.get(brokerId, brokerEpoch)
     const shutdownOffset = writtenOffset ?? before?.shutdownOffset ?? endOffset
     this.#sessions.set(brokerId, {

@@ -6,7 +6,10 @@ import type { BrokerSessionsReader, BrokerHeartbeatInfo } from './broker-session
 
 export type { MetadataRecord } from '@samsa/raft'
 
-/** Fields common to complete and partial decisions. State changes only when the records are replayed. */
+/**
+ * Fields common to a controller operation's final and partial results. The metadata changes only when the records
+ * are replayed.
+ */
 interface DecisionBase {
   readonly records: readonly MetadataRecord[]
   /**
@@ -23,15 +26,15 @@ interface DecisionBase {
   readonly heartbeat?: BrokerHeartbeatInfo | undefined
 }
 
-/** The result of a controller operation, or of its last part. */
+/** The final result of a controller operation: the records to write and the response. */
 export interface Decision<Response> extends DecisionBase {
   readonly response: Response
   readonly rest?: undefined
 }
 
 /**
- * One event loop turn's share of a large operation. `rest` runs in a later turn, against a metadata image that
- * other operations may have changed.
+ * The result of one event loop turn of a large controller operation. `rest` continues in a later turn, against a
+ * metadata image that other operations may have changed.
  */
 export interface PartialDecision<Response> extends DecisionBase {
   readonly rest: ControllerOperation<Response>
@@ -55,7 +58,7 @@ export interface DecisionContext {
   readonly nowMs: number
   /** The current time on the monotonic clock, which broker sessions use. */
   readonly monotonicMs: number
-  /** Offset that the decision's first record will get. */
+  /** The log offset that the operation's first record will get. */
   readonly nextOffset: number
   /** Broker sessions. Only the active controller has them; they are not in the metadata log. */
   readonly sessions: BrokerSessionsReader
@@ -69,7 +72,7 @@ export interface DecisionContext {
 /** Totals of this node's writes as active controller since it started. */
 export interface ControllerSums {
   records: number
-  /** Number of committed decisions. `commitMs` is their total commit latency. */
+  /** Number of committed controller writes. `commitMs` is their total commit latency. */
   commits: number
   commitMs: number
 }

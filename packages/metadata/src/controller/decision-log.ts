@@ -21,7 +21,7 @@ import { hasMetadataTransactions } from '../image/metadata-version.ts'
 import { MetadataReplay } from '../image/replay.ts'
 import type { Decision, PartialDecision } from './controller.ts'
 
-/** Maximum records per batch for a non-atomic decision. */
+/** Maximum records per batch when a controller operation is not atomic. */
 const BATCH_RECORDS_MAX = 10_000
 
 export interface DecisionLogOptions {
@@ -29,15 +29,15 @@ export interface DecisionLogOptions {
   readonly interner: ListInterner
   /** The epoch in which this node leads the quorum. */
   readonly epoch: LeaderEpoch
-  /** Contains all previously committed records except those of an open metadata transaction. */
+  /** The metadata image with all previously committed records, except those of an open metadata transaction. */
   readonly image: MetadataImage
-  /** True if an earlier leader left a metadata transaction open. The first decision aborts it. */
+  /** True if an earlier KRaft leader left a metadata transaction open. This controller's first write aborts it. */
   readonly isInTransaction: boolean
 }
 
 /**
- * Appends the active controller's decisions of one epoch to the metadata log and applies them to its latest
- * metadata image.
+ * Appends the records that the active controller writes in one epoch to the metadata log, and applies them to its
+ * latest metadata image.
  */
 export class DecisionLog {
   readonly epoch: LeaderEpoch
@@ -60,10 +60,10 @@ export class DecisionLog {
   }
 
   /**
-   * Writes a decision and returns the offset of its last record. Records are replayed before they are appended, so
-   * records that contradict the metadata image never reach the log. An atomic decision that is too large for one
-   * batch becomes a metadata transaction (KIP-868) if `metadata.version` allows it. Throws the errors of
-   * `RaftClient.append`, leaving the image unchanged.
+   * Writes a controller operation's records and returns the offset of the last one. Records are replayed before
+   * they are appended, so records that contradict the metadata image never reach the log. An atomic write that is
+   * too large for one batch becomes a metadata transaction (KIP-868) if `metadata.version` allows it. Throws the
+   * errors of `RaftClient.append`, leaving the image unchanged.
    */
   write({
     records,

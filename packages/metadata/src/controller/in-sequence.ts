@@ -10,8 +10,8 @@ import type {
 } from './controller.ts'
 
 /**
- * Runs several operations as one decision. Each sees the metadata image that the earlier ones produce. If one is
- * only partly done, the combined decision is partial too.
+ * Combines several controller operations into one. Each sees the metadata image that the earlier ones produce. If
+ * one needs more event loop turns, so does the combination.
  */
 export function inSequence(
   image: MetadataImage,

@@ -8,8 +8,8 @@ import { isActive } from './placement/new-partition.ts'
 import { uncleanRecoveryScope } from './unclean-recovery.ts'
 
 /**
- * Returns a `PartitionChange` that holds a partition's rules and changes nothing yet. Pass `partition` to use a
- * modified state instead of the topic's.
+ * Returns an empty `PartitionChange` with the election rules for a partition. Pass `partition` to start from a
+ * state other than the one in `topic`.
  */
 export type PartitionRulesLookup = (
   topic: TopicImage,

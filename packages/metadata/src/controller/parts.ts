@@ -3,7 +3,7 @@ import type { ControllerOperation, Decision, PartialDecision } from './controlle
 /** Maximum partitions processed per event loop turn. Takes a few milliseconds before the JIT has warmed up. */
 export const TURN_PARTITIONS_MAX = 500
 
-/** Maps the response of a decision, whichever part produces it. */
+/** Transforms the response of a controller operation, even if the response comes in a later event loop turn. */
 export function mapDecision<From, To>(
   decision: Decision<From> | PartialDecision<From>,
   responseOf: (response: From) => To,

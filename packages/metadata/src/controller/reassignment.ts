@@ -9,7 +9,7 @@ export interface ReplicaAssignment {
   readonly removing: readonly NodeId[]
 }
 
-/** An assignment with its in-sync replicas. */
+/** A replica assignment and its ISR. */
 export interface AssignmentAndIsr extends ReplicaAssignment {
   readonly isr: readonly NodeId[]
 }

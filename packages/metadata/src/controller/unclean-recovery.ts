@@ -28,7 +28,7 @@ export interface RecoveryReplica {
 export interface RecoveryInput {
   /** The replicas in assignment order, which breaks ties. */
   readonly replicas: readonly RecoveryReplica[]
-  /** The fewest replicas that may have acknowledged a write. */
+  /** The smallest number of replicas that can have acknowledged a committed write. */
   readonly minInsyncReplicas: number
   readonly allowsUncleanElection: boolean
   /** `samsa.unclean.recovery.timeout.ms` has passed since the first report. */
@@ -38,7 +38,10 @@ export interface RecoveryInput {
 export interface RecoveryPlan {
   /** The replica to elect; undefined while the partition has to wait. */
   readonly leader: NodeId | undefined
-  /** The replicas that the partition waits for, or that the election went ahead without. */
+  /**
+   * The replicas that have not reported their logs. The partition is waiting for them, or elected a leader without
+   * them.
+   */
   readonly absent: readonly NodeId[]
 }
 

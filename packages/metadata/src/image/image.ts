@@ -116,6 +116,6 @@ export interface TopicsImage {
 
 /** Type codes as in Kafka's ConfigResource: 2 topic, 4 broker, 8 broker logger, 16 client metrics, 32 group. */
 export interface ConfigsImage extends StoredConfigs {
-  /** Every resource with at least one key. */
+  /** Iterates over the resources that have at least one config. */
   resources(): Iterable<{ type: number; name: string; entries: ReadonlyMap<string, string> }>
 }

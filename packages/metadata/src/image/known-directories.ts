@@ -12,7 +12,7 @@ const METADATA_KEY = 'metadata.log.dir'
  * messages name a missing directory, and locate the metadata log after a config change.
  */
 export interface KnownDirectories {
-  /** All paths in this file are absolute. */
+  /** Absolute, like all paths in `directories.properties`. */
   readonly metadataLogDir: string
   /** Paths by `directory.id`. */
   readonly paths: ReadonlyMap<Uuid, string>

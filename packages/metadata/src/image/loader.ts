@@ -13,12 +13,12 @@ import { ListInterner } from './interner.ts'
 import type { MetadataPublisher, MetadataReader } from './metadata-reader.ts'
 import { MetadataReplay, type MetadataStep } from './replay.ts'
 
-/** A replay slice ends after this many records or milliseconds, whichever comes first. */
+/** Metadata replay yields to the event loop after this many records or milliseconds, whichever comes first. */
 const SLICE_RECORDS_MAX = 1000
 const SLICE_MS_MAX = 5
 /**
- * A slice also ends after the batch that brings its delta to this many records, because publishers process a delta
- * in one event loop turn.
+ * Replay also yields to the event loop after the batch that brings the unpublished records to this count, because
+ * publishers process a metadata delta in one turn.
  */
 const DELTA_RECORDS = 500
 /** The clock is read once per this many records. */
@@ -76,7 +76,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   /** Append timestamps of the last fully replayed batch and of the last batch in the image. */
   #replayedTimestampMs: number
   #imageTimestampMs: number
-  /** Number of records of the first queued batch that earlier slices have replayed. */
+  /** Number of records in the first queued batch that earlier event loop turns have replayed. */
   #replayedOfFirst: number
   /** Number of records replayed since the publishers were last notified. */
   #unpublishedRecords: number
@@ -249,7 +249,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   }
 }
 
-/** Tracks the records and time left in a replay slice. */
+/** Tracks how many more records and milliseconds metadata replay may use in this event loop turn. */
 class SliceBudget {
   readonly #clock: Clock
   readonly #endMs: number

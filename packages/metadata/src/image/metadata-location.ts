@@ -2,7 +2,7 @@ import { BrokerError, type Disk, isoTime, ZERO_UUID } from '@samsa/base'
 import { partitionsIn } from '@samsa/log'
 import { METADATA_LOG_DIRECTORY, type MetadataLogInfo, type StorageInfo } from './storage-info.ts'
 
-/** The directory configs would make the node miss its existing metadata log or data. */
+/** With the configured directories, the node would not find its existing metadata log or data. */
 export class MetadataPlaceError extends BrokerError {
   override readonly name = 'MetadataPlaceError'
   readonly code = 'METADATA_PLACE'

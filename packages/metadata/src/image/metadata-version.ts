@@ -5,7 +5,7 @@
 export const METADATA_VERSION_MIN = 7
 export const METADATA_VERSION_MAX = 30
 
-/** The levels that introduced each feature. The levels between them changed only requests. */
+/** The `metadata.version` levels that introduced each feature. The levels in between changed only request formats. */
 const INTER_BROKER_MIGRATION = 8
 const SCRAM = 11
 const NO_EPOCH_BUMP_ON_ISR_SHRINK = 12
@@ -16,7 +16,7 @@ const DIRECTORY_ASSIGNMENT = 17
 export const ELIGIBLE_LEADER_REPLICAS = 23
 const CORDONED_DIRECTORIES = 30
 
-/** Levels that added record types or record fields. */
+/** The `metadata.version` levels that added record types or record fields. */
 const NEW_METADATA: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
 
 /** Whether a downgrade from level `from` to level `to` could lose metadata. */

@@ -61,8 +61,8 @@ async function reconstructMetaProperties(
   const last = [...survey.lastPaths].find(([, at]) => at === disk.absolutePath(path))?.[0]
   const nodeId = sibling?.nodeId ?? voter?.voterId
   if (nodeId === undefined) return undefined
-  // With a new directory id, the partitions are used only if this is the metadata directory or the old id is
-  // declared lost.
+  // Prefer the directory's old ID. With a new one, its partitions are used only if it is the metadata directory or
+  // the old ID is declared lost.
   const id = [voter?.voterDirectoryId, last].find(isFree) ?? newDirectoryId(random)
   const cluster = sibling === undefined ? UNKNOWN_CLUSTER : `cluster.id=${sibling?.clusterId}`
   return ['version=1', cluster, `node.id=${nodeId}`, `directory.id=${id}`]

@@ -39,10 +39,13 @@ export class MetadataReplay {
   #offset: Offset
   #leaderEpoch: LeaderEpoch
   #isInTransaction: boolean
-  /** Steps that were completed mid-batch because a transaction began. */
+  /** Images and deltas that were built in the middle of a batch, because a metadata transaction began there. */
   #earlierSteps: MetadataStep[]
 
-  /** `isInTransaction` is true if a transaction is open at `image`. Its records are not in the image. */
+  /**
+   * `isInTransaction` is true if a metadata transaction is open at the offset of `image`. The image excludes that
+   * transaction's records.
+   */
   constructor(image: MetadataImage, interner: ListInterner, isInTransaction: boolean = false) {
     this.#interner = interner
     this.#image = image
@@ -53,7 +56,7 @@ export class MetadataReplay {
     this.#earlierSteps = []
   }
 
-  /** The image after the last step. */
+  /** The most recently built metadata image. */
   get image(): MetadataImage {
     return this.#image
   }
@@ -90,7 +93,10 @@ export class MetadataReplay {
     this.#leaderEpoch = leaderEpoch(epoch)
   }
 
-  /** Returns the steps for all records replayed since the last call, except those of an open transaction. */
+  /**
+   * Returns the metadata images and deltas for all records replayed since the last call, except those of an open
+   * transaction.
+   */
   steps(): readonly MetadataStep[] {
     const steps = this.#earlierSteps
     this.#earlierSteps = []

@@ -156,7 +156,7 @@ function removed<Value>(node: Node<Value>, key: string): Node<Value> {
   return branchOf(node.children.toSpliced(left, 2, ...pair))
 }
 
-/** Merges two neighbors into one node, or rebalances them into two of about equal size. */
+/** Merges two adjacent tree nodes into one, or rebalances them into two of about equal size. */
 function joined<Value>(left: Node<Value>, right: Node<Value>): Node<Value>[] {
   if (left.isLeaf && right.isLeaf) {
     return splitLeaf([...left.keys, ...right.keys], [...left.values, ...right.values])

@@ -40,7 +40,10 @@ export class UncleanElections {
     else if (isr?.includes(this.#nodeId) === true) this.#byTopic.get(topicId)?.delete(partitionId)
   }
 
-  /** A snapshot hides the elections before it, so any replica outside the ISR may have missed one. */
+  /**
+   * A snapshot does not show past leader elections, so a replica outside the ISR and ELR may have missed an unclean
+   * one.
+   */
   loadSnapshot({ topics }: MetadataImage): void {
     this.#byTopic.clear()
     for (const { id, partitions } of topics.values()) {

@@ -61,7 +61,7 @@ export class SnapshotGenerator implements RaftListener {
   }
 
   handleLoadSnapshot(_snapshot: SnapshotStream): void {
-    // The loaded snapshot is on this node's disk, so restart counting from it.
+    // The loaded snapshot is on this node's disk, so count bytes and time toward the next snapshot from here.
     this.#recordBytes = 0
     this.#lastMs = this.#options.clock.monotonicMs()
     this.#timer?.cancel()
@@ -114,7 +114,10 @@ export class SnapshotGenerator implements RaftListener {
     })
   }
 
-  /** Returns false if no snapshot was written. The log is still complete then, and the next commit checks again. */
+  /**
+   * Writes a snapshot, and returns false if none was written. That loses nothing, and the next commit checks again
+   * whether one is due.
+   */
   async #write(): Promise<boolean> {
     const { clock, loader, logger } = this.#options
     try {

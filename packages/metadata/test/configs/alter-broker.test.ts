@@ -33,7 +33,7 @@ test('the controller stores another broker’s config under its normalized id', 
 
 test('values are checked against the static config only for the controller’s own node', () => {
   const bench = new ControllerBench().addBrokers(2)
-  // More than twice this node's thread count. Another node may have more threads.
+  // 16 is more than twice this node's thread count, so it is rejected here. Another node may have more threads.
   expect(setting(bench, '1', 'num.io.threads', '16')).toEqual([
     ErrorCode.INVALID_REQUEST,
     undefined,

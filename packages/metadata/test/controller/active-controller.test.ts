@@ -39,7 +39,7 @@ function writing(
   }
 }
 
-/** Logs an admission's effect and response in completion order. */
+/** Logs when a request takes effect and when it gets its response, in the order that these happen. */
 function logAdmission(label: string, admission: Admission<unknown>, log: string[]): void {
   admission.effect?.whenSettled(
     () => log.push(`${label} effect`),

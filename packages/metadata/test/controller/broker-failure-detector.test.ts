@@ -96,7 +96,7 @@ describe('a broker whose last heartbeat connection has closed', () => {
       connection.close()
       await scene.clock.advance(3000)
       expect(scene.dead).toEqual([])
-      // The process may take a while to exit.
+      // The broker's process may take a while to exit and start refusing connections.
       scene.results.set('host-2', 'refused')
       await scene.clock.advance(500)
       expect(scene.dead).toEqual(['2 20'])

@@ -101,7 +101,7 @@ function expectBeatIsOver(bench: ControllerBench, given: Command): void {
   if (broker === undefined) return expect(answer.errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH)
   expect(answer).toMatchObject({ errorCode: ErrorCode.NONE, isFenced: broker.isFenced })
   expect(answer.shouldShutDown && !answer.isFenced).toBe(false)
-  // A shutdown takes two heartbeats. After that, nothing is written.
+  // A controlled shutdown takes two heartbeats. Further heartbeats write no records.
   beat(bench, given)
   const { length } = bench.raft.batches
   beat(bench, given)

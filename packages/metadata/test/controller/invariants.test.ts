@@ -125,7 +125,7 @@ function moving({ topic, partition, ids: replicas, kind }: Step): ControllerOper
   return alterPartitionReassignments(alterPartitionReassignmentsRequest({ topics }))
 }
 
-/** Returns undefined if no broker can perform the step. */
+/** Returns the controller operation for a generated step; undefined if the step is impossible in this state. */
 function operationOf(image: MetadataImage, given: Step): ControllerOperation<unknown> | undefined {
   const id = nodeId(given.broker)
   const broker = image.cluster.brokers.get(id)
@@ -178,7 +178,7 @@ function expectSound({ cluster: { brokers }, topics }: MetadataImage, usesElr: b
       expect(new Set(replicas).size).toBe(replicas.length)
       expect(replicas).toEqual(expect.arrayContaining([...isr, ...elr]))
       expect(isr.filter((id) => elr.includes(id))).toEqual([])
-      // An ISR of this size commits records that other replicas lack.
+      // An ISR of at least the minimum size commits records that other replicas lack, so the ELR must be empty.
       if (isr.length >= MIN_IN_SYNC_MAX) expect(elr).toEqual([])
       if (!usesElr) expect([elr, isr.length > 0]).toEqual([[], true])
       if (leader === NO_NODE_ID) continue

@@ -206,7 +206,7 @@ test('only acceptable replicas are elected, and a clean election uses only the I
         leader: before,
       })
       const targetIsr = it.target.filter((id) => it.isr.includes(id))
-      // A replica that leaves the ISR is not active.
+      // Assume that a replica leaves the ISR only because its broker is not active.
       const up = it.up.filter((id) => !it.isr.includes(id) || targetIsr.includes(id))
       const record = changed(partition, {
         targetIsr,

@@ -37,8 +37,8 @@ function withPartitions(): ControllerBench {
 }
 
 /**
- * Runs the operation turn by turn, calling `meanwhile` after the first. Returns the most records written in one
- * turn.
+ * Runs an operation one event loop turn at a time, calling `meanwhile` after the first turn. Returns the most
+ * records written in one turn.
  */
 function recordsPerTurn(
   bench: ControllerBench,

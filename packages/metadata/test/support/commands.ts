@@ -50,7 +50,7 @@ export const commands: fc.Arbitrary<Command[]> = fc.array(
   { maxLength: 120 },
 )
 
-/** The state needed to continue a history with valid records. */
+/** Tracks the topics, brokers and ACLs generated so far, so that the next generated record is valid. */
 class History {
   readonly topics: { name: string; id: Uuid; partitionCount: number }[] = []
   readonly brokers: Map<number, number> = new Map()

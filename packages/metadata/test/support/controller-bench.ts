@@ -61,7 +61,7 @@ export class ControllerBench {
     return this.loader.image()
   }
 
-  /** Writes and commits the records as one decision. */
+  /** Writes and commits the records as one controller operation. */
   write(records: readonly MetadataRecord[]): void {
     this.run({ name: 'write', decide: () => ({ records, response: undefined }) })
   }

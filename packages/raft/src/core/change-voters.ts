@@ -229,7 +229,8 @@ export function onVotersAppended(context: StepContext, offset: Offset): void {
 export function proceedWithChange(context: StepContext, { change }: Leader): void {
   if (change === null) return
   if (change.stage === 'appended' && context.state.highWatermark > change.offset) {
-    // Clear the backoff caused by the node's old directory, so that it can be added again with a new one.
+    // Clear the backoff caused by requests to the removed voter, so that the node can be added again with a new
+    // directory ID.
     if (change.api === 'RemoveRaftVoter') dropLink(context, change.voter.id)
     return endChange(context, accepted)
   }

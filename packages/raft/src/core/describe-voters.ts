@@ -73,8 +73,8 @@ function keepDescription(context: StepContext, voter: Voter): void {
 
 /**
  * Returns the static voters in the form needed to upgrade to `kraft.version` 1. Returns undefined if a voter has
- * not reported its details or does not support version 1, if this replica is not the leader, or if the upgrade is
- * already done.
+ * not reported its directory ID and endpoints or does not support version 1, if this replica is not the leader, or
+ * if the upgrade is already done.
  */
 export function finalizableVoters(config: RaftConfig, state: RaftState): VoterSet | undefined {
   const { role } = state
@@ -97,12 +97,15 @@ function selfOf({ endpoints, kraftVersionMax, self }: RaftConfig): Voter {
   return { ...self, endpoints, kraftVersionMin: 0, kraftVersionMax }
 }
 
-/** Interval, in fetch timeouts, between checks that the leader has this replica's current details. */
+/**
+ * Interval, in fetch timeouts, between checks that the KRaft leader knows this replica's current endpoints and
+ * supported versions.
+ */
 const PERIOD_FETCH_TIMEOUTS = 3
 
 /**
- * Sends this replica's details to the leader if they are outdated, or requests to join the voters. Returns false if
- * nothing was sent.
+ * Sends this replica's endpoints and supported versions to the KRaft leader if it may have outdated ones, or asks
+ * to become a voter. Returns false if nothing was sent.
  */
 export function describeSelf(context: StepContext, role: Follower): boolean {
   const { config, nowMs } = context
@@ -110,7 +113,7 @@ export function describeSelf(context: StepContext, role: Follower): boolean {
   const request = descriptionDue(context)
   if (request !== undefined) {
     const peer = leaderPeer(context)
-    // A fetch is almost always in flight, so this request has to wait for its response.
+    // If a fetch is in flight, as it almost always is, this request is sent after the fetch response arrives.
     if (peer === undefined || !trySend(context, peer, request)) return false
   }
   const updateDeadlineMs = nowMs + PERIOD_FETCH_TIMEOUTS * config.fetchTimeoutMs
@@ -119,8 +122,8 @@ export function describeSelf(context: StepContext, role: Follower): boolean {
 }
 
 /**
- * An observer with a new log must catch up before joining. It cannot vote yet, and the quorum may need its vote
- * immediately.
+ * An observer whose log started empty must catch up before it becomes a voter. It cannot vote until then, and the
+ * quorum may need its vote immediately.
  */
 function mustCatchUpFirst({ isVoter, state }: StepContext): boolean {
   return state.newLog !== null && !isVoter
@@ -146,8 +149,8 @@ function descriptionDue(context: StepContext) {
 }
 
 /**
- * After fetching a voter set change, checks this replica's own entry immediately, unless the replica is still
- * catching up.
+ * After a fetched voter set change, checks immediately whether this replica's own entry is up to date, unless the
+ * replica is still catching up.
  */
 export function onVotersFetched(context: StepContext): void {
   const { log, role } = context.state

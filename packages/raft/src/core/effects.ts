@@ -16,8 +16,9 @@ export interface Election {
 }
 
 /**
- * An action that the driver performs for the Raft core. Effects run in order, also across events. Those marked with
- * * keep the log busy until the `settled` event; no other marked effect is emitted before then.
+ * An action that the Raft core asks its driver to perform. Effects run in order, even those from different events.
+ * An effect marked with * changes the log, and no other marked effect is emitted until the driver reports it done
+ * with the `settled` event.
  */
 export type RaftEffect =
   /** Writes the election state. All later effects wait until it is synced to disk. */
@@ -82,7 +83,7 @@ export type RaftEffect =
       readonly bytes: Uint8Array
       readonly isLast: boolean
     }
-  /** Removes the persistent marker that flags the log as new. */
+  /** Removes the marker file that says the log started empty and has not caught up. */
   | { readonly kind: 'caughtUp' }
   /** All records below `highWatermark` are committed. The value never decreases. */
   | { readonly kind: 'commit'; readonly highWatermark: Offset }

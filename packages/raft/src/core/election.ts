@@ -71,8 +71,8 @@ export function onPreVoteUnsupported(context: StepContext): void {
 }
 
 /**
- * Becomes a candidate unless the new-log rule forbids it. Other voters might otherwise elect a replica that has
- * lost committed records.
+ * Becomes a candidate, unless this replica may have lost its log and cannot vote for itself yet. Other voters might
+ * otherwise elect a replica that has lost committed records.
  */
 function becomeCandidateUnlessNew(context: StepContext): void {
   if (mayVoteForLog(context, endOf(context.state.log))) toCandidate(context)
@@ -111,8 +111,8 @@ function backoffMs(context: StepContext): number {
 export function abandonElection(context: StepContext): void {
   const { epoch, leaderEndpoints, leaderId, role } = context.state
   if (role.name === 'candidate') return toProspective(context)
-  // A voter returns to its known leader, which other voters may still reach. A removed voter searches for a new
-  // leader.
+  // A voter goes back to following its known leader, which other voters may still reach. A removed voter searches
+  // for a new leader.
   const isLeaderKnown = leaderId !== NO_NODE_ID && leaderId !== context.config.self.id
   if (isLeaderKnown && leaderEndpoints.length > 0 && context.isVoter) {
     toFollower(context, epoch, leaderId, leaderEndpoints)

@@ -24,8 +24,8 @@ export type RaftEvent =
   | { readonly kind: 'response'; readonly to: OutboundId; readonly response: RaftResponse }
   | { readonly kind: 'failed'; readonly to: OutboundId; readonly failure: SendFailure }
   /**
-   * The leader's own records are readable in its log up to `endOffset`. If it has since stepped down, this arrives
-   * before `settled`.
+   * Records that this replica appended as leader are readable in its log up to `endOffset`. If it has since stepped
+   * down, this event arrives before `settled`.
    */
   | {
       readonly kind: 'written'
@@ -34,7 +34,7 @@ export type RaftEvent =
     }
   /** The leader's log is synced to disk up to `offset`. */
   | { readonly kind: 'flushed'; readonly offset: Offset }
-  /** An effect that changes the log has finished and is synced to disk. No log change is in flight. */
+  /** A change to the log has finished and is synced to disk. No other log change is in flight. */
   | {
       readonly kind: 'settled'
       readonly log: LogView

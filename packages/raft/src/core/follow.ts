@@ -89,8 +89,8 @@ function adoptLeaderEndpoints(
 }
 
 /**
- * Marks the log busy and abandons requests in flight. An observer may also have fetched from another address, and
- * that response would no longer continue the log.
+ * Marks the log as being changed and abandons requests in flight. An observer may have a second fetch in flight to
+ * another address, and that response would no longer match the log end.
  */
 function occupyLog(context: StepContext): void {
   context.update({ isLogBusy: true, links: abandonRequests(context.state.links) })
@@ -126,7 +126,7 @@ function truncate(context: StepContext, end: OffsetAndEpoch): void {
     return failOnDataLoss(context, `${what} of epoch ${end.epoch}`)
   }
   const truncated = truncatedLog(log, endOffset)
-  // Truncation may remove only an epoch of this replica that never got a record.
+  // A truncation may remove no records at all, only an epoch that this replica started but never wrote to.
   const isTruncated = endOffset < log.endOffset || truncated.epochs.length < log.epochs.length
   // Nothing to truncate. Back off, because an immediate retry would get the same response.
   if (!isTruncated) return backOff(context, leaderId)

@@ -6,7 +6,7 @@ import { voterOf } from './voter-set.ts'
 
 /** An epoch that real elections never reach: it would take one per second for 34 years. */
 const PLAUSIBLE_EPOCH_MAX = 2 ** 30
-/** How far another replica's epoch may be ahead once the quorum is above that limit. */
+/** How far another replica's epoch may be ahead of this one's, if it exceeds `PLAUSIBLE_EPOCH_MAX`. */
 const EPOCHS_AHEAD_MAX = 1000
 
 /**
@@ -67,8 +67,8 @@ export function updateLeader(context: StepContext, info: Omit<LeaderInfo, 'error
   if (isNamed && endpoints.length > 0 && (epoch > state.epoch || isLeaderless(context))) {
     return toFollower(context, epoch, leaderId, endpoints)
   }
-  // Enter a later epoch even without a usable leader. If this replica is named, it led that epoch and has lost its
-  // state.
+  // Enter a later epoch even if its leader cannot be followed. If the named leader is this replica, it led that
+  // epoch and has since lost its state.
   if (epoch > state.epoch) toUnattached(context, epoch, leaderId)
 }
 

@@ -125,7 +125,7 @@ function caughtUpMs(
   nowMs: number,
 ): number {
   if (endOffset >= leaderEndOffset) return nowMs
-  // The replica has reached the leader's log end as of its previous fetch.
+  // Whether the replica now has everything that the leader had at the time of the replica's previous fetch.
   const hadAll = known.leaderEndOffset > 0 && endOffset >= known.leaderEndOffset
   return hadAll ? Math.max(known.caughtUpMs, known.fetchedMs) : known.caughtUpMs
 }

@@ -25,12 +25,15 @@ export function isFree(link: PeerLink, nowMs: number): boolean {
   return link.requestId === 0 && link.retryMs <= nowMs
 }
 
-/** Returns the link of an outbound request; undefined if the request was abandoned. */
+/** Returns the per-replica state that tracks an outbound request; undefined if the request was abandoned. */
 export function linkOf(context: StepContext, requestId: OutboundId): PeerLink | undefined {
   return context.state.links.find((link) => link.requestId === requestId)
 }
 
-/** Clears a replica's link after a successful response, so that the next request can be sent immediately. */
+/**
+ * Clears a replica's in-flight request and backoff after a successful response, so that the next request can be
+ * sent immediately.
+ */
 export function onResponded(context: StepContext, { peerId }: PeerLink): void {
   dropLink(context, peerId)
 }
@@ -51,7 +54,7 @@ export function backOff(context: StepContext, peerId: NodeId, waitMsMin = 0): vo
   const growingMs = context.config.retryBackoffMs * 2 ** Math.min(failures - 1, 10)
   const waitMs = Math.max(Math.min(growingMs, RETRY_BACKOFF_MS_MAX), waitMsMin)
   const held = { peerId, requestId: 0, failures, retryMs: context.nowMs + waitMs }
-  // Drop old links, because AddRaftVoter requests can name any number of replicas.
+  // Forget old backoff entries, because AddRaftVoter requests can name any number of replicas.
   const recent = links.filter(
     ({ requestId, retryMs }) => requestId !== 0 || context.nowMs - retryMs < FAILURES_MS_MAX,
   )

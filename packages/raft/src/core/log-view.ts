@@ -27,7 +27,7 @@ export interface LogView {
   readonly newestSnapshot: OffsetAndEpoch | null
 }
 
-/** The fields that change when a snapshot is written or deleted. */
+/** The parts of the log's state that change when a snapshot is written or deleted. */
 export type LogBeginning = Pick<LogView, 'newestSnapshot' | 'oldestSnapshot' | 'startOffset'>
 
 export const emptyLog: LogView = {
@@ -60,7 +60,7 @@ export function endOfEpoch(log: LogView, epoch: LeaderEpoch): OffsetAndEpoch {
   if (next < 0) return { offset: endOffset, epoch: lastEpochOf(log) }
   const end = epochs[next]!.startOffset
   if (next > 0) return { offset: end, epoch: epochs[next - 1]!.epoch }
-  // The epoch precedes the whole log, so use the snapshot's.
+  // The epoch is older than all epochs in the log, so use the oldest snapshot's epoch.
   return { offset: end, epoch: oldestSnapshot?.epoch ?? leaderEpoch(0) }
 }
 

@@ -20,19 +20,22 @@ export function isEmptyLog({ endOffset, newestSnapshot }: LogView): boolean {
   return endOffset === 0 && newestSnapshot === null
 }
 
-/** Initial `NewLog` state: no other voter has reported its log end. */
+/** The initial state of a replica whose log started empty: no other voter has reported its log end. */
 export const initialNewLog: NewLog = { epoch: leaderEpoch(0), ends: [], furthest: null }
 
 /**
- * Whether `self` is certainly the only voter. A partly fetched new log may end at a point before other voters were
- * added.
+ * Whether this replica is certainly the only voter. A log that started empty and is only partly fetched may end
+ * before the records that added other voters.
  */
 export function isKnownOnlyVoter(history: VoterHistory, self: ReplicaKey, isNew: boolean): boolean {
   const { offset, voters } = latestVoters(history)
   return isOnlyVoter(voters, self) && (!isNew || offset < 0)
 }
 
-/** Whether the new-log rule lets this replica vote for a log that ends at `end`. Also applies to voting for itself. */
+/**
+ * Whether this replica may vote for a candidate, including itself, whose log ends at `end`. This restricts only a
+ * replica that may have lost its log.
+ */
 export function mayVoteForLog({ config, state }: StepContext, end: OffsetAndEpoch): boolean {
   const { newLog, voters } = state
   if (config.hasLostLog === true && end.offset === 0) return false
@@ -79,8 +82,8 @@ function unreportedVoters({ self }: RaftConfig, { epoch, newLog, voters }: RaftS
 }
 
 /**
- * Returns the voters whose log ends this replica needs before it can vote with its new log. Empty once all have
- * reported, or while it follows a leader.
+ * Returns the voters whose log ends this replica needs before it can vote, because its own log started empty. Empty
+ * once all have reported, or while it follows a leader.
  */
 export function awaitedVoters(config: RaftConfig, state: RaftState): readonly NodeId[] {
   const { newLog, role, voters } = state

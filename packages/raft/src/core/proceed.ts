@@ -77,16 +77,16 @@ function canElectSelf(context: StepContext): boolean {
 }
 
 /**
- * A voter with a new log requests pre-votes immediately, because other new voters cannot vote until they know its
- * log end.
+ * A voter whose log started empty requests pre-votes immediately, because other such voters cannot vote until they
+ * know its log end.
  */
 function mustReportLogEnd({ newLog }: RaftState): boolean {
   return newLog !== null && newLog.furthest === null
 }
 
 /**
- * Clears the new-log state once the replica has caught up, because it then has everything it may have acknowledged
- * earlier.
+ * Lifts the voting restriction on a replica whose log started empty once it has caught up, because it then has
+ * everything it may have acknowledged earlier.
  */
 function clearNewLogIfCaughtUp(context: StepContext): void {
   if (context.state.newLog !== null && isCaughtUp(context.state)) context.update({ newLog: null })

@@ -34,7 +34,7 @@ export type RaftRole = Candidate | Follower | Leader | Prospective | Resigned | 
 
 export interface Unattached {
   readonly name: 'unattached'
-  /** Applies only to a replica that may be elected. */
+  /** When to start an election. Ignored if this replica may not be elected. */
   readonly electionDeadlineMs: number
 }
 
@@ -65,7 +65,7 @@ export interface Follower {
   readonly leaderHighWatermark: Offset
   /** Progress of the snapshot being fetched; null while fetching records. */
   readonly snapshot: SnapshotProgress | null
-  /** When to next check that the leader has this replica's current details. */
+  /** When to next check that the KRaft leader knows this replica's current endpoints and supported versions. */
   readonly updateDeadlineMs: number
 }
 
@@ -85,7 +85,10 @@ export interface Leader {
   /** The earliest time from which the check-quorum timeout is measured. */
   readonly checkQuorumSinceMs: number
   readonly change: PendingVoterChange | null
-  /** The details that static voters have reported, needed to upgrade `kraft.version`. */
+  /**
+   * The directory IDs, endpoints and supported versions that static voters have reported. Needed to upgrade
+   * `kraft.version`.
+   */
   readonly described: readonly Voter[]
 }
 
@@ -134,11 +137,11 @@ export interface Resigned {
 }
 
 /**
- * The other voters' log ends, tracked while this replica's log is new and may lack records that it once
+ * The other voters' log ends, tracked while this replica's log started empty and may lack records that it once
  * acknowledged.
  */
 export interface NewLog {
-  /** The epoch in which `ends` were reported. */
+  /** The epoch in which the other voters reported the log ends in `ends`. */
   readonly epoch: LeaderEpoch
   readonly ends: readonly { readonly id: NodeId; readonly end: OffsetAndEpoch }[]
   /** The highest log end of all other voters; null until all have reported in the same epoch. */
@@ -148,7 +151,7 @@ export interface NewLog {
 /** The request in flight to another replica, and its retry backoff. */
 export interface PeerLink {
   readonly peerId: NodeId
-  /** 0 if no request is in flight. */
+  /** ID of the request in flight; 0 if there is none. */
   readonly requestId: OutboundId
   /** Number of consecutive failures. */
   readonly failures: number
@@ -165,7 +168,10 @@ export interface RaftState {
   readonly voted: ReplicaKey | null
   readonly role: RaftRole
   readonly log: LogView
-  /** Null once this replica has caught up and therefore has everything it may have acknowledged. */
+  /**
+   * Set while this replica's log started empty and may lack records that it once acknowledged. Null once it has
+   * caught up.
+   */
   readonly newLog: NewLog | null
   /** True while an effect is changing the log. The replica neither fetches nor starts an election until it finishes. */
   readonly isLogBusy: boolean

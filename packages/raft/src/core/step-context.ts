@@ -43,7 +43,7 @@ export class StepContext {
     return isVoter(this.voters, this.config.self)
   }
 
-  /** Whether this replica may be elected, ignoring whether its log is busy. */
+  /** Whether this replica may be elected, regardless of whether its log is being changed. */
   get isElectable(): boolean {
     const { highWatermark, voters } = this.state
     return isElectable(voters, highWatermark, this.config.self)

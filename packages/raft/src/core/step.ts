@@ -130,7 +130,7 @@ function onResponse(context: StepContext, to: OutboundId, response: RaftResponse
       return onApiVersionsResponse(context, peerId, response)
     case 'AddRaftVoter':
     case 'RemoveRaftVoter':
-      // The outcome of a voter change arrives through the log.
+      // Ignore the response. This replica learns the outcome of a voter change from the log.
       return
   }
 }
@@ -187,7 +187,7 @@ function onWritten(context: StepContext, { endOffset, voters }: EventOf<'written
   const last = voters.at(-1)
   // Voters records take effect once they are in the log, even if this replica no longer leads.
   if (last !== undefined) context.update({ voters: withChanges(history, voters) })
-  // A replica that has stepped down gets its log end from the `settled` event.
+  // A replica that has stepped down learns its log end later, from the `settled` event.
   if (role.name !== 'leader') return
   context.update({ log: { ...log, endOffset } })
   if (last === undefined) return
@@ -220,8 +220,8 @@ function onSettled(context: StepContext, event: EventOf<'settled'>): void {
   })
   if (event.voters.length > 0) onVotersFetched(context)
   if (!isRejected) return
-  // Use the maximum backoff. The response reset the failure count, but the next one may be just as large and
-  // unusable.
+  // Use the maximum backoff. The rejected fetch response reset the failure count, but the next response may be just
+  // as large and unusable.
   backOff(context, leaderId, RETRY_BACKOFF_MS_MAX)
   const { role } = context.state
   // Discard the progress of any snapshot download.

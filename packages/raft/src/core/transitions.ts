@@ -142,14 +142,17 @@ export function toLeader(context: StepContext): void {
   context.emit({ kind: 'lead', epoch, startOffset, voterIds, grantingIds, voters, kraftVersion })
 }
 
-/** Returns the voter set if the log does not have it yet or lists other endpoints for this replica; else null. */
+/**
+ * Returns the voter set that a new leader must append, because the log does not have it yet or lists other
+ * endpoints for this replica. Otherwise returns null.
+ */
 function votersToWrite(context: StepContext) {
   const { config } = context
   const latest = latestVoters(context.state.voters)
   if (latest.kraftVersion === 0) return null
   const own = voterOf(latest.voters, config.self.id)
   if (own === undefined) return null
-  // A node without configured endpoints keeps its recorded ones.
+  // If this node has no configured endpoints, keep those that the voter set lists for it.
   const endpoints = config.endpoints.length > 0 ? config.endpoints : own.endpoints
   if (latest.offset >= 0 && sameEndpoints(own.endpoints, endpoints)) return null
   return withVoter(latest.voters, {

@@ -24,7 +24,7 @@ export function onVote(context: StepContext, from: InboundId, request: VoteReque
   }
 
   const isLastReport = isPreVote && recordLogEnd(context, candidate, logEnd)
-  // This replica's own vote now counts, so restart its pre-vote.
+  // All other voters have now reported their log ends, so this replica may vote for itself. Restart its pre-vote.
   if (isLastReport && context.state.role.name === 'prospective') toProspective(context)
 
   const isUpToDate = isAtLeast(logEnd, endOf(context.state.log)) && mayVoteForLog(context, logEnd)

@@ -19,7 +19,7 @@ export interface QuorumAppendQueueOptions {
   readonly onWritten: (batches: readonly CommittedBatch[]) => void
   /** Called when all records below `end` are synced to disk. */
   readonly onFlushed: (end: Offset) => void
-  /** Called once on failure. Nothing is written afterwards. */
+  /** Called once if a write or sync fails. Nothing is written afterwards. */
   readonly onFailed: (error: Error) => void
 }
 
@@ -37,7 +37,7 @@ export interface QuorumAppendQueueOptions {
 export class QuorumAppendQueue {
   readonly #options: QuorumAppendQueueOptions
   #waiting: PendingBatch[]
-  /** Number of groups being written or synced. */
+  /** Number of batch groups that are being written or synced. */
   #inFlight: number
   #isWriting: boolean
   #isOver: boolean

@@ -61,7 +61,7 @@ export class DeadlineTimer {
     const stallMs = this.stallMs(nowMs)
     this.#timer = undefined
     this.#firesMs = Infinity
-    // Report the stall before any deadline is evaluated.
+    // Report a process stall first, so that it does not make deadlines expire.
     if (stallMs > 0) return this.#onDue({ kind: 'stalled', forMs: stallMs })
     if (this.#deadlineMs > nowMs) return this.set(this.#deadlineMs)
     this.#clock.afterIo(() => {

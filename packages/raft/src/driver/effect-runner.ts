@@ -57,7 +57,7 @@ export class EffectRunner {
   #isPersisting: boolean
   /** Settles when the latest write of `quorum-state` finishes. */
   #persisted: Promise<void>
-  /** Settles when the new-log marker has been removed. */
+  /** Settles when the `new-log` marker file has been removed. */
   #unmarked: Promise<void>
   /** Serializes log changes other than a leader's appends. */
   #change: Promise<void>
@@ -334,7 +334,10 @@ export class EffectRunner {
     feed.changeLeader({ leaderId, epoch }, offset(after))
   }
 
-  /** Removes the new-log marker in the background. If it stays, the node only votes more cautiously after a restart. */
+  /**
+   * Removes the `new-log` marker file in the background. If the file stays, the node only votes more cautiously
+   * after a restart.
+   */
   #unmarkNew(): void {
     const { disk, log, logger } = this.#options
     const { path } = log.log

@@ -8,7 +8,7 @@ import {
   type ReplicaKey,
 } from '../core/index.ts'
 
-/** Omits the epoch and leader, which the sender would otherwise follow. */
+/** The rejection omits this node's epoch and KRaft leader, because the sender would otherwise follow that leader. */
 const REJECTION = {
   error: 'INVALID_REQUEST',
   epoch: leaderEpoch(0),
@@ -37,7 +37,7 @@ export class ForeignVoters {
     const { api } = request
     if (api !== 'Vote' && api !== 'BeginQuorumEpoch' && api !== 'EndQuorumEpoch') return undefined
     const { kraftVersion, voters } = latestVoters(state.voters)
-    // With dynamic voters the core must respond, because that is how a removed voter learns of its removal.
+    // With dynamic voters, let the Raft core respond, because that is how a removed voter learns of its removal.
     if (kraftVersion > 0 || !isOnlyVoter(voters, this.#self)) return undefined
     this.#logOnce(api === 'Vote' ? request.candidate.id : request.leaderId)
     return api === 'Vote' ? { api, ...REJECTION, isGranted: false } : { api, ...REJECTION }

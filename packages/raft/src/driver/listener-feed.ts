@@ -73,7 +73,10 @@ export class ListenerFeed {
     if (this.#cachedBytes > CACHED_BYTES_MAX) this.forget()
   }
 
-  /** Drops the cached batches, which may be truncated. Any that commit are read from the log. */
+  /**
+   * Drops the cached batches, because they may be truncated from the log. Any that do commit are read back from the
+   * log.
+   */
   forget(): void {
     this.#cached = []
     this.#cachedBytes = 0

@@ -11,7 +11,10 @@ import { type FetchRequest, type Peer, type RaftRequest, truncationOffset } from
 import type { MetadataLog } from '../log/metadata-log.ts'
 import type { RaftOutcome, RaftTransport } from '../transport.ts'
 
-/** A non-replica id, so that the leader does not count the comparison fetch as progress. */
+/**
+ * Fetch as a non-replica, so that the KRaft leader does not count a fetch for log comparison as replication
+ * progress.
+ */
 const READER = { id: NO_NODE_ID, directoryId: ZERO_UUID }
 
 /**

@@ -68,6 +68,7 @@ export async function readVoters(
 function votersAsOf(snapshot: SnapshotHead | undefined, configured: VoterSet): VoterHistory {
   if (snapshot === undefined || snapshot.voters === null) return initialVoters(configured, 0)
   const { id, kraftVersion, voters } = snapshot
-  // The snapshot written by formatting has offset 0, giving −1 here: its voters must still be written to the log.
+  // The snapshot written by formatting has offset 0, so this gives −1, which means that its voters are not in the
+  // log yet.
   return [{ offset: offset(id.offset - 1), voters: votersOf(voters), kraftVersion }]
 }

@@ -12,8 +12,8 @@ import { RaftVotersError } from '../errors.ts'
  * could ever be elected.
  */
 export function checkOnlyVote({ log, newLog, voters: history }: RaftState, self: ReplicaKey): void {
-  // A replacement disk that stopped while catching up may only have reached a point at which the old disk was the
-  // only voter.
+  // A replica on a replacement disk that stopped while catching up may have fetched only up to a point where its
+  // old disk was the only voter.
   if (newLog !== null && !isEmptyLog(log)) return
   const { voters } = latestVoters(history)
   const [voter] = voters

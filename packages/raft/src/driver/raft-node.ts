@@ -200,8 +200,8 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * The voters whose log ends this node needs before it can vote with its new log. The quorum may have no leader
-   * until they start. Empty once the node may vote, or while it follows a leader.
+   * The voters whose log ends this node needs before it can vote, because its own log started empty. The quorum may
+   * have no leader until they start. Empty once the node may vote, or while it follows a leader.
    */
   get awaitedVoters(): readonly NodeId[] {
     return awaitedVoters(this.#config, this.state)
@@ -275,9 +275,10 @@ export class RaftNode implements RaftClient, RaftService {
     // Truncate to the last real batch, or this node would advertise records that no longer exist.
     if (endOffset < log.logEndOffset) await this.#log.truncate(endOffset)
     const isMarked = await isMarkedNew(disk, log.path)
-    // If the log was lost, the snapshot from formatting only shows that this node was once the only voter.
+    // If the metadata log was lost, the snapshot written by formatting shows only that this node was once the only
+    // voter.
     const isLone = config.hasLostLog !== true && isKnownOnlyVoter(history, config.self, isMarked)
-    // A single voter has no leader to catch up with, so its log is not marked as new.
+    // A single voter has no leader to catch up with, so it needs no `new-log` marker file.
     const isFirst = !isMarked && !isLone && isEmptyLog(this.#log.view)
     if (isFirst) await markNew(disk, log.path)
     const election = await readQuorumState(disk, log.path)
@@ -420,8 +421,8 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * Whether the leader change names this replica for an epoch that it no longer leads. A controller activated by it
-   * could not append.
+   * Whether a leader change names this replica for an epoch that it no longer leads. A controller activated by that
+   * change could not append.
    */
   #isPast({ epoch, leaderId }: LeaderAndEpoch): boolean {
     if (leaderId !== this.nodeId) return false

@@ -11,7 +11,10 @@ export interface RelocatingTransportOptions {
 
 /** A voter that was found at a different address than the metadata log records. */
 interface Relocation {
-  /** The address in the log, as text. The relocation ends when the log records a different one. */
+  /**
+   * The voter's address according to the metadata log. Requests are no longer redirected once the log records a
+   * different one.
+   */
   readonly stored: string
   readonly found: Peer
 }
@@ -26,7 +29,7 @@ interface Relocation {
 export class RelocatingTransport implements RaftTransport {
   readonly #options: RelocatingTransportOptions
   readonly #relocations: Map<NodeId, Relocation>
-  /** Monotonic time at which each voter may be searched for again. */
+  /** For each voter, the monotonic time at which the next search for its address may start. */
   readonly #nextSearchMs: Map<NodeId, number>
 
   constructor(options: RelocatingTransportOptions) {
@@ -43,7 +46,8 @@ export class RelocatingTransport implements RaftTransport {
     transport.send(target, request, (outcome) => {
       if (isWrongAddress(outcome)) {
         if (this.#relocations.get(to.id) === known) this.#relocations.delete(to.id)
-        // Search only during elections. Once there is a leader, voters find it and report their addresses.
+        // Search for a moved voter only during elections. Once there is a KRaft leader, voters find it and report
+        // their addresses.
         if (request.api === 'Vote') this.#search(to, target, request)
       }
       done(outcome)
@@ -55,8 +59,8 @@ export class RelocatingTransport implements RaftTransport {
   }
 
   /**
-   * Probes the configured addresses with copies of the request. To Raft, these are duplicates whose responses were
-   * lost.
+   * Searches for a moved voter by sending a copy of the request to each configured address. For Raft, the copies
+   * are harmless duplicates whose responses were lost.
    */
   #search(voter: Peer, tried: Peer, request: RaftRequest): void {
     const { clock, config, logger, transport } = this.#options
@@ -83,8 +87,8 @@ function namesRecipient(request: RaftRequest): boolean {
 }
 
 /**
- * Whether the outcome suggests a wrong address. A replica that reaches itself gets INVALID_REQUEST.
- * FENCED_LEADER_EPOCH says nothing, because the epoch is checked before the recipient.
+ * Whether a request seems to have gone to the wrong address. A replica that reaches itself gets INVALID_REQUEST.
+ * FENCED_LEADER_EPOCH is inconclusive, because the epoch is checked before the recipient.
  */
 function isWrongAddress({ response }: RaftOutcome): boolean {
   return response?.error !== 'NONE' && response?.error !== 'FENCED_LEADER_EPOCH'

@@ -43,7 +43,7 @@ export interface KeptSnapshot {
  */
 export class SnapshotStore {
   readonly #options: SnapshotStoreOptions
-  /** The result of the last `check`. */
+  /** The header of the snapshot that was last validated by `check`. */
   #checked: SnapshotHead | undefined
 
   constructor(options: SnapshotStoreOptions) {
@@ -98,7 +98,7 @@ export class SnapshotStore {
       const [oldest, next] = snapshots
       // The newest snapshot is kept regardless of age and size.
       if (oldest === undefined || next === undefined || !this.#isBeyondRetention(snapshots)) return
-      // Delete the segments before the snapshot, so that a crash in between leaves no gap.
+      // Delete the log segments first and the snapshot second, so that a crash in between leaves no gap.
       await log.deleteRecordsBefore(next.id.offset)
       await log.applyRetention(highWatermark, clock.wallMs())
       await this.#remove(snapshotFileName(oldest.id))

@@ -9,7 +9,7 @@ import { checkFetched } from './fetched-batches.ts'
 /** The result of appending fetched batches. */
 export interface FetchedAppend {
   readonly voters: readonly VotersChange[]
-  /** True if no batch was valid. */
+  /** True if none of the fetched batches was valid. */
   readonly isRejected: boolean
 }
 

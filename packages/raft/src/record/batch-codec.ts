@@ -87,10 +87,13 @@ export function decodeBatch(batch: BatchView, source: string, tools: BatchTools)
   return atOnce(batchSteps(batch, source, tools))
 }
 
-/** Records decoded per step. */
+/** Number of records decoded before yielding to the caller. */
 const STEP_RECORDS = 1024
 
-/** Like `decodeBatch`, but in steps, because Apache Kafka's snapshots have 8 MiB batches. */
+/**
+ * Like `decodeBatch`, but a generator that yields periodically, because Apache Kafka's snapshots have 8 MiB
+ * batches.
+ */
 export function* batchSteps(
   batch: BatchView,
   source: string,

@@ -62,7 +62,10 @@ export class SnapshotFrame {
     this.#controls.push(...controlRecords)
   }
 
-  /** `restBytes` is the number of bytes after the last whole batch. Throws `RaftFileFormatError`. */
+  /**
+   * Returns the snapshot's ID and header after checking that the snapshot is complete. `restBytes` is the number of
+   * bytes after the last whole batch. Throws `RaftFileFormatError`.
+   */
   head(restBytes: number): SnapshotHead {
     const controls = this.#controls
     const [header] = controls

@@ -21,7 +21,7 @@ export interface SnapshotSource {
   readonly clock?: Clock
 }
 
-/** Reads a snapshot of any size, holding one slice in memory at a time. */
+/** Reads a snapshot of any size, holding only one chunk of the file in memory at a time. */
 export class SnapshotReader {
   readonly #source: SnapshotSource
   readonly #path: string
@@ -107,11 +107,11 @@ export class SnapshotReader {
 
 /** Splits a file into slices that each start at a batch boundary. */
 class Slices {
-  /** File position of the next slice. */
+  /** File position of the next read. */
   position: number
   readonly #sizeBytes: number
   #memory: Uint8Array
-  /** Size of the next slice; 0 if no whole batch follows. */
+  /** Size of the next read from the file; 0 if no whole batch follows. */
   #wantedBytes: number
 
   constructor(sizeBytes: number) {

@@ -9,20 +9,23 @@ const CONTENT = Buffer.from(
     'votes only after all other voters have reported their log ends. Samsa deletes this file automatically.\n',
 )
 
-/** Whether an earlier run of the node left the new-log marker. Rejects with `DiskError`. */
+/**
+ * Whether an earlier run of the node left the `new-log` marker file, so the log has not caught up yet. Rejects with
+ * `DiskError`.
+ */
 export async function isMarkedNew(disk: Disk, directory: string): Promise<boolean> {
   return (await disk.status(`${directory}/${NEW_LOG_FILE}`)) !== undefined
 }
 
 /**
- * Writes and syncs the new-log marker. It is needed because a node that stops while catching up restarts with a
- * non-empty log that still lacks acknowledged records. Rejects with `DiskError`.
+ * Writes and syncs the `new-log` marker file. Without it, a node that stops while catching up would restart with a
+ * non-empty log and not know that it still lacks acknowledged records. Rejects with `DiskError`.
  */
 export function markNew(disk: Disk, directory: string): Promise<void> {
   return replaceFile(disk, directory, NEW_LOG_FILE, CONTENT, { syncClass: 'quorum' })
 }
 
-/** Removes the new-log marker. Rejects with `DiskError`. */
+/** Removes the `new-log` marker file once the log has caught up. Rejects with `DiskError`. */
 export async function unmarkNew(disk: Disk, directory: string): Promise<void> {
   await disk.unlink(`${directory}/${NEW_LOG_FILE}`)
   await disk.syncDirectory(directory)

@@ -1,7 +1,7 @@
 import { ErrorCode, errorName } from '@samsa/protocol'
 import type { RaftError } from '../core/index.ts'
 
-/** A record type, so that the compiler checks that every error is listed. */
+/** Typed as a `Record`, so that the compiler checks that every error is listed. */
 const raftErrors: Readonly<Record<RaftError, true>> = {
   NONE: true,
   BROKER_NOT_AVAILABLE: true,

@@ -22,8 +22,8 @@ interface LeaderMessage {
 }
 
 /**
- * Leader info without an epoch or leader, for a request rejected with `errorCode` or, if that is NONE, for a
- * malformed response.
+ * Builds the common response fields with no epoch or KRaft leader. The error is `errorCode`, or
+ * UNKNOWN_SERVER_ERROR for a malformed response whose code is NONE.
  */
 export function emptyLeaderInfo(errorCode: number): LeaderInfo {
   const error = errorCode === ErrorCode.NONE ? 'UNKNOWN_SERVER_ERROR' : raftErrorOf(errorCode)

@@ -30,7 +30,10 @@ interface Follower {
   readonly highWatermark: Offset
 }
 
-/** Returns the follower after one correction from the leader, or a description of what it did wrong. */
+/**
+ * Returns the follower after it has truncated or loaded a snapshot as the leader instructed, or a description of
+ * its mistake.
+ */
 function corrected(
   follower: Follower,
   position: FetchPositionResult,
@@ -58,7 +61,10 @@ function corrected(
   }
 }
 
-/** Returns undefined if the follower ends up fetching from the prefix that it shares with the leader. */
+/**
+ * Returns what went wrong, or undefined if the follower ends up fetching from the end of the prefix that it shares
+ * with the leader.
+ */
 function problemOf(leader: Leader, start: Follower): string | undefined {
   const { committedEnd, records } = leader
   const committedOf = (one: Follower): number =>
@@ -93,7 +99,7 @@ function* followersOf(leader: Epochs, committedEnd: number): Generator<Follower>
       if (!arePossible(leader, committedEnd, records, begun)) continue
       const known = Math.min(sharedEnd(records, leader), committedEnd)
       for (const log of viewsOf(records, known, begun)) {
-        // After a restart, the high watermark may be as low as the snapshot.
+        // After a restart, the high watermark may be as low as the snapshot's end offset.
         for (let end = log.newestSnapshot?.offset ?? 0; end <= known; end++) {
           yield { records, log, highWatermark: offset(end) }
         }

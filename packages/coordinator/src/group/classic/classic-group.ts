@@ -22,7 +22,7 @@ export class ClassicGroup {
   /** Wall-clock time of the last state change. */
   stateTimestampMs: number
   generation: number
-  /** Null until the first member joins. */
+  /** The group's protocol type; null until the first member joins. */
   protocolType: string | null
   /** The protocol selected at the end of the last rebalance; null if the group has no members. */
   protocol: string | null

@@ -55,7 +55,7 @@ export type GroupEffect =
   | {
       readonly kind: 'joinTimer'
       readonly delayMs: number
-      /** Null except in the initial rebalance. If null, the timer is never extended. */
+      /** Set only for a group's initial rebalance delay. Other join timers are never extended. */
       readonly initial: InitialDelay | null
     }
   | { readonly kind: 'endJoinTimer' }

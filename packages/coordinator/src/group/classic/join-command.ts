@@ -13,7 +13,7 @@ export interface JoinCommand extends MemberIdentity, MemberSettings {
   readonly protocolType: string
   /** KIP-394 (v4 and later): the coordinator first returns a member id, and the client rejoins with it. */
   readonly requiresMemberId: boolean
-  /** KIP-814 (v9 and later): the leader can be instructed to skip computing the assignment. */
+  /** KIP-814 (v9 and later): the group leader can be instructed to skip computing the assignment. */
   readonly canSkipAssignment: boolean
   /** The client's reason for joining (KIP-800); null if it gave none. */
   readonly reason: string | null

@@ -39,7 +39,7 @@ export class Member implements MemberIdentity {
   isNew: boolean
   /** The parked JoinGroup request, waiting for the other members to join. */
   awaitingJoin: Completion<JoinGroupResponse> | undefined
-  /** The parked SyncGroup request, waiting for the leader's assignments. */
+  /** The parked SyncGroup request, waiting for the group leader's assignments. */
   awaitingSync: Completion<SyncGroupResponse> | undefined
 
   constructor(identity: MemberIdentity, settings: MemberSettings, assignment: Uint8Array) {

@@ -82,8 +82,8 @@ export function completeJoin(group: ClassicGroup, step: GroupStep): void {
     logDebug(step, `removed member ${member.memberId}: it did not rejoin in time`)
   }
   if (!group.electJoinedLeader() && group.members.size > 0) {
-    // Only static members remain and none has rejoined, so there is no leader. Keep waiting until one rejoins or
-    // their sessions expire.
+    // Only static members remain and none has rejoined, so there is no group leader. Keep waiting until one rejoins
+    // or their sessions expire.
     step.effects.push({ kind: 'joinTimer', delayMs: group.rebalanceTimeoutMs, initial: null })
     return
   }
@@ -119,7 +119,10 @@ export function onSyncTimeout(group: ClassicGroup, generation: number, step: Gro
   prepareRebalance(group, `timed out waiting for SyncGroup from ${missing.join(', ')}`, step)
 }
 
-/** Handles the session timeout of a member or of a pending member id. */
+/**
+ * Removes a member or pending member ID whose session has timed out, unless the member currently need not send
+ * heartbeats.
+ */
 export function onSessionTimeout(group: ClassicGroup, memberId: string, step: GroupStep): void {
   if (group.pendingJoin.has(memberId)) {
     group.remove(memberId)

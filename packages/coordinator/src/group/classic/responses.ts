@@ -15,8 +15,8 @@ export function joinErrorResponse(errorCode: number, memberId: string): JoinGrou
 }
 
 /**
- * Builds the JoinGroup response for the current generation. Only the leader's response lists the members and their
- * metadata.
+ * Builds the JoinGroup response for the current generation. Only the group leader's response lists the members and
+ * their metadata.
  */
 export function joinSuccessResponse(group: ClassicGroup, memberId: string): JoinGroupResponse {
   const response = joinGroupResponse({

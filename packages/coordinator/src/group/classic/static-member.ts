@@ -33,7 +33,7 @@ export function replaceStaticMember(
   extendSession(member, step)
   const reason = `static member ${member.groupInstanceId} rejoined as ${member.memberId}`
   if (group.state === 'CompletingRebalance') {
-    // The leader may know only the old member id, so its assignment would omit the new one.
+    // The group leader may know only the old member ID, so its assignment would omit the new one.
     prepareRebalance(group, `${reason}${reasonSuffix(command)}`, step)
   } else if (group.state !== 'Stable') completeJoinIfReady(group, step)
   else if (group.selectProtocol() !== group.protocol) {

@@ -24,7 +24,7 @@ export interface SyncCommand {
   readonly memberId: string
   readonly groupInstanceId: string | null
   readonly generation: number
-  /** Null before SyncGroup v5. */
+  /** The protocol type that the member expects; null before SyncGroup v5. */
   readonly protocolType: string | null
   readonly protocol: string | null
   readonly assignments: ReadonlyMap<string, Uint8Array>

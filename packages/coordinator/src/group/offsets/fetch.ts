@@ -12,7 +12,10 @@ import type { GroupShard } from '../shard/group-shard.ts'
 
 /** Which version of the offsets an OffsetFetch request reads. */
 export interface OffsetFetchView {
-  /** The committed epoch, or `LATEST` if the response is held until the state it read is committed. */
+  /**
+   * The version of the shard state to read: the committed epoch, or `LATEST` if the response is held until that
+   * state is committed.
+   */
   readonly epoch: number
   /** KIP-447: report offsets of open transactions as UNSTABLE_OFFSET_COMMIT. */
   readonly requireStable: boolean

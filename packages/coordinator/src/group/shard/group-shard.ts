@@ -318,8 +318,9 @@ export class GroupShard implements ShardState {
   }
 
   /**
-   * If `dependsOnUncommitted`, removes the member's immediate response from the effects and returns it, so that it
-   * is sent only after the commit. The uncommitted record is the group's first or one left by the previous leader.
+   * Holds back a member's immediate response if it depends on an uncommitted group record: removes it from the side
+   * effects and returns it, to be sent after the commit. That record is the group's first, or one left by the
+   * previous partition leader.
    */
   #deferResponse<Response>(
     { effects }: GroupStep,

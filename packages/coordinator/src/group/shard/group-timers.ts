@@ -70,8 +70,8 @@ export class GroupTimers {
       this.#join = undefined
       this.#listener.onJoin(initial)
     }
-    // The initial rebalance delay is a plain timer. Later rebalances wait for known members to rejoin, so they use
-    // a liveness timer.
+    // Later rebalances wait for known members to rejoin, so their timer must allow for a stall of this process. The
+    // initial rebalance delay is a plain timer.
     this.#join =
       initial === null
         ? this.#wheel.scheduleLiveness(deadlineMs, ended)

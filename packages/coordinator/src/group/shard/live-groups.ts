@@ -90,7 +90,10 @@ export class LiveGroups {
     return { nowMs: clock.wallMs(), settings, effects: [] }
   }
 
-  /** Converts a group step into the result of a shard write operation. */
+  /**
+   * Converts a group state change into a shard write: the group record to store, if any, and the side effects to
+   * run.
+   */
   decided<Response>(
     live: LiveGroup,
     { effects }: GroupStep,
@@ -110,7 +113,7 @@ export class LiveGroups {
     }
   }
 
-  /** Executes the effects of a step that writes no record. */
+  /** Executes the side effects of a group state change that writes no record. */
   perform(live: LiveGroup, { effects }: GroupStep): void {
     this.#perform(live, effects)
   }

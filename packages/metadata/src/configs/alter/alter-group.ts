@@ -26,8 +26,8 @@ interface GroupBound {
   readonly min: string | null
   readonly max: string
   /**
-   * If true, checked only when the group overrides the config, because the broker's own value can change
-   * dynamically.
+   * If true, the limits are checked only when the group overrides the config, because the broker's own value can
+   * change dynamically.
    */
   readonly isOptional: boolean
 }

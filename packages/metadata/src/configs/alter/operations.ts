@@ -16,7 +16,7 @@ export interface ConfigChange {
   readonly name: string
   /** An `alterOperation` code. Other values are rejected. */
   readonly configOperation: number
-  /** May be null only for DELETE. */
+  /** The config value, which may be null only for DELETE. */
   readonly value: string | null
 }
 
@@ -47,7 +47,7 @@ function appended(current: string, value: string): string {
   return [...new Set([...entries, ...javaSplit(value, ',')])].join(',')
 }
 
-/** Removes the first occurrence of each named entry, once per mention. */
+/** Applies SUBTRACT to a list config. Each value in the request removes the first remaining entry that equals it. */
 function subtracted(current: string, value: string): string {
   const counts = new Map<string, number>()
   for (const entry of javaSplit(value, ',')) counts.set(entry, (counts.get(entry) ?? 0) + 1)

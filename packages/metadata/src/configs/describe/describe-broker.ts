@@ -12,8 +12,8 @@ import {
 import { describeEntry, selectNames, type DescribedConfig, type DescribeOptions } from './entry.ts'
 
 /**
- * Returns the config's values starting at the first one with exactly this name. Earlier entries belong to
- * higher-priority synonyms.
+ * Returns a config's values by priority, starting at the first one set under exactly this name. Skipped entries
+ * belong to higher-priority synonyms.
  */
 function valuesFrom(layers: ConfigLayers, name: string): SetValue[] {
   const values = valuesOf(layers, name)

@@ -106,7 +106,7 @@ function brokerConfigs(
     return failure(invalidRequest(`Broker id must be an integer, but it is: ${name}`))
   }
   if (Number(id) === startup.nodeId) {
-    // Use the cache here too, because a request can spell the same broker id in many ways.
+    // Cache this result too, because one request can name the same broker ID in many spellings.
     const configs = describeCached(context, resource, nothing, (options) =>
       describeBroker(layers, options),
     )

@@ -13,7 +13,10 @@ import { describeEntry, selectNames, type DescribedConfig, type DescribeOptions 
 
 type Overrides = ReadonlyMap<string, string>
 
-/** Like Kafka, reports the broker's values starting at the first one that has the primary fallback name. */
+/**
+ * Returns the broker config values that a topic config inherits. As in Kafka, the list starts at the first value
+ * set under the topic config's primary broker synonym.
+ */
 function inheritedFrom(layers: ConfigLayers, key: TopicKey): SetValue[] {
   const first = key.fallbacks[0]?.name
   if (first === undefined) return []

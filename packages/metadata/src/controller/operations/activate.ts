@@ -18,7 +18,7 @@ import { minInsyncRecords } from './min-insync-records.ts'
 export interface ActivationInput {
   /** `metadata.version` of the replayed log; 0 if it has none, in which case the log counts as empty. */
   readonly metadataVersion: number
-  /** True if the log ends inside a metadata transaction that an earlier leader began. */
+  /** True if the log ends inside a metadata transaction that an earlier KRaft leader began. */
   readonly isInTransaction: boolean
   /**
    * The records from `bootstrap.checkpoint` for an empty log, starting with the FeatureLevelRecord for

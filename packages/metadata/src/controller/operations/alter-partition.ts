@@ -59,7 +59,10 @@ interface RequestedChange {
   readonly partition: RequestPartition
 }
 
-/** `results` holds the responses for the first partitions of `requested`, handled in earlier event loop turns. */
+/**
+ * Processes the rest of an AlterPartition request. `results` holds the responses for the partitions that earlier
+ * event loop turns processed.
+ */
 function alterRemaining(
   request: AlterPartitionRequest,
   requested: readonly RequestedChange[],
@@ -110,7 +113,10 @@ class IsrUpdater {
   readonly #cluster: ClusterImage
   readonly #leaderId: NodeId
   readonly #rulesFor: PartitionRulesLookup
-  /** The previous states of the partitions changed so far. Needed because a request may name a partition twice. */
+  /**
+   * The partitions that this request has already changed, by their state before the change. A request may name a
+   * partition twice.
+   */
   readonly #changed: Set<PartitionImage>
 
   constructor(image: MetadataImage, context: DecisionContext, leaderId: NodeId) {
@@ -149,7 +155,7 @@ class IsrUpdater {
   /** Returns an error code if the request's leader or epochs do not match the partition's current state. */
   #validateState(partition: PartitionImage, requested: RequestPartition): number | null {
     const { leader, leaderEpoch, partitionEpoch } = partition
-    // The broker got this state from a newer controller that this node does not know about yet.
+    // The broker got this partition state from a newer controller that this node does not know about yet.
     if (requested.leaderEpoch > leaderEpoch || requested.partitionEpoch > partitionEpoch) {
       return ErrorCode.NOT_CONTROLLER
     }

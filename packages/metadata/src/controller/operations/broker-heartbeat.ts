@@ -66,7 +66,8 @@ export function brokerHeartbeat(
         isLast: next === 'shutdown now',
         leaderlessLogs: leaderlessLogsTag.decode(request.unknownTaggedFields) ?? [],
       }
-      // Handle directories first, so that an unfenced broker is not elected for a replica it has just lost.
+      // Process log directory changes before unfencing, so that the broker is not elected leader for a replica it
+      // has just lost.
       const steps = inSequence(image, context, [
         ...(lost.length > 0 ? [loseDirectories(brokerId, lost)] : []),
         ...(cordoned === null ? [] : [cordonDirectories(brokerId, cordoned)]),
@@ -80,7 +81,10 @@ export function brokerHeartbeat(
   }
 }
 
-/** Makes every part of a multi-part decision renew the broker's session, as long as the broker epoch is unchanged. */
+/**
+ * Makes an operation that spans several event loop turns renew the broker's session in each turn, as long as the
+ * broker epoch is unchanged.
+ */
 function withHeartbeat<Response>(
   heartbeat: BrokerHeartbeatInfo,
   decision: Decision<Response> | PartialDecision<Response>,

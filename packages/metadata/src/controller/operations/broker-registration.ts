@@ -109,7 +109,8 @@ function isAlive(
 ): boolean {
   const session = sessions.get(before.id, before.epoch)
   if (session === undefined || session.isReplaceable) return false
-  // The clean shutdown marker is the last thing a process writes, so the earlier process has exited.
+  // A matching epoch comes from the clean shutdown marker. A broker writes that marker last, so its earlier process
+  // has exited.
   if (previousBrokerEpoch === before.epoch) return false
   // After a power outage, the old incarnations send no heartbeats. A broker with the same directory ids is their
   // successor, unless the directories are copies. In that case the original broker would have sent a heartbeat by

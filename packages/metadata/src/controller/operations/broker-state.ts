@@ -47,7 +47,7 @@ function change(
   return metadataRecord(brokerRegistrationChangeRecordSchema, record, version)
 }
 
-/** One incarnation of a broker. A multi-part operation never affects a later incarnation. */
+/** One incarnation of a broker. An operation that spans several event loop turns never affects a later incarnation. */
 interface Incarnation {
   readonly id: NodeId
   readonly epoch: number
@@ -72,7 +72,7 @@ export function unfenceBroker(brokerId: NodeId): ControllerOperation<void> {
       const broker = image.cluster.brokers.get(brokerId)
       assert(broker !== undefined, `broker ${brokerId} must be registered before it is unfenced`)
       if (!broker.isFenced) return nothing
-      // In later parts, rely on the metadata image alone, because the broker may have been fenced again.
+      // In later event loop turns, rely on the metadata image alone, because the broker may have been fenced again.
       const eventIn = (latest: MetadataImage): PartitionsEvent => ({
         event: latest === image ? { joining: brokerId } : {},
         concerns: isLeaderless,

@@ -21,7 +21,7 @@ import { excessiveRecords, type ApiError, REQUEST_RECORDS_MAX } from '../api-err
 
 type Acl = AccessControlEntryRecord
 
-/** Apache Kafka fails the whole request with this code. */
+/** If an ACL uses ANY or MATCH, Apache Kafka fails the whole request with this error code. */
 const filterCodes: ApiError = {
   errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
   message: 'No ACLs were created: ANY and MATCH are valid only in filters.',

@@ -40,7 +40,7 @@ export interface CreateTopicsInput {
   /** Whether the client may see the configs of a topic (KIP-525). */
   mayDescribe(topic: string): boolean
   readonly quota?: MutationQuota | undefined
-  /** Results of topics that were already rejected. They come last in the response. */
+  /** Results for topics that were rejected before reaching the controller. They come last in the response. */
   readonly rejected: readonly CreateTopicsResponseTopic[]
 }
 

@@ -13,7 +13,7 @@ import { hasDelegationTokens } from '../../image/metadata-version.ts'
 import type { ControllerOperation, Decision } from '../controller.ts'
 import type { TokenIssuer } from '../token-issuer.ts'
 
-/** The token after the operation, or an error code. */
+/** The delegation token after the operation, or an error code. */
 export type TokenResult = Result<DelegationTokenRecord, number>
 
 export interface NewToken extends Pick<DelegationTokenRecord, 'owner' | 'renewers' | 'requester'> {

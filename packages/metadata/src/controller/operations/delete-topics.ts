@@ -28,7 +28,7 @@ export interface DeleteTopicsInput {
   /** Returns an error if the client is not authorized to delete the topic. */
   authorize(topic: string, by: 'id' | 'name'): TopicAccessError | undefined
   readonly quota?: MutationQuota | undefined
-  /** Results of topics that were already rejected. They come first in the response. */
+  /** Results for topics that were rejected before reaching the controller. They come first in the response. */
   readonly rejected: readonly DeleteTopicsResponseTopic[]
 }
 

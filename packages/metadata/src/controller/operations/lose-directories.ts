@@ -16,8 +16,8 @@ import type { ControllerOperation } from '../controller.ts'
 const DIRECTORIES_VERSION = 2
 
 /**
- * Handles failed log directories of a broker (KIP-858). Replicas in them lose leadership and leave the ISR; other
- * replicas are unaffected. Writes nothing if the failure is already known.
+ * Records that log directories of a broker have failed (KIP-858). Replicas in them lose leadership and leave the
+ * ISR; other replicas are unaffected. Writes nothing if the failure is already known.
  */
 export function loseDirectories(
   brokerId: NodeId,
@@ -30,7 +30,10 @@ export function loseDirectories(
       const broker = image.cluster.brokers.get(brokerId)
       if (broker === undefined) return { records: [], response: undefined }
       const { epoch: brokerEpoch } = broker
-      /** Returns the remaining directories; undefined if nothing changed or the broker epoch differs. */
+      /**
+       * Returns the broker's remaining online log directories; undefined if nothing changed or the broker epoch
+       * differs.
+       */
       const leftIn = ({ cluster }: MetadataImage): Uuid[] | undefined => {
         const latest = cluster.brokers.get(brokerId)
         if (latest?.epoch !== brokerEpoch) return undefined

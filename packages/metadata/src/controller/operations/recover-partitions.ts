@@ -20,7 +20,7 @@ export interface RecoveryOutcome extends RecoveryPlan {
   /** The partition name, as `topic-partition`. */
   readonly name: string
   readonly replicas: readonly RecoveryReplica[]
-  /** The time since the first replica was reported. */
+  /** Time since the first replica of the partition reported its log. */
   readonly waitedMs: number
 }
 
@@ -65,7 +65,7 @@ export function recoverPartitions(
   return from(0, [])
 }
 
-/** Each skipped leader epoch takes a record, so limit how many a damaged log can cause. */
+/** Maximum number of leader epochs to skip. Each takes one record, and a damaged log could report any epoch. */
 const SKIPPED_EPOCHS_MAX = 1000
 
 /**
@@ -108,14 +108,17 @@ export function reportedReplicas(
     return {
       id,
       log: log?.leaderEpoch === partition.leaderEpoch ? log : undefined,
-      // Also check the report: the metadata may not know the replica's directory, and so cannot show that it has
-      // failed.
+      // Also check the log that the broker reported. If the metadata does not know the replica's directory, it
+      // cannot show that the directory has failed.
       canLead: rules.isAcceptableLeader(id) && log?.logEndOffset !== NO_OFFSET,
     }
   })
 }
 
-/** True while the operation that unfences an ISR or ELR member has not reached this partition yet. */
+/**
+ * Whether an ISR or ELR member can already lead. This happens while the operation that unfences its broker has not
+ * reached this partition yet.
+ */
 function hasCleanLeader(rules: PartitionChange): boolean {
   const { isr, eligibleLeaderReplicas } = rules.partition
   const isAcceptable = (id: NodeId): boolean => rules.isAcceptableLeader(id)
@@ -130,7 +133,7 @@ function recover(
 ): Omit<RecoveryOutcome, 'name'> {
   const firstReportMs = Math.min(...replicas.map(({ log }) => log?.sinceMs ?? monotonicMs))
   const waitedMs = monotonicMs - firstReportMs
-  // Before a reassignment added replicas, fewer were enough to acknowledge a write.
+  // Do not count replicas that a reassignment is adding: before it began, fewer were enough to acknowledge a write.
   const originalCount = partition.replicas.length - partition.addingReplicas.length
   const isOverdue = waitedMs >= timeoutMs
   const plan = planRecovery({

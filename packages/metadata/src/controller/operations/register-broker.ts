@@ -74,7 +74,7 @@ function registrationRecord(
     inControlledShutdown: same?.inControlledShutdown ?? false,
   })
   if (hasDirectoryAssignment(level)) record.logDirs = [...registration.directories]
-  // Keep the cordons that this incarnation has already reported.
+  // Keep the cordoned directories that this broker process has already reported.
   const cordoned = hasCordonedDirectories(level) ? (same?.cordonedDirectories ?? []) : []
   if (cordoned.length > 0) record.cordonedLogDirs = [...cordoned]
   return metadataRecord(registerBrokerRecordSchema, record, registerBrokerRecordVersion(level))

@@ -28,7 +28,10 @@ export interface UpdateFeaturesInput {
   readonly nodeId: NodeId
   /** True if the response lists a result per feature (v0-1). */
   readonly includesFeatureResults: boolean
-  /** True if a static voter has not yet sent its directory id to the leader, which blocks a `kraft.version` upgrade. */
+  /**
+   * True if a static voter has not yet sent its directory ID to the KRaft leader, which blocks a `kraft.version`
+   * upgrade.
+   */
   readonly hasUndescribedVoter?: boolean
   /** The quorum's voters. Defaults to this node alone. */
   readonly voterIds?: readonly NodeId[]

@@ -14,8 +14,8 @@ const RECONNECT_MS_MAX = 100
 /** Interval between probes of a missing broker, until it reconnects or is fenced. */
 const DIAL_AGAIN_MS = 500
 /**
- * After a controller failover, a live broker gets this many probe durations to find and contact the new active
- * controller.
+ * After a controller failover, a broker that refuses connections is probed again after this multiple of the probe's
+ * duration. A live broker needs that time to contact the new active controller.
  */
 const FAILOVER_GRACE_DIALS = 3
 /** Backoff for probing a broker that has never been reached. A broker may register before it listens. */
@@ -153,7 +153,7 @@ export class BrokerFailureDetector {
     if (!isUnfencing) return
     // The broker's connection may have closed while it was still fenced.
     if (broker.wasReached) return this.#expect(broker, RECONNECT_MS_MAX)
-    // An unfenced broker is listening, so probe it again.
+    // The broker was never reached, but it must be listening now that it is unfenced, so probe it again.
     broker.tries = 0
     this.#dialIn(broker, 0)
   }
@@ -163,7 +163,7 @@ export class BrokerFailureDetector {
     this.#registered.delete(broker.brokerId)
   }
 
-  /** Probes the broker unless it connects within `withinMs`. */
+  /** Probes the broker's listeners unless it opens a heartbeat connection within `withinMs`. */
   #expect(broker: RegisteredBroker, withinMs: number): void {
     if (this.#isAbsent(broker)) this.#dialIn(broker, withinMs)
   }
@@ -225,11 +225,14 @@ class RegisteredBroker implements BrokerIncarnation {
   readonly brokerEpoch: number
   addresses: readonly Address[]
   isFenced: boolean
-  /** This controller has only just become active. A live broker needs longer to find it than one probe takes. */
+  /**
+   * True just after this controller became active, when a live broker may need longer to contact it than one probe
+   * takes.
+   */
   mayBeReconnecting: boolean
   /** The addresses that have accepted a connection, as `host:port`. */
   readonly reached: Set<string>
-  /** Number of retries so far to reach the broker for the first time. */
+  /** Number of probe retries so far for a broker that has never been reached. */
   tries: number
   dials: number
   timer: Timer | undefined

@@ -33,7 +33,7 @@ interface PeriodicTask {
   readonly everyMs: number
   /** Delay before the first run; 0 runs the task immediately. */
   readonly firstMs: number
-  /** Returns how much longer to wait when the timer fires; the task runs if this is not positive. */
+  /** Called when the task's timer fires. Returns how much longer to wait; the task runs if that is zero or less. */
   leftMs(): number
 }
 

@@ -13,7 +13,10 @@ export interface RecoveryRules {
 export interface RecoveryRunnerOptions {
   readonly clock: Clock
   readonly rules: RecoveryRules
-  /** Submits the operation. The outcomes are undefined if this node is no longer the active controller. */
+  /**
+   * Submits an unclean recovery operation to the controller. `done` gets undefined if this node is no longer the
+   * active controller.
+   */
   run(
     operation: ControllerOperation<readonly RecoveryOutcome[]>,
     done: (outcomes: readonly RecoveryOutcome[] | undefined) => void,
@@ -27,14 +30,14 @@ const QUIET_WAIT_MS = 1500
 const REPEAT_WARNING_MS = 60_000
 
 /**
- * Runs unclean recovery after each heartbeat that reports leaderless partitions, one pass at a time, and logs
- * the outcomes. It needs no timer: brokers repeat their reports in every heartbeat until there is a leader.
+ * Runs unclean recovery after each heartbeat that reports leaderless partitions, one run at a time, and logs the
+ * outcomes. It needs no timer: brokers repeat their reports in every heartbeat until the partition has a leader.
  */
 export class RecoveryRunner {
   readonly #options: RecoveryRunnerOptions
-  /** The latest report of each broker that no pass has covered yet. */
+  /** Each broker's latest report of leaderless partitions, until unclean recovery processes it. */
   readonly #due: Map<NodeId, readonly LeaderlessLog[]>
-  /** When each distinct wait message was last logged. */
+  /** When each distinct warning about waiting for replicas was last logged. */
   readonly #warnedMs: Map<string, number>
   #isRunning: boolean
 

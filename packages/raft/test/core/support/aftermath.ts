@@ -49,7 +49,7 @@ export function recover(quorum: MemoryQuorum): void {
   throw new Error(`not all replicas have ${end} records committed: ${found.join(', ')}`)
 }
 
-/** Injects one more event and checks that it changes no more than necessary. */
+/** Injects one more fault into a healthy quorum and checks that it causes no unnecessary election. */
 export function happenOnce(quorum: MemoryQuorum): void {
   quorum.run(5000)
   waitForLeader(quorum, 'the quorum was healthy')
@@ -85,7 +85,7 @@ function guestLeavesAndComesBack(quorum: MemoryQuorum, leader: MemoryReplica): v
   expectToLead(leader, epoch, `${guest.name} came back`)
 }
 
-/** A stall of all replicas must not end the epoch, because earlier messages are still in the sockets. */
+/** Stalls all replicas at once. This must not cause an election, because earlier messages are still in the sockets. */
 function stallAllReplicas(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { epoch } = leader.state
   for (const replica of quorum.replicas) quorum.freeze(replica)

@@ -21,7 +21,7 @@ function detailsOf(role: RaftRole): readonly string[] {
     case 'prospective':
     case 'candidate': {
       const ids = (those: readonly number[]): string => those.map((id) => `n${id}`).join(' ')
-      // A replica with a new log does not vote for itself.
+      // A replica whose log started empty does not vote for itself yet.
       if (role.granted.length + role.rejected.length === 0) return []
       const refused = role.rejected.length === 0 ? '' : `, no from ${ids(role.rejected)}`
       return [`has yes from ${ids(role.granted)}${refused}`]

@@ -72,7 +72,8 @@ export class Faults {
       quorum.cuts.add(`${replica.name}>${random.pick(quorum.replicas).name}`)
     }
     if (happens(rates.isolate)) isolate(quorum, replica)
-    // An isolated leader keeps writing records that will be truncated, ideally from the start of its epoch.
+    // Isolate the leader, preferably at the start of its epoch, so that it keeps writing records that will be
+    // truncated.
     const { leader } = quorum
     const { highWatermark, role } = leader?.state ?? {}
     const isNew = role?.name === 'leader' && highWatermark! <= role.epochStartOffset
@@ -111,7 +112,7 @@ export class Faults {
     const quorum = this.#quorum
     if (!replica.isRunning) return
     quorum.stop(replica, fractionKept)
-    // Often restart so soon that the other replicas have not reacted yet.
+    // Bias the delay toward short restarts, before the other replicas have reacted.
     quorum.after(quorum.random.fraction() ** 4 * 10_000, () => quorum.start(replica))
   }
 
@@ -131,18 +132,20 @@ export class Faults {
           .flatMap(({ voters }) => (voters ? [voters] : [])),
       ),
     ]
-    // Until the last wiped voter has caught up, and after a first start, all other voters are needed.
+    // Wipe no disk while a voter is still catching up after a wipe or its first start, because that voter needs all
+    // the others.
     const isNeeded = (one: MemoryReplica): boolean =>
       one.isForgetful && sets.some((set) => hasVote(set, one.config.self))
     if (replicas.some(isNeeded)) return
     const isDynamic = replica.formatted.kraftVersion > 0 || replica.formatted === unvoiced
     // If the voters have been finalized, they may differ from those that a new disk is formatted with.
     const areStatic = sets.every((set) => set === replica.formatted.voters)
-    // The replica may be about to become a voter, and the others would then wait for its lost disk.
+    // Count the replica as a voter, because it may be about to become one, and the others would then wait for its
+    // lost disk.
     const own = { ...self, endpoints: [], kraftVersionMin: 0, kraftVersionMax: 1 }
     const isLasting = (set: VoterSet): boolean =>
       isMajorityLeft(quorum, isDynamic && !hasVote(set, own) ? [...set, own] : set, replica)
-    // Static voters know each other's addresses, so two of them are enough.
+    // Static voters know each other's addresses, so a wiped one can recover if there is at least one other.
     if (areStatic ? replica.formatted.voters.length === 1 : !sets.every(isLasting)) return
     if (replica.isRunning) quorum.stop(replica, 0)
     invariants.onWipe(replica)
@@ -188,7 +191,7 @@ export class Faults {
     if (known === undefined) {
       const terms = { timeoutMs: 5000, ackWhenCommitted: random.chance(0.5) }
       const { endpoints, self: voter } = config
-      // The replica may become a voter without learning of it.
+      // Sometimes cut the leader's messages to the replica, so that it becomes a voter without learning of it.
       const deafen = (): void => void quorum.cuts.add(`${leader.name}>${name}`)
       if (random.chance(0.5)) this.#soon(quorum.messageMsMax * 3, deafen)
       quorum.ask(leader, { api: 'AddRaftVoter', voter, endpoints, ...terms }, note)

@@ -13,7 +13,7 @@ import type { Formatted, MemoryReplica, StepTaken } from './memory-replica.ts'
 import { namesOf } from './notation.ts'
 import { hasVote, isMajority, isMeant } from './voting.ts'
 
-/** A lost disk and its content. */
+/** A wiped disk and the log that it held. */
 interface LostDisk {
   readonly key: ReplicaKey
   readonly log: MemoryLog
@@ -26,7 +26,7 @@ function epochSent(effect: RaftEffect): number {
   return effect.response.epoch
 }
 
-/** Returns the epoch of a received election message, which the replica must move to. */
+/** Returns the epoch of a received election message, or 0 for other events. The replica must advance to that epoch. */
 function epochReceived({ config }: MemoryReplica, event: RaftEvent): number {
   if (event.kind !== 'request') return 0
   const { request } = event
@@ -59,7 +59,7 @@ function checkElectionStart(replica: MemoryReplica, before: RaftState, event: Ra
   const { role } = before
   if (role.name !== 'follower' || !role.hasFetchedFromLeader) return
   if (!['prospective', 'candidate', 'leader'].includes(state.role.name)) return
-  // A replica with a new log becomes prospective only to report its log end.
+  // A replica whose log started empty requests pre-votes only to report its log end.
   if (state.newLog !== null && state.role.name === 'prospective') return
   if (event.kind === 'failed' || role.fetchDeadlineMs <= world.nowMs(replica)) return
   if (event.kind === 'request' && event.request.api === 'EndQuorumEpoch') return
@@ -70,7 +70,10 @@ function checkElectionStart(replica: MemoryReplica, before: RaftState, event: Ra
 export class Invariants {
   readonly #replicas: readonly MemoryReplica[]
   readonly #leaders: Map<number, string>
-  /** Every entry ever reported as committed, by offset, and the prefix number of the log at that offset. */
+  /**
+   * Every entry ever reported as committed, by offset, and the number that identifies the log's content up to that
+   * offset.
+   */
   readonly #committed: Entry[]
   readonly #prefixes: number[]
   /** The epoch in which each entry was first reported as committed. */
@@ -181,7 +184,7 @@ export class Invariants {
       throw new Error(`${other} and ${replica.name} both lead in epoch ${epoch}`)
     }
     this.#leaders.set(epoch, replica.name)
-    // The leader may have stalled since its election while others committed in later epochs.
+    // The leader's process may have stalled since its election while other leaders committed in later epochs.
     const later = this.#committedIn.findIndex((its) => its >= epoch)
     const end = later < 0 ? this.committedEnd : later
     if (replica.log.end < end) {
@@ -248,7 +251,7 @@ export class Invariants {
     const { highWatermark, role } = state
     const { voters: committed } = votersBelow(state.voters, state.highWatermark)
     const added = voters.filter((voter) => !hasVote(committed, voter))
-    // Static voters keep their identity when they get directory ids.
+    // A static voter that gains a directory ID is still the same voter.
     const removed = committed.filter((voter) => !voters.some((one) => isMeant(voter, one)))
     if (added.length + removed.length === 0) return
     // A leader must commit in its epoch first, or an earlier leader's voter change may still be pending.

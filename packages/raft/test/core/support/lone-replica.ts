@@ -17,7 +17,7 @@ import { truncatedLog } from '../../../src/core/log-view.ts'
 import { HostileMessages } from './hostile-messages.ts'
 import { configOf, formattedFor } from './memory-config.ts'
 
-/** The effects that keep the log busy until the `settled` event. */
+/** The Raft effects that change the log. The driver reports their completion with the `settled` event. */
 const CHANGES_LOG: ReadonlySet<string> = new Set([
   'appendFetched',
   'stepDown',
@@ -35,7 +35,7 @@ export class LoneReplica {
   #inbound: number
   /** The API of each outbound request, by request id. */
   readonly #asked: Map<number, RaftRequest['api']>
-  /** The log-changing effect that has not been reported as settled yet. */
+  /** The log change that is in progress and has not been reported to the Raft core as done. */
   #pending: RaftEffect | undefined
   hasFailed: boolean
 

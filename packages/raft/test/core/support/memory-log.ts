@@ -28,7 +28,7 @@ export class MemoryLog {
   readonly #prefixes: Prefixes
   /** All entries below the log end, including those covered by a snapshot. */
   readonly #entries: Entry[]
-  /** The prefix number of the log up to and including each entry. */
+  /** For each entry, a number that identifies the log's content up to and including that entry. */
   readonly #numbers: number[]
   readonly #epochs: EpochStart[]
   /** Offsets of the voters records. */
@@ -68,7 +68,7 @@ export class MemoryLog {
     return this.#entries[this.#voters.at(-1) ?? -1]?.voters
   }
 
-  /** Returns a number that is equal for logs that are identical below `end`. */
+  /** Returns a number that identifies the log's content below `end`. Identical prefixes get the same number. */
   prefix(end: number): number {
     return end === 0 ? 0 : (this.#numbers[end - 1] ?? -1)
   }

@@ -211,7 +211,7 @@ export class MemoryQuorum implements World {
     this.after(dueMs - this.nowMs(), () =>
       this.#reach(replica, incarnation, () => {
         const { config, state } = replica
-        // A later step has set its own timer.
+        // Ignore this timer if a later step has moved the deadline and set a new one.
         if (nextDeadlineMs(config, state, dueMs - 0.001) > this.nowMs()) return
         replica.handle({ kind: 'tick' })
       }),
@@ -229,7 +229,10 @@ export class MemoryQuorum implements World {
     )
   }
 
-  /** Runs `work` in the given incarnation of the process, deferring it while the process is stalled. */
+  /**
+   * Runs `work` unless the replica has stopped or restarted since. It is deferred while the replica's process is
+   * stalled.
+   */
   #reach(replica: MemoryReplica, life: number, work: () => void): void {
     if (!replica.isRunning || replica.incarnation !== life) return
     const frozen = this.#frozen.get(replica)

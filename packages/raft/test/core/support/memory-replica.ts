@@ -70,7 +70,7 @@ export class MemoryReplica {
   #isPersisting: boolean
   #isFlushing: boolean
   #download: Uint8Array
-  /** Events for the leader's own appended records that the core has not received yet. */
+  /** Notifications of this leader's completed appends that have not been passed to the Raft core yet. */
   #written: RaftEvent[]
   /** Callbacks waiting for the flush in progress. */
   #whenFlushed: (() => void)[]
@@ -115,7 +115,7 @@ export class MemoryReplica {
     this.#whenFlushed = []
     this.#written = []
     this.log.crash(fractionKept)
-    // After a restart, an empty log is indistinguishable from a new one.
+    // After a restart, a log that is still empty cannot be distinguished from one on a new disk.
     if (this.log.end === 0) this.isNew = true
   }
 
@@ -257,7 +257,7 @@ export class MemoryReplica {
     this.#later(() => this.#reportWritten())
   }
 
-  /** Reports earlier appends to the core. The replica may no longer be the leader. */
+  /** Reports completed appends to the Raft core, even if the replica is no longer the leader. */
   #reportWritten(): void {
     for (const event of this.#written.splice(0)) this.handle(event)
     if (this.state.role.name === 'leader') this.#flushOwn()

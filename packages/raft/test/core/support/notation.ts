@@ -10,8 +10,8 @@ import {
 import type { Entry } from './memory-log.ts'
 
 /**
- * The notation of stories and traces. `5@3` is a log position: end offset 5, last record in epoch 3. `n1'` is node
- * 1 with its second disk, and `n1''` with its third.
+ * The notation used in scenario transcripts and traces. `5@3` is a log position: end offset 5, last record in epoch
+ * 3. `n1'` is node 1 with its second disk, and `n1''` with its third.
  */
 
 export function nameOf({ directoryId, id }: ReplicaKey): string {
@@ -67,7 +67,7 @@ export function textOfRequest(request: RaftRequest): string {
   }
 }
 
-/** `api` names the request if that is more specific than the response's API. */
+/** Formats a response. Pass `api` to label it with a more specific request name, such as `PreVote`. */
 export function textOfResponse(response: RaftResponse, api: string = response.api): string {
   const { error } = response
   if (response.api === 'ApiVersions') {

@@ -4,7 +4,7 @@
  */
 export class Prefixes {
   readonly #numbers: Map<string, number>
-  /** The number of the prefix that ends with a given offset and epoch. */
+  /** Maps an offset and epoch to the number that identifies the log prefix ending there. */
   readonly #endings: Map<string, number>
 
   constructor() {
@@ -13,8 +13,9 @@ export class Prefixes {
   }
 
   /**
-   * Returns the number of the prefix that ends with `entry` at `offset`. `before` is the previous prefix's number.
-   * Throws if Raft's log matching property is violated: same epoch at an offset, but different prefixes.
+   * Returns the number that identifies the log prefix ending with `entry` at `offset`. `before` identifies the
+   * prefix without that entry. Throws if Raft's log matching property is violated: same epoch at an offset, but
+   * different prefixes.
    */
   numberOf(
     before: number,

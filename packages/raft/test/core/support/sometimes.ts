@@ -1,7 +1,10 @@
 import type { RaftEvent, RaftState } from '../../../src/core/index.ts'
 import type { MemoryReplica, StepTaken } from './memory-replica.ts'
 
-/** The rare events that faults are meant to cause. A campaign that misses one has incomplete coverage. */
+/**
+ * The rare events that injected faults are meant to cause. If one never occurs over all seeds, coverage is
+ * incomplete.
+ */
 export const RARITIES = [
   'a log is truncated',
   'a log is truncated again before it grows',
@@ -26,7 +29,7 @@ export const RARITIES = [
 
 export type Rarity = (typeof RARITIES)[number]
 
-/** Counts the rare events that a campaign has seen. */
+/** Counts how often each rare event has occurred in the randomized fault runs. */
 export class Sometimes {
   readonly counts: Map<Rarity, number>
   /** The replicas whose last log change was a truncation. */

@@ -18,7 +18,8 @@ export function survive(seed: number, onTrace?: MemoryQuorum['onTrace']): Memory
   const isJoining = kraftVersion === 1 && random.chance(0.5)
   for (const replica of quorum.replicas) replica.config = { ...replica.config, isJoining }
   const drawn = ratesOf(random)
-  // Static voters either lose disks or are finalized, never both, because the leader would finalize the lost disks.
+  // A static quorum either loses disks or upgrades to `kraft.version` 1, never both, because the upgrade would
+  // record the lost disks as voters.
   const isStatic = kraftVersion === 0 && random.chance(0.5)
   const rates = isStatic
     ? { ...drawn, changeVoters: 0 }

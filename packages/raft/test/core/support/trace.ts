@@ -27,7 +27,7 @@ function textOfEvent(event: RaftEvent): string {
   }
 }
 
-/** Formats one step of a campaign, for debugging a failing seed. */
+/** Formats one step of a randomized fault run, for debugging a failing seed. */
 export function traceOf(replica: MemoryReplica, { before, effects, event }: StepTaken): string {
   const { name, state, world } = replica
   const sent = effects.flatMap((effect) => {

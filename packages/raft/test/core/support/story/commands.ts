@@ -5,7 +5,7 @@ import type { MemoryReplica } from '../memory-replica.ts'
 import { textOfVoters } from '../notation.ts'
 import { StoryWorld } from './story-world.ts'
 
-/** A story command. `run` receives the pattern's capture groups. */
+/** A command in a scripted Raft scenario. `run` receives the pattern's capture groups. */
 interface Command {
   readonly pattern: RegExp
   readonly run: (world: StoryWorld, ...words: readonly string[]) => void
@@ -14,8 +14,8 @@ interface Command {
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven']
 
 /**
- * Parses a story's first command, such as `three voters and one observer`, or `three voters by the log` for dynamic
- * voters. The voters' logs count as intact unless they are `three new voters`.
+ * Parses a scenario's first command, such as `three voters and one observer`, or `three voters by the log` for
+ * dynamic voters. The voters' logs count as intact unless they are `three new voters`.
  */
 export function begin(text: string): StoryWorld | undefined {
   const found = /^(\w+)( new)? voters?( by the log)?(?: and (\w+) observers?)?$/.exec(text)
@@ -157,7 +157,7 @@ export const commands: readonly Command[] = [
   },
 
   {
-    // Runs an election that the story is not about. The other followers time out too, but do not become candidates.
+    // Runs an election as setup for a scenario. The other followers time out too, but do not become candidates.
     pattern: /^(n\d) is elected(, and cut off at once)?$/,
     run: (world, name, cut) => {
       const replica = world.named(name!)

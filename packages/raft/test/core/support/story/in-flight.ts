@@ -6,14 +6,14 @@ export interface Message {
   readonly to: string
   readonly api: string
   readonly arrive: () => void
-  /** Fails the request at its sender. */
+  /** Reports a failure to the request's sender. */
   readonly fail: (failure: SendFailure) => void
 }
 
 /** The messages in flight, in send order. */
 export class InFlight {
   #messages: readonly Message[]
-  /** The paths, as `n1>n2`, whose messages are held until the story delivers them. */
+  /** The network paths, as `n1>n2`, whose messages are held until a scenario command delivers them. */
   readonly held: Set<string>
 
   constructor() {

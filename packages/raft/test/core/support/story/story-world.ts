@@ -21,7 +21,7 @@ interface Unanswered {
   readonly fail: () => void
 }
 
-/** Formats an address, which stories print only if no replica listens on it. */
+/** Formats an address. Scenario transcripts print it only if no replica listens on it. */
 const addressOf = ({ host, port }: Peer): string => `${host}:${port}`
 
 /** More messages than this indicate an endless loop. */
@@ -29,8 +29,8 @@ const MESSAGES_MAX = 500
 const STEP_MS = 50
 
 /**
- * Replicas that act only as a story directs. Each has its own clock, and messages and disk operations wait for a
- * command. Everything they do is logged.
+ * Replicas that act only on the commands of a scripted scenario. Each has its own clock, and messages and disk
+ * operations wait for a command. Everything they do is logged.
  */
 export class StoryWorld implements World {
   readonly prefixes: Prefixes

@@ -2,12 +2,12 @@ import { begin, commands, printStates } from './commands.ts'
 import type { StoryWorld } from './story-world.ts'
 
 /**
- * A story is a text file. Its first line is the test name, and lines starting with `>` are commands. The run
- * generates the indented lines below each command: every action, or with `quietly` only the resulting states. All
- * other lines are written by hand.
+ * A story is a scripted Raft scenario in a text file. Its first line is the test name, and lines starting with `>`
+ * are commands. The run generates the indented lines below each command: every action, or with `quietly` only the
+ * resulting states. All other lines are written by hand.
  */
 
-/** Runs a story and returns its regenerated text. */
+/** Runs a scripted Raft scenario and returns its regenerated transcript. */
 export function runStory(text: string): string {
   let world: StoryWorld | undefined
   const lines: string[] = []
