@@ -38,6 +38,6 @@ if (isOperator) {
 runBundle(
   fileURLToPath(new URL(isOperator ? 'operator.cjs' : 'samsa.cjs', import.meta.url)),
   [fileURLToPath(new URL('code', import.meta.url))],
-  // `operator start-node` runs a broker, so it can use the broker code cache that the image ships.
+  // `operator start-node` runs a broker, so it can use the V8 code cache that the image ships for the broker.
   word === 'start-node' ? 'broker' : undefined,
 )

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The `samsa` command of the published package, in which this file is next to the bundles.
+// The `samsa` executable of the published package, where this file is installed next to the bundles.
 import { fileURLToPath } from 'node:url'
 import { cacheDirectories } from './cache-directories.mjs'
 import { forPackage, prepare } from './prepare.mjs'

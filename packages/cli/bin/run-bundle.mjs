@@ -98,13 +98,16 @@ function readIfExists(path) {
   }
 }
 
-/** Returns false if the directory is not writable. If none is, the next start is as slow as this one. */
+/**
+ * Saves the V8 code cache. Returns false if the directory is not writable. If no cache directory is, the next start
+ * is as slow as this one.
+ */
 function saveCode(codePath, source, script) {
   const temporaryPath = `${codePath}.${process.pid}`
   const file = openTemporary(temporaryPath)
   if (file === undefined) return false
   try {
-    // Done only after the file could be opened, because it takes 40 ms.
+    // Creating the code cache takes 40 ms, so do it only once the file is known to be writable.
     const code = script.createCachedData()
     const checksum = Buffer.alloc(checksumBytes)
     checksum.writeUInt32LE(checksumOf(source, code))
@@ -112,7 +115,7 @@ function saveCode(codePath, source, script) {
     writeSync(file, code)
     renameSync(temporaryPath, codePath)
   } catch {
-    // The disk is full.
+    // Writing failed, for example because the disk is full. The code cache is optional, so continue without it.
     rmSync(temporaryPath, { force: true })
   } finally {
     closeSync(file)

@@ -29,7 +29,7 @@ function rebuildBundle() {
   if (status !== 0) process.exit(1)
 }
 
-/** The bundle starts in a third of the time that the sources take, and uses half the memory. */
+/** Run the bundle rather than the TypeScript sources: it starts in a third of the time and uses half the memory. */
 prepare()
 if (!isFresh()) rebuildBundle()
 runBundle(bundle, [cacheDirectory])

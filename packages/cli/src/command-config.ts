@@ -20,8 +20,8 @@ export interface CommandConfig {
 
 const CLIENT_ID_BYTES_MAX = 32_767
 /**
- * Placeholders are resolved only in these keys. Other keys may use config providers that only the user's
- * application has.
+ * The client properties that Samsa uses. Config provider placeholders are resolved only in these, because other
+ * keys may use providers that only the user's application has.
  */
 const USED_KEY = /^(ssl\.|sasl\.|security\.protocol$|bootstrap\.servers$|client\.id$)/
 

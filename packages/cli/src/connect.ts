@@ -5,7 +5,7 @@ import { type ConnectionArgs, LOCAL_BROKER } from './broker-options.ts'
 import { readCommandConfig } from './command-config.ts'
 import { CommandError } from './command-error.ts'
 
-/** These match the client's default timeouts. */
+/** The connect and request timeouts, equal to the defaults of the client package. */
 const CONNECT_MS_MAX = 10_000
 const REQUEST_MS_MAX = 30_000
 const TLS_ALERT = 0x1503

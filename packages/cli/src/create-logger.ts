@@ -14,7 +14,7 @@ export function createLogger(level: LogLevel): Logger {
   return pinoLogger({ ...options, write: writeAll })
 }
 
-/** Retries partial writes, which happen on a pipe with a slow reader. */
+/** Writes all of `text` to stderr. Retries partial writes, which happen on a pipe with a slow reader. */
 function writeAll(text: string): void {
   const bytes = Buffer.from(text)
   let at = 0

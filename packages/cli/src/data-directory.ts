@@ -29,7 +29,7 @@ export async function checkDataDirectory(path: string, option: string): Promise<
   let existing = resolve(path)
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)
   try {
-    // The trailing slash makes the check fail for a regular file.
+    // The trailing slash makes `access` fail if the path is a regular file rather than a directory.
     await access(`${existing}/`, constants.W_OK | constants.X_OK)
   } catch (error) {
     throw unusableDirectory(error, path, option)

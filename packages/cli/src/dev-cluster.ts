@@ -26,8 +26,8 @@ import { explainStartFailure } from './start-failure.ts'
 
 const HOST = 'localhost'
 /**
- * After a restart, the node that stopped last leads every partition. Kafka's default would leave it so for five
- * minutes.
+ * Elects preferred leaders every 5 s instead of Kafka's five minutes, because after a cluster restart the node that
+ * stopped last leads every partition.
  */
 const BALANCE_SOON = 'leader.imbalance.check.interval.seconds=5'
 
@@ -146,7 +146,7 @@ async function buildNodeConfigs(options: DevClusterOptions): Promise<readonly St
     const secured = options.security?.nodeProperties({ ...node, plainPort: 0 }) ?? ''
     const propertiesText = `${properties}\n${secured}${BALANCE_SOON}\nsamsa.http.address=${HOST}:${http}`
     const sources = { propertiesText, overrides }
-    // The warnings are the same for all nodes.
+    // Log config warnings only for the first node, because they are the same for all.
     return index === 0
       ? loadConfigAndWarn(sources, undefined, logger)
       : loadConfigOrThrow(sources, undefined)

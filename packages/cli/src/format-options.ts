@@ -70,7 +70,7 @@ export function parseFormatOptions(given: ValuesOf<FormatOptions>): Formatting {
 }
 
 /**
- * Called if `--cluster-id` is missing. Rejects with `CommandError` if a random ID would prevent the node from
+ * Checks that `--cluster-id` may be omitted. Rejects with `CommandError` if a random ID would prevent the node from
  * joining the others.
  */
 export async function ensureClusterIdOptional(

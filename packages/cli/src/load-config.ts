@@ -48,7 +48,8 @@ export function loadConfigAndWarn(
     logger.log('warn', message, { key, source })
   }
   const { overrides = [] } = sources
-  // Without a file the properties are generated, so report only the keys that the user overrode.
+  // Without a properties file, Samsa generated the configuration itself, so report only the keys that the user
+  // overrode.
   const isSetByUser = (key: string): boolean =>
     file !== undefined || overrides.some((override) => override.startsWith(`${key}=`))
   const unusedKeys = config.unusedKeys.filter(isSetByUser)

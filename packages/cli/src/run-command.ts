@@ -32,7 +32,10 @@ export async function runCommand(argv: readonly string[], terminal: Terminal): P
   return runEntry(found.entry, found.rest, terminal)
 }
 
-/** Prints help. Succeeds if the user requested it; otherwise the command is missing, which is a usage error. */
+/**
+ * Prints help. The exit code is 0 if the user asked for it, and a usage error if help is shown because the command
+ * is missing.
+ */
 function showHelp(terminal: Terminal, text: string, helpArgument: string | undefined): number {
   void terminal.print(text)
   return helpArgument === undefined ? ExitCode.usage : ExitCode.done

@@ -10,7 +10,7 @@ export interface RunNodeOptions {
   readonly config: StaticConfig
   readonly logger: Logger
   readonly loggerLevels?: ReadonlyMap<string, LogLevel>
-  /** Written once the node serves clients, and deleted when it has stopped. */
+  /** The ready file, which is written once the node serves clients and deleted when it has stopped. */
   readonly readyFile: ReadyFile | undefined
   /** The value of `--port`, if the command has that option. Used for the advice when the port is in use. */
   readonly portOption?: number
@@ -20,7 +20,7 @@ export interface RunNodeOptions {
   readonly prepare?: (node: RunningNode) => Promise<void> | undefined
   /** Called once the node has responded to an ApiVersions request. */
   onReady(node: RunningNode, startupMs: number): void
-  /** Called after a clean stop. */
+  /** Called after the node has shut down cleanly. */
   readonly onStopped?: () => void
 }
 

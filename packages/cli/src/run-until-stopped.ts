@@ -19,12 +19,15 @@ export interface RunUntilStoppedOptions<Nodes extends RunningService> {
   readonly logger: Logger
   /** What log messages call the service. Defaults to `node`. */
   readonly subject?: string
-  /** Must reject when the signal is aborted, because a node may wait a long time for the rest of its cluster. */
+  /**
+   * Starts the service. Must reject when `signal` is aborted, because a node may wait a long time for the rest of
+   * its cluster.
+   */
   readonly start: (signal: AbortSignal) => Promise<Nodes>
   onReady(nodes: Nodes): Promise<void>
-  /** Called after any stop, clean or not. */
+  /** Called after the service has stopped, whether cleanly or not. */
   onEnded?(): Promise<void>
-  /** Called after a clean stop. */
+  /** Called after the service has shut down cleanly. */
   onStopped?(): void
 }
 
@@ -64,7 +67,7 @@ export async function runUntilStopped<Nodes extends RunningService>(
   return ExitCode.done
 }
 
-/** Starts the service. Returns undefined if the signal arrives first. */
+/** Starts the service. Returns undefined if a stop signal arrives before it has started. */
 async function startUnlessSignalled<Nodes extends RunningService>(
   signal: Promise<NodeJS.Signals>,
   { start }: RunUntilStoppedOptions<Nodes>,
@@ -99,7 +102,8 @@ function nextSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
     let isStopping = false
     const onSignal = (signal: NodeJS.Signals): void => {
-      // A closing terminal sends SIGHUP twice, once from the kernel and once from the shell.
+      // A repeated SIGHUP does not force an exit: a closing terminal sends two, one from the kernel and one from
+      // the shell.
       if (isStopping && signal !== 'SIGHUP') process.exit(128 + constants.signals[signal])
       isStopping = true
       resolve(signal)

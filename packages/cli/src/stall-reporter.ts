@@ -20,8 +20,8 @@ export function createStallReporter(report: (line: string) => void): (stall: Sta
     reported = reason
     reportedForMs = forMs
     const what = reason.startsWith(operation) ? reason : `${operation}: ${reason}`
-    // The bootstrap broker has responded, so these errors mean that another broker advertises an unreachable
-    // address.
+    // The bootstrap broker has responded, so a DNS or routing error means that another broker advertises an
+    // unreachable address.
     const isUnreachable = /ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH/.test(reason)
     const seconds = Math.round(forMs / 1000)
     report(

@@ -312,7 +312,10 @@ test.each([
   expect((await samsa(`acl create carol ${words}`)).stderr).toContain(reason)
 })
 
-/** The help examples that need no shell. Those of produce and consume are run as part of a documentation page. */
+/**
+ * The `--help` examples that can run without a shell. The produce and consume examples are tested through a
+ * documentation page instead.
+ */
 const examples = (await describeCommands())
   .filter(({ name }) => /^(topic|group|config|acl|cluster|status)\b/.test(name))
   .flatMap(({ command }) => command.examples ?? [])

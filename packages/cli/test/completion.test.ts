@@ -92,7 +92,7 @@ test('fish completes commands with their descriptions, and files', ({ skip }) =>
 
 test('zsh completes what is typed at its prompt', ({ skip }) => {
   skip(!hasShell('zsh'), 'zsh is not installed')
-  // Drives a real prompt, and writes the line to a file after Tab.
+  // Runs a real zsh prompt. After Tab, a key binding writes the completed line to a file.
   writeFileSync(
     join(folder, 'prompt.zsh'),
     `autoload -Uz compinit && compinit -u -d '${folder}/dump'

@@ -72,7 +72,7 @@ test("paths are relative to the user's directory, even if pnpm runs the program 
   const program = join(root, 'packages/cli/bin/samsa.mjs')
   const env = { ...process.env, INIT_CWD: folder, npm_lifecycle_event: 'samsa' }
   const argv = [program, 'config', 'check', 'server.properties', '-o', 'json']
-  // The command exits with 1, because the file is incomplete.
+  // The command exits with 1 because this properties file is incomplete, but it still prints its output.
   const { stdout } = await promisify(execFile)(process.execPath, argv, { cwd: root, env }).catch(
     (error: unknown) => error as { stdout: string },
   )

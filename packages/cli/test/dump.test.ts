@@ -59,7 +59,8 @@ test('dump prints every Apache Kafka sample file as kafka-dump-log does', async 
       const path = join(samples ?? '', sample, 'data', name.slice(0, -'.txt'.length))
       const expected = factsIn(readFileSync(join(dumps, name), 'utf8'))
       const { facts, fault } = await factsOf(path)
-      // The two tools print binary data and control characters differently.
+      // Compare only plain text, because `samsa dump` and kafka-dump-log print binary data and control characters
+      // differently.
       const isPlain = (line: string): boolean => !/[\p{Cc}\ufffd]|\\[ubfnrt]|Base64: /u.test(line)
       const found = facts.map((fact) => factText(fact).trimEnd())
       const isDamaged = /(torn|corrupt)-0.*log.txt$/.test(name) && sample === 'single-killed'

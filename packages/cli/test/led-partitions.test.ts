@@ -12,7 +12,10 @@ afterEach(() => {
 
 const partitions = [0, 1, 2].map((partition) => ({ topic: 't', partition }))
 
-/** The readable and the leaderless partitions of a topic whose leaders are first `now` and then `later`. */
+/**
+ * Finds the readable and the leaderless partitions of a topic whose leader IDs are `now` at first and `later` on a
+ * retry.
+ */
 async function readOf(now: readonly number[], later: readonly number[]) {
   const described = (leaders: readonly number[]): TopicDescription =>
     ({ name: 't', partitions: leaders.map((leaderId) => ({ leaderId })) }) as never

@@ -11,7 +11,10 @@ const replica = (replicaId: number, directory: string, lastFetchTimestamp: numbe
   lastCaughtUpTimestamp: lastFetchTimestamp,
 })
 
-/** Node 2 last fetched with its previous directory at 8900, and with its new one at `newMs`. */
+/**
+ * A quorum description in which node 2 last fetched with its old directory ID at 8900 ms, and with its new one at
+ * `newMs`.
+ */
 function quorumAt(nowMs: number, newMs?: number): QuorumDescription {
   const observers = [
     replica(2, 'former', 8900),

@@ -41,7 +41,7 @@ function samsa(line: string, input: string | Uint8Array = ''): Promise<CommandRe
 /** Runs a command that must succeed, and returns its stdout. */
 async function printed(line: string, input?: string | Uint8Array): Promise<string> {
   const { code, stdout, stderr } = await samsa(line, input)
-  // On a busy machine the node may be slow enough to trigger a stall report.
+  // Ignore "Still retrying" messages, which a slow node on a busy machine can cause.
   const messages = stderr.replaceAll(/^.* Still retrying after \d+ s\.\n/gm, '')
   expect([code, messages], line).toEqual([0, ''])
   return stdout

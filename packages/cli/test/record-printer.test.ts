@@ -5,7 +5,7 @@ import { EndOffsets } from '../src/records/read-bounds.ts'
 import type { StopSignal } from '../src/records/stop-signal.ts'
 
 const UNKNOWN_MEMBER_ID = 25
-/** The time between two polls, long enough that a commit is due after each. */
+/** The time between two polls, long enough that the consumer commits after each one. */
 const POLLED_MS = 6000
 
 afterEach(() => {

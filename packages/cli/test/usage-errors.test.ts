@@ -318,7 +318,7 @@ test.each<[string, number, readonly string[]]>([
 ])('samsa %s exits with %i and prints help', async (words, code, parts) => {
   const ended = await run(wordsOf(words))
   expect(ended.code).toBe(code)
-  // Undo the line wrapping, which depends on the longest option.
+  // Undo the line wrapping in the help text, because it depends on the length of the longest option.
   const shown = ended.stdout.replaceAll(/\n {20,}/g, ' ')
   expect(parts.filter((part) => !shown.includes(part))).toEqual([])
 })

@@ -8,7 +8,10 @@ export interface MessageCodec<Message> {
    * version get their defaults. Throws only `DecodeError`.
    */
   decode(reader: Reader, version: number): Message
-  /** Throws `EncodeError` if the message cannot be encoded in this version. The caller must then `reset` the writer. */
+  /**
+   * Encodes one message. Throws `EncodeError` if that is impossible in this version; the caller must then `reset`
+   * the writer.
+   */
   encode(writer: Writer, message: Message, version: number): void
 }
 

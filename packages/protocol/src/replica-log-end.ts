@@ -4,7 +4,10 @@ import type { LeaderEpoch, Offset } from '@samsa/base'
 export interface ReplicaLogEnd {
   /** The last leader epoch in the log; −1 if the log is empty or its epochs are lost. */
   readonly lastEpoch: LeaderEpoch
-  /** −1 if the replica has no log, as on a new disk before it has a leader to copy from. */
+  /**
+   * The log end offset; −1 if the replica has no log, as on a new disk before the partition has a leader to copy
+   * from.
+   */
   readonly logEndOffset: Offset
   /** False if the broker knows that the replica has lost records, as on a new disk. */
   readonly isIntact: boolean

@@ -12,7 +12,7 @@ import type { ReplicaLogEnd } from './replica-log-end.ts'
  * docs/protocol.md; a new layout needs a new tag.
  */
 
-/** Far above Kafka's own tags, which count up from 0. */
+/** The tag number for Samsa's extensions. It is far above Kafka's own tags, which count up from 0. */
 const SAMSA_TAG = 10_000
 
 type TaggedFields = UnknownTaggedField[] | null
@@ -20,7 +20,10 @@ type TaggedFields = UnknownTaggedField[] | null
 /** Converts a value to and from the `unknownTaggedFields` of a message. */
 export interface SamsaTag<Value> {
   encode(value: Value): UnknownTaggedField[]
-  /** Undefined if the field is absent or malformed. */
+  /**
+   * Reads the tag's value from a message's unknown tagged fields. Returns undefined if the tag is absent or
+   * malformed.
+   */
   decode(fields: TaggedFields): Value | undefined
 }
 
@@ -34,7 +37,7 @@ export interface LeaderlessLog extends ReplicaLogEnd {
 
 /** A truncation that may have removed acknowledged records. */
 export interface KeptTruncation {
-  /** `topic-partition`. */
+  /** The partition's name, such as `orders-0`. */
   readonly partition: string
   readonly firstOffset: Offset
   /** The log end offset before the truncation. */
@@ -49,18 +52,21 @@ const LEADERLESS_LOG_BYTES = 24 + LOG_END_BYTES
 const TRUNCATION_BYTES_MIN = 26
 
 /**
- * Sent in a ListOffsets or DescribeLogDirs request to show that the client understands Samsa's tags in the
- * response.
+ * Tagged field in a ListOffsets or DescribeLogDirs request that says the client understands Samsa's tagged fields
+ * in the response.
  */
 export const detailsRequestTag: SamsaTag<true> = samsaTag<true>(
   () => {},
   () => true,
 )
 
-/** Sent in each partition of a ListOffsets response. */
+/** Tagged field in each partition of a ListOffsets response that reports where the replica's log ends. */
 export const replicaLogEndTag: SamsaTag<ReplicaLogEnd> = samsaTag(writeLogEnd, readLogEnd)
 
-/** Sent in a BrokerHeartbeat request. */
+/**
+ * Tagged field in a BrokerHeartbeat request that reports where the broker's logs end, for partitions without a
+ * leader.
+ */
 export const leaderlessLogsTag: SamsaTag<readonly LeaderlessLog[]> = samsaListTag<LeaderlessLog>(
   LEADERLESS_LOG_BYTES,
   (writer, log) => {
@@ -77,7 +83,10 @@ export const leaderlessLogsTag: SamsaTag<readonly LeaderlessLog[]> = samsaListTa
   }),
 )
 
-/** Sent in each directory of a DescribeLogDirs response. */
+/**
+ * Tagged field in each directory of a DescribeLogDirs response that lists truncations that may have removed
+ * acknowledged records.
+ */
 export const truncationsTag: SamsaTag<readonly KeptTruncation[]> = samsaListTag<KeptTruncation>(
   TRUNCATION_BYTES_MIN,
   (writer, truncation) => {

@@ -1,4 +1,4 @@
-/** The entry point of `dist/samsa.cjs`, which bundles the whole package so that no code is duplicated. */
+/** The entry point of `dist/samsa.cjs`. That one bundle holds the whole package, so that no code is duplicated. */
 export * as index from './index.ts'
 export * as testing from './testing.ts'
 export { runNodeThread } from '@samsa/broker/server'

@@ -169,7 +169,7 @@ test('a given directory has one subdirectory per node, and is rejected for a dif
     await first.produce('kept', 'one')
     await first.stop()
     expect(readdirSync(directory).sort()).toEqual(['node-1', 'node-2', 'node-3'])
-    // The other nodes have replicas of its records.
+    // Delete node 1's data. The other nodes have replicas of its records.
     rmSync(join(directory, 'node-1'), { recursive: true })
     for (const brokers of [1, 5]) {
       const reason = `${directory} holds the data of 3 nodes. Set brokers: 3`

@@ -16,7 +16,7 @@ afterEach(() => kafka.clearFaults())
 
 afterAll(() => kafka.stop())
 
-/** Any client would do; kafkajs is the most common one. */
+/** Creates a client for the test. Any library would do; kafkajs is the most common one. */
 function clientOf({ brokers }: TestKafka, clientId = 'app'): Kafka {
   return new Kafka({
     brokers,

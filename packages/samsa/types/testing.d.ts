@@ -135,13 +135,13 @@ export interface GroupMember {
  * affected.
  */
 export interface FaultOptions {
-  /** How many requests to affect. By default, all until the fault is cleared. */
+  /** How many requests the fault affects. By default, all until it is cleared. */
   readonly times?: number | undefined
-  /** Affect only requests for this topic. */
+  /** Limits the fault to requests for this topic. */
   readonly topic?: string | undefined
-  /** Affect only requests from clients with this client ID. */
+  /** Limits the fault to requests with this client ID. */
   readonly clientId?: string | undefined
-  /** Affect only requests to the node with this ID. */
+  /** Limits the fault to requests sent to the node with this ID. */
   readonly node?: number | undefined
 }
 

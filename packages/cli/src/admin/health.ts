@@ -11,9 +11,12 @@ import { leaderTimeMs } from './quorum-fetch-times.ts'
 
 /** A file system with a smaller share of free space is reported as nearly full: one segment can take 1 GiB. */
 const FREE_SHARE_MIN = 0.05
-/** The most partitions that one problem lists by name. */
+/** The maximum number of partition names in one problem message. */
 const NAMES_MAX = 3
-/** A healthy voter fetches twice a second, even if there are no new records. */
+/**
+ * A KRaft voter that has not fetched for this long counts as offline. A healthy one fetches twice a second, even if
+ * there are no new records.
+ */
 const VOTER_SILENCE_MS_MAX = 5000
 
 export interface VoterHealth {
@@ -89,7 +92,7 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
       return await request
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error
-      // An authorization failure says nothing about the cluster's health.
+      // Fail the whole command on an authorization error, which says nothing about the cluster's health.
       if ('errorCode' in error && error.errorCode === CLUSTER_AUTHORIZATION_FAILED) throw error
       requestFailures.push(`${what}: ${shortReason(error)}`)
       return undefined
@@ -101,7 +104,8 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
     orReport('cannot list consumer groups', fetchGroupLags(admin)),
     fetchDirectories(admin),
   ])
-  // Sent last because a broker responds in order: without a controller, later requests would wait for this one.
+  // Send DescribeQuorum last. Without a controller it blocks, and because a broker responds in order, it would
+  // delay every request behind it.
   const quorum = await orReport(
     'no controller responds; the KRaft quorum needs a majority of its voters',
     admin.describeQuorum(),
@@ -211,7 +215,7 @@ export function offlineCause(
   return down.length > 0 ? cause : `${cause}. ${SEE_BROKER_LOG}`
 }
 
-/** Reports one problem per broker, with the details of its latest truncation. */
+/** Reports one problem per broker that truncated a log, with the details of its latest truncation. */
 function truncationProblems(truncations: readonly Truncation[]): readonly string[] {
   return [...Map.groupBy(truncations, ({ nodeId }) => nodeId)].map(([nodeId, ofBroker]) => {
     const latest = ofBroker.reduce((one, other) => (other.timeMs > one.timeMs ? other : one))

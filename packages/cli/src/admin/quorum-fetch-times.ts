@@ -1,6 +1,6 @@
 import type { QuorumDescription, QuorumReplica } from '@samsa/client'
 
-/** The leader's clock at the time of the description. The leader reports it as its own last fetch time. */
+/** The KRaft leader's clock when it described the quorum. The leader reports that time as its own last fetch time. */
 export function leaderTimeMs({ voters }: QuorumDescription): number {
   return Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
 }
@@ -15,7 +15,8 @@ export function findReplicaFetchedSince(
   now: QuorumDescription,
   replicaId: number,
 ): QuorumReplica | undefined {
-  // A new leader has a different clock, and all the fetches it reports came after the first description.
+  // If the KRaft leader has changed, any fetch counts: the new leader has a different clock, and only reports
+  // fetches made after the first description.
   const sinceMs = before.leaderEpoch === now.leaderEpoch ? leaderTimeMs(before) : 0
   return [...now.voters, ...now.observers].find(
     (it) => it.replicaId === replicaId && it.lastFetchTimestamp > sinceMs,

@@ -98,7 +98,10 @@ interface ReassignmentContext {
   readonly bytesPerSecond: number | undefined
 }
 
-/** Plans again after each round if brokers are being emptied, because topics may have been created in the meantime. */
+/**
+ * Plans and runs the reassignments. When emptying brokers, plans again after each round, because topics may have
+ * been created in the meantime.
+ */
 async function reassign(
   admin: Admin,
   change: BrokerChange,

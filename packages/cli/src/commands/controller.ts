@@ -58,7 +58,8 @@ The command fails if the remaining voters would have no majority online.`,
       const quorum = await describeDynamicQuorum(admin)
       const voter = quorum.voters.find((it) => it.replicaId === replicaId)
       if (voter === undefined) return voterIds(quorum)
-      // Retried because a newly elected leader has not received a fetch from any voter yet.
+      // Retry the check, because right after an election the KRaft leader has no fetches from the voters, so they
+      // look offline.
       await pollUntil(METADATA_LAG_MS_MAX, async () =>
         checkVoterRemoval(await admin.describeQuorum(), replicaId),
       )

@@ -25,7 +25,7 @@ const HTTP = 'samsa.http.address'
 /** The usual port of Prometheus' JMX exporter, which Kafka dashboards expect. */
 const HTTP_PORT = 9404
 
-/** More brokers than this are of no use on one machine. */
+/** The maximum for `--brokers`. More brokers are of no use on one machine. */
 const BROKERS_MAX = 9
 
 export const devCommand: Command = command({

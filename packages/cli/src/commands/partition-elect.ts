@@ -21,9 +21,12 @@ import { formatCount } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { partitionList } from '../records/partition-list.ts'
 
-/** Well below the controller's limit of 10,000 metadata records per request. */
+/**
+ * Partitions per ElectLeaders request. Stays well below the controller's limit of 10,000 metadata records per
+ * request.
+ */
 const PARTITIONS_PER_REQUEST_MAX = 1000
-/** How long a broker may take to apply the new leaders. */
+/** How long to wait for a broker's metadata to show the newly elected partition leaders. */
 const VISIBLE_MS_MAX = 10_000
 
 const json = list(

@@ -195,7 +195,8 @@ async function produce(
     onStall: (stall) => {
       const isMissing = stall.error?.errorCode === UNKNOWN_TOPIC_OR_PARTITION
       isTopicMissing ||= isMissing && stall.forMs > TOPIC_MS_MAX
-      // The broker is not going to create the topic, so retrying is pointless.
+      // If the topic is still missing after the timeout, the broker is not going to auto-create it, so stop
+      // retrying.
       if (isTopicMissing) producer.abort()
       else if (!isMissing) reportStall(stall)
     },

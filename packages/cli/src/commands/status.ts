@@ -9,7 +9,7 @@ import { formatCount, formatSize } from '../frame/text.ts'
 
 /** A short timeout: an unhealthy node may never respond, and that is itself the status to report. */
 const STATUS_MS_MAX = 5000
-/** Limits that keep the output to one screen. */
+/** Limits that keep the output of `samsa status` to one screen. */
 const PROBLEMS_SHOWN_MAX = 12
 const GROUPS_SHOWN_MAX = 5
 

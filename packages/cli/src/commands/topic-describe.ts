@@ -126,7 +126,7 @@ async function describe(
   })
 }
 
-/** `count` is the topic's total number of partitions; `partitions` may be a filtered subset. */
+/** Formats a topic's description. `count` is its total number of partitions; `partitions` may be a filtered subset. */
 function topicText(
   { name, topicId, configs, setConfigs, partitions }: Described,
   count: number,

@@ -6,7 +6,7 @@ import { parseCommandLine } from '../frame/parse.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import type { CompletionCandidate } from './candidates.ts'
 
-/** The longest that a user should wait after pressing Tab. */
+/** The timeout for fetching names from the broker, which is the longest that a user should wait after pressing Tab. */
 const COMPLETION_MS_MAX = 700
 
 /** Fetches topic or group names from the broker on the command line. Returns none if the request fails or times out. */
@@ -53,7 +53,7 @@ function parseConnectionArgs(
     const at = words.findLastIndex((word) => option.test(word))
     return at < 0 ? [] : words.slice(at, words[at]?.includes('=') === true ? at + 1 : at + 2)
   })
-  // The shell has not expanded the line yet.
+  // Expand `~` here, because the shell passes the line to completion unexpanded.
   const given = typed.map((word) => word.replace(/^~(?=\/)/, () => environment['HOME'] ?? '~'))
   const command: Command = { words: {}, options: brokerOptions, run: () => Promise.resolve(0) }
   return parseCommandLine(command, given, environment).options as unknown as ConnectionArgs

@@ -12,7 +12,10 @@ export interface CompletionCandidate {
 /** Completions for the cursor position. `file` and `folder` delegate to the shell's own path completion. */
 export type Candidates = readonly CompletionCandidate[] | 'file' | 'folder'
 
-/** `words` are the arguments after `samsa`. The last one ends at the cursor and may be empty. */
+/**
+ * Finds the shell completions for `words`, the arguments after `samsa`. The last word ends at the cursor and may be
+ * empty.
+ */
 export async function findCandidates(
   words: readonly string[],
   environment: Terminal['environment'],

@@ -1,4 +1,4 @@
-/** None of these scripts evaluates text that the user typed or a broker returned. */
+/** Shell completion scripts. None of them evaluates text that the user typed or a broker returned. */
 const bash = `# bash completion for samsa: source this script, or save it as ~/.local/share/bash-completion/completions/samsa
 _samsa() {
   local line

@@ -33,7 +33,10 @@ export interface Command {
   readonly examples?: readonly Example[]
   /** The shape of the single document that `-o json` prints. */
   readonly json?: JsonShape<unknown>
-  /** Replaces `json` for output that may not fit in memory: the shape of each line, one object per line. */
+  /**
+   * The shape of each line for a command that prints one JSON object per line, because its output may not fit in
+   * memory. Used instead of `json`.
+   */
   readonly jsonLines?: JsonShape<unknown>
   /** Resolves with the exit code. Data goes to stdout, everything else to stderr. */
   run(given: CommandInput<Record<string, unknown>, Record<string, unknown>>): Promise<number>

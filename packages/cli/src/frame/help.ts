@@ -2,9 +2,9 @@ import type { Command, CommandEntry } from './command.ts'
 import type { Option, OptionMap, Word, WordMap } from './option.ts'
 import { optionText } from './parse.ts'
 
-/** Longer lines are hard to read, even on a wide terminal. */
+/** The maximum line width for help. Longer lines are hard to read, even on a wide terminal. */
 const COLUMNS_MAX = 100
-/** Wrapping any narrower would leave one word per line. */
+/** The minimum line width for help. Wrapping any narrower would leave one word per line. */
 const COLUMNS_MIN = 40
 /** The longest name whose description starts on the same line. After a longer name it starts on the next line. */
 const NAME_COLUMNS = 34

@@ -5,7 +5,7 @@ export type Completes = 'file' | 'folder' | 'topic' | 'group' | readonly string[
 
 /** An option's declaration: its names, help text and default. */
 export interface OptionSpec {
-  /** The help text. Help appends the default and the valid values. */
+  /** The option's description in `--help`. The default and the valid values are appended automatically. */
   readonly about: string
   /** The one-letter alias. */
   readonly short?: string

@@ -1,7 +1,10 @@
 import { describeSystemError } from '../system-error.ts'
 import { ExitCode } from './exit-code.ts'
 
-/** `unread` means that the reader of stdout has closed the pipe. */
+/**
+ * Why a command should stop: it was interrupted, or its output is `unread` because the reader of stdout has closed
+ * the pipe.
+ */
 export type StopReason = 'interrupted' | 'unread'
 
 export interface Input extends AsyncIterable<Uint8Array> {

@@ -27,7 +27,8 @@ export async function addUsers(
       .filter(({ user }) => clients.has(user))
       .map(({ iterations }) => iterations)
   try {
-    // A node reports only a credential's iteration count, so use a count that differs from those of an earlier run.
+    // Nodes report only a SCRAM credential's iteration count. Use a count that no earlier run used, so that the new
+    // credentials can be recognised.
     const earlier = await iterationsAt(writer)
     let iterations = SCRAM_ITERATIONS_MIN
     while (earlier.includes(iterations)) iterations++

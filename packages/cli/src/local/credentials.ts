@@ -41,8 +41,8 @@ export function javaProperties(
 }
 
 /**
- * Uses PLAIN unless a mechanism was chosen: Kafka 4 rejects SCRAM from librdkafka before 2.6.1, which many systems
- * still have.
+ * Builds librdkafka's client properties. Uses PLAIN unless the user chose a SASL mechanism, because Kafka 4 rejects
+ * SCRAM from librdkafka before 2.6.1, which many systems still have.
  */
 export function librdkafkaProperties(
   { ca, identity, isMechanismChosen, login, protocol }: Credentials,

@@ -110,7 +110,8 @@ export class LocalSecurity {
       }),
       ...(acls && {
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-        // The nodes connect as ANONYMOUS. Clients of the secured listener never do.
+        // The nodes connect to each other as ANONYMOUS, so it must be a super user. Clients of the secured listener
+        // never get that principal.
         'super.users': `User:ANONYMOUS;User:${names[0]}`,
       }),
     }

@@ -8,7 +8,10 @@ import type { SizedReassignment } from './reassigner.ts'
 import { type ClusterPlacement, readPlacement, fetchReplicaSizes } from './read-placement.ts'
 import { newReplicas } from './throttle-changes.ts'
 
-/** Brokers to empty or to fill. One of the two lists is always empty. */
+/**
+ * The brokers to move all replicas off (`leaving`) or to move replicas onto (`joining`). One of the two lists is
+ * always empty.
+ */
 export interface BrokerChange {
   readonly leaving: readonly number[]
   readonly joining: readonly number[]
@@ -34,8 +37,8 @@ export async function planRound(
   let placement!: ClusterPlacement
   await pollUntil(METADATA_LAG_MS_MAX, async () => {
     placement = await readPlacement(admin)
-    // Validate only in the first round: an unregistered broker is known only by its replicas, which later rounds
-    // have moved.
+    // Check the broker IDs only in the first planning round. An unregistered broker is known only through its
+    // replicas, so once those have moved it would look unknown.
     return moved.size === 0 ? checkBrokers(change, placement) : undefined
   })
   const { leaving, joining } = change

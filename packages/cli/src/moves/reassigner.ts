@@ -103,7 +103,8 @@ export class Reassigner {
     const unfinished = await this.#waitFor(begun)
     if (unfinished.length > 0) await this.#cancel(unfinished)
     const ended = begun.filter((move) => !unfinished.includes(move))
-    // If this election fails, the controller runs it within `leader.imbalance.check.interval.seconds`.
+    // If this preferred leader election fails, the controller runs its own within
+    // `leader.imbalance.check.interval.seconds`.
     if (ended.length > 0) await admin.electPreferredLeaders(ended)
   }
 

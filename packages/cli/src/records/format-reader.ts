@@ -72,7 +72,8 @@ export class FormatReader implements RecordReader {
         if (this.#isEnd) return
         yield
       }
-      // Read `#records` only after parsing: chunks that arrive during `#readOne` each replace the list.
+      // Keep these two statements separate: each chunk that arrives while the record is being parsed replaces the
+      // `#records` array.
       const record = yield* this.#readOne()
       this.#records.push(record)
     }
@@ -147,7 +148,7 @@ export class FormatReader implements RecordReader {
   #set(draft: Draft, field: FormatField, encoding: FieldEncoding, bytes: Uint8Array): void {
     switch (field) {
       case 'topic':
-        // The topic on the command line takes precedence.
+        // A topic given on the command line takes precedence over the one in the input.
         if (draft.topic === '') draft.topic = Buffer.from(bytes).toString()
         return
       case 'partition':
@@ -170,7 +171,8 @@ export class FormatReader implements RecordReader {
       case 'keyLength':
       case 'valueLength':
       case 'valueLengthBinary':
-        // These fields describe the source record and do not affect the produced one.
+        // Ignore these format fields: they describe the record as it was consumed and do not affect the record to
+        // produce.
         return
     }
   }

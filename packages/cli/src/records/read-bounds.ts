@@ -4,7 +4,7 @@ import type { ReadPosition } from './read-position.ts'
 
 export interface ReadBounds {
   readonly from: ReadPosition
-  /** The end position, exclusive. */
+  /** Where to stop reading each partition (exclusive). */
   readonly until: ReadPosition | undefined
   /** Whether to stop at the partitions' current end offsets. */
   readonly endsAtEnd: boolean
@@ -16,7 +16,7 @@ export async function seekTo(
   partitions: readonly TopicPartition[],
   from: ReadPosition,
 ): Promise<void> {
-  // The consumer's offset reset policy already handles these two.
+  // `beginning` and `end` need no seek, because the consumer's offset reset policy already starts there.
   if (from.kind === 'beginning' || from.kind === 'end') return
   const [starts, ends, offsets] = await Promise.all([
     consumer.beginningOffsets(partitions),
@@ -34,7 +34,10 @@ export class EndOffsets {
   readonly #consumer: Consumer
   readonly #bounds: ReadBounds
   readonly #offsets: Map<string, number>
-  /** If `until` is a time, the end offsets cannot be known before that time. */
+  /**
+   * The earliest time at which the end offsets can be looked up. If reading stops at a timestamp, its offsets are
+   * not known before that time.
+   */
   readonly #knownAtMs: number | bigint
 
   constructor(consumer: Consumer, bounds: ReadBounds) {
@@ -49,8 +52,8 @@ export class EndOffsets {
     const { until, endsAtEnd } = this.#bounds
     const unknown = partitions.filter((partition) => !this.#offsets.has(partitionNameOf(partition)))
     if (unknown.length === 0 || (until === undefined && !endsAtEnd)) return
-    // With `endsAtEnd`, resolve even a future time: record timestamps can be ahead of the clock, by years if they
-    // are in nanoseconds.
+    // A future stop time is normally looked up once it has passed. When stopping at the current end, look it up
+    // now: record timestamps can be ahead of the clock, by years if they are in nanoseconds.
     const isKnown = until !== undefined && (endsAtEnd || Date.now() >= this.#knownAtMs)
     if (!isKnown && !endsAtEnd) return
     const [ends, wanted] = await Promise.all([
@@ -59,7 +62,8 @@ export class EndOffsets {
     ])
     for (const [index, partition] of unknown.entries()) {
       const [end, offset] = [ends[index]!, wanted?.[index] ?? Number.POSITIVE_INFINITY]
-      // Wait for offsets that do not exist yet, unless `endsAtEnd` limits reading to the existing records.
+      // An end offset beyond the log end makes the command wait for new records, unless it must stop at the current
+      // end.
       this.#offsets.set(partitionNameOf(partition), endsAtEnd ? Math.min(end, offset) : offset)
     }
   }
@@ -70,8 +74,8 @@ export class EndOffsets {
   }
 
   /**
-   * Whether all partitions are read to their end. Never true without an end, even with no partitions: the group may
-   * assign some later.
+   * Whether every partition has been read up to its end offset. Always false if reading has no end, even with no
+   * partitions, because the group may assign some later.
    */
   areReached(partitions: readonly TopicPartition[]): boolean {
     const { until, endsAtEnd } = this.#bounds

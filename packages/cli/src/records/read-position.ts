@@ -6,9 +6,9 @@ import { UsageError } from '../frame/usage-error.ts'
 export type ReadPosition =
   | { readonly kind: 'beginning' | 'end' }
   | { readonly kind: 'offset'; readonly offset: number }
-  /** `count` records before the end. */
+  /** Selects the last `count` records of the partition. */
   | { readonly kind: 'last'; readonly count: number }
-  /** The first record at or after the timestamp. */
+  /** Selects the first record at or after the timestamp. */
   | { readonly kind: 'time'; readonly timestampMs: number | bigint }
 
 const names: Readonly<Record<string, ReadPosition['kind'] & ('beginning' | 'end')>> = {

@@ -29,7 +29,7 @@ export class DelimitedReader implements RecordReader {
   readonly #delimiter: Uint8Array
   readonly #parse: ParsePiece
   readonly #input: InputBuffer
-  /** For each skipped piece, the number of records before it. Used to compute line numbers. */
+  /** For each skipped input line, the number of records before it. Used to compute line numbers. */
   readonly #skipped: number[]
   #recordsCount: number
 
@@ -76,7 +76,7 @@ export class DelimitedReader implements RecordReader {
   }
 }
 
-/** Parses a piece as a value or, if it contains the key delimiter, as a key and a value. */
+/** Creates a parser for one input line. The line is a value or, if it contains the key delimiter, a key and a value. */
 export function lineParser(
   common: CommonFields,
   keyDelimiter: Uint8Array | undefined,

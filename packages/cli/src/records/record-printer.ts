@@ -61,7 +61,7 @@ export class RecordPrinter {
     const isAtEnd = (): boolean => isSettled() && ends.areReached(consumer.assignment)
     while (this.#printed < countMax && stop.reason === undefined && !isAtEnd()) {
       const records = await stop.race(consumer.poll(POLL_MS, isAtEnd))
-      // Stopped during the poll. The abandoned poll may still advance the consumer's positions.
+      // The command was stopped during the poll. The abandoned poll may still advance the consumer's positions.
       if (records === undefined) break
       if (records.length === 0 && this.#options.isUnread()) stop.request('unread')
       if (!isSettled() && ++unsettledPolls === UNSETTLED_POLLS) {

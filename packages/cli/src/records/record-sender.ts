@@ -6,7 +6,7 @@ import type { StopSignal } from './stop-signal.ts'
 /** Reading pauses while this many input batches are in flight. */
 const IN_FLIGHT_MAX = 8
 
-/** A record that was read but not acknowledged. */
+/** An input record that the broker did not acknowledge. */
 export interface UnwrittenRecord {
   /** The record's label in error messages, such as `line 3`. */
   readonly name: string
@@ -91,7 +91,7 @@ export class RecordSender {
         records.count++
         records.first ??= unwrittenOf(batch, failed)
       }
-      // Stop waiting for more input.
+      // A record has failed, so stop waiting for more input.
       this.#options.stop.endWait()
       await this.#options.onWritten(written)
     }

@@ -3,7 +3,7 @@ import type { StopReason, Terminal } from '../frame/terminal.ts'
 /** Tracks whether the command should stop, because of Ctrl-C or a closed stdout. */
 export class StopSignal {
   reason: StopReason | undefined
-  /** Ends the current wait in `race`. */
+  /** Makes the pending `race` call resolve with undefined. */
   #endWait: (() => void) | undefined
   readonly #undo: () => void
 
@@ -31,7 +31,7 @@ export class StopSignal {
     })
   }
 
-  /** Ends the current wait without requesting a stop. */
+  /** Makes a pending `race` call resolve with undefined, without asking the command to stop. */
   endWait(): void {
     this.#endWait?.()
   }

@@ -18,7 +18,10 @@ export interface LineStyle {
   readonly isTerminal?: boolean
 }
 
-/** Escapes only the record's own bytes: the format may contain colour codes, and lengths must match the log. */
+/**
+ * Wraps a record writer to escape control characters in keys, values and headers. Nothing else is changed: the
+ * format string may contain colour codes, and printed lengths must match the log.
+ */
 function escaping(write: RecordWriter): RecordWriter {
   const escape = (bytes: Uint8Array): Uint8Array =>
     Buffer.from(escapeControls(Buffer.from(bytes).toString()))
@@ -131,7 +134,7 @@ function encoded(bytes: Uint8Array | null, encoding: FieldEncoding): Uint8Array 
   return Buffer.from(Buffer.from(buffer, byteOffset, byteLength).toString(encoding))
 }
 
-/** Returns -1 for null. */
+/** The length of a key or value in bytes; -1 for null. */
 function lengthOf(bytes: Uint8Array | null): number {
   return bytes === null ? -1 : bytes.length
 }

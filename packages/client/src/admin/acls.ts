@@ -27,7 +27,7 @@ import { atAnyBroker, atController } from './routing.ts'
 /** Allows or denies one operation to one principal. */
 export interface Acl {
   readonly resourceType: keyof typeof aclResourceTypes
-  /** A literal `*` matches all resources. The cluster's name is `kafka-cluster`. */
+  /** The resource's name. A literal `*` matches all resources, and the cluster resource is named `kafka-cluster`. */
   readonly resourceName: string
   readonly patternType: keyof typeof aclPatternTypes
   /** The principal, such as `User:alice` or `User:*`. */

@@ -159,7 +159,7 @@ export class Admin {
     return createPartitions(this.#cluster, topics, options)
   }
 
-  /** Rejects with CLIENT_REFUSED (UNKNOWN_TOPIC_OR_PARTITION, …). */
+  /** Deletes a topic. Rejects with CLIENT_REFUSED on a broker error such as UNKNOWN_TOPIC_OR_PARTITION. */
   async deleteTopic(name: string): Promise<void> {
     valueOf((await this.deleteTopics([name])).get(name)!)
   }
@@ -186,7 +186,7 @@ export class Admin {
     return offsetFor(this.#cluster, partition, LATEST)
   }
 
-  /** Outcomes are in input order. */
+  /** Describes the configs of resources. Outcomes are in input order. */
   describeConfigs(
     queries: readonly ConfigQuery[],
   ): Promise<readonly Outcome<readonly ConfigEntry[]>[]> {
@@ -258,7 +258,7 @@ export class Admin {
     return alterGroupOffsets(this.#cluster, groupId, offsets)
   }
 
-  /** Rejects with NON_EMPTY_GROUP while the group has members. */
+  /** Resets a group's offsets. Rejects with NON_EMPTY_GROUP while the group has members. */
   resetGroupOffsets(
     groupId: string,
     resets: readonly PartitionReset[],
@@ -279,7 +279,10 @@ export class Admin {
     return describeScramCredentials(this.#cluster)
   }
 
-  /** Outcomes are keyed by user. Kafka accepts only one change per user in a request. */
+  /**
+   * Sets or deletes SCRAM credentials. Outcomes are keyed by user, because Kafka accepts only one change per user
+   * in a request.
+   */
   alterScramCredentials(changes: readonly ScramChange[]): Promise<Outcomes<void>> {
     return alterScramCredentials(this.#cluster, changes)
   }
@@ -293,12 +296,18 @@ export class Admin {
     return unregisterBroker(this.#cluster, brokerId)
   }
 
-  /** Succeeds for a partition that its preferred replica already leads. Outcomes are in input order. */
+  /**
+   * Runs preferred leader elections. Succeeds for a partition that its preferred replica already leads. Outcomes
+   * are in input order.
+   */
   electPreferredLeaders(partitions: readonly TopicPartition[]): Promise<readonly Outcome<void>[]> {
     return electLeaders(this.#cluster, 'preferred', partitions)
   }
 
-  /** Can lose records. Succeeds for a partition that already has a leader. Outcomes are in input order. */
+  /**
+   * Runs unclean leader elections, which can lose records. Succeeds for a partition that already has a leader.
+   * Outcomes are in input order.
+   */
   electUncleanLeaders(partitions: readonly TopicPartition[]): Promise<readonly Outcome<void>[]> {
     return electLeaders(this.#cluster, 'unclean', partitions)
   }
@@ -346,7 +355,7 @@ export class Admin {
     return describeFeatures(this.#cluster)
   }
 
-  /** Outcomes are keyed by broker ID. */
+  /** Describes the brokers' log directories. Outcomes are keyed by broker ID. */
   describeLogDirs(
     query?: LogDirsQuery,
   ): Promise<ReadonlyMap<number, Outcome<readonly LogDirectory[]>>> {

@@ -43,15 +43,16 @@ export class BrokerLoads {
     return this.#leaders.get(id) ?? 0
   }
 
-  /** How many of `others` are in the rack of `id`. */
+  /** How many of the brokers in `others` are in the same rack as broker `id`. */
   rackMates(id: number, others: readonly number[]): number {
     const rack = this.#racks.get(id)
     return rack === undefined ? 0 : others.filter((one) => this.#racks.get(one) === rack).length
   }
 
   /**
-   * Whether `id` has the most replicas among `others` in its rack (or, if it has none, without a rack). Racks are
-   * not compared with each other, because they may hold unequal shares permanently.
+   * Whether broker `id` has at least as many replicas as each broker of `others` in its rack (brokers without a
+   * rack count as one group). Racks are not compared with each other, because they may hold unequal shares
+   * permanently.
    */
   isFullest(id: number, others: readonly number[]): boolean {
     const rack = this.#racks.get(id)

@@ -23,7 +23,7 @@ export interface BrokerDescription {
   readonly nodeId: number
   readonly host: string
   readonly port: number
-  /** Absent if the broker has no rack. */
+  /** The broker's rack; absent if it has none. */
   readonly rack?: string
   /** Set if the broker is registered but fenced; otherwise absent. */
   readonly isFenced?: true

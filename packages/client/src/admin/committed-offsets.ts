@@ -67,7 +67,7 @@ async function fetchOffsets(
   connection: ClientConnection,
   groupIds: readonly string[],
 ): Promise<readonly FetchedGroup[]> {
-  // Version 10 and later identify topics by ID instead of by name.
+  // Use at most OffsetFetch v9, because later versions identify topics by ID instead of by name.
   const version = connection.versionOf(offsetFetchApi, 9)
   if (version >= 8) {
     const groups = groupIds.map((groupId) => offsetFetchRequestGroup({ groupId, topics: null }))
@@ -159,7 +159,10 @@ export function alterGroupOffsets(
   )
 }
 
-/** Outcomes are in input order. A topic that a member subscribes to fails with GROUP_SUBSCRIBED_TO_TOPIC. */
+/**
+ * Deletes a group's committed offsets. Outcomes are in input order. A topic that a member subscribes to fails with
+ * GROUP_SUBSCRIBED_TO_TOPIC.
+ */
 export function deleteGroupOffsets(
   cluster: Cluster,
   groupId: string,

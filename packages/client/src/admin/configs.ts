@@ -52,7 +52,7 @@ export interface ConfigEntry {
   readonly source: ConfigSource
   readonly isReadOnly: boolean
   readonly isSensitive: boolean
-  /** The value at every level that sets the key, in order of precedence. */
+  /** The key's value at every config level that sets it (topic, broker, default and so on), in order of precedence. */
   readonly synonyms: readonly {
     readonly name: string
     readonly value: string | null
@@ -65,7 +65,7 @@ export interface ConfigQuery extends ConfigResource {
   readonly keys?: readonly string[]
 }
 
-/** Outcomes are in input order. Each resource's configs are sorted by name. */
+/** Describes each resource's configs, sorted by name. Outcomes are in input order. */
 export function describeConfigs(
   cluster: Cluster,
   queries: readonly ConfigQuery[],
@@ -116,7 +116,7 @@ const DELETE = 1
 const APPEND = 2
 const SUBTRACT = 3
 
-/** Outcomes are in input order. The changes to one resource are atomic. */
+/** Changes configs incrementally. The changes to one resource are atomic. Outcomes are in input order. */
 export function alterConfigs(
   cluster: Cluster,
   changes: readonly ConfigChange[],

@@ -20,11 +20,11 @@ import { atCoordinators } from './routing.ts'
 
 export interface GroupMember {
   readonly memberId: string
-  /** Set for static members. */
+  /** The `group.instance.id` of a static member; otherwise null. */
   readonly groupInstanceId: string | null
   readonly clientId: string
   readonly host: string
-  /** Empty if the member is not a consumer. */
+  /** The member's assigned partitions; empty if the member is not a consumer. */
   readonly assignment: readonly TopicPartition[]
 }
 

@@ -7,7 +7,7 @@ import type { Outcome, Outcomes } from './outcome.ts'
 /** A group's progress in one partition. */
 export interface PartitionLag extends TopicPartition {
   readonly committedOffset: number
-  /** Null if the partition was deleted or has no leader. */
+  /** The partition's end offset; null if the partition was deleted or has no leader. */
   readonly logEndOffset: number | null
   /** Records not consumed yet; null if the end offset is unknown. */
   readonly lag: number | null

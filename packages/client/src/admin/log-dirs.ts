@@ -49,7 +49,7 @@ export interface LogDirsQuery {
   readonly includesTruncations?: boolean
 }
 
-/** Outcomes are keyed by broker ID. */
+/** Describes the brokers' log directories. Outcomes are keyed by broker ID. */
 export async function describeLogDirs(
   cluster: Cluster,
   { brokerIds, partitions, includesTruncations = false }: LogDirsQuery = {},

@@ -38,14 +38,17 @@ export interface OffsetQuery extends TopicPartition {
 }
 
 export interface FoundOffset {
-  /** -1 if no record is at or after the timestamp. */
+  /** The offset that was found; -1 if no record is at or after the requested timestamp. */
   readonly offset: number
   /** The record's timestamp in ms since 1970; -1 if there is no record or the query was not by timestamp. */
   readonly timestamp: number
   readonly leaderEpoch: number
 }
 
-/** Sends one request per leader, plus more for partitions that are queried repeatedly. Outcomes are in input order. */
+/**
+ * Looks up offsets with one ListOffsets request per partition leader, plus more if a partition is queried more than
+ * once. Outcomes are in input order.
+ */
 export async function listOffsets(
   cluster: Cluster,
   queries: readonly OffsetQuery[],

@@ -9,11 +9,14 @@ export interface PartitionAssignment extends TopicPartition {
 }
 
 export interface Placement {
-  /** The assignments of all topics, which make up the brokers' load. For a reassignment in progress, its target. */
+  /**
+   * The replica assignments of all partitions, which determine the brokers' load. A partition that is being
+   * reassigned is listed with its target replicas.
+   */
   readonly assignments: readonly PartitionAssignment[]
   /**
-   * Includes the leaving brokers, whose racks are needed. An unlisted broker keeps its replicas and gets no new
-   * ones.
+   * The brokers to plan with, including those being emptied, because their racks matter. An unlisted broker keeps
+   * its replicas and gets no new ones.
    */
   readonly brokers: readonly PlacedBroker[]
   /** IDs of the brokers to empty. */
@@ -102,7 +105,10 @@ function assign(draft: Draft, replicas: readonly number[], loads: BrokerLoads): 
   loads.count(draft, 1)
 }
 
-/** Moves replicas to the joining brokers. Balances each topic first, or they would get all of the first few topics. */
+/**
+ * Moves replicas to the new brokers. Balances each topic separately first; otherwise the new brokers would get all
+ * the partitions of the first few topics.
+ */
 function fill(
   drafts: readonly Draft[],
   takers: readonly number[],
@@ -126,8 +132,8 @@ function fill(
 }
 
 /**
- * Picks the replica of `draft` whose move improves the balance most. Every step narrows a gap, so `fill`
- * terminates.
+ * Picks the replica move for this partition that best evens out the brokers' loads. Every move narrows the load gap
+ * between two brokers, so planning terminates.
  */
 function pickStep(
   draft: Draft,

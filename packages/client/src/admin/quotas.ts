@@ -25,13 +25,13 @@ export interface EntityQuotas {
   readonly quotas: Readonly<Record<string, number>>
 }
 
-/** An empty filter matches every entity. */
+/** Selects quota entities. An empty filter matches all of them. */
 export interface QuotaFilter {
-  /** Components that an entity must have, with exactly these names. */
+  /** Entity types (user, client ID, IP) that a matching quota entity must have, each with exactly this name. */
   readonly entity?: QuotaEntity
-  /** Components that an entity must have, with any name. */
+  /** Entity types (user, client ID, IP) that a matching quota entity must have, with any name. */
   readonly types?: readonly EntityType[]
-  /** Excludes entities that have additional components. */
+  /** Excludes quota entities that have entity types besides those in the filter. */
   readonly isStrict?: boolean
 }
 
@@ -46,7 +46,7 @@ const EXACT = 0
 const DEFAULT = 1
 const SPECIFIED = 2
 
-/** Rejects with `ClientError`. */
+/** Lists the client quotas that match the filter. Rejects with `ClientError`. */
 export function describeClientQuotas(
   cluster: Cluster,
   filter: QuotaFilter = {},
@@ -76,7 +76,7 @@ export function describeClientQuotas(
   })
 }
 
-/** Outcomes are in input order. The changes to one entity are atomic. */
+/** Changes client quotas. The changes to one quota entity are atomic. Outcomes are in input order. */
 export function alterClientQuotas(
   cluster: Cluster,
   changes: readonly QuotaChange[],

@@ -20,7 +20,7 @@ export type ResetTarget =
   | { readonly offset: number }
   /** The first record at or after this time, in ms since 1970. */
   | { readonly time: Int64 }
-  /** Relative to the committed offset; a negative value moves back. */
+  /** Shifts the committed offset by this amount; a negative value moves back. */
   | { readonly shiftBy: number }
 
 export interface PartitionReset extends TopicPartition {
@@ -99,7 +99,10 @@ async function planResets(
   })
 }
 
-/** Returns undefined for a shift if there is no committed offset. */
+/**
+ * The offset that a reset target asks for, before clamping. Undefined if the target is a shift and there is no
+ * committed offset.
+ */
 function wantedOffset(
   to: ResetTarget,
   before: number,

@@ -3,7 +3,7 @@ import { ErrorCode } from '@samsa/protocol'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { RejectedError } from './rejected-error.ts'
 
-/** The error fields that every part of a response has. */
+/** The error fields of one item in a response, such as a topic or partition. */
 interface ResponsePart {
   readonly errorCode: number
   readonly errorMessage?: string | null
@@ -11,7 +11,10 @@ interface ResponsePart {
 
 const missingPart: ResponsePart = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }
 
-/** Converts one part of a response to an outcome, with the broker's error message if it has one. */
+/**
+ * Converts one item of a response, such as a topic or partition, to a success or a failure. A failure includes the
+ * broker's error message, if any.
+ */
 export function toOutcome<Value>(
   what: string,
   { errorCode, errorMessage }: ResponsePart,

@@ -7,12 +7,18 @@ import { ClientError } from '../errors.ts'
 import type { Outcome } from './outcome.ts'
 import { RejectedError } from './rejected-error.ts'
 
-/** Items to send to one broker, or items that currently have no broker, with the reason as an error code. */
+/**
+ * Request items (such as partitions) to send to one broker, or items for which no broker is available, with the
+ * error code that says why.
+ */
 export type Route<Item> =
   | { readonly items: readonly Item[]; readonly connect: () => Promise<ClientConnection> }
   | { readonly items: readonly Item[]; readonly errorCode: number }
 
-/** Finds the broker for each item. If `isRetry` is set, it must not rely on cached metadata. */
+/**
+ * Finds the broker to which each request item must be sent. If `isRetry` is set, it must not rely on cached
+ * metadata.
+ */
 export type Locate<Item> = (
   items: readonly Item[],
   isRetry: boolean,
@@ -21,7 +27,7 @@ export type Locate<Item> = (
 export interface BatchOperation<Item, Value> {
   /** The operation's name in errors, such as `ListOffsets`. */
   readonly what: string
-  /** An item's name, for the error when no broker is available for it. */
+  /** Names a request item (such as a partition) in the error that is reported when no broker is available for it. */
   readonly nameOf?: (item: Item) => string
   readonly locate: Locate<Item>
   /** Sends one request for several items and returns their outcomes in order. Rejects with `ClientError`. */
@@ -100,7 +106,10 @@ async function sendRoute<Item, Value>(
   }
 }
 
-/** The timeout error for one item. Keeps the item's own last error if a different item's error ended the retries. */
+/**
+ * Builds the timeout error for one request item. It reports that item's own last error, even if another item's
+ * error was the last overall.
+ */
 function timeoutError(error: ClientError, outcome: Outcome<unknown> | undefined): ClientError {
   if (outcome === undefined || outcome.ok || error.cause === outcome.failure) return error
   const { errorCode, message } = outcome.failure

@@ -30,10 +30,10 @@ export type ReplicaAssignment = readonly (readonly number[])[]
 
 export interface NewTopic {
   readonly name: string
-  /** If omitted, the broker's default applies. */
+  /** The number of partitions. If omitted, the broker's default applies. */
   readonly partitions?: number
   readonly replicationFactor?: number
-  /** Replaces `partitions` and `replicationFactor`. */
+  /** An explicit replica assignment, used instead of `partitions` and `replicationFactor`. */
   readonly assignment?: ReplicaAssignment
   readonly configs?: Readonly<Record<string, string>>
 }
@@ -41,7 +41,7 @@ export interface NewTopic {
 /** A topic that was created, or would be with `validateOnly`. */
 export interface CreatedTopic {
   readonly topicId: Uuid
-  /** -1 if the broker is too old to report it. */
+  /** The number of partitions; -1 if the broker is too old to report it. */
   readonly partitions: number
   readonly replicationFactor: number
 }
@@ -117,7 +117,7 @@ export interface MorePartitions {
   readonly name: string
   /** The new total number of partitions. */
   readonly partitions: number
-  /** The assignment of only the new partitions. */
+  /** The replica assignment for the new partitions only. */
   readonly assignment?: ReplicaAssignment
 }
 
@@ -191,7 +191,7 @@ export async function deleteTopics(
   return outcomesByName(names, outcomes)
 }
 
-/** A partition's records before `beforeOffset`; -1 means up to the high watermark. */
+/** Selects a partition's records before `beforeOffset` for deletion; -1 means up to the high watermark. */
 export interface RecordsToDelete extends TopicPartition {
   readonly beforeOffset: number
 }

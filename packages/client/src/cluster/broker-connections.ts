@@ -19,7 +19,7 @@ interface Failing {
 
 interface PooledConnection {
   readonly connection: Promise<ClientConnection>
-  /** Undefined until the backoff has passed. */
+  /** The connection being opened or in use; undefined while waiting for the reconnect backoff. */
   dialled: ClientConnection | undefined
 }
 
@@ -116,7 +116,7 @@ export class BrokerConnections {
     const { clock, random, reconnectBackoffMs, reconnectBackoffMsMax } = this.#settings
     const known = this.#failing.get(addressText(address))
     const nowMs = clock.monotonicMs()
-    // Connections for several purposes that fail together count as one failure.
+    // Several connections to one broker that fail together count as one failure for the backoff.
     if (known !== undefined && nowMs < known.retryAtMs) return
     const failures = (known?.failures ?? 0) + 1
     const waitMs = backOffMs(failures, reconnectBackoffMs, reconnectBackoffMsMax, random)

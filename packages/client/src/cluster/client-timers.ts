@@ -24,7 +24,7 @@ export class ClientTimers {
     return { cancel: () => this.#cancel(pending) }
   }
 
-  /** Resolves after `delayMs`, or when the client is closed. */
+  /** Resolves after `delayMs`, or earlier if the client is closed. */
   pause(delayMs: number): Promise<void> {
     return new Promise((resolve) => void this.#add(delayMs, resolve, resolve))
   }

@@ -13,7 +13,7 @@ export interface KnownPartition {
 export interface KnownTopic {
   readonly name: string
   readonly topicId: Uuid
-  /** Indexed by partition number. */
+  /** The topic's partitions, indexed by partition number. */
   readonly partitions: readonly KnownPartition[]
 }
 

@@ -21,7 +21,7 @@ export class Cluster {
   #refreshing: Promise<void> | undefined
   /** When the cached metadata expires, on the monotonic clock. */
   #freshUntilMs: number
-  /** Consecutive refreshes that failed or lacked one of the tracked topics. */
+  /** The number of consecutive metadata refreshes that failed or lacked a topic that the client uses. */
   #incomplete: number
 
   constructor(options: ClusterOptions) {
@@ -79,7 +79,7 @@ export class Cluster {
   async track(names: readonly string[]): Promise<void> {
     const isTracked = names.every((name) => this.#tracked.has(name))
     for (const name of names) this.#tracked.add(name)
-    // A refresh that is already in flight does not cover the new topics.
+    // A metadata refresh that is already in flight does not cover the new topics, so wait for it and start another.
     if (!isTracked && this.#refreshing !== undefined) await this.#refreshing.catch(() => {})
     await this.refresh()
   }

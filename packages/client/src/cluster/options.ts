@@ -13,7 +13,7 @@ export interface ClusterOptions {
   /** The brokers to connect to first. If one fails or is slow to respond, the next one is tried too. */
   readonly bootstrap: readonly Address[]
   readonly clientId: string
-  /** TLS and SASL; absent for PLAINTEXT. */
+  /** TLS and SASL settings; absent for PLAINTEXT. */
   readonly security?: ClientSecurity | undefined
   /** The timeout for establishing a connection. */
   readonly connectMsMax?: number
@@ -43,7 +43,7 @@ export interface ClusterOptions {
 
 /** `ClusterOptions` with all defaults applied. */
 export type ClusterSettings = Readonly<Required<Omit<ClusterOptions, 'onStall'>>> & {
-  /** The throttle time across all connections. */
+  /** Tracks the throttle times that brokers have requested on any of the client's connections. */
   readonly throttle: ThrottleTime
   readonly stallMonitor: StallMonitor
   readonly timers: ClientTimers

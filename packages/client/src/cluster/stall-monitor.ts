@@ -8,7 +8,7 @@ export interface Stall {
   readonly operation: string
   /** The last attempt's error, which includes the broker's address; undefined if no attempt has failed. */
   readonly error: ClientError | undefined
-  /** The brokers being tried, as `host:port`. */
+  /** The brokers that the stalled operation is trying to reach, as `host:port`. */
   readonly brokers: readonly string[]
   /** Time since the operation started or last made progress. */
   readonly forMs: number
@@ -16,11 +16,14 @@ export interface Stall {
 
 /** Tracks one operation's progress, from `StallMonitor.begin` to `end`. */
 export interface ProgressTracker {
-  /** Records that an attempt has started. For an operation that is expected to wait, this clears the previous error. */
+  /**
+   * Notes the start of an attempt. For an operation that is expected to wait at the broker, this also clears the
+   * previous attempt's error.
+   */
   begun(): void
-  /** Records that an attempt has failed. */
+  /** Notes that an attempt has failed. */
   failed(error: ClientError): void
-  /** Records progress, which restarts the stall timer. */
+  /** Notes that the operation has made progress, which restarts the stall timer. */
   succeeded(): void
   end(): void
 }
@@ -84,7 +87,10 @@ export class StallMonitor {
     this.#timer = undefined
   }
 
-  /** Reports only the worst stall: errors first, then the longest wait. The others usually have the same cause. */
+  /**
+   * Reports only the worst stalled operation, preferring one with an error and then the longest wait. The others
+   * usually have the same cause.
+   */
   #check(): void {
     this.#timer = this.#clock.setTimer(STALL_MS, () => this.#check())
     let worst: Stall | undefined
@@ -144,7 +150,7 @@ class MonitoredOperation implements ProgressTracker {
     this.#onEnd(this)
   }
 
-  /** Returns the operation's stall, or undefined if it has none. Waiting for a throttle time is not a stall. */
+  /** Describes how the operation is stalled, or returns undefined if it is not. Time spent throttled does not count. */
   stall(sinceThrottleMs: number): Stall | undefined {
     const waitedMs = this.#clock.monotonicMs() - this.#sinceMs
     const forMs = this.#error === undefined ? Math.min(waitedMs, sinceThrottleMs) : waitedMs

@@ -21,7 +21,7 @@ export interface ClientConnectionOptions {
   readonly net: Net
   readonly clock: Clock
   readonly clientId: string
-  /** Absent for PLAINTEXT. */
+  /** TLS and SASL settings; absent for PLAINTEXT. */
   readonly security?: ClientSecurity | undefined
   /**
    * The request timeout. A timeout fails the request and closes the connection. Infinity if the caller has its own
@@ -43,7 +43,7 @@ interface InFlight extends Pending {
   onResponse(reader: Reader): void
 }
 
-/** A request that has no response. */
+/** A request that gets no response: Produce with acks=0. */
 interface OneWay extends Pending {
   written(): void
 }
@@ -86,7 +86,7 @@ export class ClientConnection {
   #lastCorrelationId: number
   #closed: ClientError | undefined
   #onClosed: (() => void) | undefined
-  /** Rejects the pending connect. Has no effect once the socket is connected. */
+  /** Rejects the pending connection attempt. Has no effect once the socket is connected. */
   #onUnconnected: (error: ClientError) => void
 
   private constructor(address: Address, socket: Socket, options: ClientConnectionOptions) {

@@ -5,7 +5,10 @@ const PREFIX_BYTES = 4
 const STEP_BYTES = 1024 * 1024
 /** The recycled buffer is dropped after this many consecutive frames that needed less than a quarter of it. */
 const SMALL_FRAMES_MAX = 64
-/** Smaller frames usually hold no records, so their buffers would never be recycled. */
+/**
+ * The minimum size of a response buffer that is reused. Smaller responses usually hold no records, so the consumer
+ * never hands their buffers back.
+ */
 const RECYCLED_BYTES_MIN = 4096
 
 /**
@@ -44,7 +47,7 @@ export class ResponseFrames {
     if (view.buffer.byteLength >= RECYCLED_BYTES_MIN) this.#spare = Buffer.from(view.buffer)
   }
 
-  /** Copies what it needs, so the caller may reuse `bytes`. */
+  /** Adds bytes received from the socket. They are copied, so the caller may reuse `bytes`. */
   push(bytes: Uint8Array): void {
     let at = 0
     while (at < bytes.length) {

@@ -8,9 +8,9 @@ const TIMER_MS_MAX = 0x7fffffff
  */
 export class ThrottleTime {
   readonly #clock: Clock
-  /** The end of the latest pause, on the monotonic clock. */
+  /** When the latest throttle period ends, on the monotonic clock. */
   #untilMs: number
-  /** Total length of all pauses up to `#untilMs`; overlaps count once. */
+  /** Total length of all throttle periods, including the current one. Overlaps count once. */
   #totalMs: number
 
   constructor(clock: Clock) {
@@ -19,12 +19,12 @@ export class ThrottleTime {
     this.#totalMs = 0
   }
 
-  /** Time left in the current pause; 0 if there is none. */
+  /** Time left in the current throttle period; 0 if the client is not throttled. */
   leftMs(): number {
     return this.#totalMs === 0 ? 0 : Math.max(0, this.#untilMs - this.#clock.monotonicMs())
   }
 
-  /** Time since the last pause ended; negative during a pause. */
+  /** Time since the last throttle period ended; negative while the client is throttled. */
   sinceMs(): number {
     return this.#clock.monotonicMs() - this.#untilMs
   }
@@ -36,12 +36,12 @@ export class ThrottleTime {
     this.#totalMs += addedMs
   }
 
-  /** Monotonic time, excluding pauses. */
+  /** Monotonic time, excluding time during which the client was throttled. */
   unthrottledMs(): number {
     return Math.max(this.#clock.monotonicMs(), this.#untilMs) - this.#totalMs
   }
 
-  /** Runs `callback` after `delayMs`, not counting pauses. */
+  /** Runs `callback` after `delayMs`, not counting time during which the client is throttled. */
   setTimer(delayMs: number, callback: () => void): Timer {
     let totalMs = this.#totalMs
     const onTime = (): void => {

@@ -11,7 +11,7 @@ export class ThrottledWrites {
   readonly time: ThrottleTime
   readonly #socket: Socket
   readonly #frames: Parameters<Socket['write']>[]
-  /** Set while frames are held back. */
+  /** Fires when the throttle time ends. Set only while requests are held back. */
   #timer: Timer | undefined
 
   constructor(socket: Socket, clock: Clock) {

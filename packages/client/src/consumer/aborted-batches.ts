@@ -7,7 +7,7 @@ type AbortedTransactions = FetchResponseTopicPartition['abortedTransactions']
  * up to the next marker, all transactional batches of its producer are aborted.
  */
 export class AbortedBatches {
-  /** Aborted transactions that have not started yet, in descending order of first offset. */
+  /** Aborted transactions whose first offset has not been reached yet, in descending order of that offset. */
   readonly #waiting: NonNullable<AbortedTransactions>
   readonly #producerIds: Set<number>
 
@@ -18,7 +18,7 @@ export class AbortedBatches {
     this.#producerIds = new Set()
   }
 
-  /** Whether the batch is aborted. Must be called for every batch, in order. */
+  /** Whether the batch belongs to an aborted transaction. Must be called for every batch, in order. */
   has(batch: BatchView): boolean {
     while (this.#waiting.length > 0 && this.#waiting.at(-1)!.firstOffset <= batch.lastOffset) {
       this.#producerIds.add(this.#waiting.pop()!.producerId)

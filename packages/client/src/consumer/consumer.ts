@@ -14,9 +14,12 @@ import { PartitionState } from './partition-state.ts'
 
 /** Rebalance callbacks. They run inside `poll`, which waits for them. */
 export interface RebalanceListener {
-  /** Called while the partitions are still assigned to this consumer: the time to commit. */
+  /** Called before a rebalance takes partitions away from this consumer, while it can still commit their offsets. */
   onRevoked?(partitions: readonly TopicPartition[]): Promise<void> | void
-  /** Called if other members may already own the partitions, so commits are rejected. Defaults to `onRevoked`. */
+  /**
+   * Called when the consumer has lost its partitions and other members may already own them, so commits would be
+   * rejected. Defaults to `onRevoked`.
+   */
   onLost?(partitions: readonly TopicPartition[]): Promise<void> | void
   onAssigned?(partitions: readonly TopicPartition[]): Promise<void> | void
 }
@@ -298,7 +301,7 @@ export class Consumer {
     try {
       const assigned = await this.#withDeadline(deadlineMs, this.#joining)
       if (assigned === undefined) return false
-      // If this fails, the next call retries it.
+      // If setting up the assigned partitions fails, the next poll retries it.
       await this.#replaceStates(assigned)
     } catch (error) {
       if (!membership.isMember) this.#joining = undefined
@@ -333,7 +336,8 @@ export class Consumer {
   async #replaceStates(partitions: readonly TopicPartition[]): Promise<void> {
     this.#dropStates()
     const states = partitions.map(({ topic, partition }) => new PartitionState(topic, partition))
-    // A leader with stale metadata may assign a deleted topic. That must not prevent reading the others.
+    // A group leader with stale metadata may assign a deleted topic. That must not prevent reading the other
+    // topics.
     await this.#cluster.loadTopics(topicsOf(partitions))
     const offsets = (await this.#group?.offsets.committed(partitions)) ?? []
     states.forEach((state, index) => {

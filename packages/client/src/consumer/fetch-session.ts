@@ -92,12 +92,12 @@ export class FetchSession {
   }
 
   /**
-   * Handles a response's top-level error code and session ID. Returns false if the response is empty and must be
-   * retried.
+   * Updates the fetch session from a response's top-level error code and session ID. Returns false after a session
+   * error, in which case the fetch must be retried.
    */
   onResponse(errorCode: number, sessionId: number): boolean {
     if (errorCode !== ErrorCode.NONE) {
-      // The broker does not know the session, so there is nothing to close.
+      // The broker does not know the fetch session, so the next request need not close it.
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = 0
       this.#epoch = FIRST_EPOCH
       return false
@@ -108,7 +108,10 @@ export class FetchSession {
     return true
   }
 
-  /** Handles a lost response: it is unknown whether the broker advanced the session epoch. */
+  /**
+   * Starts a new fetch session after a lost response, because it is unknown whether the broker advanced the session
+   * epoch.
+   */
   onLost(): void {
     this.#epoch = FIRST_EPOCH
   }

@@ -85,8 +85,8 @@ export class FetchedRecords {
   }
 
   /**
-   * Appends records until `records` has `countMax`, and advances the position. Returns false if no records are
-   * left.
+   * Moves fetched records into `records` until it has `countMax`, and advances the consumer's position. Returns
+   * false if no fetched records are left.
    */
   takeInto(records: ConsumedRecord[], countMax: number): boolean {
     while (records.length < countMax) {

@@ -34,10 +34,10 @@ const READ_REPLICA_MS_MAX = 60_000
 interface BrokerFetch {
   readonly session: FetchSession
   isInFlight: boolean
-  /** Consecutive failed requests. */
+  /** The number of consecutive failed Fetch requests to this broker. */
   failures: number
   retryAtMs: number
-  /** Set from the first request until one succeeds. */
+  /** Tracks fetches from this broker for stall reports. Set when a request is sent, and cleared when one succeeds. */
   progress: ProgressTracker | undefined
 }
 
@@ -81,8 +81,9 @@ export class Fetcher {
   }
 
   /**
-   * The next buffered records that are still current; undefined if there are none. Throws a pending fetch error. A
-   * partition's error is thrown on every call until the application seeks in that partition.
+   * The next buffered records, skipping any made stale by a seek or unassignment; undefined if there are none.
+   * Throws a pending fetch error. A partition's error is thrown on every call until the application seeks in that
+   * partition.
    */
   first(): FetchedRecords | undefined {
     const failure = this.#failure ?? this.#states.find((state) => state.failure)?.failure
@@ -165,8 +166,8 @@ export class Fetcher {
   }
 
   /**
-   * Switches partitions back from a follower to the leader. Runs between requests, so that no partition is fetched
-   * from two brokers at once.
+   * Switches partitions from their preferred read replica back to the partition leader. Runs between requests, so
+   * that no partition is fetched from two brokers at once.
    */
   #leaveReadReplica(nodeId: number, states: readonly PartitionState[], hasFailed: boolean): void {
     const nowMs = this.#cluster.settings.clock.monotonicMs()
@@ -189,7 +190,10 @@ export class Fetcher {
     return broker
   }
 
-  /** Never rejects. Resolves with the error if the request failed, and the caller then backs off. */
+  /**
+   * Sends one Fetch request to a broker. Never rejects: if the request fails, resolves with the error so that the
+   * caller backs off.
+   */
   async #request(
     nodeId: number,
     session: FetchSession,
@@ -201,8 +205,8 @@ export class Fetcher {
     const epochs = states.map(({ leaderEpoch }) => leaderEpoch)
     try {
       const connection = await this.#cluster.broker(nodeId, 'fetch')
-      // Skip partitions whose leader changed while connecting. With the new epoch this broker would respond as a
-      // follower, which may lack the offset.
+      // Skip partitions whose leader changed while connecting. If sent the new leader epoch, this broker would
+      // respond as a follower, which may lack the offset.
       const wanted = states.filter(({ leaderEpoch }, index) => leaderEpoch === epochs[index])
       if (wanted.length === 0) return undefined
       const version = connection.versionOf(fetchApi, 12)
@@ -277,7 +281,8 @@ export class Fetcher {
   #onPartitionError(state: PartitionState, errorCode: number): void {
     const error = errorFromCode(`Fetch for ${state.name} at offset ${state.fetchOffset}`, errorCode)
     if (state.readReplica >= 0) {
-      // Go back to the leader, which may have what the follower lacks.
+      // The fetch from a follower failed, so go back to the partition leader, which may have the offset that the
+      // follower lacks.
       state.readReplica = -1
       return this.#backOff(state, error)
     }
@@ -300,7 +305,7 @@ export class Fetcher {
     void this.#cluster.refresh().catch(() => {})
   }
 
-  /** Schedules a retry and returns its time. */
+  /** Schedules the next fetch attempt after a backoff, and returns when it will run. */
   #retryAtMs(failures: number): number {
     const { settings } = this.#cluster
     const waitMs = retryWaitMs(failures, settings)
@@ -315,14 +320,15 @@ export class Fetcher {
     offsetFor(this.#cluster, state, at, this.#settings.isolationLevel)
       .then((offset) => {
         if (state.seeks !== seeks || !state.isAssigned) return
-        // No record is that recent yet, so start at the end.
+        // No record is at or after the requested timestamp yet, so start at the end of the log.
         if (offset < 0) state.reset(LATEST)
         else state.seek(offset)
       })
       .catch((error: unknown) => {
         if (state.seeks !== seeks || !state.isAssigned || this.#isClosed) return
         state.resetTo = at
-        // The topic was deleted or is new. Retry as for Fetch, without blocking the other partitions.
+        // The topic was just deleted or created. Back off as after a failed Fetch, without blocking the other
+        // partitions.
         if (isRetriable(error) && error.code === 'CLIENT_REFUSED')
           return this.#backOff(state, error)
         state.failures++

@@ -6,7 +6,10 @@ import type { IsolationLevel } from './options.ts'
 export const LATEST: OffsetAt = 'latest'
 export const EARLIEST: OffsetAt = 'earliest'
 
-/** Looks up `at` in each partition; -1 if no record is at or after the timestamp. Rejects with the first error. */
+/**
+ * Looks up the offset for `at` (such as earliest, latest or a timestamp) in each partition; -1 if no record is at
+ * or after the timestamp. Rejects with the first error.
+ */
 export async function offsetsFor(
   cluster: Cluster,
   partitions: readonly TopicPartition[],

@@ -11,13 +11,13 @@ export const isolationCode = (level: IsolationLevel): number => (level === 'read
 
 export interface ConsumerOptions extends ClusterOptions {
   readonly tools: BatchTools
-  /** Required for `subscribe`, `commit` and `committed`. */
+  /** The consumer group's ID. Required for `subscribe`, `commit` and `committed`. */
   readonly groupId?: string
-  /** Static membership (KIP-345). */
+  /** Kafka's `group.instance.id`, for static membership (KIP-345). */
   readonly groupInstanceId?: string
-  /** Defaults to `latest`. */
+  /** Kafka's `auto.offset.reset`. Defaults to `latest`. */
   readonly offsetReset?: OffsetReset
-  /** Defaults to `read_uncommitted`. */
+  /** Kafka's `isolation.level`. Defaults to `read_uncommitted`. */
   readonly isolationLevel?: IsolationLevel
   /**
    * Kafka's `client.rack`. Leaders with a `replica.selector.class` redirect fetches to a replica in this rack

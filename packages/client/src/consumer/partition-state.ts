@@ -11,8 +11,8 @@ export class PartitionState implements TopicPartition {
   /** Leader epoch of the record before `position`; -1 while unknown. */
   positionEpoch: number
   /**
-   * The lowest leader epoch to fetch from, until a leader responds. An older leader is deposed and may lack the
-   * position.
+   * The lowest leader epoch that the consumer may fetch from, until its first successful response. A partition
+   * leader with an older epoch has been replaced and may lack the consumer's offset.
    */
   leaderEpochMin: number
   /** Offset of the next record to fetch. It is ahead of `position` by the buffered records. */
@@ -21,21 +21,24 @@ export class PartitionState implements TopicPartition {
   leaderEpoch: number
   /** The follower that the leader chose for fetches; -1 to fetch from the leader. */
   readReplica: number
-  /** When to go back to the leader, on the monotonic clock. */
+  /**
+   * When to stop fetching from the preferred read replica and return to the partition leader, on the monotonic
+   * clock.
+   */
   readReplicaUntilMs: number
   /** Counts seeks. Data fetched before the latest seek is discarded. */
   seeks: number
   isAssigned: boolean
-  /** The start position whose offset still has to be looked up. */
+  /** Where to start reading (earliest, latest or a timestamp), while the offset for that still has to be looked up. */
   resetTo: OffsetAt | undefined
   highWatermark: number
   /** The error that blocks this partition until the application seeks. */
   failure: Error | undefined
-  /** Consecutive failed attempts. */
+  /** The number of consecutive failed attempts to fetch this partition or look up its offset. */
   failures: number
   /** The earliest time for the next attempt after a failure, on the monotonic clock. */
   retryAtMs: number
-  /** Set while fetches for this partition keep failing. */
+  /** Tracks this partition for stall reports. Set while its fetches keep failing. */
   progress: ProgressTracker | undefined
 
   constructor(topic: string, partition: number) {
@@ -73,7 +76,7 @@ export class PartitionState implements TopicPartition {
     this.#begin(-1, at)
   }
 
-  /** Keeps the position, but stops fetching until the application seeks. */
+  /** Marks the partition as failed: keeps its position, but stops fetching until the application seeks. */
   fail(error: Error): void {
     const { position } = this
     this.#begin(-1, undefined)

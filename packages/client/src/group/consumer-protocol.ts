@@ -17,7 +17,7 @@ export function encodeSubscription(topics: readonly string[]): Uint8Array {
   return encodeVersioned(consumerProtocolSubscriptionSchema, versionMax, subscription)
 }
 
-/** Throws `DecodeError` if the member's metadata is not a valid subscription. */
+/** Decodes a group member's subscription. Throws `DecodeError` if the member's metadata is invalid. */
 export function decodeSubscription(member: JoinGroupResponseMember): MemberSubscription {
   const { memberId, groupInstanceId, metadata } = member
   const { message } = decodeVersionedLeniently(consumerProtocolSubscriptionSchema, metadata)
@@ -39,7 +39,10 @@ export function encodeAssignment(partitions: readonly TopicPartition[]): Uint8Ar
   return encodeVersioned(consumerProtocolAssignmentSchema, versionMax, assignment)
 }
 
-/** Empty bytes decode to an empty assignment. Throws `DecodeError` for invalid bytes. */
+/**
+ * Decodes a consumer's partition assignment; empty bytes mean no partitions. Throws `DecodeError` for invalid
+ * bytes.
+ */
 export function decodeAssignment(bytes: Uint8Array): readonly TopicPartition[] {
   if (bytes.length === 0) return []
   const { message } = decodeVersionedLeniently(consumerProtocolAssignmentSchema, bytes)

@@ -19,7 +19,10 @@ export class CoordinatorLink {
     this.#address = undefined
   }
 
-  /** Use the purpose `group` for requests that wait for other members and would block heartbeats and commits. */
+  /**
+   * Connects to the group coordinator. Pass `group` for JoinGroup and SyncGroup, which wait for other members and
+   * would otherwise block heartbeats and commits.
+   */
   async connection(purpose: ConnectionPurpose): Promise<ClientConnection> {
     this.#address ??= await this.#find()
     try {

@@ -56,8 +56,8 @@ export class GroupOffsets {
   }
 
   /**
-   * Rejects with CLIENT_REFUSED and the error code of the first failed partition. With `skipsGone`, deleted topics
-   * are skipped instead of retried.
+   * Commits offsets. Rejects with CLIENT_REFUSED and the error code of the first failed partition. With
+   * `skipsGone`, deleted topics are skipped instead of retried.
    */
   commit(
     offsets: readonly OffsetToCommit[],

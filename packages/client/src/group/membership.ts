@@ -117,7 +117,7 @@ export class Membership {
     return !isSame || this.#assignedCounts?.differFrom(this.#cluster.metadata) === true
   }
 
-  /** Records that the application has entered or left `poll`. */
+  /** Notes that the application has entered or left `poll`. */
   onPoll(isPolling: boolean): void {
     this.#idleSinceMs = isPolling
       ? Number.POSITIVE_INFINITY
@@ -159,7 +159,7 @@ export class Membership {
           : leaveGroupRequest({ groupId: this.#groupId, memberId })
       await connection.send(leaveGroupApi, version, request)
     } catch (error) {
-      // The session will time out instead.
+      // If LeaveGroup fails, the coordinator removes the member when its session times out.
       if (!(error instanceof ClientError)) throw error
     }
   }
@@ -182,7 +182,7 @@ export class Membership {
         throw error
       }
     }
-    // The responses to both requests wait for the other members.
+    // JoinGroup and SyncGroup wait for the other members, so a response may take up to the rebalance timeout.
     const expectedWaitMs = this.#settings.rebalanceTimeoutMs
     return withRetries(
       `${what} for group ${this.#groupId}`,
@@ -232,7 +232,7 @@ export class Membership {
     ensureNoError(`JoinGroup for group ${this.#groupId}`, response.errorCode)
     this.#memberId = response.memberId
     this.#generationId = response.generationId
-    // Heartbeat again now, because SyncGroup waits for the leader's assignment, which may be slow.
+    // Resume heartbeats now, because SyncGroup waits for the group leader's assignment, which may be slow.
     this.#scheduleHeartbeat()
     return response
   }
@@ -291,7 +291,7 @@ export class Membership {
       const groupId = this.#groupId
       const request = heartbeatRequest({ groupId, generationId, memberId, groupInstanceId })
       const version = connection.versionOf(heartbeatApi)
-      // A later response is useless, because the session would have expired by then.
+      // Use the session timeout as the heartbeat's request timeout: after that the session has expired anyway.
       const { sessionTimeoutMs } = this.#settings
       const response = await connection.send(heartbeatApi, version, request, sessionTimeoutMs)
       errorCode = response.errorCode
@@ -311,7 +311,7 @@ export class Membership {
         this.#reset()
         break
       case ErrorCode.ILLEGAL_GENERATION:
-        // Keep the member ID. If it rejoined with a new one, the group would wait for the old member.
+        // Keep the member ID. If this member rejoined with a new ID, the group would keep waiting for the old one.
         this.#state = 'out'
         break
       case ErrorCode.FENCED_INSTANCE_ID:
@@ -321,7 +321,7 @@ export class Membership {
         break
       case ErrorCode.REBALANCE_IN_PROGRESS:
         this.#scheduleHeartbeat()
-        // During a join, the SyncGroup response reports the rebalance.
+        // If a join is in progress, its SyncGroup response will report the rebalance, so do nothing here.
         if (this.#state !== 'member') return
         this.#state = 'due'
         break

@@ -5,11 +5,11 @@ import type { ClientError } from '../errors.ts'
 export interface RecordPosition {
   readonly topic: string
   readonly partition: number
-  /** -1 if the broker did not report it: with acks=0, or for a duplicate batch. */
+  /** The record's offset; -1 if the broker did not report it (with acks=0, or for a duplicate batch). */
   readonly offset: number
 }
 
-/** The result for a consecutive range of the records. */
+/** The produce result for a consecutive range of a batch's records. */
 interface Part {
   readonly firstIndex: number
   readonly recordsCount: number
@@ -48,7 +48,7 @@ export class Delivery {
     return this.#settledCount === this.recordsCount
   }
 
-  /** `baseOffset` is -1 if the broker did not report it. */
+  /** Marks a range of records as delivered. `baseOffset` is -1 if the broker did not report it. */
   succeed(firstIndex: number, recordsCount: number, baseOffset: number): void {
     this.#add({ firstIndex, recordsCount, baseOffset, error: undefined })
   }

@@ -6,9 +6,9 @@ export type Acks = 0 | 1 | -1
 
 export interface ProducerOptions extends ClusterOptions {
   readonly tools: BatchTools
-  /** Defaults to -1. */
+  /** Kafka's `acks`. Defaults to -1 (all in-sync replicas). */
   readonly acks?: Acks
-  /** Requires acks -1, and defaults to true with it. */
+  /** Kafka's `enable.idempotence`. Requires acks=-1, and is then on by default. */
   readonly isIdempotent?: boolean
   /** The compression codec, by name or as a `CODEC_…` constant. Defaults to none. */
   readonly codec?: CodecName | number

@@ -29,13 +29,13 @@ export class PartitionQueue {
   /** Whether the open batch can be sent without waiting for more records. */
   isDue: boolean
   inFlight: ProducerBatch | undefined
-  /** Consecutive failed attempts. */
+  /** The number of consecutive failed attempts to send to this partition. */
   failures: number
   /** The error of the last failed attempt. */
   lastError: ClientError | undefined
   /** The earliest time for the next attempt after a failure, on the monotonic clock. */
   retryAtMs: number
-  /** Set while the queue is not empty. */
+  /** Tracks this partition's sends for stall reports. Set while the queue is not empty. */
   progress: ProgressTracker | undefined
 
   constructor(topic: string, partition: number, settings: ProducerSettings) {
@@ -80,8 +80,8 @@ export class PartitionQueue {
   }
 
   /**
-   * Appends a record and returns its delivery, in which it is the last record so far. `bytes` is an upper bound for
-   * its size.
+   * Appends a record to the open batch and returns that batch's pending result. `bytes` is an upper bound for the
+   * record's size.
    */
   append(record: NewRecord, bytes: number, nowMs: number): Delivery {
     if (this.#open !== undefined) {
@@ -97,8 +97,8 @@ export class PartitionQueue {
   }
 
   /**
-   * Takes the next batch, stamped with identity and sequence if the producer is idempotent. Undefined if there is
-   * none.
+   * Takes the next batch to send, with its producer ID, epoch and sequence set if the producer is idempotent.
+   * Undefined if there is none.
    */
   take(identity: ProducerIdentity | undefined): ProducerBatch | undefined {
     if (this.#built.length === 0 && this.isDue) this.#close()
@@ -122,7 +122,7 @@ export class PartitionQueue {
     }
   }
 
-  /** Puts the batch back at the front. A batch that may have been appended is resent unchanged. */
+  /** Puts a failed batch back at the front of the queue. A batch that may have been appended is resent unchanged. */
   onRetry(batch: ProducerBatch, retryAtMs: number): void {
     this.inFlight = undefined
     this.failures++
@@ -130,7 +130,10 @@ export class PartitionQueue {
     this.#built.unshift(batch)
   }
 
-  /** Splits the batch, puts the parts back at the front, and lowers the size limit for later batches. */
+  /**
+   * Splits a batch that was too large, puts the parts at the front of the queue, and lowers the size limit for
+   * later batches.
+   */
   onTooLarge(batch: ProducerBatch): void {
     this.#onDone()
     const { parts, partBytesMax } = splitBatch(batch, this.#settings.tools)
@@ -142,7 +145,7 @@ export class PartitionQueue {
     this.#onDone()
   }
 
-  /** The deliveries of all undelivered records. */
+  /** The pending results of all undelivered batches. */
   deliveries(): readonly Delivery[] {
     const built = this.#built.map(({ delivery }) => delivery)
     const open = this.#open === undefined ? [] : [this.#open]

@@ -51,13 +51,14 @@ export function classifyProduceError(
     case ErrorCode.NONE:
       return 'delivered'
     case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
-      // The broker has the batch but no longer knows its offset. On a first attempt, the duplicate must be a
-      // different batch.
+      // On a retry, the broker already has this batch but no longer knows its offset. On a first attempt, a
+      // different batch must have used these sequence numbers.
       return isUncertain ? 'delivered' : 'newIdentity'
     case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:
     case ErrorCode.UNKNOWN_PRODUCER_ID:
     case ErrorCode.INVALID_PRODUCER_EPOCH:
-      // Resending with a new identity would duplicate a batch that is already in the log.
+      // If an earlier attempt may have been appended, resending with a new producer ID or epoch could duplicate the
+      // batch.
       return isUncertain ? 'failedUncertain' : 'newIdentity'
     case ErrorCode.MESSAGE_TOO_LARGE:
     case ErrorCode.RECORD_LIST_TOO_LARGE:

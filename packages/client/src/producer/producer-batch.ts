@@ -21,7 +21,7 @@ export class ProducerBatch {
   readonly recordsCount: number
   /** The pending result of the batch's records. */
   readonly delivery: Delivery
-  /** The index of the batch's first record within the delivery. */
+  /** The index of this batch's first record in the original batch. Not 0 only if that batch was split. */
   readonly firstIndex: number
   /** Whether an earlier attempt may have been appended. */
   isUncertain: boolean

@@ -15,17 +15,17 @@ import { TopicLane } from './topic-lane.ts'
 interface Receipt {
   readonly partition: number
   readonly delivery: Delivery
-  /** The record's index within the delivery. */
+  /** The record's index in the batch to which it was appended. */
   readonly index: number
 }
 
-/** The wall clock and the unthrottled monotonic clock, read together. */
+/** The wall clock time and the monotonic time without throttle periods, read together. */
 interface Now {
   readonly wallMs: number
   readonly unthrottledMs: number
 }
 
-/** A receipt, or an error if the record could not be added to any batch. */
+/** Where a record was appended, or an error if it could not be added to any batch. */
 type Appended = Receipt | ClientError
 
 /**
@@ -201,8 +201,8 @@ export class Producer {
   }
 
   /**
-   * Appends records in order. A topic-level error fails all callers waiting in the lane. Rejects only with
-   * `TypeError`.
+   * Appends one topic's records to batches, in order. A topic-level error also fails all other sends that are
+   * waiting for this topic. Rejects only with `TypeError`.
    */
   async #appendAll(
     lane: TopicLane,
@@ -217,7 +217,8 @@ export class Producer {
     try {
       let now: Now | undefined
       for (const record of records) {
-        // Read the clocks once per run of appends: reading them costs as much as appending a short record.
+        // Read the clocks again only after waiting, not for every record: reading them costs as much as appending a
+        // short record.
         if (now === undefined || !this.#hasRoom) {
           if (!this.#isReady(lane)) await this.#becomeReady(lane)
           now = this.#now()
@@ -257,7 +258,8 @@ export class Producer {
   }
 
   async #flushLane(lane: TopicLane): Promise<void> {
-    // Entering the lane, even if that fails, means that all earlier records have been appended or have failed.
+    // Wait for the topic's lock. Once that succeeds or fails, all earlier records have been appended to a batch or
+    // have failed.
     await lane.enter().then(
       () => lane.leave(),
       () => {},

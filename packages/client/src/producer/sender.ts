@@ -27,7 +27,7 @@ export class Sender {
   readonly #cluster: Cluster
   readonly #settings: ProducerSettings
   readonly #onSettled: (delivery: Delivery) => void
-  /** The queues that are not empty. */
+  /** The partition queues that have undelivered records. */
   readonly #active: Set<PartitionQueue>
   /** The number of in-flight requests by node ID. */
   readonly #inFlight: Map<number, number>
@@ -57,7 +57,7 @@ export class Sender {
     this.#expiry = undefined
   }
 
-  /** Called after a record was appended. `isFirst` is set if it opened a batch. */
+  /** Schedules sending after a record was appended to a queue. `isFirst` is set if the record started a new batch. */
   onAppended(queue: PartitionQueue, isFirst: boolean): void {
     if (!this.#active.has(queue)) this.#activate(queue)
     const { lingerMs } = this.#settings
@@ -177,7 +177,7 @@ export class Sender {
     })
   }
 
-  /** Never rejects: each batch ends up delivered, failed, or back in its queue. */
+  /** Sends one Produce request. Never rejects: each batch ends up delivered, failed, or back in its queue. */
   async #request(nodeId: number, sendings: readonly InFlightBatch[]): Promise<void> {
     const { acks } = this.#settings
     const { requestMsMax } = this.#cluster.settings
@@ -242,7 +242,10 @@ export class Sender {
     }
   }
 
-  /** Handles a batch that got no response. Without idempotence a retry may duplicate it, as with any client. */
+  /**
+   * Retries or fails a batch whose request got no response. Without idempotence a retry may duplicate the batch, as
+   * with any client.
+   */
   #onLost(sending: InFlightBatch, error: ClientError, isSent: boolean): void {
     if (sending.queue.inFlight !== sending.batch) return
     if (isSent) sending.batch.isUncertain = true
@@ -346,7 +349,8 @@ export class Sender {
     newProducerIdentity(this.#cluster)
       .then((identity) => (this.#identity = identity))
       .catch((error: unknown) => {
-        // Batches have their own deadlines. Those that have not expired wait for the next attempt.
+        // After a retriable error, leave the batches queued for the next attempt. They expire at their own delivery
+        // deadlines.
         if (isRetriable(error) || this.#isAborted) return
         for (const queue of this.#active) {
           for (const batch of queue.drain()) this.#fail(batch, error as ClientError)

@@ -10,7 +10,7 @@ import { ProducerBatch } from './producer-batch.ts'
 
 export interface SplitBatch {
   readonly parts: readonly ProducerBatch[]
-  /** The maximum uncompressed size of a part, unless the part is a single record. */
+  /** The maximum uncompressed size of each resulting batch, unless it holds a single record. */
   readonly partBytesMax: number
 }
 

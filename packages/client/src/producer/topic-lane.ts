@@ -7,15 +7,15 @@ interface Waiter {
 }
 
 /**
- * A FIFO lock that admits one topic's records to their batches in send order, even if some must wait for metadata
+ * A FIFO lock that makes one topic's records enter their batches in send order, even if some must wait for metadata
  * or buffer space.
  */
 export class TopicLane {
   readonly topic: string
-  /** Indexed by partition number. */
+  /** The topic's send queues, indexed by partition number. */
   readonly queues: PartitionQueue[]
   #waiters: Waiter[]
-  /** Index of the next waiter to admit. Earlier waiters have already been admitted. */
+  /** Index of the next waiter to get the lock. Earlier waiters have already had it. */
   #next: number
   #isTaken: boolean
 
@@ -27,12 +27,12 @@ export class TopicLane {
     this.#isTaken = false
   }
 
-  /** Whether a caller can append without waiting. */
+  /** Whether the lock is free, so that a record can be appended without waiting. */
   get isFree(): boolean {
     return !this.#isTaken
   }
 
-  /** Resolves once all earlier callers have left. Rejects with the error passed to `dismiss`. */
+  /** Acquires the lock once all earlier callers have released it. Rejects with the error passed to `dismiss`. */
   enter(): Promise<void> {
     if (this.#isTaken) {
       return new Promise((resolve, reject) => this.#waiters.push({ enter: resolve, fail: reject }))
@@ -49,7 +49,7 @@ export class TopicLane {
     this.#isTaken = false
   }
 
-  /** Rejects all waiters, because an error for the topic applies to them too. */
+  /** Rejects all callers that are waiting for the lock, because a topic-level error applies to them too. */
   dismiss(error: ClientError): void {
     for (const { fail } of this.#waiters.splice(this.#next)) fail(error)
   }

@@ -43,7 +43,7 @@ export class Xxh32 {
     while (at < end) this.#rest[this.#restBytes++] = bytes[at++]!
   }
 
-  /** Consumes all complete stripes and returns the index of the first remaining byte. */
+  /** Hashes all complete 16-byte stripes and returns the index of the first remaining byte. */
   #stripes(bytes: Uint8Array, start: number, end: number): number {
     let at = start
     let lane1 = this.#lane1

@@ -37,7 +37,10 @@ type Table = readonly (AnyRecordSchema | undefined)[]
 /** Codecs for the record keys and values of one coordinator. `Key` and `Value` are unions of all its record types. */
 export interface CoordinatorRecords<Keys, Values, Key, Value> {
   encodeKey<Type extends keyof Keys>(type: Type, message: Keys[Type], writer?: Writer): Uint8Array
-  /** Returns null for an unknown record type. Such records are skipped, as in Kafka. */
+  /**
+   * Decodes a coordinator record's key. Returns null for an unknown record type; such records are skipped, as in
+   * Kafka.
+   */
   decodeKey(bytes: Uint8Array): Key | null
   encodeValue<Type extends keyof Values>(
     type: Type,
@@ -45,7 +48,7 @@ export interface CoordinatorRecords<Keys, Values, Key, Value> {
     message: Values[Type],
     writer?: Writer,
   ): Uint8Array
-  /** `type` is the record type from the key. */
+  /** Decodes a coordinator record's value. `type` is the record type, which comes from the record's key. */
   decodeValue(type: number, bytes: Uint8Array): Value
 }
 

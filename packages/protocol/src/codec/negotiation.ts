@@ -26,7 +26,10 @@ export type Negotiation =
       readonly header: RequestHeader
       readonly reader: Reader
     }
-  /** ApiVersions only: respond in version 0 with header version 0, which every client can parse. */
+  /**
+   * Respond directly to an ApiVersions request with an unsupported version. The response and its header use version
+   * 0, which every client can parse.
+   */
   | {
       readonly kind: 'answer'
       readonly header: RequestHeader
@@ -65,7 +68,8 @@ export function negotiate(
         `${api.name} version ${version} is not supported (supported: ${served.min}-${served.max})`,
       )
     }
-    // The header version of an unknown API version is a guess: 2 for newer versions, 1 for negative ones.
+    // The request header version for an unknown ApiVersions version has to be guessed: 2 if it is too new, 1 if it
+    // is negative.
     const header = requestHeader.decode(reader, version < 0 ? 1 : 2)
     return { kind: 'answer', header, response: unsupportedApiVersions(served) }
   } catch (error) {

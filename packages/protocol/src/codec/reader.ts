@@ -13,7 +13,10 @@ export const STRING_BYTES_MAX = 32_767
 /** Number of elements allowed in every message, regardless of its size. */
 const ELEMENTS_FREE = 8_192
 const ELEMENTS_MAX = 1_000_000
-/** One more element is allowed per this many bytes. The smallest real element is an id plus an error code. */
+/**
+ * A message may decode to one additional element (structure, byte array or tagged field) per this many bytes. The
+ * smallest real element is an ID plus an error code.
+ */
 const ELEMENT_BYTES_MIN = 6
 
 /**
@@ -364,8 +367,8 @@ export class Reader {
     const text = length <= SHORT_TEXT_BYTES ? shortText(this.#bytes, at, length) : null
     if (text !== null) return text
     const decoded = this.#bytes.toString('utf8', at, at + length)
-    // An invalid UTF-8 byte decodes to a three-byte replacement character, and the string must still fit when it is
-    // encoded into a response or record.
+    // Check the re-encoded size: an invalid UTF-8 byte decodes to a three-byte replacement character, and the
+    // string must still fit when it is encoded into a response or record.
     if (3 * length > STRING_BYTES_MAX) {
       const sizeBytes = Buffer.byteLength(decoded)
       if (sizeBytes > STRING_BYTES_MAX) this.#throwLong(sizeBytes)

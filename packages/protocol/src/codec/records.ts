@@ -7,7 +7,7 @@ import type { FileSpan } from '@samsa/base'
  */
 export interface Records {
   readonly pieces: readonly Uint8Array[]
-  /** Total length of the pieces and the file span. */
+  /** Total size of the in-memory buffers and the file range. */
   readonly sizeBytes: number
   /** File range to send after the pieces. Never set by decoding. */
   readonly span?: FileSpan | undefined

@@ -33,7 +33,10 @@ export function encodeMetadataRecord<Type extends keyof MetadataRecordMessages>(
   return encodeFramed(metadataRecordSchemas[type], version, message, writer)
 }
 
-/** Throws `DecodeError` for an unknown record type or version, and for trailing bytes. */
+/**
+ * Decodes the value of a `__cluster_metadata` record. Throws `DecodeError` for an unknown record type or version,
+ * and for trailing bytes.
+ */
 export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
   return decodeFramed(metadataRecordSchemas, bytes) as MetadataRecord
 }

@@ -53,7 +53,7 @@ const CACHE_SLOTS = 128
  * string costs a fifth of parsing it.
  */
 export class UuidCache {
-  /** Every slot starts as the zero UUID, which matches the zero-filled byte buffer. */
+  /** Every cache entry starts as the zero UUID, which matches the zero-filled byte buffer. */
   readonly #texts: string[] = new Array<string>(CACHE_SLOTS).fill(ZERO_UUID)
   readonly #bytes: DataView = new DataView(new ArrayBuffer(CACHE_SLOTS * 16))
 

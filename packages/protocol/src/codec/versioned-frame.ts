@@ -18,7 +18,10 @@ export function encodeVersioned<Message>(
   return writer.finishBytes()
 }
 
-/** Throws `DecodeError` for an unknown version and for trailing bytes. */
+/**
+ * Decodes a message that is prefixed with its version. Throws `DecodeError` for an unknown version and for trailing
+ * bytes.
+ */
 export function decodeVersioned<Message>(
   schema: RecordSchema<Message>,
   bytes: Uint8Array,

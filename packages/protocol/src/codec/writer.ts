@@ -33,7 +33,7 @@ export class Writer {
   /** Cached length of the chunk, which is cheaper to read than the buffer's `length`. */
   #limit: number
   #position: number
-  /** Start of the current piece within the chunk. */
+  /** Where the unfinished output piece starts in the current memory chunk. */
   #start: number
   #pieces: Piece[]
   /** Whether any piece is a file span. */
@@ -408,7 +408,7 @@ export class Writer {
     this.#hasSpan = true
   }
 
-  /** Ends the current piece. The next piece starts after it in the same chunk. */
+  /** Adds the bytes written since the last output piece as a new piece. Writing continues in the same memory chunk. */
   #endPiece(): void {
     const size = this.#position - this.#start
     if (size === 0) return
@@ -421,7 +421,10 @@ export class Writer {
     if (size > this.#limit - this.#position) this.#grow(size)
   }
 
-  /** Moves the current piece to a new chunk. Finished pieces stay in the old chunk. */
+  /**
+   * Allocates a new memory chunk and moves the unfinished output piece to it. Finished pieces stay in the old
+   * chunk.
+   */
   #grow(size: number): void {
     const written = this.#position - this.#start
     const chunk = Buffer.allocUnsafeSlow(Math.max(this.#chunkBytes, 2 * (written + size)))

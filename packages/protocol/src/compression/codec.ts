@@ -3,7 +3,7 @@ export const CODEC_NONE = 0
 export const CODEC_GZIP = 1
 export const CODEC_SNAPPY = 2
 export const CODEC_LZ4 = 3
-/** Added by KIP-110. */
+/** The zstd codec, added by KIP-110. */
 export const CODEC_ZSTD = 4
 
 const names = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const

@@ -58,7 +58,7 @@ export interface CompressionOptions {
   readonly reuseContexts?: boolean | undefined
 }
 
-/** Each thread must create its own instance. */
+/** Creates the compression codecs. Each thread must create its own instance. */
 export function createCompression(options: CompressionOptions = {}): Compression {
   return new Codecs(options)
 }

@@ -96,7 +96,10 @@ export class Lz4Source extends ChunkSource {
     return this.#emit(output, at, blockEnd)
   }
 
-  /** Moves the history that back-references can reach to the front of `output` and returns its end. */
+  /**
+   * Moves the last 64 KiB of output, which back-references can still reach, to the front of `output`. Returns the
+   * position after it.
+   */
   #keepHistory(output: Uint8Array): number {
     const end = this.#historyEnd
     if (end <= LZ4_HISTORY_BYTES) return end

@@ -22,7 +22,7 @@ export function instantiateLz4(wasmBytes: Uint8Array): Lz4BlockCompressor {
   const module = new WebAssembly.Module(wasmBytes)
   const instance = new WebAssembly.Instance(module, {
     './lz4_wasm_bg.js': {
-      // Only called for decompression errors, and decompression is never used.
+      // A stub: the module calls this import only for decompression errors, and Samsa uses it only to compress.
       __wbindgen_string_new: () => 0,
     },
   })

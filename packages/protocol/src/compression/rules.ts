@@ -10,7 +10,7 @@ export interface DecodingRules {
   readonly endsAtTruncatedZstdFrame: boolean
 }
 
-/** Strict rules, exactly as the formats specify. */
+/** Strict decoding rules, exactly as the compression formats specify. */
 export const FORMAT_RULES: DecodingRules = Object.freeze({
   checksLz4Header: true,
   checksLz4Content: true,

@@ -39,7 +39,10 @@ export class SnappyCompressor {
   }
 }
 
-/** Read size of Java clients. Corruption within this many bytes is detected before any of them is used. */
+/**
+ * Java clients read snappy data in units of this many bytes, so they detect corruption in a unit before using any
+ * of it.
+ */
 const READ_BYTES = 2048
 
 /**
@@ -95,7 +98,7 @@ export class SnappySource extends ChunkSource {
     return this.#block(start, start + size, length)
   }
 
-  /** Skips the header of a concatenated stream, even if the rest of its magic differs. */
+  /** Skips the header of a concatenated snappy-java stream, even if only the first four bytes of its magic match. */
   #header(): void {
     const start = this.#position
     if (this.#input.length - start < HEADER_BYTES) throw corrupt('a stream header is truncated')

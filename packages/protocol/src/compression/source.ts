@@ -28,7 +28,7 @@ export abstract class ChunkSource {
   /** Returns decoders to their pools. Must be called once, also after an error. */
   abstract close(): void
 
-  /** Sets the current chunk and counts it against the output limit. */
+  /** Sets the current decompressed chunk and counts it against the output limit. */
   protected produce(chunk: Uint8Array, length: number): void {
     this.reserve(length)
     this.producedBytes += length
@@ -78,7 +78,7 @@ export function collect(open: () => ChunkSource): Uint8Array {
   return collectExactly(open(), totalBytes)
 }
 
-/** Always copies, unlike `Buffer.slice`. */
+/** Copies the current chunk. `slice` would not do, because on a `Buffer` it returns a view. */
 function copyOfPiece({ chunk, length }: ChunkSource): Uint8Array {
   return new Uint8Array(chunk.subarray(0, length))
 }

@@ -49,10 +49,10 @@ export class ReusedDecoder implements ZlibDecoder {
   length: number
   inputPosition: number
   isBetweenFrames: boolean
-  /** Keeps the native context alive. */
+  /** The Node zlib stream that owns the native context. This reference keeps the context alive. */
   readonly owner: object
   readonly #handle: Handle
-  /** Updated by each write: remaining output space, remaining input. */
+  /** Two counters that zlib updates on each write: the remaining output space and the remaining input. */
   readonly #state: Uint32Array
   readonly #flush: number
   #input: Uint8Array

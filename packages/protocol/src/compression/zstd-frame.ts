@@ -90,7 +90,7 @@ function windowOf(descriptor: number): number {
   return base + (base / 8) * (descriptor & 7)
 }
 
-/** Sizes above 2^53 are rounded, but exceed every output limit anyway. */
+/** Reads a zstd frame's declared content size. Sizes above 2^53 are rounded, but exceed every output limit anyway. */
 function readContentSize(input: Uint8Array, at: number, bytes: number): number | undefined {
   if (bytes === 0) return undefined
   if (bytes === 1) return input[at]!

@@ -14,7 +14,7 @@ export function compressZstd(bytes: Uint8Array, level: number = 3): Uint8Array {
 
 /** Window size of zstd level 19; levels 20 to 22 may declare up to 128 MiB. */
 const WINDOW_BYTES_USUAL = 8_388_608
-/** Input buffer size of zstd-jni. */
+/** Input buffer size of zstd-jni, the zstd library of Kafka's Java clients. */
 const JAVA_BUFFER_BYTES = 131_075
 
 /**

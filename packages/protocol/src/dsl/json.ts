@@ -22,8 +22,8 @@ export function messageToJson(schema: MessageSchema, message: object, version: n
 }
 
 /**
- * Inverse of `messageToJson`; missing fields get their defaults. Throws `DecodeError` for an unknown field or a
- * value of the wrong type.
+ * Converts JSON back to a message; missing fields get their defaults. Throws `DecodeError` for an unknown field or
+ * a value of the wrong type.
  */
 export function messageFromJson(schema: MessageSchema, json: JsonObject): object {
   return structFromJson(schema, schema.fields, json)

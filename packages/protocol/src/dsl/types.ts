@@ -53,11 +53,17 @@ export interface Field {
   readonly tag: number | null
   /** Whether the value may be silently dropped when encoding a version that lacks the field. */
   readonly ignorable: boolean
-  /** If undefined, the type's default applies: 0, false, '', empty, the zero UUID or a structure of defaults. */
+  /**
+   * The field's default value. If undefined, the type's default applies: 0, false, '', empty, the zero UUID or a
+   * structure of defaults.
+   */
   readonly default: FieldDefault | undefined
   /** A `bytes` field that is read as a view of the frame. */
   readonly view: boolean
-  /** Never compact, even in flexible versions (used for the client id in the request header). */
+  /**
+   * Whether the field never uses the compact encoding, even in flexible versions (like the client ID in the request
+   * header).
+   */
   readonly plain: boolean
 }
 
@@ -83,7 +89,10 @@ export interface ApiSchema {
   readonly response: MessageSchema
 }
 
-/** The component that a stored type belongs to; also the directory of its schema file. */
+/**
+ * The component that a stored record type belongs to. It is also the name of the directory with the type's schema
+ * file.
+ */
 export type RecordOrigin =
   | 'metadata'
   | 'group-coordinator'

@@ -2,9 +2,9 @@ import type { ErrorName } from './error-code.ts'
 
 /** Description and retry behaviour of an error code. */
 export interface ErrorMeaning {
-  /** The same request may succeed later. */
+  /** Whether the same request may succeed later. */
   readonly isRetriable: boolean
-  /** The client should refresh its metadata before it tries again. */
+  /** Whether the client should refresh its metadata before it tries again. */
   readonly refreshesMetadata: boolean
   readonly meaning: string
 }

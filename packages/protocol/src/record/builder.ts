@@ -55,9 +55,12 @@ export interface BatchFields {
   readonly deleteHorizonMs?: Int64 | undefined
   /** Base for the timestamp deltas; default the first record's timestamp. */
   readonly baseTimestamp?: Int64 | undefined
-  /** Defaults to the largest record timestamp. */
+  /** The batch's max timestamp. Defaults to the largest record timestamp. */
   readonly maxTimestamp?: Int64 | undefined
-  /** Defaults to the last record's offset delta; larger if trailing records were removed. */
+  /**
+   * The batch's last offset delta. Defaults to that of the last record, but is larger if compaction removed
+   * trailing records.
+   */
   readonly lastOffsetDelta?: number | undefined
 }
 

@@ -11,7 +11,7 @@ export class ByteReader {
   end: number
   readonly source: ChunkSource | undefined
 
-  /** Without a `source`, the input is just `bytes[at, end)`. */
+  /** Reads the chunks of `source` or, without one, just `bytes[at, end)`. */
   constructor(source: ChunkSource | undefined, bytes: Uint8Array = NO_BYTES, at = 0, end = 0) {
     this.source = source
     this.chunk = bytes
@@ -29,7 +29,7 @@ export class ByteReader {
     return true
   }
 
-  /** Returns −1 at the end of the input. */
+  /** Reads one byte; returns −1 at the end of the input. */
   readByte(): number {
     return this.hasMore() ? this.chunk[this.at++]! : -1
   }

@@ -20,7 +20,7 @@ export interface RecordFlaw {
 
 /**
  * Reads records one by one exactly as Apache Kafka 4.3 does, quirks included, and reports their defects. Used for
- * the records at which `walkRecords` stops.
+ * malformed or unusual records, which the fast path (`walkRecords`) cannot read.
  */
 export class ExactWalker {
   offsetDelta: number
@@ -53,7 +53,8 @@ export class ExactWalker {
     if (length < 0) return malformed(`invalid record length ${length}`)
     this.#bodyLeft = length
     const flaw = this.#body()
-    // Kafka decompresses a whole record before parsing it, so errors from that step take precedence.
+    // Kafka decompresses a whole record before parsing it, so decompression and truncation errors take precedence
+    // over parse errors.
     const isThere = this.#reader.skip(this.#bodyLeft)
     if (!isThere) return malformed(`a record of ${length} bytes is truncated`)
     if (flaw !== undefined) return flaw

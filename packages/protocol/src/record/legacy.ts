@@ -33,7 +33,7 @@ const FIELD_LENGTHS_BYTES = 8
 /** A message of format 0 or 1, which has no headers and no sequence number. */
 export interface LegacyRecord {
   readonly offset: number
-  /** Always −1 in format 0. */
+  /** The message's timestamp; always −1 in format 0. */
   readonly timestamp: number
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null

@@ -11,7 +11,7 @@ import { exactNumber, unzigzag } from './varint.ts'
 
 /** A record header. Key and value are views of the batch's payload. */
 export interface RecordHeader {
-  /** UTF-8 by convention, but the wire format allows any bytes. */
+  /** The header's key. UTF-8 by convention, but the wire format allows any bytes. */
   readonly key: Uint8Array
   readonly value: Uint8Array | null
 }

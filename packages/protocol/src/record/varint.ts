@@ -90,7 +90,7 @@ export function exactVarlongBytes(bytes: Uint8Array, at: number): number {
   return 0
 }
 
-/** Value of a varlong of at most 7 bytes. */
+/** Decodes a varlong of at most 7 bytes, which always fits a number exactly. */
 export function readExactVarlong(bytes: Uint8Array, at: number, count: number): number {
   let raw = 0
   for (let byte = count - 1; byte >= 0; byte--) raw = raw * 128 + (bytes[at + byte]! & 0x7f)

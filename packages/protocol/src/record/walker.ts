@@ -1,10 +1,13 @@
 import { exactVarlongBytes, readExactVarlong, readPacked, unzigzag } from './varint.ts'
 
-/** Progress and statistics of a walk over records. Reused through `begin`, so that walking allocates nothing. */
+/**
+ * Position and statistics of a scan over a batch's records. `begin` resets it for reuse, so that scanning allocates
+ * nothing.
+ */
 export class RecordWalk {
-  /** Start of the first record that was not walked. */
+  /** Position of the first record that has not been scanned. */
   position: number
-  /** Number of records walked. */
+  /** Number of records scanned so far. */
   index: number
   /** Number of records without a key. */
   nullKeys: number
@@ -15,7 +18,10 @@ export class RecordWalk {
   maxTimestampDelta: number
   /** Index of the first record with the largest timestamp delta. */
   maxTimestampIndex: number
-  /** Whether a timestamp delta does not fit a number exactly. The minimum and maximum are then invalid. */
+  /**
+   * Whether some timestamp delta is too large for a number to hold exactly. The minimum and maximum deltas are then
+   * invalid.
+   */
   isWide: boolean
 
   constructor() {
@@ -41,7 +47,7 @@ export class RecordWalk {
     return this
   }
 
-  /** Adds a record that `ExactWalker` has read to the statistics. */
+  /** Updates the statistics with a record that was read on the slow path (`ExactWalker`). */
   add(offsetDelta: number, timestampDelta: number | undefined, hasKey: boolean): void {
     if (!hasKey) this.nullKeys++
     if (offsetDelta !== this.index) this.isInOrder = false
@@ -79,7 +85,7 @@ export function walkRecords(bytes: Uint8Array, end: number, count: number, walk:
     const recordEnd = at + unzigzag(length >>> 3)
     if (length === 0 || recordEnd > end) break
 
-    at++ // attributes, unused
+    at++ // Skip the record's attributes byte, which is unused.
     const timestamp = readPacked(bytes, at)
     const timestampBytes = timestamp === 0 ? exactVarlongBytes(bytes, at) : timestamp & 7
     if (timestampBytes === 0) break
@@ -122,7 +128,10 @@ export function walkRecords(bytes: Uint8Array, end: number, count: number, walk:
 /** The result of `readPacked` for a one-byte header count of 0. */
 const NO_HEADERS = 1
 
-/** Walks `packedCount` headers and returns their end position, or −1 if they are malformed. */
+/**
+ * Skips a record's headers and returns their end position, or −1 if they are malformed. `packedCount` is the header
+ * count as `readPacked` returns it.
+ */
 function walkHeaders(bytes: Uint8Array, start: number, end: number, packedCount: number): number {
   const count = unzigzag(packedCount >>> 3)
   // Bound the untrusted count by the remaining bytes, so that it cannot cause a long loop.

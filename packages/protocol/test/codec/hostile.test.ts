@@ -130,9 +130,9 @@ interface Blowup {
   readonly name: string
   readonly codec: MessageCodec<unknown>
   readonly version: number
-  /** Number of reader elements that one repetition counts as. */
+  /** How much each repeated item counts toward the reader's element limit. */
   readonly elements: number
-  /** Builds a body with `count` repetitions. */
+  /** Builds a message body that repeats one item `count` times. */
   readonly bodyOf: (count: number) => Uint8Array
 }
 
@@ -267,7 +267,8 @@ describe('memory', () => {
       (reader) => reader.tagSize(),
     ]
     const compact = Buffer.from('ffffffff0700', 'hex')
-    // Measure all reads together, because each measurement runs several full collections.
+    // Measure the memory growth of all reads together, because each measurement runs several full garbage
+    // collections.
     const growth = leastGrowthBytes(() => [
       ...reads.map((read) => catchDecodeError(() => read(new Reader(hostile)))),
       ...compactReads.map((read) => catchDecodeError(() => read(new Reader(compact)))),

@@ -15,7 +15,10 @@ async function explode(bomb: string, way: BombWay): Promise<BombResult> {
   return JSON.parse(stdout) as BombResult
 }
 
-/** The expected result. Linked lz4 blocks are rejected before the size limit applies, as in Apache Kafka. */
+/**
+ * The expected error for a decompression bomb. Linked lz4 blocks are rejected before the size limit applies, as in
+ * Apache Kafka.
+ */
 function expectedResult(bomb: string, way: BombWay): string {
   if (way === 'decompressed') return 'COMPRESSION_OUTPUT_TOO_LARGE'
   return bomb === 'lz4 in linked blocks' ? '-1' : '10'

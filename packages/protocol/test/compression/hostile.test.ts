@@ -56,7 +56,7 @@ describe.each(codecs.map((codec) => [codecName(codec), codec] as const))('%s', (
             expect(outcomeOf(plain, codec, packed, rules)).toEqual(one)
             if (typeof one !== 'string') expect(one.length).toBeLessThanOrEqual(OUTPUT_BYTES_MAX)
           }
-          // A failed context must not be reused for the next batch.
+          // The next batch must still decompress: a native context that has failed must not be reused.
           expect(fast.decompress(codec, fast.compress(codec, bytes), bytes.length)).toEqual(bytes)
         },
       ),
@@ -90,7 +90,8 @@ describe.each(codecs.map((codec) => [codecName(codec), codec] as const))('%s', (
     const packed = fast.compress(codec, bytes)
     for (let length = 0; length < packed.length; length++) {
       const outcome = outcomeOf(fast, codec, packed.subarray(0, length), FORMAT_RULES)
-      // Some prefixes are valid in their format: they end at a frame or block boundary and need no end mark.
+      // Some truncated inputs are still valid: they end at a frame or block boundary, and their format needs no end
+      // mark.
       if (typeof outcome === 'string') expect(outcome).toBe('COMPRESSION_CORRUPT')
       else expect(outcome.length).toBeLessThan(bytes.length)
     }
@@ -154,7 +155,7 @@ describe('zstd', () => {
   })
 
   test('limits a frame with a huge window to 8 MiB of output', () => {
-    // Window of 128 MiB, then RLE blocks of 128 KiB: 9 MiB in 300 bytes.
+    // A zstd frame with a 128 MiB window and run-length blocks of 128 KiB, so that 300 bytes decompress to 9 MiB.
     const header = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x88])
     const block = (isLast: boolean): Buffer => Buffer.from([isLast ? 3 : 2, 0, 0x10, 0])
     const blocks = (count: number): Buffer[] =>
@@ -211,7 +212,7 @@ describe('lz4', () => {
   }
 
   const literals = (text: string): Buffer => Buffer.from([text.length << 4, ...Buffer.from(text)])
-  /** Copies four bytes from six bytes back, in the previous block, then the literal "!". */
+  /** An lz4 block that copies four bytes from six bytes back (in the previous block) and then has the literal "!". */
   const reachingBack = Buffer.from([0x00, 6, 0, 0x10, 0x21])
   const content = Buffer.from('abcdefabcd!')
   const size = Buffer.from([content.length, 0, 0, 0, 0, 0, 0, 0])

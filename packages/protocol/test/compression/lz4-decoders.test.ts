@@ -18,7 +18,7 @@ test.each([64 * KIB, 256 * KIB, 1024 * KIB, 4096 * KIB])(
 
 test('a short pattern may be repeated up to the very end of the output', () => {
   const decoder = new Lz4BlockDecoders().take(64 * KIB)
-  // Seven literals, a copy of four bytes from seven bytes back, and no further literals.
+  // An lz4 block with seven literals, a copy of four bytes from seven bytes back, and no further literals.
   const block = Uint8Array.from([0x70, 1, 2, 3, 4, 5, 6, 7, 7, 0, 0])
   const at = decoder.output.length - 11
   expect(decoder.decompress(block, 0, block.length, at, 11)).toBe(decoder.output.length)

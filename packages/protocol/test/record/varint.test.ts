@@ -14,7 +14,7 @@ import {
 const int32 = fc.integer({ min: -0x80000000, max: 0x7fffffff })
 const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
 
-/** A direct implementation of Kafka's definition. */
+/** Encodes a varint directly from Kafka's definition, as a reference for the tests. */
 function reference(value: bigint): number[] {
   let raw = BigInt.asUintN(64, (value << 1n) ^ (value >> 63n))
   const bytes: number[] = []

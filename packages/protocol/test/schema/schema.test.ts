@@ -140,7 +140,7 @@ function compare(
   }
 }
 
-/** Spellings of a type's implicit default. */
+/** The ways in which a schema can write a type's implicit default value. */
 const zero: ReadonlySet<string | undefined> = new Set([undefined, '0', 'false', ''])
 
 function defaultText({ default: value }: Field): string {

@@ -3,7 +3,7 @@ import { recordsOf } from '../../src/index.ts'
 import { defaultOf, hasTags, includesVersion } from '../../src/dsl/index.ts'
 import type { Field, Fields, MessageSchema, ScalarType } from '../../src/dsl/index.ts'
 
-/** Any message that `version` can express: fields it lacks are at their defaults. */
+/** Generates any message that is valid in `version`. Fields that the version lacks have their default values. */
 export function arbitraryMessage(schema: MessageSchema, version: number): fc.Arbitrary<object> {
   return structOf(schema, schema.fields, version, 0)
 }
@@ -28,7 +28,7 @@ function structOf(
   return fc.record(members, { noNullPrototype: true })
 }
 
-/** Tags far from those of the schema, rising. */
+/** Generates unknown tagged fields in ascending order, with tags far above those of any schema. */
 function unknownTags(): fc.Arbitrary<unknown> {
   const field = fc.record(
     { tag: fc.integer({ min: 100, max: 0xffff }), bytes: bytes(8) },

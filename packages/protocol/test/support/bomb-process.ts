@@ -18,10 +18,16 @@ export interface BombResult {
   readonly growthBytes: number
 }
 
-/** How a bomb is opened. */
+/**
+ * How the test feeds in a decompression bomb: decompressed directly, validated for append, or recompressed with
+ * another codec.
+ */
 export type BombWay = 'decompressed' | 'appended' | 'rebuilt'
 
-/** Much larger than the allowed memory growth, so that the output limit is not what keeps the growth small. */
+/**
+ * The decompression limit. It is much larger than the allowed memory growth, so that the test does not pass merely
+ * because of this limit.
+ */
 const OUTPUT_BYTES_MAX = 32 * 1_048_576
 const MIB_SMALL = 4
 const MIB_LARGE = 1024
@@ -33,7 +39,7 @@ function peakBytes(): number {
   return Number(kib) * 1024
 }
 
-/** A batch of one record with the bomb for a payload. */
+/** Builds a one-record batch whose compressed payload is the decompression bomb. */
 function batchOf(codec: number, payload: Uint8Array, tools: BatchTools): Uint8Array {
   const builder = new BatchBuilder(tools)
   builder.append({ key: null, value: null, timestamp: 0 })
@@ -45,7 +51,7 @@ function batchOf(codec: number, payload: Uint8Array, tools: BatchTools): Uint8Ar
   return batch
 }
 
-/** Returns a function that opens the bomb; a large one must fail. */
+/** Returns a function that decompresses or validates the decompression bomb. That must fail for a large bomb. */
 function open(bomb: Bomb, way: BombWay, mib: number, tools: BatchTools): () => string {
   const { codec } = bomb
   const payload = bomb.make(mib)
@@ -75,7 +81,8 @@ function open(bomb: Bomb, way: BombWay, mib: number, tools: BatchTools): () => s
 
 function run(bomb: Bomb, way: BombWay): BombResult {
   const tools = newTools()
-  // Warm up with a small bomb, so that compiled code and pooled contexts are not counted.
+  // Warm up with a small decompression bomb, so that compiled code and pooled contexts do not count as memory
+  // growth.
   open(bomb, way, MIB_SMALL, tools)()
   const openLarge = open(bomb, way, MIB_LARGE, tools)
   globalThis.gc!()

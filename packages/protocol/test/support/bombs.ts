@@ -12,12 +12,15 @@ import {
 export interface Bomb {
   readonly name: string
   readonly codec: number
-  /** Builds the bomb with `mib` MiB of zeros, a multiple of 4. */
+  /** Builds a decompression bomb that expands to `mib` MiB of zeros. `mib` must be a multiple of 4. */
   make(mib: number): Buffer
 }
 
 const MIB = 1_048_576
-/** Record of 1,000,000,020 bytes: length, attributes, two deltas, no key, length of the value. */
+/**
+ * The start of a record of 1,000,000,020 bytes: its length, attributes, timestamp and offset deltas, a null key and
+ * the value length.
+ */
 const recordHead = Buffer.from('a8a8d6b907' + '00000001' + '80a8d6b907', 'hex')
 
 const repeated = (piece: Buffer, count: number): Buffer[] =>
@@ -29,13 +32,16 @@ function little32(value: number): Buffer {
   return bytes
 }
 
-/** A deflate piece that ends on a byte boundary may be repeated. */
+/**
+ * Builds a gzip member of `mib` MiB of zeros by repeating one compressed MiB. That is valid because the deflate
+ * data ends on a byte boundary.
+ */
 function gzipMember(mib: number): Buffer {
   const piece = deflateRawSync(Buffer.alloc(MIB), { finishFlush: constants.Z_FULL_FLUSH })
   const header = Buffer.from('1f8b08000000000000ff', 'hex')
   const zeroes = Buffer.alloc(MIB)
   let crc = 0
-  // The trailer of a large member is never reached, so its CRC need not be correct.
+  // Decompression never reaches the trailer of a large gzip member, so its CRC need not be correct.
   for (let at = 0; at < Math.min(mib, 4); at++) crc = crc32(zeroes, crc)
   const end = Buffer.from([0x03, 0x00])
   return Buffer.concat([header, ...repeated(piece, mib), end, little32(crc), little32(mib * MIB)])
@@ -45,7 +51,10 @@ function gzipMembers(members: number, mibEach: number): Buffer {
   return Buffer.concat([gzipSync(recordHead), ...repeated(gzipMember(mibEach), members)])
 }
 
-/** RLE blocks of 128 KiB. `head`: descriptor and what follows it, in hex. */
+/**
+ * Builds a zstd frame of zeros from run-length blocks of 128 KiB. `head` is the frame header after the magic, in
+ * hex.
+ */
 function zstdFrame(mib: number, head: string): Buffer {
   const block = Buffer.from([2, 0, 0x10, 0])
   const last = Buffer.from([3, 0, 0x10, 0])
@@ -62,9 +71,10 @@ function zstdFrames(frames: number, mibEach: number, head: string): Buffer {
   return Buffer.concat([first, ...repeated(zstdFrame(mibEach, head), frames)])
 }
 
-/** Blocks are 4 MiB by default; the first one holds the start of the record. */
+/** Builds an lz4 decompression bomb. Blocks are 4 MiB by default; the first one holds the start of the record. */
 function lz4Frame(mib: number, flags: number, blockBytes: number = 4 * MIB): Buffer {
-  // One literal, a match one byte back for the rest, and the five literals that must end it.
+  // Each lz4 block has one literal, a long match that repeats it, and the five literals with which a block must
+  // end.
   const matched = blockBytes - 6 - 19
   const lengths = Buffer.concat([
     Buffer.alloc(Math.floor(matched / 255), 255),
@@ -94,7 +104,7 @@ function snappyFramed(mib: number): Buffer {
   return Buffer.concat([head, ...repeated(zeroes.subarray(16), mib)])
 }
 
-/** One block: a literal that ends in zero, then copies of 64 bytes. */
+/** Builds one raw snappy block: a literal that ends in a zero byte, then 64-byte copies of that zero. */
 function snappyRaw(mib: number): Buffer {
   const body = Buffer.alloc(((mib * MIB) / 64) * 3, Buffer.from([0xfe, 1, 0]))
   const literal = Buffer.concat([recordHead, Buffer.alloc(1)])

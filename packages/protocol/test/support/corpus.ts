@@ -15,7 +15,7 @@ import {
 import { bytesOfHex } from './vector-json.ts'
 import type { MessageCodec } from '../../src/index.ts'
 
-/** A valid body and the codec that reads it. */
+/** A valid encoded message body, with the codec that decodes it. */
 export interface Sample {
   readonly name: string
   readonly codec: MessageCodec<unknown>
@@ -31,7 +31,7 @@ export function goldenVectors(): Readonly<Record<string, string>> {
   return JSON.parse(text) as Record<string, string>
 }
 
-/** Every body among the golden vectors that is not empty. */
+/** Every non-empty message body in the golden vectors. */
 export function goldenSamples(): readonly Sample[] {
   return Object.entries(goldenVectors()).flatMap(([path, text]) => {
     const codec = codecOf(path)

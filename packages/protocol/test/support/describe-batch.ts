@@ -92,7 +92,10 @@ export function describeBatch(batch: BatchView, tools: BatchTools): Described {
   return described
 }
 
-/** The vector has either the bytes or their CRC, depending on the size. */
+/**
+ * Describes a payload by both its bytes and its CRC, because a test vector has one or the other depending on the
+ * size.
+ */
 function describePayload(payload: Uint8Array, tools: BatchTools): Described {
   return {
     uncompressed: hexOf(payload),

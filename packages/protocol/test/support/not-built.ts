@@ -1,4 +1,4 @@
-/** Vector files and kinds that this package does not implement. Any other unknown one fails. */
+/** Test vector files and kinds that this package does not implement. Any other unknown file or kind fails the test. */
 export const notBuilt: {
   readonly files: readonly string[]
   readonly primitives: readonly string[]

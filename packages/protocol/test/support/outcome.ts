@@ -2,7 +2,7 @@
 export type VectorResult = 'passed' | 'failed' | 'not built'
 
 export interface Failure {
-  /** File and line, or file and kind. */
+  /** The location of the failed test vector: its file, and its line or kind. */
   readonly where: string
   readonly why: string
 }

@@ -55,7 +55,7 @@ export class LeaderModel {
     this.#producers = new ProducerModel()
   }
 
-  /** Handles a Produce request that has no transactional id. */
+  /** Validates and appends the batch of a Produce request that has no transactional ID. */
   produce(records: Uint8Array): ProduceResult {
     if (beginsTransactional(records)) return { errorCode: TRANSACTIONAL_ID_AUTHORIZATION_FAILED }
     const outcome = validateForAppend(records, this.#rules, this.#nowMs, this.#tools)

@@ -3,7 +3,7 @@ import type { BatchView } from '../../src/record/index.ts'
 /** The result of checking a batch's producer epoch and sequence. */
 export interface SequenceCheckResult {
   readonly errorCode: number
-  /** Where the batch was stored before; undefined when it is new. */
+  /** For a duplicate batch, the offsets and timestamp of the original; undefined for a new batch. */
   readonly duplicate?: {
     readonly baseOffset: number
     readonly lastOffset: number
@@ -48,7 +48,7 @@ export class ProducerModel {
     return { errorCode: baseSequence === expected ? 0 : OUT_OF_ORDER_SEQUENCE_NUMBER }
   }
 
-  /** Records that the batch was appended at its offset. */
+  /** Remembers an appended batch with its offsets, for detecting duplicates. */
   add(batch: BatchView): void {
     const known = this.#producers.get(batch.producerId)
     const batches = known?.epoch === batch.producerEpoch ? known.batches : []

@@ -155,7 +155,10 @@ function encode(
   return built
 }
 
-/** Yields the already compared records. Timestamp deltas come from the bytes, because LogAppendTime hides them. */
+/**
+ * Yields the batch's records as input for the batch builder. Uses the stored timestamp deltas, because with
+ * LogAppendTime the records' timestamps do not reveal them.
+ */
 function* newRecords(
   fields: Fields,
   batch: BatchView,
@@ -201,7 +204,10 @@ function verifyInvalid(line: InvalidLine, tools: BatchTools): string | null {
   return verifyProduceResult(line.produce, leader.produce(bytesOfHex(line.hex)))
 }
 
-/** Reads all batches and returns the stage and progress at which that fails; null if it succeeds. */
+/**
+ * Reads all batches. Returns null on success, otherwise the step that failed and how many batches and records were
+ * read.
+ */
 function readAll(bytes: Uint8Array, tools: BatchTools): ReadFailure | null {
   let stage = 'batches'
   let wholeBatches = 0

@@ -55,7 +55,10 @@ function rpcCheck(key: number, name: string, side: 'request' | 'response'): Line
   }
 }
 
-/** Each entry of a list counts as one vector; any other kind counts once. */
+/**
+ * Verifies `primitives.json`. A kind that holds a list counts as one test vector per entry; any other kind counts
+ * as one.
+ */
 function verifyPrimitives(outcome: Outcome, path: string, text: string): void {
   for (const [kind, content] of Object.entries(parseVector(text))) {
     const count = Array.isArray(content) ? content.length : 1

@@ -47,13 +47,13 @@ function sideOf(line: JsonObject): Side {
   return kind
 }
 
-/** A line of headers.jsonl. */
+/** Verifies one line of the test vector file headers.jsonl. */
 export function verifyHeader(line: JsonObject): string | null {
   const { schema, codec } = headerOf(sideOf(line))
   return verifyMessage(schema, codec, line)
 }
 
-/** A line of frames.jsonl: size, header, body. */
+/** Verifies one line of the test vector file frames.jsonl: a frame's size, header and body. */
 export function verifyFrame(line: JsonObject): string | null {
   const side = sideOf(line)
   const key = numberMember(line, 'apiKey')

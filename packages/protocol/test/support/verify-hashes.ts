@@ -11,12 +11,12 @@ import { codecOfName, KAFKA_RULES, MAGIC_0_RULES } from '../../src/compression/i
 import { newTools } from './tools.ts'
 import { bytesOfHex, hexOf } from './vector-json.ts'
 
-/** Reports a failure of one entry. */
+/** Reports why one test vector failed. */
 type Report = (why: string) => void
 
 type PartitionsOf = Readonly<Record<string, number>>
 
-/** More output than any vector has. */
+/** A decompression limit that no test vector reaches. */
 const OUTPUT_BYTES_MAX = 1_048_576
 
 function expect<Value>(report: Report, what: string, actual: Value, expected: Value): void {
@@ -130,7 +130,7 @@ const kinds: Readonly<Record<string, (content: unknown, report: Report) => void>
   compression: verifyCompression,
 }
 
-/** Kinds of `primitives.json` that `verifyPrimitive` knows. */
+/** The kinds of test vectors in `primitives.json` that `verifyPrimitive` can check. */
 export const verifiablePrimitives: readonly string[] = Object.keys(kinds)
 
 /** Checks all entries of one kind in `primitives.json` and returns one message per failure. */

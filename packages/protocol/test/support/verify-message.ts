@@ -64,7 +64,7 @@ export function verifyBody(
   return null
 }
 
-/** Verifies a line with `version`, `json`, `hex` and perhaps `unknown`. */
+/** Verifies a test vector line that has the fields `version`, `json`, `hex` and optionally `unknown`. */
 export function verifyMessage(
   schema: MessageSchema,
   codec: MessageCodec<unknown>,

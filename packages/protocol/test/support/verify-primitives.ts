@@ -15,7 +15,7 @@ import {
 import { bytesOfHex, hexOf, textOf } from './vector-json.ts'
 import type { Json, JsonObject } from '../../src/dsl/index.ts'
 
-/** Returns why an entry fails, or null if it passes. */
+/** Returns why a test vector fails, or null if it passes. */
 type Check = (entry: Json) => string | null
 
 function written(write: (writer: Writer) => void): string {
@@ -118,7 +118,10 @@ function oneUuid(entry: Json): string | null {
   return isReservedUuid(id) === line['reserved'] ? null : 'the reserved flag differs'
 }
 
-/** `rank` is the position in Kafka's sort order; equal ids may be ranked in any order. */
+/**
+ * Verifies the UUID test vectors. An entry's `rank` is its position in Kafka's sort order; equal UUIDs may be
+ * ranked in any order.
+ */
 function uuids(content: Json): string[] {
   const entries = content as JsonObject[]
   const failures = entries.map(oneUuid).filter((why) => why !== null)
@@ -157,7 +160,7 @@ const each =
       return why === null ? [] : [`${textOf(entry).slice(0, 80)}: ${why}`]
     })
 
-/** Checks by kind; each returns one message per failed entry. */
+/** A check for each kind of test vector. Each returns one message per failed vector. */
 export const ownPrimitives: Readonly<Record<string, (content: Json) => string[]>> = {
   varint: each(
     pair(

@@ -13,12 +13,12 @@ interface Framing {
   decode(bytes: Uint8Array): object
 }
 
-/** Verifies lines of one stored type. */
+/** Verifies the test vector lines for one stored record type. */
 export interface RecordVerifier {
   verify(line: JsonObject): string | null
 }
 
-/** Null when no stored type of that name belongs to the origin. */
+/** Returns the verifier for a stored record type, or null if the component `origin` has no type with that name. */
 export function recordVerifier(origin: string, name: string): RecordVerifier | null {
   const stored = storedSchemas.find(
     (schema) => schema.origin === origin && schema.message.name === name,
@@ -67,8 +67,8 @@ function verifyFramed(
   try {
     return difference(withoutCrc(framing.decode(bytesOfHex(framed))), withoutCrc(message))
   } catch (error) {
-    // The production reader rejects numbers that no real record contains; `encoded` has already verified these
-    // bytes.
+    // The production reader rejects int64 values that no real record contains. Accept that here, because encoding
+    // has already been checked against these bytes.
     const isBeyond =
       error instanceof protocol.DecodeError && error.code === 'PROTOCOL_NUMBER_TOO_LARGE'
     if (isBeyond && holdsBigint(json)) return null

@@ -15,7 +15,7 @@ export async function createTopicsAndWait(
 ): Promise<void> {
   if (topics.length === 0) return
   const created = allOf(await client.admin.createTopics(topics))
-  // The controller responds only after its own node has the topics.
+  // A single node needs no wait: the controller responds only after its own node has the topics.
   if (nodes.length === 1) return
   const ids = new Map([...created].map(([name, { topicId }]) => [name, topicId]))
   const what = `all nodes to know ${[...ids.keys()].join(', ')}`
@@ -81,7 +81,7 @@ export function findController(cluster: TestCluster): Promise<RestartableNode> {
   })
 }
 
-/** Polls `idOf` until it returns a running node. The metadata may still name a node that has just stopped. */
+/** Polls `idOf` until it returns the ID of a running node. The metadata may still name a node that has just stopped. */
 function findNode(
   cluster: TestCluster,
   what: string,

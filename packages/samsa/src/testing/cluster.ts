@@ -48,7 +48,8 @@ export class TestCluster {
    * stops.
    */
   stop(nodes: readonly RestartableNode[]): Promise<void> {
-    // Without a quorum, controlled shutdown is impossible, and temporary files need no clean shutdown.
+    // Kill the nodes if there is no quorum and their data is temporary: controlled shutdown is impossible, and a
+    // clean one is not needed.
     if (!this.#hasMajority() && this.settings.options.directory === undefined)
       return this.kill(nodes)
     const leaving = nodes.map(() => Promise.withResolvers<void>())

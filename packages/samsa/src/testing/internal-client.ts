@@ -5,7 +5,7 @@ import type { BatchTools } from '@samsa/protocol'
 import { OWN_CLIENT_ID } from './faults/client-ids.ts'
 import type { TestSettings } from './settings.ts'
 
-/** The nodes are in this process, so anything that is not ready will be in a moment. */
+/** The retry backoff. It is short because the nodes run in this process and become ready almost immediately. */
 const BACKOFF_MS = 5
 
 /** The fraction of a call's timeout that the client may use. */
@@ -28,7 +28,7 @@ export class InternalClient {
       clientId: OWN_CLIENT_ID,
       retryBackoffMs: BACKOFF_MS,
       reconnectBackoffMs: BACKOFF_MS,
-      // Time out before the caller does, because the client's error has the actual cause.
+      // Make the client time out before the test's call does, because the client's error has the actual cause.
       operationMsMax: timeoutMs * CLIENT_SHARE,
     }
     this.#admin = undefined

@@ -15,13 +15,14 @@ const HOST = '127.0.0.1'
  * time.
  */
 const singleThreadProperties: readonly string[] = [
-  // A stopping node waits until the others have acknowledged the new leaders in a heartbeat.
+  // Heartbeat often, because a stopping node waits until the others have acknowledged the new partition leaders in
+  // a heartbeat.
   'broker.heartbeat.interval.ms=200',
-  // A restarted replica may rejoin the ISR only on its second fetch.
+  // Keep follower fetches short, because a restarted replica may need two fetches to rejoin the ISR.
   'replica.fetch.wait.max.ms=200',
   'controller.quorum.election.timeout.ms=200',
   'controller.quorum.election.backoff.max.ms=200',
-  // Must exceed the half second for which the quorum leader parks a fetch.
+  // The fetch timeout must exceed the half second for which the KRaft leader may delay a Fetch response.
   'controller.quorum.fetch.timeout.ms=1000',
 ]
 

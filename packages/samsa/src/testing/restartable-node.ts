@@ -26,7 +26,7 @@ export class RestartableNode {
   #clusterId: string | undefined
   #isStarting: boolean
   #running: RunningNode | undefined
-  /** Serialises starts and stops. */
+  /** A promise chain that runs the node's starts and stops one at a time. */
   #changing: Promise<unknown>
 
   constructor(options: RestartableNodeOptions) {
@@ -50,7 +50,7 @@ export class RestartableNode {
     return this.#options.nodeAddresses.addressOf(this.id)
   }
 
-  /** Undefined while the node is stopped. */
+  /** The running node; undefined while it is stopped. */
   get running(): RunningNode | undefined {
     return this.#running
   }
@@ -87,7 +87,7 @@ export class RestartableNode {
     })
   }
 
-  /** Stops the node with `end` if it is running. A start in progress finishes first. */
+  /** Stops the node, if it is running, by calling the given function. A start in progress finishes first. */
   end(end: (running: RunningNode) => Promise<void>): Promise<void> {
     return this.#next(async () => {
       const running = this.#running
@@ -142,7 +142,7 @@ export class RestartableNode {
   }
 }
 
-/** `maxWaitMs` is only an upper bound, so responding earlier is valid. */
+/** Shortens a Fetch request's wait. That is valid because `maxWaitMs` is only an upper bound. */
 function shortenWait(request: FetchRequest): void {
   request.maxWaitMs = Math.min(request.maxWaitMs, FETCH_WAIT_MS_MAX)
 }

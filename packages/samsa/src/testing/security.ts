@@ -15,10 +15,13 @@ const kafkajsMechanisms = {
   'SCRAM-SHA-512': 'scram-sha-512',
 } as const
 
-/** Valid from 1970 for centuries, because a test may fake the date while OpenSSL sees the real one. */
+/** Certificates are valid from 1970 for centuries, because a test may fake the date while OpenSSL sees the real one. */
 const validity = { nowMs: 0, days: 100_000 }
 
-/** Returns undefined if the options enable no security. Throws a `TypeError` for invalid options. */
+/**
+ * Sets up TLS, SASL and ACLs for a test cluster; returns undefined if the options enable none. Throws a `TypeError`
+ * for invalid options.
+ */
 export function createSecurity(options: api.KafkaOptions): LocalSecurity | undefined {
   const { acls = false, configs = {}, sasl = false, tls = false } = options
   checkChoice('tls', tls, ['mutual'])

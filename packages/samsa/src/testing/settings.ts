@@ -14,7 +14,7 @@ import { validateTimeout } from './wait.ts'
 const TIMEOUT_MS = 4000
 /** The distance between the seeds of two components, so that adjacent test seeds share no random streams. */
 const PART_OFFSET = 0x10_00_00_01
-/** The limit is low because all nodes share one thread. */
+/** The maximum number of nodes in a test cluster. It is low because all nodes share one thread. */
 const BROKERS_MAX = 9
 
 const optionNames = [
@@ -49,7 +49,7 @@ export interface TestSettings {
   readonly timeoutMs: number
 }
 
-/** Throws a `TypeError` for invalid options. */
+/** Validates the options of `startKafka` and applies their defaults. Throws a `TypeError` for invalid options. */
 export function resolveSettings(options: api.KafkaOptions): TestSettings {
   checkOptions(options)
   const clock = new NodeClock({ holdsProcess: false })

@@ -3,7 +3,7 @@ import { clusterIdAmong } from '@samsa/broker/server'
 import type { RestartableNode } from './restartable-node.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 
-/** How often to pick new controller ports if another process takes one first. */
+/** How many times to try starting with new controller ports if another process takes one first. */
 const TRIES_MAX = 5
 
 /** Starts all nodes of a cluster, or none. */

@@ -14,7 +14,7 @@ export interface NodeStorage {
   readonly directory: string
   /** Prepares the storage for a start of the node. */
   open(): Disk
-  /** Called after the node has stopped or was killed. */
+  /** Releases the storage after the node has stopped or was killed. */
   close(): void
 }
 

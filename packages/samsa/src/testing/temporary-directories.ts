@@ -6,7 +6,10 @@ import { runInThisContext } from 'node:vm'
 import { NodeDisk } from '@samsa/base/node'
 
 const directoryPattern = /^samsa-(\d+)-/
-/** A newer directory may belong to a node that is still starting. */
+/**
+ * Only temporary directories at least this old are deleted. A newer one may belong to a node that is still
+ * starting.
+ */
 const AGE_MS_MIN = 60_000
 
 /** Jest gives tests a copy of `process` that never emits `exit`. */
@@ -49,7 +52,8 @@ export class TemporaryDirectories {
       try {
         rmSync(path, { recursive: true, force: true })
       } catch {
-        // Windows cannot delete the lock file of a running node. A later process removes the directory.
+        // Windows cannot delete the lock file of a running node. Leave the directory for a later test process to
+        // remove.
       }
     }
   }
@@ -67,7 +71,8 @@ async function sweepOrphans(below: string): Promise<void> {
 
 async function removeIfUnused(path: string): Promise<void> {
   if (Date.now() - (await stat(path)).mtimeMs < AGE_MS_MIN) return
-  // The owner may be running in another container. If so, its node holds the lock and this throws.
+  // The process that created the directory may be running in another container. If so, its node holds the lock and
+  // this throws.
   const lock = await new NodeDisk().lockDirectory(path)
   await lock.release()
   await rm(path, { recursive: true, force: true })

@@ -20,7 +20,7 @@ export class TestKafka implements api.TestKafka {
   readonly clusterId: string
   readonly #cluster: TestCluster
 
-  /** All nodes of `cluster` must be running. */
+  /** Wraps a test cluster, whose nodes must all be running. */
   constructor(cluster: TestCluster) {
     this.nodes = cluster.nodes.map((node) => new TestNode(cluster, node))
     this.brokers = this.nodes.map(({ broker }) => broker)

@@ -79,7 +79,7 @@ export class BatchFilter {
     return scan.count
   }
 
-  /** Passes all records of a valid batch to `selector` without writing anything. Throws like `filter`. */
+  /** Shows all records of a valid batch to `selector` without writing anything. Throws the same errors as `filter`. */
   visit(batch: BatchView, selector: RecordSelector): void {
     const scan = this.#scan
     if (batch.magic !== MAGIC_V2) {
@@ -102,7 +102,7 @@ export class BatchFilter {
     return batch.isCompressed ? decompressPayload(batch, this.#tools.compression) : batch.bytes
   }
 
-  /** Runs the fast scan; returns false if the records need the slow path. */
+  /** Locates all records with the fast scanner. Returns false if they must be decoded one by one instead. */
   #scanAll(batch: BatchView, payload: Uint8Array): boolean {
     const { isCompressed, recordsCount, baseOffset } = batch
     if (!Number.isSafeInteger(batch.baseTimestamp)) return false
@@ -148,7 +148,7 @@ export class BatchFilter {
     return 0
   }
 
-  /** Patches the header at `start`, which is still a copy of the original batch's. */
+  /** Updates the header of the filtered batch at `start`, which is still a copy of the original batch's header. */
   #finish(
     batch: BatchView,
     start: number,
@@ -182,7 +182,7 @@ function maxTimestampOf(batch: BatchView, { timestampDeltas, count }: RecordScan
   return largest
 }
 
-/** Rebases the timestamp deltas on `newBase`; returns false if they need no change. */
+/** Makes the timestamp deltas relative to the base timestamp `newBase`. Returns false if they need no change. */
 function rebaseTimestamps(
   batch: BatchView,
   { timestampDeltas, count }: RecordScan,

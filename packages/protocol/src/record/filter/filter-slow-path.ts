@@ -35,7 +35,7 @@ export function decodeLegacyRecords(
   return readLegacyBatch(message, compression, DECOMPRESSED_BYTES_MAX)
 }
 
-/** Passes already decoded records to the selector and returns those that it retains. */
+/** Returns the already decoded records that `selector` chooses to retain during compaction. */
 export function selectRecords(
   selector: RecordSelector,
   records: readonly DecodedRecord[],

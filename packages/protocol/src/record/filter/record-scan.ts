@@ -1,10 +1,10 @@
 import { exactVarlongBytes, readExactVarlong, readPacked, unzigzag } from '../varint.ts'
 
-/** Receives all records of a batch at once and selects those to retain. */
+/** Receives all records of a batch at once and selects those that compaction retains. */
 export interface RecordSelector {
   /**
-   * Sets `scan.isRetained` for each of the `count` records. Handling them together lets the memory look-up for one
-   * key overlap with hashing the next ones.
+   * Sets `scan.isRetained` for every record. Taking a whole batch at once lets the memory look-up for one key
+   * overlap with hashing the next keys.
    */
   select(scan: RecordScan): void
 }
@@ -18,9 +18,9 @@ export class RecordScan {
   count: number
   /** Whether a retained record has a null value. Set by `dropUnretained`. */
   hasTombstones: boolean
-  /** The buffer that `keyAt` indexes into. */
+  /** The buffer that holds the records. The key positions in `keyAt` refer to it. */
   bytes: Uint8Array
-  /** Three positions per record: its start, the end of its timestamp, and its end. */
+  /** Three byte positions per record: the record's start, the end of its timestamp field, and the record's end. */
   positions: Int32Array
   /** Timestamp delta of each record, as stored. */
   timestampDeltas: Float64Array
@@ -28,9 +28,9 @@ export class RecordScan {
   keyAt: Int32Array
   /** Key length of each record; negative for a null key. */
   keyBytes: Int32Array
-  /** 1 if the record has a value, 0 if it is null. */
+  /** For each record: 1 if it has a value, 0 if its value is null. */
   hasValue: Uint8Array
-  /** 1 if the selector retains the record, else 0. */
+  /** For each record: 1 if compaction retains it, otherwise 0. */
   isRetained: Uint8Array
 
   constructor() {
@@ -101,7 +101,7 @@ export function scanRecords(
     const recordEnd = at + unzigzag(length >>> 3)
     if (length === 0 || recordEnd > end) return false
 
-    at++ // attributes, unused
+    at++ // Skip the record's attributes byte, which is unused.
     const timestamp = readPacked(bytes, at)
     const timestampBytes = timestamp === 0 ? exactVarlongBytes(bytes, at) : timestamp & 7
     if (timestampBytes === 0) return false

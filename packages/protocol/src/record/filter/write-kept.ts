@@ -18,7 +18,7 @@ export function copyKept(bytes: Uint8Array, scan: RecordScan, into: ByteSink): v
   }
 }
 
-/** Appends the retained records with the rebased timestamp deltas from `scan`. */
+/** Appends the records that compaction retains, with their timestamp deltas adjusted to the new base timestamp. */
 export function rewriteKept(bytes: Uint8Array, scan: RecordScan, into: ByteSink): void {
   const { positions, timestampDeltas, count } = scan
   for (let index = 0; index < count; index++) {

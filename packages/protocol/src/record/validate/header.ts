@@ -41,7 +41,7 @@ export function checkHeader(
   return checkAppend(rules, checksum, view) ?? checkBatch(view)
 }
 
-/** Requires exactly one batch, of magic 2. A trailing partial batch is allowed. */
+/** Checks that the bytes hold exactly one complete batch, with magic 2. A trailing partial batch is allowed. */
 function checkShape(
   bytes: Uint8Array,
   rules: AppendRules,
@@ -129,7 +129,7 @@ export function checkSize(rules: AppendRules, sizeBytes: number): RejectedBatch 
   return sizeBytes > rules.messageBytesMax ? tooLarge(rules, sizeBytes) : undefined
 }
 
-/** The final check: the batch must fit in a segment. */
+/** Checks that the batch fits in a segment. This is the last validation step. */
 export function checkSegment(rules: AppendRules, sizeBytes: number): RejectedBatch | undefined {
   if (sizeBytes <= rules.segmentBytes) return undefined
   const message = `${rules.partitionName}: the batch of ${sizeBytes} bytes exceeds the segment size of ${rules.segmentBytes} (segment.bytes).`

@@ -4,9 +4,9 @@ import { exactNumber } from '../varint.ts'
 import { type RecordWalk, walkRecords } from '../walker.ts'
 
 /**
- * Checks `count` records, using the fast walk for ordinary records within one chunk and `ExactWalker` for the rest.
- * Returns undefined if all are well formed and no bytes follow; `walk` then holds their statistics. Decompression
- * errors propagate.
+ * Checks that `count` records are well formed, using the fast scan for ordinary records and `ExactWalker` for
+ * unusual ones and those that span chunks. Returns undefined if all are valid and no bytes follow; `walk` then
+ * holds their statistics. Decompression errors propagate.
  */
 export function inspectRecords(
   reader: ByteReader,

@@ -17,7 +17,7 @@ export interface RecordError {
 /** Maximum number of rejected records listed in a response. */
 export const RECORD_ERRORS_MAX = 1000
 
-/** The batch may be appended. */
+/** The validation result for a batch that may be appended to the log. */
 export interface AcceptedBatch {
   readonly kind: 'accepted'
   /**
@@ -33,18 +33,21 @@ export interface AcceptedBatch {
   readonly maxTimestamp: number
   /** Offset delta of the first record that has the max timestamp. */
   readonly offsetDeltaOfMaxTimestamp: number
-  /** −1 unless the topic has LogAppendTime. */
+  /** The append time in ms since 1970; −1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: number
 }
 
-/** The whole batch is rejected. */
+/** The validation result for a batch that is rejected as a whole. */
 export interface RejectedBatch {
   readonly kind: 'rejected'
   readonly errorCode: number
-  /** The bytes are not a valid batch for any log. Apache Kafka rejects them before it reaches the log. */
+  /**
+   * Whether the batch is invalid for any topic, regardless of its configs. Apache Kafka rejects such a batch before
+   * it reaches the log.
+   */
   readonly isMalformed: boolean
   readonly message: string
-  /** At most `RECORD_ERRORS_MAX`. */
+  /** The errors of individual records, at most `RECORD_ERRORS_MAX`. */
   readonly recordErrors: readonly RecordError[]
 }
 

@@ -66,7 +66,10 @@ function withTextKey({ key, value }: RecordHeader): RecordHeader {
   return { key: reencodeUtf8LikeJava(key), value }
 }
 
-/** Finds header problems that Apache Kafka's batch builder rejects but a plain append accepts. */
+/**
+ * Finds inconsistent producer fields in a batch header. Apache Kafka rejects them when it rebuilds a batch, but not
+ * when it appends one unchanged.
+ */
 function findProducerFieldError(batch: BatchView): string | undefined {
   if (batch.producerIdWide === NO_PRODUCER_ID) {
     return batch.isTransactional ? 'the batch is transactional but has no producer id' : undefined

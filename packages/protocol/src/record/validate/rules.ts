@@ -4,36 +4,33 @@ import { DECOMPRESSED_BYTES_MAX } from '../read.ts'
 /** `compression.type=producer`: batches keep the producer's codec. */
 export const CODEC_OF_PRODUCER = -1
 
-/**
- * Settings for validating a Produce request's batch. Plain data, created once per topic and API version. Names in
- * brackets are Kafka topic configs.
- */
+/** Settings for validating a Produce request's batch. Plain data, created once per topic and API version. */
 export interface AppendRules {
-  /** `topic-partition`, for error messages. */
+  /** The partition's name for error messages, such as `orders-0`. */
   readonly partitionName: string
   /** Version of the Produce request; zstd requires 7. */
   readonly apiVersion: number
-  /** [`max.message.bytes`]: limit on the compressed size of the whole batch. */
+  /** The topic's `max.message.bytes`, which limits the compressed size of the whole batch. */
   readonly messageBytesMax: number
-  /** [`segment.bytes`]: no batch may be larger. */
+  /** The topic's `segment.bytes`. No batch may be larger. */
   readonly segmentBytes: number
-  /** [`cleanup.policy`] includes `compact`, so every record needs a key. */
+  /** Whether the topic's `cleanup.policy` includes `compact`, in which case every record needs a key. */
   readonly isCompacted: boolean
-  /** [`message.timestamp.type`] */
+  /** The topic's `message.timestamp.type`. */
   readonly timestampType: TimestampType
-  /** [`message.timestamp.before.max.ms`]; 2^53−1 or more means no limit, as for `timestampAfterMaxMs`. */
+  /** The topic's `message.timestamp.before.max.ms`; 2^53−1 or more means no limit. */
   readonly timestampBeforeMaxMs: number
-  /** [`message.timestamp.after.max.ms`] */
+  /** The topic's `message.timestamp.after.max.ms`; 2^53−1 or more means no limit. */
   readonly timestampAfterMaxMs: number
-  /** [`compression.type`]: a codec, or `CODEC_OF_PRODUCER`. */
+  /** The topic's `compression.type`: a codec, or `CODEC_OF_PRODUCER`. */
   readonly targetCodec: number
-  /** [`compression.gzip.level`, `compression.zstd.level`]: level for the target codec. */
+  /** The topic's `compression.gzip.level` or `compression.zstd.level`, depending on its codec. */
   readonly compressionLevel: number | undefined
   /** Limit on a batch's decompressed size; larger batches get MESSAGE_TOO_LARGE. Apache Kafka has no such limit. */
   readonly decompressedBytesMax: number
 }
 
-/** Apache Kafka 4.3.1's defaults. */
+/** Batch validation settings that match Apache Kafka 4.3.1's defaults. */
 export const DEFAULT_APPEND_RULES: AppendRules = Object.freeze({
   partitionName: '',
   apiVersion: 13,

@@ -6,14 +6,17 @@ import { checkHeader } from './header.ts'
 import type { RejectedBatch } from './outcome.ts'
 import type { AppendRules } from './rules.ts'
 
-/** Step sizes, chosen so that a step takes less than 0.1 ms. */
+/**
+ * How many bytes to checksum and records to check per step of incremental validation, so that a step takes less
+ * than 0.1 ms.
+ */
 const STEP_BYTES = 262_144
 const STEP_RECORDS = 4_096
 
-/** Stand-in for a checksum that is computed in steps. The first call only records that it is needed. */
+/** A `Checksum` that returns a CRC computed separately, in steps. The first call only notes that the CRC is needed. */
 class SummedChecksum implements Checksum {
   isWanted = false
-  /** −1 until computed, which matches no real CRC. */
+  /** The batch's CRC. Until it is computed this is −1, which matches no real CRC. */
   sum = -1
 
   crc32c(): number {
@@ -43,8 +46,8 @@ export function* checkHeaderInSteps(
 }
 
 /**
- * Incrementally walks the records of an uncompressed batch. Returns false if a record is unusual or malformed; the
- * caller must then run the full validation.
+ * Checks the records of an uncompressed batch a few thousand at a time, yielding in between. Returns false if a
+ * record is unusual or malformed; the caller must then run the full validation.
  */
 export function* walkInSteps(
   { bytes, endPosition, recordsCount }: BatchView,

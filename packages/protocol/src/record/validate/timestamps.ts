@@ -13,14 +13,15 @@ import type { AppendRules } from './rules.ts'
 
 /** The batch's largest timestamp and the index of the record that has it. */
 export interface LargestTimestamp {
-  /** A bigint if a number would be inexact. */
+  /** The timestamp, as a bigint if a number cannot hold it exactly. */
   readonly timestamp: number | bigint
   readonly index: number
 }
 
 /**
- * Fast check on the walk's statistics. Returns the largest timestamp if no record can be invalid, or undefined if
- * each record must be checked (one may be invalid, or timestamps exceed 2^53).
+ * Fast check of keys and timestamps that uses only the batch-wide statistics from the record scan. Returns the
+ * largest timestamp if no record can be invalid, or undefined if each record must be checked (one may be invalid,
+ * or timestamps exceed 2^53).
  */
 export function checkWalkStatistics(
   batch: BatchView,
@@ -48,7 +49,7 @@ export function checkWalkStatistics(
 
 const LARGEST_INT64 = 2n ** 63n - 1n
 
-/** A limit above 2^53 was clamped when it was parsed, and means no limit. */
+/** Converts a timestamp limit to a bigint. A value above 2^53 was clamped when it was parsed, and means no limit. */
 function exactLimit(ms: number): bigint {
   return ms < Number.MAX_SAFE_INTEGER ? BigInt(ms) : LARGEST_INT64
 }

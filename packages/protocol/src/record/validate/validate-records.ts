@@ -22,11 +22,11 @@ import { checkWalkStatistics, type LargestTimestamp, PerRecordValidator } from '
 /** Result of validating a batch's records. Plain data, so that a worker thread can return it. */
 export type RecordsValidationResult = RejectedBatch | KeptRecords | RebuiltRecords
 
-/** The records are valid and are appended unchanged. */
+/** The validation result for valid records that are appended unchanged. */
 export interface KeptRecords {
   readonly kind: 'kept'
   readonly maxTimestamp: number | bigint
-  /** −1 if no record has a timestamp. */
+  /** Index of the record with the largest timestamp; −1 if no record has a timestamp. */
   readonly indexOfMaxTimestamp: number
 }
 
@@ -40,11 +40,11 @@ export interface ValidationLimits {
   /** Maximum decompressed size of the records. */
   readonly outputBytesMax: number
   /**
-   * Maximum number of records to check one by one, which is ten times slower. Almost only invalid batches need
-   * this.
+   * Maximum number of records to check on the slow path, which takes ten times as long per record. Valid batches
+   * rarely need it.
    */
   readonly oneByOneMax: number
-  /** Whether the walk has already found all records well formed. */
+  /** Whether an earlier scan has already found all records to be well formed. */
   readonly isWalked: boolean
 }
 
@@ -81,7 +81,8 @@ export function validateRecords(
       largest = validator.result()
       if ('kind' in largest) return largest
     }
-    // Apache Kafka would try to rebuild such a batch and fail, because it skipped the keys.
+    // Apache Kafka would try to rebuild a compressed batch with out-of-order offset deltas and fail, because it
+    // skipped the record keys while reading.
     if (mode === 'skipping' && !walk.isInOrder) {
       return rejected(UNKNOWN_SERVER_ERROR, `${rules.partitionName}: ${OUT_OF_ORDER}`)
     }

@@ -24,11 +24,14 @@ import {
  */
 export const INLINE_COMPRESSED_BYTES_MAX = 65_536
 /**
- * Lower limit for inline validation while worker threads are relieving a busy event loop
- * (docs/adr/0015-busy-event-loop.md).
+ * A reduced size limit for validating compressed batches on the event loop, used while it is so busy that work is
+ * offloaded to worker threads (docs/adr/0015-busy-event-loop.md).
  */
 export const INLINE_RELIEVED_BYTES_MAX = 8_192
-/** Limit for inline validation of batches that must be recompressed, which costs about ten times as much. */
+/**
+ * Size limit for validating a batch on the event loop if it must be recompressed, which costs about ten times as
+ * much.
+ */
 const INLINE_REBUILT_BYTES_MAX = 8_192
 /** A batch that decompresses to more than this is always validated in a worker thread. */
 export const INLINE_OUTPUT_BYTES_MAX = 262_144
@@ -50,7 +53,7 @@ export interface DeferredValidation {
 
 /** Input of the validation task. Plain data, so that it can be sent to a worker thread. */
 export interface ValidationInput {
-  /** A view of the batch; `Compute` copies it for the worker thread. */
+  /** The batch's bytes, not copied here. They are copied when the task is sent to the worker thread. */
   readonly batch: Uint8Array
   readonly rules: AppendRules
   readonly nowMs: number

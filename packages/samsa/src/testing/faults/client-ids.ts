@@ -5,8 +5,8 @@ export const OWN_CLIENT_ID = 'samsa-testing'
 const nodeClientIds = /^(broker-\d+-(fetcher|to-controller)|raft-client-\d+)$/
 
 /**
- * Whether a request comes from another node. The cluster depends on these, so a fault applies only if it names that
- * client ID.
+ * Whether this is a client ID that nodes use with each other. The cluster depends on their requests, so an injected
+ * fault affects them only if it names that client ID.
  */
 export function isNodeClientId(clientId: string | null): boolean {
   return clientId !== null && nodeClientIds.test(clientId)

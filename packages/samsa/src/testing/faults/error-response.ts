@@ -5,11 +5,11 @@ type Struct = Readonly<Record<string, unknown>>
 /** Fetch errors that concern the session rather than a partition. */
 const sessionErrors = /^(FETCH_SESSION|INVALID_FETCH_SESSION)/
 
-/** Fields that identify an item. */
+/** Names of the fields that identify an item, such as a topic or partition, in requests and responses. */
 const identities =
   /^(name|key|index|partition|partitionIndex|topic|topicId|groupId|groupInstanceId|memberId|transactionalId|resourceType|resourceName)$/
 
-/** Request field names for response fields that are named differently. */
+/** Maps a response field to the request fields that hold the same value under another name. */
 const synonyms: Readonly<Record<string, readonly string[]>> = {
   partitionIndex: ['partition'],
   index: ['partition'],
@@ -34,7 +34,10 @@ export function buildErrorResponse(
   return withItems(template as Struct, request)
 }
 
-/** Repeats the template's single item once per request item, recursively. */
+/**
+ * Fills a response template by repeating its single item (such as a topic or partition) for each item in the
+ * request, recursively.
+ */
 function withItems(template: Struct, requested: unknown): Struct {
   const list = Object.entries(template).find(
     (entry): entry is [string, readonly Struct[]] => Array.isArray(entry[1]) && entry[1].length > 0,
@@ -48,7 +51,10 @@ function withItems(template: Struct, requested: unknown): Struct {
   }
 }
 
-/** A request's items: its first list of structs, otherwise its first list of plain values. */
+/**
+ * The items (such as topics) in a request or nested structure: its first list of structures or, failing that, its
+ * first list of plain values.
+ */
 function itemsOf(requested: unknown): readonly unknown[] | undefined {
   if (typeof requested !== 'object' || requested === null) return undefined
   const lists = Object.values(requested).filter((value): value is unknown[] => Array.isArray(value))
@@ -56,7 +62,7 @@ function itemsOf(requested: unknown): readonly unknown[] | undefined {
   return filled.find(([first]) => typeof first === 'object') ?? filled[0]
 }
 
-/** Copies the identifying fields of a request item to a response item. */
+/** Copies identifying fields, such as the topic name or partition index, from a request item to a response item. */
 function withIdentity(item: Struct, requested: unknown): Struct {
   if (typeof requested !== 'object' || requested === null) {
     const name = names.find((field) => field in item)

@@ -180,7 +180,7 @@ export class Faults {
     return rule
   }
 
-  /** Returns the effect of the first rule that matches the request, and counts the hit. */
+  /** Returns the effect of the first injected fault that matches the request, and increments that fault's hit count. */
   #matchRule(
     nodeId: number,
     { api: requestApi, clientId, body }: InterceptedRequest,
