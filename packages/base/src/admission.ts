@@ -14,8 +14,8 @@ export const CLOSE_CONNECTION: unique symbol = Symbol('close connection')
 export type RequestOutcome<Response> = Response | typeof NO_RESPONSE | typeof CLOSE_CONNECTION
 
 /**
- * Result of admitting a request. The two parts settle independently: `effect` lets the connection start its next
- * request, and `response` is sent in request order.
+ * The result of starting a request, in two parts that settle independently. Once `effect` settles, the connection
+ * may start its next request. `response` is sent in request order.
  */
 export interface Admission<Response> {
   /**
@@ -34,8 +34,8 @@ export interface Admission<Response> {
 }
 
 /**
- * Builds the admission of a request with no pending effect (it is parked, or changes nothing). The response may be
- * ready now or later.
+ * Builds the result of starting a request that does not hold up the connection's next request, because it is parked
+ * or changes nothing. The response may be ready now or later.
  */
 export function respondWith<Response>(
   response: Response | Completion<Response>,

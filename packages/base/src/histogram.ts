@@ -27,7 +27,7 @@ export class LogLinearHistogram implements Histogram {
   #sum: number
   #max: number
   #pastMax: number
-  /** The total count at the last rotation, and at the one before it. */
+  /** The histogram's total count when the current time window started, and when the previous one started. */
   #countAtRotation: number
   #expiredCount: number
 
@@ -54,7 +54,7 @@ export class LogLinearHistogram implements Histogram {
     return this.#sum
   }
 
-  /** The largest value in the current and previous windows. */
+  /** The largest value recorded in the histogram's current and previous time windows. */
   get max(): number {
     return Math.max(this.#max, this.#pastMax)
   }

@@ -1,6 +1,9 @@
 import type { Clock } from './doors/clock.ts'
 
-/** Maximum number of subjects tracked. When it is reached, all are forgotten and can be logged again. */
+/**
+ * Maximum number of message subjects that the log rate limiter tracks. When it is reached, all are forgotten and
+ * can be logged again.
+ */
 const SUBJECTS_MAX = 1000
 
 /**
@@ -18,7 +21,10 @@ export class LogThrottle {
     this.#loggedMs = new Map()
   }
 
-  /** Returns whether the subject may be logged now, and if so starts its next interval. */
+  /**
+   * Returns whether a message about `subject` may be logged now. If so, further messages about it are suppressed
+   * for one interval.
+   */
   take(subject = ''): boolean {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs - (this.#loggedMs.get(subject) ?? -Infinity) < this.#intervalMs) return false

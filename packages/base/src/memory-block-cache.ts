@@ -1,7 +1,7 @@
 /** Runs `callback` once after `delayMs`. Injected because the memory pool has no clock. */
 export type ScheduleAfter = (delayMs: number, callback: () => void) => void
 
-/** Unused blocks of one size, and their lowest count since the last sweep. */
+/** Unused memory blocks of one size, and their lowest count since the last periodic cleanup. */
 interface Idle {
   readonly blocks: Uint8Array[]
   fewest: number
@@ -9,8 +9,8 @@ interface Idle {
 
 /**
  * A cache of unused memory blocks, by size. A client that sends one 100 MB request usually sends another, and
- * faulting in fresh pages blocks the node much longer than filling them. Blocks not used between two sweeps are
- * freed, so that a burst does not hold memory forever.
+ * faulting in fresh pages blocks the node much longer than filling them. Blocks that stay unused between two
+ * periodic cleanups are freed, so that a burst does not hold memory forever.
  */
 export class BlockCache {
   readonly #bytesMax: number
@@ -21,7 +21,7 @@ export class BlockCache {
   #bytes: number
   #isSweepScheduled: boolean
 
-  /** Without `later`, cached blocks are never freed. */
+  /** `later` schedules the periodic cleanup. Without it, cached blocks are never freed. */
   constructor(bytesMax: number, idleMsMax: number, later: ScheduleAfter | undefined) {
     this.#bytesMax = bytesMax
     this.#idleMsMax = idleMsMax
@@ -65,7 +65,8 @@ export class BlockCache {
   #freeIdleBlocks(): void {
     this.#isSweepScheduled = false
     for (const [sizeBytes, idle] of this.#idle) {
-      // Blocks are reused last in, first out, so the first `fewest` have been unused since the last sweep.
+      // Blocks are reused last in, first out, so those below the lowest count have been unused since the last
+      // cleanup.
       idle.blocks.splice(0, idle.fewest)
       this.#bytes -= idle.fewest * sizeBytes
       idle.fewest = idle.blocks.length

@@ -52,7 +52,7 @@ export class NamedLoggers {
   }
 }
 
-/** Shared by a logger and its children, so that a change reaches all of them. */
+/** A minimum log level that a logger shares with its children, so that a change applies to all of them. */
 interface Threshold {
   level: LogLevel
 }

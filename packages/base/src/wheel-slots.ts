@@ -94,7 +94,7 @@ class TimerList {
 export class WheelSlots {
   readonly #startMs: number
   readonly #levels: readonly (readonly TimerList[])[]
-  /** Bitmap of occupied slots, with two words per level: slots 0–31 and 32–63. */
+  /** Bitmap of the timing wheel's occupied slots, with two 32-bit words per level: slots 0–31 and 32–63. */
   readonly #occupied: Uint32Array
   readonly #due: TimerList
   #tick: number

@@ -27,7 +27,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 )
 
-/** Marks both ends of a lease, so that overlapping leases would overwrite each other's marks. */
+/** Writes an ID into the first and last byte of leased memory, so that overlapping leases can be detected. */
 function mark(lease: Lease, id: number): void {
   if (lease.bytes.length === 0) return
   lease.bytes[0] = id & 0x7f
@@ -133,7 +133,7 @@ test('leased bytes are a plain array, whose slice is a copy', () => {
   expect(copy).toEqual(Uint8Array.of(1, 1, 1, 1))
 })
 
-/** Creates a pool whose pending timers all fire when the test calls `pass`. */
+/** Creates a memory pool with fake timers. The returned `pass` function fires all pending ones. */
 function timedPool() {
   let timeouts: (() => void)[] = []
   const pool = createMemoryPool({ later: (_delayMs, callback) => timeouts.push(callback) })

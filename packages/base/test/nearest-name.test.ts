@@ -7,7 +7,7 @@ test.each([
   ['partitons', 'partitions'],
   ['latest', undefined],
   ['replication', 'replication-factor'],
-  // Ambiguous: two names have this prefix.
+  // No suggestion, because two names start with this prefix.
   ['to-', undefined],
   ['re', undefined],
   ['nothing', undefined],

@@ -103,7 +103,7 @@ test('inputs of any size reach the thread unchanged, batched or alone', async ()
     compute.run(countTask, { bytes: new Uint8Array(length + 9).fill(1).subarray(9), skip: 1 })
   const lengths = [0, 1, 200_000, 200_000, 3_000_000, 7]
   const expected = lengths.map((length) => Math.max(0, length - 1))
-  // Small tasks may run inline here if the thread is slow to start.
+  // Do not check the thread ID here, because small tasks may run on the main thread while the worker is starting.
   expect((await Promise.all(lengths.map(count))).map(({ ones }) => ones)).toEqual(expected)
   for (const [index, length] of lengths.entries()) {
     const answer = await count(length)

@@ -6,7 +6,10 @@ import { expect, test, vi } from 'vitest'
 
 import { createNodeDoors } from '../src/node.ts'
 
-/** Counts as on a FUSE or network volume, whose preferred I/O size is larger than its block size. */
+/**
+ * `statfs` results like those of a FUSE or network volume, where the preferred I/O size is larger than the block
+ * size.
+ */
 const counts = { type: 0, bsize: 1_048_576, blocks: 2_560_000, bfree: 0, bavail: 1_000_000 }
 
 /** Calls `Disk.volume` with `statfs` mocked to return these counts. */

@@ -40,10 +40,16 @@ export interface LogEnvironment {
   readonly files: FileTable
   readonly shortage: FileShortage
   readonly fullDisks: FullDiskLog
-  /** Limits how many segments are opened for readers at once, to fewer files than the file table always keeps open. */
+  /**
+   * Limits how many segments are being opened for readers at once, so that opening one does not evict another's
+   * files from the open file cache.
+   */
   readonly openings: ConcurrencyLimiter
   readonly inlineReads: InlineIoBudget
-  /** Budget for zero-copy sends, whose system call also does the work of the receiving side of the connection. */
+  /**
+   * Time budget for zero-copy sends on the event loop. It is separate because sendfile also does the kernel work of
+   * the connection's receiving side.
+   */
   readonly inlineSends: InlineIoBudget
   readonly inlineWrites: InlineIoBudget
   readonly appendLoad: AppendLoad

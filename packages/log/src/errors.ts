@@ -159,7 +159,7 @@ export class PartitionDirectoryMissingError extends LogWithheldError {
   override readonly name = 'PartitionDirectoryMissingError'
   readonly code = 'LOG_FOLDER_MISSING'
 
-  /** `paths` are the partition's stray and future directories. */
+  /** Creates the error for a partition that has only stray or future directories. `paths` lists them. */
   static leftover(partition: string, paths: readonly string[]): PartitionDirectoryMissingError {
     return new PartitionDirectoryMissingError(
       `${partition} is offline: its directory is missing, but there are records of it in ` +
@@ -170,7 +170,10 @@ export class PartitionDirectoryMissingError extends LogWithheldError {
     )
   }
 
-  /** `paths` are the partition's directories in other log directories. */
+  /**
+   * Creates the error for a partition that may be in an unavailable log directory. `paths` lists its directories in
+   * the other log directories.
+   */
   static inUnavailableDirectory(
     partition: string,
     directory: string,
@@ -236,7 +239,7 @@ export class LogPathOccupiedError extends LogPostponedError {
   readonly code = 'LOG_PLACE_TAKEN'
   readonly path: string
 
-  /** `twin` is an existing name that a case-insensitive file system treats as the same. */
+  /** `twin` is an existing name that differs only in letter case, if that is the cause of the conflict. */
   constructor(path: string, twin?: string) {
     super(
       twin === undefined

@@ -6,12 +6,12 @@ import type { LogDirectory } from './types.ts'
 
 /** Limits of the log layer. The defaults are in `defaultLogLimits`. */
 export interface LogLimits {
-  /** Maximum bytes and queue entries in one write to a partition. */
+  /** Maximum bytes and number of queued appends in one write to a partition. */
   readonly appendGroupBytesMax: number
   readonly appendGroupPiecesMax: number
   /** `append` returns false once a partition's queue exceeds this size. */
   readonly partitionAppendQueueBytesMax: number
-  /** Append groups up to this size are written synchronously, unless such writes have recently been slow. */
+  /** Writes to a log of up to this size are synchronous, unless such writes have recently been slow. */
   readonly writeNowBytesMax: number
   /** Appends to all partitions are buffered until the event loop turn ends or they reach this size. */
   readonly gatheredBytesMax: number
@@ -93,12 +93,12 @@ export interface LogDependencies {
   /** The pool that read buffers come from. */
   readonly memory: MemoryPool
   readonly checksum: Checksum
-  /** Used for timestamp lookups in compressed batches. */
+  /** Decompresses batches for timestamp lookups. */
   readonly compression: Compression
   readonly logger: Logger
   readonly metrics: Metrics
   readonly limits?: Partial<LogLimits>
-  /** Called on every use, so that config changes take effect. */
+  /** Returns the settings for CRC checks. Called on every use, so that config changes take effect. */
   readonly checks?: () => CheckConfig
   /** The node's timer wheel. If absent, the logs create their own. */
   readonly wheel?: Wheel
@@ -111,7 +111,7 @@ export interface LogManagerOptions extends LogDependencies {
   readonly metadataDirectory?: string
   /** Log directories that used to have data but are now empty, with their `directory.id`. They stay offline. */
   readonly missingDirectories?: ReadonlyMap<string, Uuid>
-  /** Checked against `meta.properties`. A directory of another cluster or node is rejected. */
+  /** The cluster ID, which is checked against `meta.properties`. A directory of another cluster or node is rejected. */
   readonly clusterId: string
   readonly nodeId: number
   readonly intervals?: Partial<LogIntervals>
@@ -123,6 +123,9 @@ export interface LogManagerOptions extends LogDependencies {
   readonly movesMax?: number
   /** Called once for each log directory that fails, possibly before `openLogManager` has returned. */
   readonly onDirectoryLost?: (directory: LogDirectory, error: BrokerError) => void
-  /** Called on every use, so that config changes take effect. Defaults to Apache Kafka's settings. */
+  /**
+   * Returns the log cleaner's settings. Called on every use, so that config changes take effect. Defaults to Apache
+   * Kafka's settings.
+   */
   readonly cleaner?: () => CleanerConfig
 }

@@ -28,7 +28,7 @@ export type AppendOrigin = 'client' | 'coordinator' | 'replication' | 'raft'
 /** The data of one append: one or more consecutive batches, already validated. */
 export interface AppendEntry {
   readonly origin: AppendOrigin
-  /** Patched into every batch, unless the origin is `replication`. */
+  /** The leader epoch to write into every batch. Batches replicated from a leader keep their own. */
   readonly leaderEpoch: LeaderEpoch
   /**
    * Whole v2 batches. The log owns them from `append` until `done`: it patches base offset and leader epoch in
@@ -44,12 +44,15 @@ export interface AppendEntry {
 
 /** The result of an append. The base and last offsets are −1 if `errorCode` is not NONE. */
 export interface AppendOutcome {
-  /** NONE, KAFKA_STORAGE_ERROR (56), OUT_OF_ORDER_SEQUENCE_NUMBER (45), INVALID_PRODUCER_EPOCH (47), … */
+  /**
+   * The append's error code, such as NONE, KAFKA_STORAGE_ERROR, OUT_OF_ORDER_SEQUENCE_NUMBER or
+   * INVALID_PRODUCER_EPOCH.
+   */
   readonly errorCode: number
-  /** Offset of the entry's first record. For a duplicate, the offset of the original append. */
+  /** Offset of the append's first record. For a duplicate, the offset of the original append. */
   readonly baseOffset: Offset
   readonly lastOffset: Offset
-  /** −1 with CreateTime. For a duplicate, the stored max timestamp of the original batch. */
+  /** The log append time; −1 with CreateTime. For a duplicate, the stored max timestamp of the original batch. */
   readonly logAppendTimeMs: number
   readonly logStartOffset: Offset
   /** Whether an idempotent producer had already sent this batch. Nothing was written in that case. */
@@ -77,10 +80,10 @@ export interface ReadOptions {
  * are none or `errorCode` is set.
  */
 export interface LogRead {
-  /** NONE, OFFSET_OUT_OF_RANGE (1), CORRUPT_MESSAGE (2) or KAFKA_STORAGE_ERROR (56). */
+  /** The read's error code: NONE, OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE or KAFKA_STORAGE_ERROR. */
   readonly errorCode: number
   readonly pieces: readonly Uint8Array[]
-  /** Set instead of `pieces` if the batches were not read: their location in the file. */
+  /** The batches' location in the segment file. Set instead of `pieces` if they were not read into memory. */
   readonly span: FileSpan | undefined
   readonly sizeBytes: number
   /** Base offset of the first batch; −1 if nothing was read. */
@@ -111,7 +114,7 @@ export interface TimestampOffset {
 
 /** The result for OffsetForLeaderEpoch: the largest epoch ≤ the requested one, and its end offset. */
 export interface EpochEndOffset {
-  /** −1 if the log has no such epoch. */
+  /** The leader epoch; −1 if the log has none at or below the requested one. */
   readonly leaderEpoch: LeaderEpoch
   /** First offset of the next epoch, or the log end offset; −1 if unknown. */
   readonly endOffset: Offset
@@ -121,10 +124,10 @@ export interface EpochEndOffset {
 export interface ActiveProducer {
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** −1 if the producer has no batch in its current epoch. */
+  /** The last sequence number; −1 if the producer has no batch in its current epoch. */
   readonly lastSequence: number
   readonly lastTimestamp: number
-  /** −1 if no transaction marker was written for the producer. */
+  /** The transaction coordinator's epoch; −1 if no transaction marker was written for the producer. */
   readonly coordinatorEpoch: number
   /** First offset of the producer's open transaction; −1 if there is none. */
   readonly currentTransactionFirstOffset: Offset
@@ -148,7 +151,7 @@ export interface LogListener {
 export interface PartitionLog {
   readonly topic: string
   readonly partition: number
-  /** `topic-partition`. */
+  /** The partition's name, in the form `topic-partition`. */
   readonly name: string
   readonly topicId: Uuid
   /** Path of the partition directory. */
@@ -168,7 +171,7 @@ export interface PartitionLog {
    * with the records that superseded them.
    */
   readonly hasLostCleanedRecords: boolean
-  /** −1 if nothing was ever written. */
+  /** The latest leader epoch in the log; −1 if nothing was ever written. */
   readonly latestLeaderEpoch: LeaderEpoch
   /** Total size of the segments' `.log` files. */
   readonly sizeBytes: number
@@ -262,7 +265,7 @@ export interface OwnedPartitionLog extends PartitionLog {
 
 /** The marker left by a clean shutdown (`.kafka_cleanshutdown`, KIP-966). */
 export interface CleanShutdownMarker {
-  /** −1 if the marker has no broker epoch because an older release wrote it. */
+  /** The broker epoch at shutdown; −1 if an older release wrote the marker without one. */
   readonly brokerEpoch: number
 }
 
@@ -280,7 +283,7 @@ export interface LogDirectory {
   readonly absolutePath: string
   /** The directory ID is zero if `meta.properties` could not be read. */
   readonly meta: MetaProperties
-  /** Null after an unclean shutdown. */
+  /** The log directory's clean shutdown marker; null after an unclean shutdown. */
   readonly cleanShutdown: CleanShutdownMarker | null
   readonly isOffline: boolean
 }
@@ -288,8 +291,8 @@ export interface LogDirectory {
 /** Determines whether and where a partition's log is created if it does not exist. */
 export interface LogPlacement {
   /**
-   * False if the log should already exist. It is then not created while a log directory is offline, because an
-   * empty log must not replace it.
+   * Whether the partition is new. If not, its log is not created while a log directory is offline, because an empty
+   * log must not replace the real one.
    */
   readonly isNew: boolean
   /** Whether the partition has replicas on other brokers. */
@@ -320,7 +323,7 @@ export interface AssignedPartition {
 /** This broker's partitions and log directories according to the metadata, at the time its logs are loaded. */
 export interface PartitionAssignments {
   all(): Iterable<AssignedPartition>
-  /** Undefined if this broker has no such partition. */
+  /** Looks up an assigned partition by name. Returns undefined if this broker has no such partition. */
   byName(topic: string, partition: number): AssignedPartition | undefined
   /**
    * Whether this broker has registered the log directory. Partitions in an unregistered one are not renamed to
@@ -345,7 +348,10 @@ export interface WithheldReplica {
   readonly partition: number
   /** The missing log directory that may hold the replica, if one is known. */
   readonly directoryId: Uuid | undefined
-  /** Whether the partition has only strays or future logs, so no directory can come back as the replica. */
+  /**
+   * Whether the partition has only stray or future directories, so that no returning log directory can restore the
+   * replica.
+   */
   readonly hasOnlyLeftovers: boolean
 }
 
@@ -353,9 +359,12 @@ export interface WithheldReplica {
 export interface LogLoss {
   readonly topic: string
   readonly partition: number
-  /** The larger of the checkpointed high watermark and recovery point. */
+  /**
+   * The offset that the log is known to have reached: the larger of its checkpointed high watermark and recovery
+   * point.
+   */
   readonly expectedEndOffset: Offset
-  /** Undefined if the partition has no directory. */
+  /** The actual log end offset; undefined if the partition has no directory. */
   readonly logEndOffset: Offset | undefined
 }
 

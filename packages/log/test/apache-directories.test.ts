@@ -54,7 +54,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const expected = expectedRecords(node, name)
       if (expected === undefined || isDamaged(node, name)) continue
       const seen = await visibleRecords(logOf(manager, name))
-      // A killed broker wrote more records after the consumer had read.
+      // In samples from a killed broker, more records were written after the consumer had read the expected ones.
       const shown = node.isKilled ? seen.slice(0, expected.length) : seen
       expect([name, shown]).toEqual([name, expected])
       compared += 1
@@ -89,7 +89,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const log = logOf(manager, name)
       const seen = await readCommitted(log, log.logStartOffset, log.logEndOffset)
       const offsets = offsetsIn(ranges)
-      // A killed broker wrote more records after the consumer had read.
+      // In samples from a killed broker, more records were written after the consumer had read the expected ones.
       const shown = node.isKilled ? seen.slice(0, offsets.length) : seen
       expect([name, shown]).toEqual([name, offsets])
       const { end, last_stable: stable } = expected[name]!
@@ -226,7 +226,8 @@ test('a directory of a killed broker is recovered to the same offsets as by Apac
   >
   const recovered: Record<string, unknown> = {}
   for (const log of manager.all()) {
-    // Apache Kafka's coordinators wrote to the internal topics between recovery and the offset query.
+    // Skip the internal topics: Apache Kafka's coordinators wrote to them before the expected offsets were
+    // recorded.
     if (expected[log.name] === undefined || log.topic.startsWith('__')) continue
     recovered[log.name] = { end: log.logEndOffset, log_start: log.logStartOffset }
   }

@@ -9,7 +9,7 @@ import { tools, LogFixture } from './support/log-fixture.ts'
 
 const LOG = '00000000000000000000.log'
 
-/** All writes use the thread pool, so that appends form groups. */
+/** Makes all writes asynchronous, so that appends queue up and are written together. */
 const pooled = { limits: { writeNowBytesMax: 0 } }
 
 /** Appends without waiting in between, and resolves with the outcomes in completion order. */

@@ -1,4 +1,4 @@
-/** After a crash, a gap between segments counts as lost records. The gaps that compaction leaves must not. */
+/** Tests that crash recovery treats an offset gap between segments as lost records, unless compaction left the gap. */
 import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { defaultCleanerConfig, type LogConfig, type LogManager } from '@samsa/log'

@@ -136,7 +136,7 @@ test('a future log is promoted only if the metadata names its directory and no d
   expect(
     await endWith(others, assignmentsOf({ directoryId: target, dropped: [source] })),
   ).toBeUndefined()
-  // The source directory was declared lost, and the future log has the only copy.
+  // The source log directory was declared lost, so the future log has the only copy of the records.
   expect(await endWith(others, assignmentsOf({ directoryId: source }))).toBeUndefined()
   expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-future'])
   rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })
@@ -301,7 +301,8 @@ test('a copy appends nothing after a batch that it rejected', async () => {
   for (const each of [log, copy]) (each as Log).setConfig(large)
   await copier.step()
   await append(copy, batchOf())
-  // The first batch overlaps the end of the copy, and each batch is written separately.
+  // The first batch overlaps the end of the future log and is rejected. The batches are large, so each is written
+  // separately.
   for (const count of [2, 1]) await append(log, batchOf({ count, valueBytes: 40_000 }))
   await expect(copier.step()).rejects.toThrow('writing failed with error code')
   expect(copy.logEndOffset).toBe(1)

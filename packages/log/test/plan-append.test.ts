@@ -135,7 +135,7 @@ test('a non-transactional write during an open transaction returns INVALID_TXN_S
   learn(state, sequenced(0, 1, { isTransactional: true }))
   const codeOf = (bytes: Uint8Array): number => planOf(state, [bytes]).outcomes[0]!.errorCode
   expect(codeOf(sequenced(1))).toBe(ErrorCode.INVALID_TXN_STATE)
-  // The sequence number is checked first.
+  // The sequence number is checked before the transaction state.
   expect(codeOf(sequenced(5))).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
   const inside = planOf(state, [sequenced(1, 1, { isTransactional: true })])
   expect(inside.outcomes[0]!.errorCode).toBe(ErrorCode.NONE)

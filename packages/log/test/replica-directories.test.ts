@@ -56,7 +56,10 @@ async function strayed(directories: Directories): Promise<string> {
   )
 }
 
-/** Leaves ten records in `a`, and a different one in `b` that was written while the directory in `a` was missing. */
+/**
+ * Creates two diverging copies of a partition: ten records in log directory `a`, and one other record in `b`,
+ * written while the first copy was missing.
+ */
 async function diverged(directories: Directories): Promise<void> {
   const [place, away] = [directories.paths[0]!, directories.fixture.directory].map((path) =>
     join(path, 't-0'),
@@ -311,7 +314,7 @@ test('a crash in the middle of a truncation is not reported as a loss', async ()
   await using directories = await Directories.make()
   await written(directories, 5)
   const manager = await directories.open({}, {}, known)
-  // The sync comes right after the segment is truncated.
+  // Simulate the crash by failing the fsync that directly follows the segment's truncation.
   directories.failing.fail(['datasync'], /t-0\/0+\.log$/)
   await expect(manager.get('t', 0)!.truncateTo(offset(2))).rejects.toThrow(/truncation failed/)
   await manager.abandon()

@@ -195,7 +195,7 @@ test('retention of a log with zero retention ends even while producers keep writ
   const log = (await directories.make(manager)) as Log
   log.setConfig({ ...log.config, retentionBytes: 0 })
   await append(log, batchOf())
-  // After each roll, another batch is already waiting.
+  // Simulate a busy producer by appending a batch right after each roll.
   const roll = log.roll.bind(log)
   let rolls = 0
   log.roll = async () => {

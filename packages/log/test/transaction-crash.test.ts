@@ -9,12 +9,12 @@ import { TOPIC_ID, tools } from './support/log-fixture.ts'
 
 const DIRECTORY = '/data'
 const STEPS = 40
-/** Number of scripts. Each has one crash, and another during or after the following start. */
+/** Number of random test runs. Each has one crash, and another during or after the restart. */
 const SEEDS = 60
 
 const config = { ...defaultLogConfig, segmentBytes: 700, indexIntervalBytes: 200 }
 
-/** A partition on a simulated disk, with a script that writes transactions to it. */
+/** A partition on a simulated disk, and a workload that writes random transactions to it. */
 class CrashedWriter {
   readonly #simulation: Simulation
   readonly #host: SimHost
@@ -32,7 +32,10 @@ class CrashedWriter {
     this.#recoveryPoint = 0
   }
 
-  /** Runs the script for at most `eventsMax` events and returns how many it took. */
+  /**
+   * Writes random transactions for at most `eventsMax` simulation events, and returns the number of events that
+   * ran.
+   */
   async run(eventsMax: number): Promise<number> {
     this.#write().catch((error: unknown) => this.#simulation.fail(error))
     const end = await this.#simulation.run({ until: () => this.#isFinished, eventsMax })

@@ -44,7 +44,7 @@ test('while two write-backs are in flight, further appends accumulate into one',
   asked[0]!.done()
   grow(MIB)
   expect(asked.slice(2)).toMatchObject([{ position: 8 * MIB, sizeBytes: 9 * MIB }])
-  // Truncated bytes are not written back.
+  // Bytes that were truncated away must not be submitted for kernel write-back.
   asked[1]!.done()
   segment.sizeBytes = 10 * MIB
   grow(MIB)

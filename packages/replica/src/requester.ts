@@ -29,7 +29,7 @@ export interface Requester {
   /** API version of the request. */
   readonly version: number
   readonly peer: Peer
-  /** Undefined if no quota applies. */
+  /** The client's fetch quota; undefined if none applies. */
   readonly quota: FetchQuota | undefined
   /** An opaque value that stays the same for as long as the client's permissions do. */
   readonly rights: unknown

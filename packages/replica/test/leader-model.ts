@@ -28,8 +28,8 @@ interface Asked {
 export class LeaderModel {
   highWatermark = 0
   /**
-   * The offset that intervening leaders have committed. Node 1 has those records without knowing that they are
-   * committed.
+   * The offset committed while other nodes led the partition. Node 1 has those records without knowing that they
+   * are committed.
    */
   #committedByOthers = 0
   readonly #minInSync: number
@@ -52,7 +52,7 @@ export class LeaderModel {
       nodeId: SELF,
       clock: { monotonicMs: () => this.#nowMs },
       replicaLagMsMax: LAG_MS,
-      // The model reads proposals from the role instead.
+      // Do not send ISR changes: the test model reads them from the leader's state instead.
       alterPartitionSender: { propose: () => {} } as never,
       inSyncCounts: { shrinks: 0, expands: 0, failures: 0 },
       brokers: () => this.#brokers,
@@ -70,7 +70,7 @@ export class LeaderModel {
     return this.#image.isr
   }
 
-  /** The offset that any leader has committed. */
+  /** The highest offset that any leader has committed. */
   get committed(): number {
     return Math.max(this.highWatermark, this.#committedByOthers)
   }
@@ -95,7 +95,7 @@ export class LeaderModel {
     this.#advance()
   }
 
-  /** A leader that has not learned of the current epoch rejects a follower that is in it. */
+  /** Simulates a follower's fetch. It is rejected if the leader has not learned of the current leader epoch yet. */
   #fetch(id: number, gets: number): void {
     if (this.role.epoch !== this.#image.leaderEpoch) return
     const [at, logEndOffset] = [offset(this.endOf(id)), offset(this.endOf(1))]
@@ -149,13 +149,13 @@ export class LeaderModel {
     }
   }
 
-  /** The controller removes a dead broker from the ISR. */
+  /** Simulates the controller removing a dead broker from the ISR. */
   #fence(id: number): void {
     const isr = this.#image.isr.filter((other) => other !== id)
     if (isr.length < this.#image.isr.length) this.#change({ isr }, 0)
   }
 
-  /** Another ISR member leads for a while, and the other logs are truncated to match its log. */
+  /** Simulates another ISR member leading for a while. The other logs are truncated to match its log. */
   #usurp(id: number): void {
     if (!this.#image.isr.includes(nodeId(id))) return
     for (const other of REPLICAS) {

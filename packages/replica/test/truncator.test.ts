@@ -17,7 +17,7 @@ class Follower {
     logEndOffset: 20,
     truncateTo: (at: number) => Promise.resolve(void (this.log.logEndOffset = at)),
   }
-  /** The log end offset at each copy. */
+  /** The log end offset at each time that truncated records were saved. */
   readonly copies: number[] = []
   readonly truncator = new Truncator({
     logger: { log: (level: string) => void this.levels.push(level) } as unknown as Logger,

@@ -4,8 +4,8 @@ export interface Timer {
 }
 
 /**
- * The clock door, with two clocks: `wallMs` is for record timestamps and may jump; `monotonicMs` is for measuring
- * intervals and never goes back.
+ * A node's access to time, with two clocks: `wallMs` is for record timestamps and may jump; `monotonicMs` is for
+ * measuring intervals and never goes back.
  */
 export interface Clock {
   /** Milliseconds since the Unix epoch, integer. */

@@ -34,9 +34,9 @@ export type TransferDone = (error: DiskError | null, bytes: number) => void
 export type DiskDone = (error: DiskError | null) => void
 
 /**
- * The disk door. The data path uses the callback-based calls (no promise, callback bound once per file) or the
- * synchronous ones; all other calls return promises. Paths are absolute or relative to the working directory, with
- * `/` as separator. Every failure is a `DiskError`.
+ * A node's access to the file system. The data path uses the callback-based calls (no promise, callback bound once
+ * per file) or the synchronous ones; all other calls return promises. Paths are absolute or relative to the working
+ * directory, with `/` as separator. Every failure is a `DiskError`.
  *
  * Durability: data is durable after `datasync`; a create, rename or unlink is durable after `syncDirectory` of the
  * parent.

@@ -4,7 +4,7 @@ import type { Disk } from './disk.ts'
 import type { Net } from './net.ts'
 import type { Random } from './random.ts'
 
-/** All I/O interfaces of a node. They are injected, and node code must not bypass them. */
+/** All I/O interfaces of a node, known as its doors. They are injected, and node code must not bypass them. */
 export interface Doors {
   readonly clock: Clock
   readonly random: Random

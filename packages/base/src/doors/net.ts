@@ -122,7 +122,7 @@ export interface TlsServing {
 }
 
 export interface Net {
-  /** Rejects with `NetError` (`NET_ADDRESS_IN_USE`, …). */
+  /** Starts listening for connections. Rejects with a `NetError` such as `NET_ADDRESS_IN_USE`. */
   listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<Listener>
   /**
    * Starts connecting and returns immediately. `onConnect` or `onClose` reports the result; with `tls`, after the

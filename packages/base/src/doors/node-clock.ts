@@ -54,7 +54,7 @@ function onTimeout(timer: NodeTimer): void {
 export class NodeClock implements Clock {
   readonly #holdsProcess: boolean
 
-  /** `holdsProcess`: whether pending timers keep the process alive. */
+  /** `holdsProcess` determines whether pending timers keep the process alive. */
   constructor({ holdsProcess = true }: { readonly holdsProcess?: boolean } = {}) {
     this.#holdsProcess = holdsProcess
   }
@@ -77,9 +77,9 @@ export class NodeClock implements Clock {
   }
 
   /**
-   * The event loop runs timers, then polls sockets, then runs immediates. From a timer, one immediate follows a
-   * full poll. From a socket's data handler, it follows only the rest of the current poll. Two nested immediates
-   * wait for a full poll in both cases.
+   * Uses two nested immediates, because one is not always enough. The event loop runs timers, then polls sockets,
+   * then runs immediates, so an immediate set from a socket's data handler follows only the rest of the current
+   * poll.
    */
   afterIo(callback: () => void): void {
     setImmediate(() => setImmediate(callback))

@@ -38,7 +38,7 @@ export interface ThrownByTask {
 export interface ComputeJob {
   readonly task: ComputeTask<never, unknown>
   readonly input: unknown
-  /** Number of input bytes that `intoSlab` copies into the shared slab. */
+  /** Number of input bytes that must be copied into the memory shared with the worker thread. */
   readonly slabBytes: number
   resolve(output: unknown): void
   reject(error: Error): void
@@ -72,8 +72,8 @@ export function intoSlab(input: unknown, slab: SharedArrayBuffer, at: number): u
 }
 
 /**
- * Returns the elements of an array or the field values of a plain object. Message size limits count only this
- * level.
+ * Returns the elements of an array or the field values of a plain object. Only these direct parts count toward the
+ * size of a worker thread message.
  */
 export function partsOf(value: unknown): readonly unknown[] {
   if (typeof value !== 'object' || value === null) return []

@@ -40,7 +40,7 @@ export interface ComputeThreadExit {
   readonly failedToStart: boolean
   /** The job that the thread started last and did not reply to, which is presumed to have killed it. */
   readonly running: ComputeJob | undefined
-  /** Jobs that were sent and got no reply, excluding `running`. */
+  /** Jobs that were sent to the worker thread and got no reply, except the one that it was running. */
   readonly unfinished: readonly ComputeJob[]
 }
 

@@ -27,7 +27,7 @@ export interface NodeComputeOptions {
   readonly queuedTasksMax?: number
   /** The threads are stopped after all have been idle for this long. Default 30,000. */
   readonly idleMsMax?: number
-  /** Called for each worker thread that exits unexpectedly. */
+  /** Callback for each worker thread that exits unexpectedly. */
   readonly onThreadDeath?: (error: Error) => void
 }
 
@@ -107,7 +107,8 @@ export class NodeCompute implements Compute {
     if (this.#options.hasFreeCores !== true || this.#isInline || this.#isClosed) return false
     if (!this.#load.isBusy()) return false
     if (this.#threads.size === 0) this.#startThread()
-    // Inline is faster than a task that could be rejected by a full queue, or would wait for a thread to start.
+    // Offload only if the queue has plenty of room and a worker thread is ready. Otherwise running the task on the
+    // main thread is faster.
     if (this.#queue.length > this.#queuedTasksMax / 2) return false
     for (const thread of this.#threads) if (thread.isUp) return true
     return false
@@ -178,7 +179,10 @@ export class NodeCompute implements Compute {
     return bytesBefore + first.slabBytes <= INLINE_BYTES_MAX
   }
 
-  /** Takes at most half of the queue, so that another thread or the event loop can start on the rest. */
+  /**
+   * Takes the next group of tasks for a worker thread. It is at most half of the queue, so that another thread or
+   * the event loop can start on the rest.
+   */
   #takeGroup(): readonly ComputeJob[] {
     const queue = this.#queue
     const countMax = Math.min(Math.ceil(queue.length / 2), GROUP_TASKS_MAX)
@@ -232,8 +236,8 @@ export class NodeCompute implements Compute {
       this.#startFailures++
       for (const job of unfinished) runInline(job)
     } else {
-      // If no task was running, the messages themselves killed the thread, and resending them would kill the next
-      // one.
+      // If no task was running, receiving the tasks killed the worker thread. Fail them all, because resending them
+      // would kill the next one.
       const lost = running === undefined ? unfinished : [running]
       for (const job of lost) {
         const message = `task ${job.task.name}: its worker thread died (${why})`

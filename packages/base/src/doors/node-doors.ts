@@ -18,8 +18,8 @@ export interface NodeDoors extends Doors {
 }
 
 /**
- * Creates the real doors for one node; nodes in the same process do not share them. After the node has closed its
- * listeners, connections, files and timers, call `compute.close()` to stop the worker threads.
+ * Creates the real I/O interfaces for one node; nodes in the same process do not share them. After the node has
+ * closed its listeners, connections, files and timers, call `compute.close()` to stop the worker threads.
  */
 export function createNodeDoors(options: NodeDoorsOptions = {}): NodeDoors {
   return {

@@ -1,7 +1,7 @@
 type Callback<Value = void> = (error: NodeJS.ErrnoException | null, value: Value) => void
 export type ErrorCallback = (error: NodeJS.ErrnoException | null) => void
 
-/** The calls of `node:fs` that use or affect open files. The disk door relies on their POSIX behaviour. */
+/** The `node:fs` calls that use or affect open files. The `Disk` implementation relies on their POSIX behaviour. */
 export interface FileSystem {
   open(path: string, flags: number, mode: number, done: Callback<number>): void
   close(file: number, done: ErrorCallback): void

@@ -30,7 +30,7 @@ const checkedLookup: LookupFunction = (host, options, done) => {
   })
 }
 
-/** The real `FetchHttps`. */
+/** The production implementation of `FetchHttps`, which sends one HTTPS request. */
 export async function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> {
   const { body, headers, responseBytesMax, timeMsMax, tls } = request
   const url = new URL(request.url)

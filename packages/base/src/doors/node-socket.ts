@@ -83,7 +83,7 @@ export class NodeSocket implements Socket {
   #finished: FinishedWrite[]
   readonly #reportFinished: () => void
 
-  /** `hasReadHook`: data arrives through `onRead` instead of the stream's `data` event. */
+  /** With `hasReadHook`, data arrives through `onRead` instead of the stream's `data` event. */
   constructor(
     socket: net.Socket,
     hasReadHook: boolean,
@@ -185,7 +185,10 @@ export class NodeSocket implements Socket {
     this.#socket.destroy()
   }
 
-  /** Called by the read hook. The bytes are in the shared read buffer and are overwritten by the next read. */
+  /**
+   * Passes received bytes to the data handler. They are in the shared read buffer, so the next read overwrites
+   * them.
+   */
   onRead(bytes: Uint8Array): void {
     if (this.#isDestroyed) return
     this.#handlers?.onData(bytes)

@@ -33,7 +33,8 @@ export class NodeStallMonitor {
   read(): Stalls {
     const { count, max } = this.#delays
     if (count === 0) return { stallCount: 0, longestMs: 0 }
-    // The histogram can be queried only by rank. Each new stall occupies one more of the highest ranks.
+    // The delay histogram can be queried only by rank, so count the new stalls by walking down from the longest
+    // delay not yet counted.
     while (this.#stallCount < count && this.#delayNs(count - this.#stallCount) > this.#limitNs) {
       this.#stallCount++
     }

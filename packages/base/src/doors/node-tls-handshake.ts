@@ -73,7 +73,8 @@ export class NodeTlsHandshake implements TlsHandshake {
     try {
       writeSync(tlsHandleOf(this.#socket).fd, alert)
     } catch {
-      // The client has disconnected, or sockets have no descriptors (Windows). Close without the alert.
+      // The TLS alert cannot be sent: the client has disconnected, or sockets have no file descriptors (Windows).
+      // Close without it.
     }
     this.#fail({ kind: 'failed', reason: tlsReason(error) })
   }

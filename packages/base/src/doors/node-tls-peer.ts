@@ -30,7 +30,7 @@ export function checkClient(socket: TLSSocket, { peerRules }: TlsSettings): Chec
  */
 export function applyServerRules(socket: TLSSocket, { peerRules }: TlsSettings): void {
   if (peerRules === undefined) return
-  // Node replaces the handle for each address that it tries.
+  // Wait until the socket is connected, because Node replaces its handle for each address that it tries.
   if (socket.connecting)
     socket.prependOnceListener('connect', () => ignoreStaleVerifyErrors(socket))
   else if (!socket.destroyed) ignoreStaleVerifyErrors(socket)

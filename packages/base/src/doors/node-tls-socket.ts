@@ -44,12 +44,15 @@ export class NodeTlsSocket implements Socket {
   #writtenBytes: number
   #isPaused: boolean
   #isEnding: boolean
-  /** A pending `onEnd` or `onClose` is delivered after the records received during a pause. */
+  /**
+   * Whether a call to `onEnd` or `onClose` is pending. It is made after the data received while the socket was
+   * paused has been delivered.
+   */
   #isEndDue: boolean
   #isCloseDue: boolean
   #failure: NetError | null
 
-  /** An accepted `socket` has finished its handshake; an outgoing one has not. */
+  /** Wraps a TLS socket. An accepted one has finished its handshake; an outgoing one has not. */
   constructor(socket: TLSSocket, buffers: TlsBuffers, remote: Address, isOutgoing: boolean) {
     this.remote = remote
     this.local = addressOf(socket.localAddress, socket.localPort)

@@ -24,9 +24,9 @@ export class OpenFile {
   /** Number of readers that keep the file open after `remove`. */
   holdCount: number
   isClosing: boolean
-  /** Set by `remove`, and called when the last operation in flight ends. */
+  /** Callback that lets a pending close of the file continue once its last operation in flight has ended. */
   onIdle: (() => void) | undefined
-  /** Closes the file; called when the last hold is released after `remove`. */
+  /** Callback that finishes a pending close of the file once the last reader has released it. */
   onUnheld: (() => void) | undefined
 
   constructor(file: FileDescriptor, path: string, domain: SyncDomain) {

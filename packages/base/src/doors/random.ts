@@ -1,8 +1,8 @@
 import type { Uuid } from '../ids.ts'
 
 /**
- * The randomness door. The real implementation is cryptographically strong; the simulated one is deterministic for
- * a seed.
+ * A node's source of randomness. The real implementation is cryptographically strong; the simulated one is
+ * deterministic for a seed.
  */
 export interface Random {
   /** Returns `count` random bytes. */

@@ -10,7 +10,7 @@ export class SliceQueue {
   readonly #scratch: Uint8Array
   readonly #pieces: Uint8Array[]
 
-  /** Slices are joined in `scratch`, and are at most its size. Queues may share it. */
+  /** Small buffers are joined in `scratch`, whose size is also the maximum slice size. Several queues may share it. */
   constructor(scratch: Uint8Array) {
     this.#scratch = scratch
     this.#pieces = []

@@ -7,7 +7,10 @@ export interface FileSyncs<File> {
   readonly directory: DirectorySyncs<File>
   /** Callers of the running sync; `undefined` when none runs. */
   running: DiskDone[] | undefined
-  /** Callers of the next sync, which starts when the running one ends and the directory's limit allows. */
+  /**
+   * Callbacks waiting for the file's next fsync. It starts once the running fsync has ended and the directory's
+   * concurrency limit allows it.
+   */
   waiting: DiskDone[] | undefined
   waitingClass: SyncClass
   isQueued: boolean
@@ -54,7 +57,7 @@ const RUNNING_FLUSHES_MAX = 1
 export class SyncScheduler<File> {
   readonly #issue: (file: File, done: DiskDone) => void
 
-  /** `issue` starts the sync and must call `done` asynchronously. */
+  /** `issue` is the function that starts a file's fsync. It must call its callback asynchronously. */
   constructor(issue: (file: File, done: DiskDone) => void) {
     this.#issue = issue
   }

@@ -14,13 +14,13 @@ export const uncloneableTask: ComputeTask<null, unknown> = {
   run: () => () => {},
 }
 
-/** Returns the ID of its thread. Not registered in the worker. */
+/** A compute task that returns the ID of the thread that runs it. It is not registered in the worker thread. */
 export const threadTask: ComputeTask<null, number> = {
   name: 'test/thread',
   run: () => threadId,
 }
 
-/** Returns its input bytes, which tasks must not do. */
+/** A compute task that returns its input bytes, which real tasks must not do. */
 export const echoTask: ComputeTask<Uint8Array, Uint8Array> = {
   name: 'test/echo',
   run: (bytes) => bytes,

@@ -8,7 +8,7 @@ interface Range {
 
 /** Byte ranges of a segment that were CRC-checked since it was opened. An evicted range is simply checked again. */
 export class CheckedRanges {
-  /** The ranges never overlap or touch. */
+  /** The checked byte ranges. They never overlap or touch. */
   #ranges: Range[]
 
   constructor() {
@@ -22,7 +22,7 @@ export class CheckedRanges {
     return false
   }
 
-  /** Adds a checked range. If the list is full, the smallest range is evicted. */
+  /** Records that a byte range has passed its CRC check. If too many ranges are stored, the smallest is forgotten. */
   add(from: number, to: number): void {
     const merged = { from, to }
     const others: Range[] = []

@@ -29,7 +29,7 @@ export class CorruptBatches {
     this.#batches = this.#batches.filter((batch) => batch.path !== path)
   }
 
-  /** Returns false if the batch is already known or the list is full. */
+  /** Records a corrupt batch. Returns false if it is already known or the list is full. */
   add(batch: CorruptBatch): boolean {
     const isKnown = this.#batches.some(
       ({ path, position }) => path === batch.path && position === batch.position,

@@ -38,7 +38,7 @@ export async function checkSegment(
     const isTorn = !isCorrupt && validBytes === 0 && position + nextBytes > segment.sizeBytes
     if (isCorrupt || isTorn) {
       core.noteCorrupt(segment, position, next)
-      // The start of the next batch is unknown, so the check ends here.
+      // If the start of the next batch is unknown, the rest of the segment cannot be checked.
       if (nextBytes === 0 || isTorn) return
       position += nextBytes
     }

@@ -9,14 +9,14 @@ import {
   parseCheckpoint,
 } from './checkpoint-text.ts'
 
-/** Enough for about 300,000 leader epochs. */
+/** Size limit for the leader epoch checkpoint, enough for about 300,000 epochs. */
 const EPOCH_FILE_BYTES_MAX = 8_388_608
 
 export function formatLeaderEpochs(entries: readonly EpochEntry[]): Uint8Array {
   return formatCheckpoint(entries.map((entry) => `${entry.epoch} ${entry.startOffset}`))
 }
 
-/** Throws `LogFileFormatError`. */
+/** Parses a `leader-epoch-checkpoint` file. Throws `LogFileFormatError`. */
 export function parseLeaderEpochs(text: string, path: string): readonly EpochEntry[] {
   return parseCheckpoint(text, path).map((line) => {
     const [epoch, startOffset] = checkpointFields(line, 2, path)

@@ -14,7 +14,10 @@ export interface OffsetCheckpointEntry {
   readonly offset: Offset
 }
 
-/** Enough for 100,000 partitions with the longest possible names and offsets. */
+/**
+ * Size limit for an offset checkpoint file, enough for 100,000 partitions with the longest possible names and
+ * offsets.
+ */
 const CHECKPOINT_BYTES_MAX = 33_554_432
 
 /** Offsets by `topic-partition`. */
@@ -26,7 +29,7 @@ export function formatOffsetCheckpoint(entries: Iterable<OffsetCheckpointEntry>)
   return formatCheckpoint(lines)
 }
 
-/** Throws `LogFileFormatError`. */
+/** Parses an offset checkpoint file. Throws `LogFileFormatError`. */
 export function parseOffsetCheckpoint(text: string, path: string): OffsetsByPartition {
   const offsets = new Map<string, Offset>()
   for (const line of parseCheckpoint(text, path)) {

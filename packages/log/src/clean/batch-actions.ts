@@ -32,7 +32,7 @@ export interface BatchRetentionRules {
   /** Active producers. Each one's last batch is kept, even if empty, because it holds the last sequence number. */
   readonly producers: ReadonlyMap<ProducerId, ProducerEntry>
   readonly transactions: CleanedTransactions
-  /** Called for each aborted transaction that stays in the log. */
+  /** Callback for each aborted transaction that stays in the log. */
   readonly onAborted: (transaction: AbortedTransaction) => void
 }
 

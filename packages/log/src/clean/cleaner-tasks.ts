@@ -38,7 +38,7 @@ export interface CollectKeysResult {
 export interface FilterInput extends BatchesInput {
   /** Buffer for the retained batches. It is separate from `chunk` because a task may be retried. */
   readonly output: SharedArrayBuffer
-  /** Last offset that the first pass added to the offset map. */
+  /** Last offset that the cleaner's first pass added to the offset map. */
   readonly latestOffset: number
   readonly nowMs: number
   readonly deleteHorizonMs: number
@@ -55,8 +55,8 @@ export interface FilterBatchesResult {
 }
 
 /**
- * The CPU-heavy parts of cleaning, run through the `Compute` door. The tasks are pure except for writes to the
- * offset map.
+ * The CPU-heavy parts of log cleaning, as tasks that can run in a worker thread. They are pure except for writes to
+ * the offset map.
  */
 export interface CleanerTasks {
   /** Adds keys to the offset map. Only one such task may run per map at a time. */

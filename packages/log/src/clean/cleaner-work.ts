@@ -16,13 +16,13 @@ import { beginOffsetMap, offsetMapBytes } from './offset-map.ts'
 import { CleaningStopped, type CleanerStopSignal } from './stop-signal.ts'
 import { UncleanableLogs } from './uncleanable-logs.ts'
 
-/** What the log cleaner needs from the owner of the logs. */
+/** The callbacks that the log cleaner needs from the log manager. */
 export interface CleanerHost {
   readonly directories: readonly string[]
   logs(): Iterable<Log>
   /** Whether the log is being copied to another log directory. It must not be cleaned until the copy is done. */
   isMoving(log: Log): boolean
-  /** Returns undefined while the high watermark is unknown. The log is not cleaned then. */
+  /** Returns the log's high watermark, or undefined while it is unknown, in which case the log is not cleaned. */
   highWatermark(log: Log): Offset | undefined
 }
 
@@ -187,7 +187,7 @@ export class CleanerWork {
     const { logger } = this.#environment
     const fields = { partition: log.name, error }
     if (error instanceof CleaningStopped || log.isOffline) return
-    // `FileShortage` has already logged that file descriptors ran out.
+    // The shortage of file descriptors has already been logged.
     if (isTooManyOpenFiles(error) || error instanceof LogTooManyFilesError) return
     if (isTransientCleaningError(error)) {
       logger.log('warn', 'log cleaning failed and will be retried', fields)

@@ -1,17 +1,17 @@
 /** Statistics of one cleaning, counted the same way as in Apache Kafka. */
 export interface CleaningStats {
-  /** Bytes read in the second pass. All rates are based on this. */
+  /** Bytes read in the cleaner's second pass, which rewrites the segments. All reported rates are based on this. */
   bytesRead: number
   bytesWritten: number
   recordsRead: number
   recordsKept: number
   /** Records that were dropped because they have no key. */
   keylessRecords: number
-  /** Bytes read in the first pass, which builds the offset map. */
+  /** Bytes read in the cleaner's first pass, which builds the offset map. */
   bytesIndexed: number
-  /** Duration of the first pass. */
+  /** Duration of the cleaner's first pass, which builds the offset map. */
   indexMs: number
-  /** Duration of both passes. */
+  /** Total duration of the cleaning. */
   totalMs: number
   /** Fraction of the offset map that was used. */
   mapUtilization: number

@@ -106,7 +106,8 @@ export class LogCleaning {
       const latestOffset = await this.#collectFrom(segment, transactions)
       if (latestOffset !== undefined) return latestOffset
     }
-    // The map covers the whole range, even if the last batches of the last segment were already removed.
+    // All keys fit, so the offset map covers the whole dirty range, even if compaction already removed its last
+    // batches.
     return offset(endOffset - 1)
   }
 
@@ -133,7 +134,7 @@ export class LogCleaning {
     return isDone ? undefined : offset(latestOffset)
   }
 
-  /** Runs a task on each chunk of a segment. Returns false if `take` ended the pass early. */
+  /** Runs a cleaner task on each chunk of a segment. Returns false if the output handler stopped before the end. */
   async #processChunks<Output>(
     segment: Segment,
     position: number,
@@ -221,7 +222,7 @@ export class LogCleaning {
     transactions.add(await this.#log.abortedTransactions(segment.baseOffset, nextOffset))
     const { transactionIndex } = output.segment
     const rules: BatchRetentionRules = {
-      // After a damaged segment, no delete horizon is treated as expired.
+      // Once the cleaner has skipped a corrupt segment, no later tombstone or transaction marker counts as expired.
       nowMs: transactions.hasSkipped ? Number.NEGATIVE_INFINITY : this.#nowMs,
       endOffset,
       producers,
@@ -235,7 +236,8 @@ export class LogCleaning {
     await this.#processChunks(segment, 0, {
       prepare: (chunk) => {
         this.stats.bytesRead += chunk.bytes.length
-        // Run the task even if all batches are to be dropped, because that decision may rest on a corrupt header.
+        // Run the filter task even if all batches are to be dropped: that decision may rest on a corrupt header,
+        // which the task would detect.
         decideBatches(chunk, rules)
         const { nowMs } = rules
         const input = { map, ...batchesIn(chunk), latestOffset, nowMs, deleteHorizonMs }
@@ -252,8 +254,8 @@ export class LogCleaning {
   }
 
   /**
-   * Alternates between the two output buffers. The returned one is free: a task starts only after the previous
-   * output was handed to the segment, which by then has finished writing this buffer.
+   * Returns the output buffer for the next cleaner task, alternating between two. The buffer is free: the previous
+   * task's output has already been passed to the segment, which first finishes writing this buffer.
    */
   #nextOutput(): SharedArrayBuffer {
     const [next, last] = this.#outputs
@@ -272,9 +274,12 @@ export class LogCleaning {
 
 /** The steps that a cleaner pass runs for each chunk of a segment. */
 interface PassSteps<Output> {
-  /** Called while the previous chunk's task is running. Returns a function that starts this chunk's task. */
+  /**
+   * Prepares a chunk of a segment while the cleaner task for the previous chunk is still running. Returns a
+   * function that starts this chunk's task.
+   */
   prepare(chunk: Chunk): () => Promise<Output>
-  /** Receives the task outputs in order. Resolves to false to end the pass. */
+  /** Receives each chunk's task output, in order. Resolves to false to skip the remaining chunks. */
   take(output: Output): Promise<boolean>
 }
 

@@ -16,7 +16,10 @@ export class OffsetMapBuffers {
     this.#memories = new Map()
   }
 
-  /** Returns a zeroed buffer of at least `bytes`. It is valid until the same cleaner calls `take` again. */
+  /**
+   * Returns a zeroed offset map buffer of at least `bytes`. It is valid until the next call with the same cleaner
+   * number.
+   */
   async take(cleaner: number, bytes: number): Promise<SharedArrayBuffer> {
     const last = this.#memories.get(cleaner)
     if (last !== undefined && last.byteLength >= bytes) {

@@ -17,7 +17,7 @@ const ENTRY_BYTES = 16
 const WORD = 4_294_967_296
 const TAKEN = 0x8000_0000 | 0
 const HASH_BITS = 0x00ff_ffff
-/** Limits the slots to what a single Int32Array can hold. */
+/** Maximum number of hash table slots that fit in a single Int32Array. */
 const ARRAY_SLOTS_MAX = 0x0fff_ffff
 const FIRST_SLOTS_MIN = 512
 const LOAD_FACTOR_MIN = 0.01
@@ -31,9 +31,9 @@ export const OFFSET_RANGE_MAX: number = 2 ** 39
 export interface OffsetMapSize {
   /** This map's share of `log.cleaner.dedupe.buffer.size`. */
   readonly bytesMax: number
-  /** `log.cleaner.io.buffer.load.factor`: how full the map may get. */
+  /** `log.cleaner.io.buffer.load.factor`: how full the cleaner's offset map may get. */
   readonly loadFactor: number
-  /** Upper bound on the number of records. The map is not sized larger than they need. */
+  /** Upper bound on the number of records to clean, which limits how large the offset map is made. */
   readonly recordsMax: number
 }
 
@@ -59,7 +59,7 @@ export class OffsetMap {
   readonly #countMax: number
   readonly #baseOffset: number
   readonly #hash: KeyHash
-  /** Hashes computed by `hash`, in the form in which entries store them. */
+  /** Key hashes that were computed ahead of their lookups, in the format that the map's entries use. */
   readonly #hashes: Int32Array
   #slots: number
 
@@ -75,17 +75,17 @@ export class OffsetMap {
     this.#slots = words[SLOTS]!
   }
 
-  /** Number of keys in the map. */
+  /** Number of keys in the offset map. */
   get count(): number {
     return this.#words[COUNT]!
   }
 
-  /** Occupied fraction of the map's maximum number of slots. */
+  /** Fraction of the offset map's maximum number of slots that is occupied. */
   get utilization(): number {
     return this.count / this.#slotsMax
   }
 
-  /** Whether the map has no room for a record at `offset`. */
+  /** Whether the cleaner's offset map has no room for a record at `offset`. */
   isFullFor(offset: number): boolean {
     return this.#words[COUNT]! >= this.#countMax || offset - this.#baseOffset >= OFFSET_RANGE_MAX
   }
@@ -159,7 +159,7 @@ export class OffsetMap {
   #grow(): void {
     const words = this.#words
     const before = this.#slots
-    // Every table size is the maximum size halved some number of times.
+    // The number of slots is always the maximum divided by a power of two.
     let slots = this.#slotsMax
     while (Math.floor(slots / 2) > before) slots = Math.floor(slots / 2)
     this.#slots = slots

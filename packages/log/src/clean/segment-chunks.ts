@@ -5,7 +5,7 @@ import { LogCorruptBatchError } from '../errors.ts'
 import { transferred } from '../files/atomic-file.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** No producer can send a larger batch. */
+/** Upper bound on a plausible batch size, because no producer can send a larger batch. */
 const BATCH_BYTES_MAX = 134_217_728
 const LENGTH_AT = 8
 const LOG_OVERHEAD = 12
@@ -18,7 +18,7 @@ export interface Chunk {
   readonly memory: SharedArrayBuffer
   readonly bytes: Uint8Array
   readonly batchesCount: number
-  /** One `batchAction` byte per batch, filled in by the caller. */
+  /** One byte per batch with the cleaner's decision for that batch (`batchAction` flags). The caller fills it in. */
   readonly actions: Uint8Array
 }
 

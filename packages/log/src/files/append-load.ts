@@ -1,11 +1,11 @@
 import type { Clock } from '@samsa/base'
 
 const WINDOW_MS = 250
-/** 64 MB/s over one window. A disk absorbs lower append rates easily. */
+/** Bytes per measurement window that count as a heavy append load: 64 MB/s. A disk absorbs lower rates easily. */
 const HEAVY_BYTES_MIN = 16_000_000
 /**
- * How long the load still counts as heavy after the rate drops. A backlogged disk accepts few writes, which must
- * not be mistaken for light load.
+ * How long the disk still counts as heavily loaded after the append rate drops. A backlogged disk accepts few
+ * writes, which must not be mistaken for light load.
  */
 const HEAVY_FOR_MS = 10_000
 
@@ -20,7 +20,7 @@ export class AppendLoad {
   #bytes: number
   #last: object | undefined
   #heavyUntilMs: number
-  /** Whether the load was heavy at the last write. */
+  /** Whether the append rate counted as heavy at the time of the last write. */
   isHeavy: boolean
 
   constructor(clock: Clock) {

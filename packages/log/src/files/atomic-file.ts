@@ -39,7 +39,7 @@ export type FileContent = Uint8Array | Iterable<Uint8Array>
 export interface ReplaceOptions {
   /** Name of the file while it is being written. Defaults to the final name plus `.tmp`. */
   readonly temporaryName?: string
-  /** Sync class, which says what is waiting for the fsync. Defaults to `flush`. */
+  /** Priority class of the fsync. Defaults to `flush`. */
   readonly syncClass?: SyncClass
 }
 

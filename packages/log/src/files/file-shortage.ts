@@ -15,11 +15,14 @@ export class FileShortage {
   readonly #logger: Pick<Logger, 'log'>
   readonly #makeRoom: (() => void) | undefined
   readonly #throttle: LogThrottle
-  /** Path prefixes of the segments whose opens wait for a descriptor; one entry per active `withRetries` call. */
+  /**
+   * Path prefixes of the segments that wait and retry if they cannot be opened because too many files are open.
+   * There is one entry per active `withRetries` call.
+   */
   readonly #retriedPrefixes: string[]
   #isStopped: boolean
 
-  /** `makeRoom` closes idle files. */
+  /** `makeRoom` is called before each retry, to free file descriptors by closing idle files. */
   constructor(clock: Clock, logger: Pick<Logger, 'log'>, makeRoom?: () => void) {
     this.#clock = clock
     this.#logger = logger
@@ -83,17 +86,23 @@ export class FileShortage {
     }
   }
 
-  /** Like `withRetries`, but permanent. */
+  /** Makes opens of segment files under `prefix` always wait for a file descriptor instead of failing. */
   alwaysRetry(prefix: string): void {
     this.#retriedPrefixes.push(prefix)
   }
 
-  /** Stops retrying. Calls that are waiting fail if their next attempt does. */
+  /**
+   * Stops retrying disk calls that fail because too many files are open. Calls that are already waiting get one
+   * more attempt.
+   */
   stopRetrying(): void {
     this.#isStopped = true
   }
 
-  /** `waits` is true if the call always retries, or else the path of the segment file being opened. */
+  /**
+   * Runs a disk call, and retries it while too many files are open. `waits` is true to always retry, or a segment
+   * file's path to retry only if retries are enabled for that path.
+   */
   async #retry<Value>(call: () => Promise<Value>, waits: string | true): Promise<Value> {
     for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
       try {

@@ -5,10 +5,10 @@ type TableDisk = Pick<Disk, 'close' | 'open' | 'rename'>
 /** Descriptor value of a file that is not open. */
 export const CLOSED: FileDescriptor = -1
 
-/** A file that is opened on demand and closed when the file table needs room for other files. */
+/** A file that is opened on demand and closed when the open file cache needs room for other files. */
 export class LogFile {
   path: string
-  /** `CLOSED` if the file must be opened first. */
+  /** The file descriptor, or `CLOSED` if the file must be opened first. */
   descriptor: FileDescriptor
   lastUse: number
   /** Number of operations that pin the file open, because they need it together with other files. */

@@ -1,6 +1,6 @@
 import { type Clock, type Logger, LogThrottle } from '@samsa/base'
 
-/** Limits the warning's rate, because producers retry many times a second. */
+/** Minimum interval between full-disk warnings, because producers retry many times a second. */
 const LOG_INTERVAL_MS = 10_000
 
 /**

@@ -11,7 +11,10 @@ const SLOW_FOR_MS = 1000
  */
 const SLOW_POINTS = 3
 const QUICK_POINTS = 0.125
-/** Time that may be spent on inline I/O before the start of the next event loop turn is tracked. */
+/**
+ * Synchronous I/O time is added up across event loop turns until it reaches this amount. Only then is the turn's
+ * end tracked, to reset the total.
+ */
 const UNCOUNTED_MS = 0.5
 
 /**
@@ -28,7 +31,7 @@ export class InlineIoBudget {
   #poolUntilMs: number
   #points: number
   #startMs: number
-  /** Time spent on inline I/O in this event loop turn. It may include a little from earlier turns. */
+  /** Time spent on synchronous disk I/O in this event loop turn. It may include a little from earlier turns. */
   #spentMs: number
   #isTurnWatched: boolean
 

@@ -2,7 +2,7 @@ import { type Offset, offset } from '@samsa/base'
 
 /** The fields encoded in the name of a `.truncated` file. See docs/formats/truncated-records.md. */
 export interface TruncatedFileName {
-  /** `topic-partition`. A very long topic name is shortened. */
+  /** The partition's name, in the form `topic-partition`. A very long topic name is shortened. */
   readonly partition: string
   readonly firstOffset: Offset
   /** The log end offset before the truncation. */
@@ -10,7 +10,7 @@ export interface TruncatedFileName {
   readonly timeMs: number
 }
 
-/** Leaves room for the numbers within the 255-byte file name limit. */
+/** Maximum length of the topic name, leaving room for the offsets and timestamp within the 255-byte file name limit. */
 const TOPIC_LENGTH_MAX = 180
 
 export function truncatedFileName(name: TruncatedFileName): string {

@@ -33,7 +33,10 @@ export class WriteBack {
     this.#inFlightCount = 0
   }
 
-  /** Called after an append, while the segment's file is open. */
+  /**
+   * Starts kernel write-back if enough data has accumulated in the segment. Call it after an append, while the
+   * segment's file is open.
+   */
   appended(segment: WriteBackSegment): void {
     const from = segment.writtenBackTo
     const sizeBytes = segment.sizeBytes - from

@@ -26,7 +26,7 @@ export class EntryFile {
   #pending: Uint8Array
   /** Whether the file was written or truncated since its last sync. */
   needsSync: boolean
-  /** Buffer and position of the entry selected by `seek` or `extend`. */
+  /** The buffer that holds the most recently selected or appended index entry. `at` is the entry's position in it. */
   view: Uint8Array
   at: number
 

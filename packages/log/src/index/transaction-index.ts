@@ -12,7 +12,7 @@ const FIRST_OFFSET = 10
 const LAST_OFFSET = 18
 const LAST_STABLE_OFFSET = 26
 
-/** Entries examined per job step. */
+/** Index entries examined before yielding to other work. */
 const STEP_ENTRIES = 4096
 
 /** Decodes the transaction index entry at byte `at`. */
@@ -54,7 +54,7 @@ export class TransactionIndex {
     writeInt64(view, at + LAST_STABLE_OFFSET, transaction.lastStableOffset)
   }
 
-  /** Throws `DiskError`, like every method that reads entries. */
+  /** Reads the aborted transaction at `index`. Throws `DiskError`, like every method that reads entries. */
   at(index: number): AbortedTransaction {
     this.entries.seek(index)
     return abortedTransactionAt(this.entries.view, this.entries.at)

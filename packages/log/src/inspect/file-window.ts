@@ -20,7 +20,7 @@ export class FileWindow {
     this.#end = 0
   }
 
-  /** The current window. The next `load` may replace its contents. */
+  /** The part of the file that is currently in memory. The next `load` may overwrite it. */
   get bytes(): Uint8Array {
     return this.#buffer
   }

@@ -12,7 +12,7 @@ export interface BatchCheck {
   take(batch: BatchView, position: number): void
   /** Skips a range of unreadable bytes. Entries that point into it cannot be verified. */
   skip(from: number, to: number): void
-  /** Called after the last batch. */
+  /** Completes the check after the last batch. */
   finish(): void
 }
 
@@ -77,7 +77,10 @@ export class TimeIndexCheck implements BatchCheck {
     }
   }
 
-  /** The largest timestamp may have been in the unreadable bytes. */
+  /**
+   * Skips unreadable bytes. They may have held the largest timestamp, so later time index entries cannot be
+   * verified.
+   */
   skip(): void {
     this.#isSure = false
   }

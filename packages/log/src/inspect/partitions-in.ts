@@ -8,12 +8,12 @@ import {
 } from '../files/names.ts'
 import { listPartitionFiles } from '../files/partition-files.ts'
 
-/** Partitions of one log directory. */
+/** The partitions found in one log directory. */
 export interface FoundPartitions {
   readonly directory: string
   /** Names of the partition directories. */
   readonly names: readonly string[]
-  /** Whether `names` covers the whole log directory. */
+  /** Whether the list has every partition of the log directory. */
   readonly isAll: boolean
 }
 

@@ -27,11 +27,14 @@ export type SegmentFault = 'torn' | 'header' | 'format' | 'crc' | 'offsets'
 
 /** One batch of a segment file, or a byte range that cannot be read as batches. */
 export interface SegmentPart {
-  /** This view is reused for the next part. It is meaningless for faults other than `crc` and `offsets`. */
+  /**
+   * A view of the batch, valid only until the scan continues. It is meaningless if the range has a fault other than
+   * `crc` or `offsets`.
+   */
   readonly batch: BatchView
-  /** File position at which the part starts. */
+  /** File position at which this batch or unreadable range starts. */
   readonly position: number
-  /** File position just after the part. */
+  /** File position just after this batch or unreadable range. */
   readonly end: number
   readonly fault: SegmentFault | undefined
 }
@@ -54,7 +57,7 @@ export function* segmentParts(
   for (let position = 0; position < sizeBytes;) {
     const fault = walk.checkBatchAt(position)
     const end = fault === undefined ? position + walk.batch.sizeBytes : walk.endOfFault(position)
-    // The search for the end of the fault moved the batch view, so point it back.
+    // Point the batch view back at this position, because searching for the end of the corrupt range moved it.
     if (fault !== undefined) walk.checkBatchAt(position)
     yield { batch: walk.batch, position, end, fault }
     if (fault === undefined) walk.nextOffset = walk.batch.nextOffset

@@ -5,7 +5,7 @@ import type { BatchCheck } from './index-checks.ts'
 import { segmentParts, type SegmentPart } from './segment-parts.ts'
 import type { Finding, Remedy, Report } from './finding.ts'
 
-/** A segment's file and its position in the partition. */
+/** A segment's file path and the offsets at which it and the next segment start. */
 export interface SegmentLocation {
   readonly path: string
   readonly baseOffset: number

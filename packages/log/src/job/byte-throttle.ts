@@ -2,7 +2,7 @@ import type { Clock } from '@samsa/base'
 
 /** A throttled caller rechecks this often, because the rate may have changed. */
 const PAUSE_MS_MAX = 100
-/** Shorter pauses are skipped and added to a later one. */
+/** Minimum throttling pause. A shorter one is skipped and added to a later pause. */
 const PAUSE_MS_MIN = 1
 
 /** Work that can be paused, and stopped during a pause. */
@@ -19,7 +19,7 @@ export interface Pausable {
 export class ByteThrottle {
   readonly #clock: Clock
   readonly #bytesPerSecondMax: () => number
-  /** Bytes read or written that elapsed time has not yet paid for. */
+  /** Bytes read or written in excess of what the rate limit has allowed so far. */
   #owedBytes: number
   #settledMs: number
 

@@ -14,7 +14,7 @@ export class ConcurrencyLimiter {
     this.#running = 0
   }
 
-  /** Runs `work` once a slot is free, in FIFO order. */
+  /** Runs `work` once the concurrency limit allows, in FIFO order. */
   async run<Value>(work: () => Promise<Value>): Promise<Value> {
     const admitted = new Promise<void>((resolve) => this.#waiting.push(resolve))
     this.#admit()

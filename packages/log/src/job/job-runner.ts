@@ -8,7 +8,10 @@ export type Job<Result> = Generator<void, Result, void>
 
 /** Maximum time spent on jobs per event loop turn. */
 const TURN_MS_MAX = 2
-/** Bounds a turn when the clock does not advance while code runs, as in simulation. */
+/**
+ * Maximum job steps per event loop turn. This applies when the clock does not advance while code runs, as in
+ * simulation.
+ */
 const TURN_STEPS_MAX = 64
 
 interface RunningJob {
@@ -28,7 +31,7 @@ export class JobRunner {
     this.#isScheduled = false
   }
 
-  /** Resolves with the generator's return value, or rejects with the error it throws. */
+  /** Runs a job step by step between I/O. Resolves with its return value, or rejects with the error it throws. */
   run<Result>(job: Job<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const step = (): boolean => {

@@ -46,7 +46,10 @@ export class DirectoryFiles {
     }
   }
 
-  /** Rejects with `LogPostponedError`, or with the failure that took the directory offline. */
+  /**
+   * Writes one checkpoint file. Rejects with `LogPostponedError`, or with the failure that took the log directory
+   * offline.
+   */
   async write(what: keyof CheckpointSources): Promise<void> {
     const { state, path } = this.directory
     if (state.failure !== undefined) throw state.failure

@@ -15,7 +15,7 @@ import { openNewLog } from './open-new-log.ts'
 /** The state of a partition's old directory after a move. */
 export interface OldDirectory {
   readonly path: string
-  /** The error that prevented renaming it; undefined if it was renamed. */
+  /** The error that prevented renaming the old partition directory; undefined if it was renamed. */
   readonly failure: unknown
 }
 
@@ -59,7 +59,7 @@ export class FutureLogs {
   readonly #environment: LogEnvironment
   readonly #partitionDirectories: PartitionDirectories
   readonly #owner: LogOwner
-  /** Returns undefined until the log manager is started. */
+  /** Returns the log manager's callbacks into the node, or undefined until the log manager is started. */
   readonly #sources: () => LogSources | undefined
 
   constructor(
@@ -80,9 +80,11 @@ export class FutureLogs {
    */
   async open(log: Log, directory: DirectoryState): Promise<Log> {
     await this.#partitionDirectories.purgeStaleCheckpoints(directory)
-    // Reject the move right away if the partition's name is taken there, because it could never complete.
+    // Reject the move right away if the partition's name is taken in the target log directory, because the move
+    // could never complete.
     await this.#partitionDirectories.withFreeName(directory, log, () => Promise.resolve())
-    // A power failure must not leave the future log without its source.
+    // Sync the source's log directory first, so that a power failure cannot keep the future log but lose the log
+    // being moved.
     await this.#environment.disk.syncDirectory(log.core.identity.directory.path)
     const { topic, partition, topicId, config, logStartOffset } = log
     const id = this.#environment.random.uuid()
@@ -111,9 +113,9 @@ export class FutureLogs {
   }
 
   /**
-   * Replaces a log with its future log, after `finish` has copied the rest while appends are paused. Returns false,
-   * with nothing changed, if `finish` did not complete. Rejects with the failure that took the future log's
-   * directory offline.
+   * Replaces a log with its future log, after the `finish` callback has copied the remaining batches while appends
+   * are paused. Returns false, with nothing changed, if it could not. Rejects with the failure that took the future
+   * log's directory offline.
    */
   async swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean> {
     const { directory: from } = log.core.identity
@@ -145,8 +147,8 @@ export class FutureLogs {
   }
 
   /**
-   * Errors are ignored: a disk fault has already been logged, and after a full disk the next checkpoint write
-   * retries.
+   * Writes a log directory's checkpoints and ignores errors: a disk fault has already been logged, and after a full
+   * disk the next checkpoint write retries.
    */
   async #writeCheckpoints(directory: DirectoryState): Promise<void> {
     await this.#partitionDirectories.writeCheckpoints(directory).catch(() => undefined)

@@ -44,7 +44,10 @@ export interface LoadTarget {
 export interface LoadedPartition {
   readonly log: Log
   readonly isFuture: boolean
-  /** The node has never had this partition under this `directory.id`, so an administrator put it there. */
+  /**
+   * Whether an administrator copied the partition here, because the node has never had it under this
+   * `directory.id`.
+   */
   readonly isImported: boolean
   /** The closed segments above the recovery point were not checked for gaps, because compaction may have left some. */
   readonly hasUncheckedGaps: boolean
@@ -124,7 +127,8 @@ async function loadDirectory(
     log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
     log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
     log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
-    // The checkpoint written at the clean shutdown was deleted or replaced, or this partition was added afterwards.
+    // A log with records but no checkpoint entry means that the checkpoint was deleted or replaced after the clean
+    // shutdown, or that the partition was added since.
     if (!wasHere && log.logEndOffset > 0) directory.distrustCleanShutdown()
     const isListed = wasHere || checkpoints.highWatermarks.has(name)
     const hasUncheckedGaps =
@@ -138,7 +142,8 @@ async function loadDirectory(
     progress.addLoaded()
   })
   if (wasRunning && partitions.some(({ hasUncheckedGaps }) => hasUncheckedGaps)) {
-    // `finishLoading` recreates the file once those logs are flushed.
+    // Remove the in-use marker, because some logs may have compaction gaps above their recovery points.
+    // `finishLoading` recreates it once they are flushed.
     await unlinkIfThere(environment.disk, `${directory.path}/${RUNNING_FILE}`)
   }
   directory.isFullyLoaded = true
@@ -160,8 +165,9 @@ async function loadDirectory(
 }
 
 /**
- * Marks the log directory as in use. The marker guarantees to the next start that all compaction gaps are below the
- * checkpointed recovery points, so logs for which that is unknown are flushed first.
+ * Creates the marker file that shows that the log directory is in use. After a crash, the marker tells recovery
+ * that all offset gaps from compaction are below the checkpointed recovery points. Logs for which that is not yet
+ * certain are flushed first.
  */
 export async function finishLoading(
   { disk }: LogEnvironment,
@@ -185,7 +191,7 @@ export async function finishLoading(
 interface FoundPartition {
   readonly parsedName: PartitionDirectory
   readonly files: readonly string[]
-  /** Topic ID in the directory: zero if it has none, undefined if it was not read. */
+  /** The partition directory's topic ID: the zero UUID if it has none, undefined if it was not read. */
   readonly foundId: Uuid | undefined
 }
 

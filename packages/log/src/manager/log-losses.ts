@@ -24,7 +24,8 @@ export function findLosses(
   for (const { topic, partition } of partitions) {
     const name = partitionName(topic, partition)
     const log = logs.get(topic, partition)
-    // If a log directory has another partition directory of this name, its checkpoint entry describes that one.
+    // Skip log directories that have a different partition directory of this name, because their checkpoint entry
+    // describes that one.
     const ends = directories
       .filter(({ names, state }) => state === log?.core.identity.directory || !names.has(name))
       .map(({ checkpoints }) => checkpointedEnd(checkpoints, name))

@@ -84,7 +84,10 @@ export class LocalLogManager implements LogManager, LogOwner {
   readonly #replicas: ReplicaResolver
   readonly #volumes: Volumes
   readonly #work: PeriodicWork
-  /** Schedules a recovery point checkpoint, because crash recovery detects gaps only in logs that it lists. */
+  /**
+   * Schedules a write of the recovery point checkpoint, because crash recovery detects offset gaps only in logs
+   * that the checkpoint lists.
+   */
   readonly #listNewLogs: () => void
   readonly #cleaner: LogCleaner
   readonly #checker: LogChecker
@@ -552,7 +555,8 @@ export class LocalLogManager implements LogManager, LogOwner {
     this.#environment.shortage.stopRetrying()
     this.#work.stop()
     await this.#cleaner.close()
-    // No need to wait: a move runs at most one more step, because its logs are closed below.
+    // Do not wait for the moves between log directories to stop. Each runs at most one more step, because its logs
+    // are closed below.
     void this.#moves.stop()
     await this.#checker.close()
     for (const log of this.#all()) await log.abandon()

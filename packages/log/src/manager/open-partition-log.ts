@@ -23,12 +23,18 @@ import { removeDirectoryTree } from './remove-directory.ts'
 export interface PartitionSpec {
   readonly topic: string
   readonly partition: number
-  /** Checked against `partition.metadata`, which is created if it is missing. */
+  /**
+   * The expected topic ID. It is checked against `partition.metadata`, or written to that file if the file is
+   * missing.
+   */
   readonly topicId: Uuid
   readonly config: LogConfig
   /** Name of the partition directory. Defaults to `topic-partition`. */
   readonly directoryName?: string
-  /** The topic ID in `partition.metadata`, if the caller has already read it; zero if there is none. */
+  /**
+   * The topic ID in `partition.metadata`, if the caller has already read it; the zero UUID if the directory has
+   * none.
+   */
   readonly foundId?: Uuid
   /** Set if the caller knows that the partition directory does not exist. */
   readonly isAbsent?: boolean

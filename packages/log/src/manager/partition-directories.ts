@@ -24,11 +24,12 @@ export class PartitionDirectories {
   readonly #files: readonly DirectoryFiles[]
   /**
    * Log directories whose checkpoints may still list removed partitions, because a rewrite failed on a full disk.
-   * The number changes with each removal, since a write that is already in flight may not reflect it.
+   * Each maps to a counter that changes with every removal, since a write that is already in flight may not reflect
+   * the latest one.
    */
   readonly #stale: Map<DirectoryState, number>
   #removalCount: number
-  /** Lower-case partition names that are currently being claimed. */
+  /** Partition directory names that are being created or renamed right now, in lower case. */
   readonly #naming: Map<string, Promise<void>>
 
   constructor(environment: LogEnvironment, files: readonly DirectoryFiles[]) {

@@ -10,7 +10,7 @@ import type { FutureLogs } from './future-logs.ts'
 export interface MoveLimits {
   /** Maximum number of partitions copied concurrently. */
   readonly movesMax: number
-  /** Limit for all copies combined. */
+  /** Returns the combined rate limit for all moves between log directories. */
   copiedBytesPerSecondMax(): number
 }
 

@@ -42,7 +42,10 @@ interface FoundReplica {
 
 type Offline = Extract<ReplicaDecision<Log>, { outcome: 'rivals' | 'leftover' | 'away' }>
 
-/** Applies `decideReplica` at startup, and again for an offline replica when the ISR changes. */
+/**
+ * Decides which directory holds each replica: at startup, and again for an offline replica when the ISR changes.
+ * The rules are in `decideReplica`.
+ */
 export class ReplicaResolver {
   readonly #options: ReplicaResolverOptions
   /** Offline replicas by partition name. Their logs stay open so that they keep their checkpoint entries. */
@@ -112,7 +115,8 @@ export class ReplicaResolver {
   ): Promise<Log | undefined> {
     const name = nameOf(wanted)
     const foundId = this.#withheld.get(name)?.assigned.topicId ?? ZERO_UUID
-    // Since startup, the topic was recreated, or the replica was reassigned to another broker and back.
+    // Rename the existing directories to strays if, since startup, the topic was recreated or the replica was
+    // reassigned away and back.
     if (isNew || (foundId !== ZERO_UUID && foundId !== wanted.topicId)) {
       for (const log of this.release(name)) await this.#setAside(log)
     }
@@ -161,7 +165,10 @@ export class ReplicaResolver {
     }
   }
 
-  /** Returns false if the replica is offline only because a log directory that it may be assigned to is unavailable. */
+  /**
+   * Whether a replica's being offline is unexpected. It is expected if the only cause is that its assigned log
+   * directory may be an unavailable one.
+   */
   #isUnexpected({ directoryId }: AssignedPartition, decision: Offline): boolean {
     if (decision.outcome !== 'away') return true
     return this.#directories().online.includes(directoryId)
@@ -170,7 +177,7 @@ export class ReplicaResolver {
   #directories(assigned?: AssignedPartition): ReplicaFacts<Log>['directories'] {
     const { directories } = this.#options
     const assignments = this.#assignments
-    // A partition assigned after startup cannot have been in a dropped log directory.
+    // A partition assigned after startup cannot have been in a log directory that was removed from `log.dirs`.
     const isOld = assigned && assignments?.byName(assigned.topic, assigned.partition) !== undefined
     return {
       online: directories.filter(({ isOffline }) => !isOffline).map(({ state }) => state.id),
@@ -180,7 +187,10 @@ export class ReplicaResolver {
     }
   }
 
-  /** Decides and acts. If the replica stays offline, no directory is changed and the decision is returned. */
+  /**
+   * Decides which directory holds the replica and applies that decision. If the replica must stay offline, changes
+   * nothing and returns the reason.
+   */
   async #apply({
     assigned,
     partitionDirectories,

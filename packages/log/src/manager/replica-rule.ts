@@ -12,7 +12,7 @@ type Candidate = Pick<
 export interface ReplicaFacts<Log> {
   /** Directories with the partition's name and topic ID. */
   readonly logs: readonly Log[]
-  /** The entries of `logs` that an administrator put into their log directory while the node was stopped. */
+  /** Those of the partition's logs that an administrator copied into a log directory while the node was stopped. */
   readonly imported: readonly Log[]
   /** `-future` directories from a move between log directories. */
   readonly futures: readonly Log[]
@@ -26,11 +26,11 @@ export interface ReplicaFacts<Log> {
   /** The node's log directories. A directory in none of these lists was declared permanently lost. */
   readonly directories: {
     readonly online: readonly Uuid[]
-    /** In `log.dirs`, but offline. The ID is zero if it could not be read. */
+    /** IDs of log directories that are in `log.dirs` but offline. An ID that could not be read is the zero UUID. */
     readonly failed: readonly Uuid[]
-    /** Assigned to some partition in the metadata, but not in `log.dirs`. */
+    /** IDs of log directories that the metadata assigns partitions to, but that are not in `log.dirs`. */
     readonly missing: readonly Uuid[]
-    /** In the broker's last registration, but not in `log.dirs`. */
+    /** IDs of log directories that are in the broker's last registration, but not in `log.dirs`. */
     readonly dropped: readonly Uuid[]
   }
 }
@@ -38,11 +38,11 @@ export interface ReplicaFacts<Log> {
 export type ReplicaDecision<Log> =
   | { readonly outcome: 'use' | 'promote'; readonly log: Log }
   | { readonly outcome: 'create' }
-  /** Offline: several directories have the partition's name. */
+  /** The replica stays offline, because several directories have the partition's name. */
   | { readonly outcome: 'rivals' }
-  /** Offline: the partition has only a stray or a future log. */
+  /** The replica stays offline, because the partition has only a stray directory or a future log. */
   | { readonly outcome: 'leftover' }
-  /** Offline: the records may be in an unavailable log directory. */
+  /** The replica stays offline, because its records may be in an unavailable log directory. */
   | { readonly outcome: 'away'; readonly directoryId: Uuid }
 
 /**
@@ -97,8 +97,8 @@ function decideWithoutDirectory<Log extends Candidate>(
     failed.find((id) => id === directoryId) ??
     failed[0] ??
     missing.find((id) => isUnnamed || id === directoryId) ??
-    // The partition may be in a dropped directory after a move that did not finish, or that the controller never
-    // learned of.
+    // The partition may be in a log directory that was removed from `log.dirs`, after a move that did not finish or
+    // that the controller never learned of.
     (isOnline ? dropped[0] : undefined)
   if (away !== undefined) return { outcome: 'away', directoryId: away }
   const future = futures.find((log) => log.directoryId === directoryId)

@@ -7,7 +7,7 @@ const LOGS_PER_TURN = 64
 
 export interface RetentionHost {
   isStopped(): boolean
-  /** Returns undefined while the high watermark is unknown. Retention skips the log then. */
+  /** Returns the log's high watermark, or undefined while it is unknown, in which case retention skips the log. */
   highWatermark(log: Log): Offset | undefined
 }
 
@@ -22,7 +22,7 @@ export async function runRetentionRounds(
 ): Promise<void> {
   const due = [...logs].map((log) => ({ log, upTo: Infinity }))
   let count = 0
-  // A log with more to delete is appended to `due`, so the loop reaches it again.
+  // A log with more segments to delete is appended to this list during the loop, so it gets another turn.
   for (const { log, upTo } of due) {
     if (host.isStopped()) return
     if (log.isOffline || (log.sizeBytes === 0 && log.segmentCount === 1)) continue
@@ -35,7 +35,7 @@ export async function runRetentionRounds(
       const end = offset(Math.min(upTo, highWatermark))
       if (await log.retentionStep(end, clock.wallMs())) due.push({ log, upTo: end })
     } catch (error) {
-      // Continue with the other logs.
+      // Log the failure and continue with the other logs.
       logger.log('warn', 'retention failed', { partition: log.name, error })
     }
     count += 1

@@ -14,7 +14,7 @@ export function formatPartitionMetadata(topicId: Uuid): string {
   return `version: 0\ntopic_id: ${topicId}`
 }
 
-/** Throws `LogFileFormatError`. */
+/** Parses a `partition.metadata` file and returns its topic ID. Throws `LogFileFormatError`. */
 export function parsePartitionMetadata(text: string, path: string): Uuid {
   const match = /^version: (\d+)\r?\ntopic_id: (\S+)\s*$/.exec(text)
   if (match === null)
@@ -27,7 +27,7 @@ export function parsePartitionMetadata(text: string, path: string): Uuid {
   return id
 }
 
-/** Returns undefined if the file does not exist. */
+/** Reads the topic ID from `partition.metadata`. Returns undefined if the file does not exist. */
 export async function readPartitionMetadata(
   disk: Disk,
   directory: string,

@@ -6,7 +6,10 @@ import type { Log } from '../partition/log.ts'
 import type { AppendOutcome, LogRead } from '../types.ts'
 import { commonEnd } from './common-end.ts'
 
-/** Bytes per read. They are appended in smaller pieces, which also fit in a small segment. */
+/**
+ * Bytes per read when copying a log. They are appended in smaller pieces, so that they fit even if `segment.bytes`
+ * is small.
+ */
 const READ_BYTES_MAX = 1_048_576
 const PIECE_BYTES_MAX = 65_536
 /** Maximum offset distance between the ends of consecutive batches. A segment cannot span more. */
@@ -16,9 +19,9 @@ const DISTANCE_MAX = 0x7fffffff
 export class LogCopier {
   readonly #source: Log
   readonly #copy: Log
-  /** The source's truncation count when it was last compared with the copy. */
+  /** The source log's truncation count when it was last compared with the future log. */
   #truncations: number
-  /** The source's log end offset when the copy had last caught up. */
+  /** The source log's end offset when the future log had last caught up. */
   #completeEnd: number
 
   constructor(source: Log, copy: Log) {
@@ -28,7 +31,7 @@ export class LogCopier {
     this.#completeEnd = -1
   }
 
-  /** Whether the copy has every batch of the source. */
+  /** Whether the future log has every batch of the source log. */
   get isComplete(): boolean {
     const { core, logEndOffset } = this.#source
     return this.#completeEnd === logEndOffset && this.#truncations === core.truncations
@@ -45,7 +48,7 @@ export class LogCopier {
     const { logEndOffset } = source
     const read = await this.#read()
     try {
-      // The source was truncated during the read, so these batches may not continue the copy.
+      // If the source log was truncated during the read, these batches may not follow the ones already copied.
       if (source.core.truncations !== this.#truncations) return 0
       if (read.errorCode !== ErrorCode.NONE)
         throw this.#failed(`reading failed with error code ${read.errorCode}`)
@@ -70,8 +73,8 @@ export class LogCopier {
   }
 
   /**
-   * Whether the next step can run without an index lookup. During the swap, a lookup would deadlock with the work
-   * that is waiting for this step.
+   * Whether the next piece can be copied without an index lookup. While the logs are being swapped, a lookup would
+   * wait for the swap and deadlock.
    */
   get canStepWithoutLookup(): boolean {
     const { core, logEndOffset } = this.#source
@@ -81,7 +84,7 @@ export class LogCopier {
     return hint !== undefined && hint.segment.log.descriptor !== CLOSED
   }
 
-  /** Advances the copy's log start offset to the source's, which moves whenever records are deleted. */
+  /** Advances the future log's start offset to the source log's, which moves whenever records are deleted. */
   async followStart(): Promise<void> {
     const { logStartOffset } = this.#source
     if (this.#copy.logStartOffset < logStartOffset) {
@@ -89,15 +92,17 @@ export class LogCopier {
     }
   }
 
-  /** Truncates the copy to match the source, or restarts it at the source's log start offset. */
+  /** Truncates the future log to match the source log, or restarts it at the source's log start offset. */
   async #align(): Promise<void> {
     const [source, copy] = [this.#source, this.#copy]
-    // A follower may have discarded its compacted log because it held deleted values, which the copy still has.
+    // After a compacted source log was truncated, copy it from the start: a follower may have discarded the log
+    // because it held deleted values, which the copy still has.
     const mayBeStale = source.config.isCompacted && this.#truncations >= 0
     this.#truncations = source.core.truncations
     if (copy.sizeBytes === 0 && copy.logEndOffset === source.logStartOffset) return
     const end = commonEnd(source, copy)
-    // A power failure can undo a DeleteRecords on the source that the copy has already applied.
+    // The copy can start later than the source log if a power failure undid a DeleteRecords that the copy had
+    // already applied.
     const lacksFirst = copy.logStartOffset > source.logStartOffset
     if (mayBeStale || lacksFirst || end < source.logStartOffset) {
       await copy.truncateFullyAndStartAt(source.logStartOffset)
@@ -114,8 +119,8 @@ export class LogCopier {
   async #append(pieces: readonly Uint8Array[]): Promise<void> {
     await this.#beginAtBatch(pieces[0])
     this.#ensureFit(pieces)
-    // Append one run at a time. A log accepts batches after a gap, so a rejected run would otherwise be skipped
-    // permanently.
+    // Wait for each append before starting the next. A log accepts batches after an offset gap, so rejected batches
+    // would otherwise be skipped permanently.
     for (const bytes of pieces.flatMap((piece) => [...runsOf(piece)])) {
       const { errorCode } = await this.#appendRun(bytes)
       if (errorCode !== ErrorCode.NONE)

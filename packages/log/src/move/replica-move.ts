@@ -15,9 +15,12 @@ const ASSIGNMENT_POLL_MS = 10
 export type MoveEnd = 'swapped' | 'stopped' | 'lost'
 
 export interface CopySwap {
-  /** Requests that the controller assign the replica to the copy's directory. Returns true once it has. */
+  /** Requests that the controller assign the replica to the future log's directory. Returns true once it has. */
   isAssigned(log: Log, copy: Log): boolean
-  /** Replaces a log with its copy after `finish` has completed the copy. Returns false if `finish` did not complete. */
+  /**
+   * Replaces a log with its future log, after the `finish` callback has copied the remaining batches. Returns false
+   * if it could not.
+   */
   swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean>
 }
 
@@ -47,7 +50,10 @@ export class ReplicaMove implements Pausable {
   readonly #end: (end: MoveEnd) => void
   #hasBegun: boolean
   #isCancelled: boolean
-  /** Whether the copy matches the log's compaction state and can be continued. See `#followCleaning`. */
+  /**
+   * Whether the future log has been checked against the source log's compaction state, so that copying can
+   * continue. See `#followCleaning`.
+   */
   #matchesCleaning: boolean
   #hasRequestedAssignment: boolean
 
@@ -73,7 +79,7 @@ export class ReplicaMove implements Pausable {
     this.#hasRequestedAssignment = false
   }
 
-  /** Copies until the move has ended. */
+  /** Copies the log to the new log directory until the move completes, is cancelled or fails. */
   async run(): Promise<void> {
     if (this.#isCancelled) return
     this.#hasBegun = true
@@ -81,7 +87,7 @@ export class ReplicaMove implements Pausable {
     else this.#end(this.#isCancelled ? 'stopped' : 'lost')
   }
 
-  /** Stops the move soon, and returns `ended`. */
+  /** Asks the move to stop, and resolves with its outcome once it has ended. */
   stop(): Promise<MoveEnd> {
     this.#isCancelled = true
     if (!this.#hasBegun) this.#end('stopped')
@@ -115,8 +121,8 @@ export class ReplicaMove implements Pausable {
   }
 
   /**
-   * Stops the log's cleaning for the rest of the move. If the log was cleaned since the copy started, it may lack
-   * tombstones for values that the copy has, so the copy starts over.
+   * Stops compaction of the source log for the rest of the move. If the log was compacted since copying began, it
+   * may lack tombstones for values that are already copied, so copying starts over.
    */
   async #followCleaning(): Promise<void> {
     const [log, copy] = [this.log, this.copy]
@@ -139,8 +145,8 @@ export class ReplicaMove implements Pausable {
       return false
     }
     await this.#copier.followStart()
-    // Flush now, so that little is left to sync while appends are paused. If the copy is empty, its file names
-    // record its start offset.
+    // Flush the future log now, so that little is left to sync while appends are paused. If it is empty, its file
+    // names record its start offset.
     this.copy.core.isDirectoryDirty = true
     await this.copy.flush('flush')
     if (this.isStopped) return false
@@ -149,7 +155,7 @@ export class ReplicaMove implements Pausable {
     return this.#swap.swapIn(this.log, this.copy, () => this.#finish())
   }
 
-  /** Completes the copy while appends are paused. */
+  /** Copies the remaining batches to the future log while appends are paused. */
   async #finish(): Promise<boolean> {
     while (!this.#copier.isComplete) {
       if (!this.#copier.canStepWithoutLookup) return false

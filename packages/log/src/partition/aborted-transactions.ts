@@ -39,7 +39,10 @@ function segmentsFrom({ segments }: LogCore, from: Offset): readonly Segment[] {
   return found ?? NONE
 }
 
-/** Yields a segment whose index must be opened, or undefined to let other work run. */
+/**
+ * An incremental search of transaction indexes. It yields a segment whose index must be opened, or undefined to let
+ * other work run.
+ */
 type Search<Result> = Generator<Segment | undefined, Result, void>
 
 function* searchIn(
@@ -67,7 +70,7 @@ function* searchOne(
   for (let at = index.ceilingOf(from), steps = 1; at < index.entries.count; at += 1, steps += 1) {
     const transaction = index.at(at)
     if (transaction.firstOffset < upTo) found.push(transaction)
-    // Every transaction that was open when this one ended had started at or after `upTo`.
+    // Stop searching: every transaction that was still open when this one ended starts beyond the requested range.
     if (transaction.lastStableOffset >= upTo) return true
     if (steps % STEP_ENTRIES !== 0) continue
     yield undefined
@@ -77,7 +80,7 @@ function* searchOne(
 }
 
 /**
- * Has the segment's transaction index opened. Returns false if the segment, and so its records, was deleted
+ * Pauses the search until the segment's transaction index is open. Returns false if the segment was deleted
  * meanwhile.
  */
 function* opened(segment: Segment): Search<boolean> {

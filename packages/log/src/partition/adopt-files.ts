@@ -26,7 +26,8 @@ export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   core.sizeBytes = copy.sizeBytes
   core.recoveryPoint = copy.recoveryPoint
   core.isDirectoryDirty = true
-  // Force a rewrite of the epoch checkpoint, because the copy's may differ in epochs that have no records yet.
+  // Force a rewrite of the leader epoch checkpoint, because the future log's may differ in epochs that have no
+  // records yet.
   core.epochs.noteWritten([])
   return retired
 }

@@ -16,12 +16,15 @@ export class AppendGathering {
     this.#bytes = 0
   }
 
-  /** Runs `job` once, when the gathered appends are written. */
+  /** Runs `job` once, when the appends collected in this event loop turn are due to be written. */
   add(job: TurnJob): void {
     this.#turns.add(job)
   }
 
-  /** Counts the bytes of an append. The count carries over between turns, so it may end a later turn early. */
+  /**
+   * Counts the bytes of an append, and starts the pending writes early at the size limit. The count carries over
+   * between event loop turns.
+   */
   count(bytes: number): void {
     this.#bytes += bytes
     if (this.#bytes < this.#bytesMax) return

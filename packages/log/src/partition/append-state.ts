@@ -5,7 +5,7 @@ import type { ProducerUpdate } from '../producer/producer-update.ts'
 import type { TransactionStep } from '../producer/transactions.ts'
 import type { AppendOutcome } from '../types.ts'
 
-/** The log state that `planAppend` reads. */
+/** The log state that is needed to plan a write. */
 export interface AppendState {
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
@@ -15,13 +15,13 @@ export interface AppendState {
   readonly bounds: AppendBounds
 }
 
-/** The state of the active segment that `planAppend` reads. */
+/** The active segment's state that is needed to plan a write. */
 export interface AppendSegmentState {
   readonly baseOffset: Offset
   readonly sizeBytes: number
   readonly firstTimestamp: number
   readonly createdMs: number
-  /** Subtracted from `segment.ms`. */
+  /** Random amount by which this segment rolls earlier than `segment.ms`. */
   readonly rollJitterMs: number
   readonly bytesSinceIndexEntry: number
   readonly maxTimestamp: number
@@ -38,7 +38,7 @@ export interface AppendBounds {
   readonly groupPiecesMax: number
 }
 
-/** An index entry to add once the append group is written. */
+/** An index entry to add once the planned appends are written. */
 export interface PlannedIndexEntry {
   readonly lastOffset: Offset
   readonly position: number
@@ -46,17 +46,23 @@ export interface PlannedIndexEntry {
   readonly maxTimestampOffset: Offset
 }
 
-/** The bytes to write and the log state that results. None of that state applies until the write has completed. */
+/**
+ * The plan for one write to a log: the bytes to write and the resulting log state. That state applies only once the
+ * write has completed.
+ */
 export interface AppendPlan {
-  /** Number of queue entries that this plan completes; 0 only if `rollsFirst`. */
+  /** Number of queued appends that this write completes; 0 only if the log must roll first. */
   readonly takenCount: number
-  /** Whether the log must roll before the first entry fits. */
+  /** Whether the log must roll before the first append fits. */
   readonly rollsFirst: boolean
-  /** One outcome per taken entry, in order. Those of accepted entries are valid only once the write has completed. */
+  /**
+   * One outcome per append in this write, in order. Those of accepted appends are valid only once the write has
+   * completed.
+   */
   readonly outcomes: readonly AppendOutcome[]
-  /** Bytes of the accepted entries, in order. */
+  /** The bytes of the accepted appends, in order. */
   readonly pieces: readonly Uint8Array[]
-  /** For each piece, the index of its entry in `outcomes`. */
+  /** For each buffer in `pieces`, the index of the corresponding append in `outcomes`. */
   readonly pieceEntries: readonly number[]
   readonly sizeBytes: number
   readonly batchCount: number

@@ -13,10 +13,10 @@ import { planAppend } from './plan-append.ts'
 import { isAppendable, makeAppendable } from './segment-readiness.ts'
 import { stampBatches } from './stamp-batches.ts'
 
-/** What the appender needs from its log. */
+/** The log operations that a partition's append queue depends on. */
 export interface AppendHost {
   readonly core: LogCore
-  /** Called while the append queue is held. */
+  /** Rolls the log. The caller must have exclusive use of the append queue. */
   rollNow(): Promise<void>
   flush(syncClass: SyncClass): Promise<unknown>
   onAppended(): void
@@ -86,7 +86,7 @@ export class Appender implements TurnJob {
 
   /** Runs `work` with no append in flight, ahead of the queued appends. */
   exclusive<Value>(work: () => Promise<Value>): Promise<Value> {
-    // Appends that are already gathering came first, so start them.
+    // Appends that are waiting for the end of the event loop turn arrived before this work, so write them first.
     if (this.#isGathering) this.#run()
     return new Promise((resolve, reject) => {
       this.#exclusive.push(() => work().then(resolve, reject))
@@ -121,7 +121,7 @@ export class Appender implements TurnJob {
     this.#rejectAll()
   }
 
-  /** Blocks the queue until `work` is done. `work` must handle its own errors. */
+  /** Blocks the append queue until `work` is done. `work` must handle its own errors. */
   #wait(work: Promise<void>): void {
     this.#isBusy = true
     work
@@ -170,12 +170,12 @@ export class Appender implements TurnJob {
     }
   }
 
-  /** Rejects the queued appends. Later appends try again. */
+  /** Rejects all queued appends after a failure. Later appends are still attempted. */
   #rejectQueued(what: string, error: unknown): void {
     const { environment, identity } = this.#core
     const isFull = isFullDisk(error) || error instanceof LogDiskFullError
     if (isFull) environment.fullDisks.recordRejection(identity.name, identity.directory.path)
-    // `FileShortage` has already logged that file descriptors ran out.
+    // The shortage of file descriptors has already been logged.
     else if (!(error instanceof LogTooManyFilesError)) {
       environment.logger.log('warn', what, { partition: identity.name, error })
     }
@@ -246,10 +246,10 @@ export class Appender implements TurnJob {
     return plan.outcomes.map(() => outcome)
   }
 
-  /** Completes the entries at the front of the queue, in order. */
+  /** Completes the appends at the front of the queue with these outcomes, in order. */
   #settle(outcomes: readonly AppendOutcome[]): void {
     this.#plan = undefined
-    // Otherwise an idle partition would keep the whole request buffer of its last batch alive.
+    // Clear the batch view, or an idle partition would keep the whole request buffer of its last batch in memory.
     this.#batch.reset(EMPTY, 0)
     for (const outcome of outcomes) {
       const entry = this.#queue.shift()
@@ -276,7 +276,10 @@ export class Appender implements TurnJob {
   }
 }
 
-/** Checked in `append`, so that the faulty caller gets the error. At write time that caller would be unknown. */
+/**
+ * Whether the bytes consist of whole batches. This is checked when an append is queued, so that the faulty caller
+ * gets the error.
+ */
 function isWhole(bytes: Uint8Array, batch: BatchView): boolean {
   batch.bytes = bytes
   let position = 0

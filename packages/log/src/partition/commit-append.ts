@@ -1,7 +1,10 @@
 import type { AppendPlan } from './append-state.ts'
 import type { LogCore } from './log-core.ts'
 
-/** Applies a plan after it was written. This is the only place where an append changes the log's state. */
+/**
+ * Updates the log's state after a group of appends was written. This is the only place where an append changes that
+ * state.
+ */
 export function commitAppend(core: LogCore, plan: AppendPlan): void {
   const { segment, environment } = core
   const { metrics } = environment

@@ -67,7 +67,7 @@ async function removeFiles(
 ): Promise<void> {
   for (const segment of segments) await segment.close()
   for (const path of paths) {
-    // The partition may have moved to another directory meanwhile.
+    // Use the partition's current path, because it may have moved to another log directory meanwhile.
     const name = path.slice(path.lastIndexOf('/') + 1)
     await unlinkIfThere(core.environment.disk, `${core.identity.path}/${name}`)
   }

@@ -44,7 +44,7 @@ export class Flusher {
     return this.#waiting
   }
 
-  /** Flushes immediately. The caller must hold the serial executor. */
+  /** Flushes immediately. The caller must hold the log's lock for syncs and closed segments (its serial executor). */
   async flushNow(syncClass: SyncClass): Promise<Offset> {
     const core = this.#core
     core.ensureOnline()

@@ -3,9 +3,9 @@ import type { AppendPlan } from './append-state.ts'
 import type { LogCore } from './log-core.ts'
 
 /**
- * Writes an append group to the end of the active segment: synchronously if it is small (`writeNowBytesMax`) and
- * the disk load is light, otherwise on the disk door's thread pool. Short writes are continued. Only one write runs
- * at a time, and its callback is bound once, so a write allocates no closure.
+ * Writes a group of queued appends to the end of the active segment: synchronously if it is small
+ * (`writeNowBytesMax`) and the disk load is light, otherwise on the thread pool. Short writes are continued. Only
+ * one write runs at a time, and its callback is bound once, so a write allocates no closure.
  */
 export class GroupWrite {
   readonly #core: LogCore
@@ -24,7 +24,10 @@ export class GroupWrite {
     this.#left = 0
   }
 
-  /** The active segment's log file must be open. `done` may be called before this returns. */
+  /**
+   * Starts writing the planned appends. The active segment's log file must be open. The completion callback may be
+   * called before this returns.
+   */
   start(plan: AppendPlan): void {
     const { environment, segment } = this.#core
     this.#pieces = plan.pieces
@@ -69,7 +72,7 @@ export class GroupWrite {
     this.#write()
   }
 
-  /** Throws `DiskError` if nothing was written. */
+  /** Advances the write position past the bytes just written. Throws `DiskError` if there were none. */
   #advance(bytes: number): void {
     if (bytes <= 0) {
       const { path } = this.#core.segment.log

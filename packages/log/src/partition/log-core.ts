@@ -28,7 +28,7 @@ export interface LogIdentity {
   readonly topic: string
   readonly partition: number
   readonly name: string
-  /** Zero if a crash left the partition directory without a topic ID. */
+  /** The topic ID; the zero UUID if a crash left the partition directory without one. */
   topicId: Uuid
   path: string
   directory: DirectoryState
@@ -201,8 +201,8 @@ export class LogCore implements AppendState {
   }
 
   /**
-   * Like `fail`, for work that changes nothing when it fails. A lack of disk space or file descriptors returns a
-   * retriable error instead.
+   * Takes the log directory offline like `fail`, but returns a retriable error instead if disk space or file
+   * descriptors ran out. Use it only for work that changes nothing when it fails.
    */
   failOrPostpone(what: string, cause: unknown): BrokerError {
     return toPostponedError(`the ${what} of ${this.identity.name}`, cause) ?? this.fail(what, cause)

@@ -51,7 +51,7 @@ import { restartLog, truncateLog } from './truncate.ts'
 /** A `flush.ms` of at least this value means never, because a timer cannot be set that far ahead. */
 const FLUSH_NEVER_MS = 31_536_000_000
 
-/** What a log needs from the component that opened it. */
+/** The callbacks that a log needs from the component that opened it. */
 export interface LogOwner {
   /**
    * Called after the log start offset was raised by `deleteRecordsBefore` or lowered by a truncation. Resolves once
@@ -60,16 +60,16 @@ export interface LogOwner {
   checkpointStartOffset(log: Log): Promise<void>
   /** Called after the recovery point was lowered. The checkpoint that startup relies on must not stay above it. */
   checkpointRecoveryPoint(log: Log): Promise<void>
-  /** Called before the log is truncated below its checkpointed high watermark. */
+  /** Writes the high watermark checkpoint. Called before the log is truncated below its checkpointed high watermark. */
   checkpointHighWatermark?(log: Log): Promise<void>
-  /** Called after the first dirty offset has changed. */
+  /** Writes the cleaner checkpoint after the log's first dirty offset has changed. */
   checkpointFirstDirtyOffset(log: Log): Promise<void>
   /**
    * Whether the log is being copied to another log directory. Its segments must not be rewritten until the copy is
    * done.
    */
   isMoving?(log: Log): boolean
-  /** Called after the log's files are closed. */
+  /** Notifies the log's owner that the log's files have been closed. */
   onLogClosed?(log: Log): void
 }
 
@@ -286,8 +286,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         try {
           await this.#lowerCheckpoints(lowestEnd)
           await this.core.withRetries(work)
-          // Increment again, because a read that started during the truncation may have seen records that are now
-          // gone.
+          // Increment the truncation count again, because a read that started during the truncation may have seen
+          // records that are now gone.
           this.core.truncations += 1
           if (this.core.logStartOffset < logStartOffset) {
             await this.#owner.checkpointStartOffset(this)
@@ -402,7 +402,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     await this.#owner.checkpointFirstDirtyOffset(this)
   }
 
-  /** Rolls the log. The caller must hold the append queue. */
+  /** Rolls the log. The caller must have exclusive use of the append queue. */
   rollNow(): Promise<void> {
     return this.#rollSegment()
   }
@@ -413,8 +413,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
 
   async #rollSegment(): Promise<void> {
     this.core.ensureOnline()
-    // A metadata log replica reports its progress by its log end offset, so a power failure must not leave a gap
-    // before data that survived in a newer segment.
+    // Flush the metadata log before rolling it. Its replicas report progress by their log end offset, so a power
+    // failure must not lose the end of this segment and keep the next one.
     if (this.topicId === METADATA_TOPIC_ID) await this.#flusher.flush('quorum')
     try {
       await rollSegment(this.core)

@@ -31,8 +31,8 @@ export function planAppend(
 }
 
 /**
- * Builds the plan of one append group. Most groups have a single entry, so each list is allocated only for its
- * first item, with room for just that item.
+ * Builds the plan for writing several queued appends at once. There is usually only one append, so each list is
+ * allocated when its first item is added, with room for just that item.
  */
 class AppendPlanner implements AppendPlan {
   takenCount: number
@@ -55,7 +55,7 @@ class AppendPlanner implements AppendPlan {
   readonly #nowMs: number
   readonly #batch: BatchView
   #latestEpoch: LeaderEpoch
-  /** Last offset and max timestamp of the most recently examined entry. */
+  /** Last offset and max timestamp of the most recently checked append. */
   #entryLastOffset: Offset
   #entryMaxTimestamp: number
   /** The most recently requested producer update. It may not be part of the plan yet. */
@@ -88,7 +88,7 @@ class AppendPlanner implements AppendPlan {
     this.#latestUpdate = undefined
   }
 
-  /** Returns false if the entry does not fit in this group. */
+  /** Adds an append to the planned write. Returns false if it does not fit. */
   add(entry: AppendEntry): boolean {
     const { bounds, logStartOffset } = this.#state
     const sizeBytes = entry.bytes.length
@@ -116,8 +116,8 @@ class AppendPlanner implements AppendPlan {
   }
 
   /**
-   * Returns the outcome of an entry that will not be written, or undefined if it will be. Also records the entry's
-   * last offset and max timestamp.
+   * Checks one append. Returns its outcome if it will not be written (it is rejected or a duplicate), else
+   * undefined. Also records its last offset and max timestamp.
    */
   #examine(entry: AppendEntry): AppendOutcome | undefined {
     const { bounds, logStartOffset } = this.#state
@@ -169,7 +169,7 @@ class AppendPlanner implements AppendPlan {
     return code === ErrorCode.NONE ? undefined : rejected(code, logStartOffset)
   }
 
-  /** Returns the batch at `position` in the entry, asserting that the entry contains all of it. */
+  /** Returns the batch at `position` in an append's bytes, asserting that they contain all of it. */
   #batchAt(entry: AppendEntry, position: number): BatchView {
     const batch = this.#batch.reset(entry.bytes, position)
     const { sizeBytes } = batch
@@ -195,7 +195,7 @@ class AppendPlanner implements AppendPlan {
     return waitedMs > bounds.segmentMs - segment.rollJitterMs
   }
 
-  /** Adds the batches of an accepted entry to the plan and returns its base offset. */
+  /** Adds the batches of an accepted append to the planned write and returns its base offset. */
   #take(entry: AppendEntry): Offset {
     const isReplicated = entry.origin === 'replication'
     let baseOffset = NO_OFFSET
@@ -265,7 +265,7 @@ class AppendPlanner implements AppendPlan {
   }
 }
 
-/** Appends an item to a list, without modifying the shared empty list. */
+/** Appends an item to a list. An empty list may be shared, so it is replaced by a new array instead. */
 function withItem<Item>(list: readonly Item[], item: Item): readonly Item[] {
   if (list.length === 0) return [item]
   const grown = list as Item[]

@@ -50,7 +50,7 @@ export class ReadHints {
     oldest.position = position
   }
 
-  /** Called after a truncation, or when segments are removed. */
+  /** Forgets all cached read positions. Call it after a truncation, or when segments are removed. */
   clear(): void {
     this.#hints = []
     this.#next = 0

@@ -8,9 +8,9 @@ import { LogReadResult } from './log-read.ts'
 import { SegmentSpan } from './segment-span.ts'
 
 /**
- * Returns the batches from `position` on as a file span, without reading them. The span ends at the segment's end
- * or at an indexed batch boundary. Returns undefined if no such boundary is available without waiting, or if the
- * first batch exceeds the requested size; the caller must then read the bytes.
+ * Returns the file range of the batches from `position` on, without reading them. The range ends at the segment's
+ * end or at a batch boundary from the index. Returns undefined if no such boundary is available without waiting, or
+ * if the first batch exceeds the requested size; the caller must then read the bytes.
  */
 export function readSpan(
   core: LogCore,
@@ -47,7 +47,7 @@ export function readSpan(
     const found = { pieces: [], sizeBytes, baseOffset, nextOffset, span }
     return new LogReadResult(core, ErrorCode.NONE, found, span, [])
   } catch (error) {
-    // The fallback read will hit the same error and report it.
+    // The caller falls back to a normal read, which will hit the same disk error and report it.
     if (error instanceof DiskError) return undefined
     throw error
   }

@@ -65,7 +65,7 @@ export class LogReader {
   #readSegment(index: number, startOffset: Offset, options: ReadOptions, done: ReadDone): void {
     const { segments, environment, config } = this.core
     const segment = segments.at(index)
-    // Compaction has removed all later batches.
+    // No segment is left to read, because compaction has removed all later batches.
     if (segment === undefined) return done(emptyRead(this.core, this.core.logEndOffset))
     if (!segment.isReadable) {
       const opening = environment.openings.run(() => makeReadable(environment, segment, config))
@@ -116,7 +116,7 @@ export class LogReader {
     if (available <= 0) {
       const index = this.core.segments.indexOf(segment)
       if (index >= 0) return this.#readSegment(index + 1, startOffset, options, done)
-      // The segment was replaced during the read.
+      // The segment was replaced during the read, so start over.
       this.core.hints.clear()
       return this.read(startOffset, options, done)
     }
@@ -136,7 +136,10 @@ export class LogReader {
   }
 }
 
-/** A deleted or replaced segment counts as closed, so its readers must locate their offset again. */
+/**
+ * Whether a segment's file is open. A deleted or replaced segment counts as closed, so its readers must locate
+ * their offset again.
+ */
 function isOpen(segment: Segment): boolean {
   return !segment.isDeleted && segment.log.descriptor !== CLOSED
 }
@@ -198,7 +201,7 @@ class FileRead {
 
   #found(bytes: Uint8Array, count: number): void {
     if (this.#truncations !== this.#core.truncations) {
-      // The log was truncated, or has switched to other files.
+      // Start over, because the log was truncated or switched to other files during the read.
       this.#drop()
       return this.#reader.read(this.#startOffset, this.#options, this.#done)
     }
@@ -220,7 +223,10 @@ class FileRead {
     this.#finish(bytes, verified.start, verified.end, verified.baseOffset, verified.nextOffset)
   }
 
-  /** Completes a read that yields no batch. `left` starts with the batch that should have been returned. */
+  /**
+   * Completes a read that returns no batch. `left` holds the bytes from the start of the batch that it should have
+   * returned.
+   */
   #finishEmpty(left: Uint8Array, { isCorrupt, end }: BatchRun): void {
     const { logEndOffset } = this.#core
     // A batch that claims to end beyond the log end is corrupt. Readers would otherwise wait for it forever.
@@ -244,7 +250,7 @@ class FileRead {
       this.#noteCorrupt(0, NO_OFFSET)
       return this.#done(failedRead(this.#core, ErrorCode.CORRUPT_MESSAGE, this.#startOffset))
     }
-    // The file may have been evicted from the file table meanwhile.
+    // The file may have been closed meanwhile to make room in the open file cache.
     if (isOpen(this.#segment)) this.start(sizeBytes)
     else this.#reader.read(this.#startOffset, this.#options, this.#done)
   }

@@ -46,7 +46,7 @@ export async function replaceSegments(
   )
   for (const { log } of replaced) core.corruptBatches.forget(log.path)
   await deleteSegments(core, replaced, keptOffsets)
-  // Otherwise a crash could bring back an old segment next to its replacement.
+  // Sync the directory, or a crash could bring back an old segment next to its replacement.
   await syncNames()
   // Rename in order, because Apache Kafka's recovery removes all segments between the first `.swap` and the last.
   for (const segment of cleaned) {

@@ -5,9 +5,9 @@ import { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 
 /**
- * Closes the active segment and starts a new one at the log end offset. The caller must hold the append queue.
- * Rejects with `DiskError`, leaving the log unchanged. Nothing is synced here: the next flush makes the old
- * segment, the producer snapshot and the new directory entries durable.
+ * Closes the active segment and starts a new one at the log end offset. The caller must have exclusive use of the
+ * append queue. Rejects with `DiskError`, leaving the log unchanged. Nothing is synced here: the next flush makes
+ * the old segment, the producer snapshot and the new directory entries durable.
  */
 export async function rollSegment(core: LogCore): Promise<void> {
   const { environment, segments, producerState } = core

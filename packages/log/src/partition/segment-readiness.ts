@@ -159,7 +159,7 @@ export async function makeSearchable(
   })
 }
 
-/** Whether `makeAppendable` has nothing to do. */
+/** Whether the segment can take appends right away, without opening files or loading indexes first. */
 export function isAppendable(segment: Segment): boolean {
   return (
     segment.isIndexLoaded &&

@@ -5,7 +5,7 @@ import type { AppendPlan } from './append-state.ts'
 
 /**
  * Patches the planned base offset and leader epoch into the batches, in place. The CRC covers neither field.
- * `entries[from]` is the plan's first entry.
+ * `entries[from]` is the first append of the write.
  */
 export function stampBatches(
   plan: AppendPlan,

@@ -11,7 +11,7 @@ import { makeReadable, makeSearchable } from './segment-readiness.ts'
 /** A record's offset and timestamp. */
 export interface RecordTime {
   readonly offset: number
-  /** The exact timestamp, not rounded. */
+  /** The record's timestamp, as a bigint if a number would round it. */
   readonly timestamp: number | bigint
 }
 

@@ -23,7 +23,7 @@ export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
   const { environment, segments, config } = core
   core.forgetPositions()
   await deleteSegments(core, segments.remove(index + 1, segments.length).toReversed())
-  // Otherwise a crash could keep the truncation but bring back the later segments.
+  // Sync the directory first, or a crash could keep this segment's truncation but bring back the later segments.
   await environment.disk.syncDirectory(core.identity.path)
   const active = segments.active
   await environment.files.pin(active.files, async () => {
@@ -50,7 +50,7 @@ async function truncateSegment(core: LogCore, segment: Segment, to: Offset): Pro
   const descriptor = await environment.files.open(segment.log, 'write')
   await environment.disk.truncate(descriptor, position)
   segment.sizeBytes = position
-  // Any damage that survived the truncation will be detected again.
+  // Clear the corruption flag. Any corrupt batch that survived the truncation will be detected again.
   segment.isDamaged = false
   await segment.offsetIndex.truncateTo(to)
   await segment.timeIndex.truncateTo(to)

@@ -29,7 +29,7 @@ export class ProducerState {
   }
 
   /**
-   * Applies an update to its producer's entry. The caller passes the transaction steps to `transactions`
+   * Applies an update to its producer's entry. The caller passes transaction starts and ends to `transactions`
    * separately, in log order.
    */
   apply(update: ProducerUpdate): void {
@@ -41,7 +41,7 @@ export class ProducerState {
     update.applyTo(entry)
   }
 
-  /** Loads the entries of a snapshot. */
+  /** Loads the producer entries from a producer snapshot. */
   load(producers: readonly ProducerEntry[]): void {
     for (const entry of producers) this.producers.set(entry.producerId, entry)
     this.transactions.load(producers)
@@ -72,8 +72,8 @@ export class ProducerState {
   }
 
   /**
-   * Resets the state to that of an empty log at `startOffset`. Transactions that ended below `endOffset` are kept,
-   * because snapshots do not contain them.
+   * Resets the producer state to that of an empty log at `startOffset`. Transactions that ended below `endOffset`
+   * are kept, because producer snapshots do not contain them.
    */
   reset(startOffset: Offset, endOffset: Offset = offset(0)): void {
     this.producers.clear()

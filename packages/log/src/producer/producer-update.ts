@@ -10,7 +10,7 @@ const EPOCH_BUMP_VERSION = 2
 const PRODUCER_EPOCH_MAX = 0x7fff
 
 /**
- * The pending changes that an append group makes to one producer's entry. The update starts from the entry
+ * The pending changes that one write to the log makes to a producer's entry. The update starts from the entry
  * (`current`, undefined if the log has no state for this producer) and validates and adds batches one by one. The
  * entry itself is unchanged until `applyTo`.
  *
@@ -44,7 +44,7 @@ export class ProducerUpdate {
   #coordinatorEpoch: number
   #lastTimestamp: number
   #transactionFirstOffset: Offset
-  /** The batches that this append group adds in `#producerEpoch`. */
+  /** The batches that this write adds in the producer's current epoch. */
   readonly #batches: ProducerBatch[]
   /** Whether the entry's existing batches belong to `#producerEpoch`. */
   #keepsBatches: boolean
@@ -100,8 +100,8 @@ export class ProducerUpdate {
   }
 
   /**
-   * Adds a data batch that will be written at `baseOffset`. Returns the step of the transaction that it starts, if
-   * any.
+   * Adds a data batch that will be written at `baseOffset`. If it starts a transaction, returns a description of
+   * that start.
    */
   addData(batch: BatchView, baseOffset: Offset): TransactionStep | undefined {
     this.#moveToEpoch(batch.producerEpoch)
@@ -148,8 +148,8 @@ export class ProducerUpdate {
   }
 
   /**
-   * Adds a marker that will be written at `offset`. Returns the step of the transaction that it ends, if one was
-   * open.
+   * Adds a transaction marker that will be written at `offset`. If the producer had an open transaction, returns a
+   * description of its end.
    */
   addMarker(
     batch: BatchView,

@@ -59,7 +59,7 @@ function writeEntry(bytes: Uint8Array, at: number, entry: ProducerEntry): void {
   writeInt64(bytes, at + TRANSACTION_OFFSET, entry.currentTransactionFirstOffset)
 }
 
-/** Throws `LogFileFormatError` if the version, CRC or structure is invalid. */
+/** Decodes a producer snapshot. Throws `LogFileFormatError` if the version, CRC or structure is invalid. */
 export function decodeProducerSnapshot(
   bytes: Uint8Array,
   checksum: Checksum,

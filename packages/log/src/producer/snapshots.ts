@@ -6,7 +6,10 @@ import { offsetFileName, offsetOfFileName, SNAPSHOT_SUFFIX } from '../files/name
 import type { ProducerEntry } from './producer-entry.ts'
 import { decodeProducerSnapshot } from './snapshot-format.ts'
 
-/** Enough for over 20 million producers. Each short-lived client leaves an entry for a day. */
+/**
+ * Size limit for a producer snapshot, enough for over 20 million producers. Each short-lived client leaves an entry
+ * for a day.
+ */
 const SNAPSHOT_BYTES_MAX = 1_073_741_824
 
 /** The producer snapshot files of one partition. */

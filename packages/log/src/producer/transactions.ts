@@ -7,7 +7,7 @@ export interface TransactionStep {
   readonly producerId: ProducerId
   /** First offset of the transaction. */
   readonly firstOffset: Offset
-  /** Offset of the marker if this step ends the transaction; −1 if it starts it. */
+  /** Offset of the marker if the batch ends the transaction; −1 if it starts it. */
   readonly lastOffset: Offset
   readonly isAborted: boolean
 }
@@ -41,8 +41,8 @@ export class Transactions {
   }
 
   /**
-   * Applies a step; steps must come in log order. Returns the transaction index entry if the step aborts a
-   * transaction.
+   * Applies the start or end of a transaction; these must come in log order. Returns the transaction index entry if
+   * a transaction is aborted.
    */
   take(step: TransactionStep): AbortedTransaction | undefined {
     if (step.lastOffset !== NO_OFFSET) return this.#end(step)
@@ -78,8 +78,8 @@ export class Transactions {
   }
 
   /**
-   * Inserts an open transaction in order. It nearly always goes last, except when a snapshot is loaded or an append
-   * group is applied.
+   * Inserts an open transaction in order of first offset. It nearly always goes last, except when a snapshot is
+   * loaded or several appends are applied together.
    */
   #begin(producerId: ProducerId, firstOffset: Offset): void {
     const open = this.#open

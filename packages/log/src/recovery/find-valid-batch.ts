@@ -3,7 +3,7 @@ import type { LogEnvironment } from '../environment.ts'
 import type { Job } from '../job/job-runner.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Bytes searched per job step. */
+/** Bytes searched before yielding to other work. */
 const STEP_BYTES = 262_144
 
 /** The smallest unit that a disk writes atomically. */

@@ -43,9 +43,9 @@ export interface LoadHints {
   readonly contiguousFrom?: number | undefined
   /** Whether the log directory had a clean shutdown marker. */
   readonly isCleanStop: boolean
-  /** 0 if unknown. */
+  /** The checkpointed recovery point; 0 if unknown. */
   readonly recoveryPoint: Offset
-  /** 0 if unknown. */
+  /** The checkpointed log start offset; 0 if unknown. */
   readonly logStartOffset: Offset
   /** Limits concurrent recoveries in the log directory. If absent, recovery starts immediately. */
   readonly slots?: ConcurrencyLimiter
@@ -134,8 +134,8 @@ class LogLoader {
       isRecovered,
       logStartOffset: offset(logStartOffset),
       logEndOffset: offset(logEndOffset),
-      // Keep the recovery point at or above the log start offset, which is checkpointed only up to the recovery
-      // point.
+      // Keep the recovery point at or above the log start offset, because the checkpointed log start offset is
+      // capped at the recovery point.
       recoveryPoint: offset(
         isRecovered
           ? Math.max(logStartOffset, Math.min(this.#hints.recoveryPoint, logEndOffset))
@@ -228,7 +228,7 @@ class LogLoader {
    */
   async #rebuildEpochs(): Promise<LeaderEpochCache> {
     const epochs = new LeaderEpochCache()
-    // After a crash, recovery reads the later segments anyway.
+    // After a crash, skip the segments from the recovery point on, because recovery reads them anyway.
     const count = this.#hints.isCleanStop ? Infinity : this.#firstToRecover()
     const segments = this.#segments.all.slice(0, count).filter(({ sizeBytes }) => sizeBytes > 0)
     const cursorOf = async (segment: Segment): Promise<HeaderCursor> => {
@@ -264,8 +264,8 @@ class LogLoader {
   }
 
   /**
-   * Returns −1 if the last index entry does not point to its batch, or if the segment does not end with a valid
-   * batch.
+   * Scans the active segment from its last index entry and returns the log end offset. Returns −1 if that entry is
+   * wrong, or if the segment does not end with a valid batch.
    */
   #walkTail(active: Segment): number {
     const { offsetIndex } = active

@@ -30,7 +30,7 @@ export interface RecoveryVisitor {
   readonly isContiguous?: boolean
   /** Called for every valid batch, in order. The view is valid only during the call. */
   onBatch(batch: BatchView): void
-  /** Called before the log is truncated at an invalid batch. Rejects to prevent the truncation. */
+  /** Hook that runs before the log is truncated at an invalid batch. It can reject to prevent the truncation. */
   beforeTruncate?(bad: BadBatch, reason: string): Promise<void>
 }
 
@@ -158,7 +158,7 @@ class SegmentScan {
     this.#batch = new BatchView(this.#buffers[0])
   }
 
-  /** Updates `seenBytes` after every step, because a segment may take minutes. */
+  /** Scans the segment. Updates the `seenBytes` progress counter as it goes, because one segment may take minutes. */
   async run(seenBytes?: Counter): Promise<void> {
     if (this.#sizeBytes === 0) return
     let piece = await this.#read(this.#buffers[0], 0)
@@ -192,7 +192,7 @@ class SegmentScan {
   async #read(into: Uint8Array, position: number): Promise<Uint8Array> {
     const wanted = into.subarray(0, Math.min(into.length, this.#sizeBytes - position))
     const { disk, files } = this.#environment
-    // The file may have been evicted from the file table meanwhile.
+    // The file may have been closed meanwhile to make room in the open file cache.
     const descriptor = await files.open(this.#segment.log, 'write')
     const count =
       this.#sizeBytes <= READ_NOW_BYTES_MAX

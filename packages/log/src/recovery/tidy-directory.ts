@@ -76,8 +76,8 @@ async function dropUnfinished(
   const isUndone = (name: string): boolean =>
     isOwn(name, SWAP_SUFFIX) && baseOffsetOf(name, SWAP_SUFFIX) >= smallest
   const isDropped = (name: string): boolean => isDeleted(name) || isOwn(name, CLEANED_SUFFIX)
-  // Remove these `.swap` files first. Without the `.cleaned` files before them, they would count as complete after
-  // another crash.
+  // Remove the `.swap` files of the unfinished compaction first. If another crash left them without the `.cleaned`
+  // files, they would look complete.
   const undone = names.filter(isUndone)
   for (const name of undone) await unlinkIfThere(disk, `${path}/${name}`)
   if (undone.length > 0) await disk.syncDirectory(path)
@@ -94,8 +94,8 @@ async function swapIn(
 ): Promise<void> {
   const swaps = names.filter((name) => isOwn(name, SWAP_SUFFIX))
   const logs = swaps.filter((name) => name.endsWith(LOG_SUFFIX + SWAP_SUFFIX))
-  // Treat each `.swap` as a separate range, because a segment between two of them may have received its final name
-  // before the crash.
+  // Treat each `.swap` segment as a separate offset range, because a segment between two of them may have been
+  // renamed to its final name before the crash.
   const ranges: { readonly from: number; readonly to: number }[] = []
   for (const name of logs) {
     const from = baseOffsetOf(name, SWAP_SUFFIX)

@@ -11,10 +11,13 @@ import { AbortedTransactionScanner } from './aborted-transaction-scanner.ts'
 /** An index stores positions in 31 bits. */
 const SEGMENT_BYTES_MAX = 0x7fffffff
 
-/** A delete horizon is computed from the start of a cleaning, which may have been running for this long. */
+/**
+ * Assumed maximum duration of a log cleaning. It matters because a tombstone's delete horizon is computed from the
+ * time the cleaning started.
+ */
 const CLEANING_MS_MAX = 3_600_000
 
-/** What a repair needs from the log. */
+/** The log operations needed to repair a corrupt batch from another replica. */
 export interface RepairableLog {
   readonly core: LogCore
   replaceSegments(cleaned: readonly Segment[], replaced: readonly Segment[]): Promise<boolean>
@@ -35,11 +38,11 @@ export class LogRepair {
   readonly #signal: CleanerStopSignal
   readonly #old: readonly Segment[]
   readonly #endOffset: Offset
-  /** The replacement for each segment in `#old` that the copy has reached. */
+  /** The replacement segments written so far, one for each old segment that the repair has reached. */
   readonly #new: CleanedSegment[]
   readonly #aborts: AbortedTransactionScanner
   #recordCount: number
-  /** The lowest `delete.retention.ms` since the copy started. */
+  /** The lowest `delete.retention.ms` since the repair started. */
   #deleteRetentionMs: number
 
   constructor(log: RepairableLog, signal: CleanerStopSignal) {
@@ -54,7 +57,10 @@ export class LogRepair {
     this.#deleteRetentionMs = log.core.config.deleteRetentionMs
   }
 
-  /** Rejects with the errors of `copy`, or with `LogRepairError`, `CleaningStopped` or `DiskError`. */
+  /**
+   * Repairs the log with batches from another replica. Rejects with the errors of `copy`, or with `LogRepairError`,
+   * `CleaningStopped` or `DiskError`.
+   */
   async run(copy: ReplicaBatchSource): Promise<void> {
     try {
       const { clock } = this.#log.core.environment
@@ -118,7 +124,10 @@ export class LogRepair {
     )
   }
 
-  /** Appends the batches to the new segments. Returns the offset after them, or −1 if there are none. */
+  /**
+   * Appends batches fetched from the other replica to the replacement segments. Returns the offset after them, or
+   * −1 if there are none.
+   */
   async #take(bytes: Uint8Array): Promise<Offset> {
     const { segments } = this.#log.core
     const walker = new BatchWalker(bytes)
@@ -166,7 +175,7 @@ export class LogRepair {
     await last.append(bytes)
   }
 
-  /** Returns the new segment at `index`, after creating and finishing all earlier ones. */
+  /** Returns the replacement segment at `index`, after creating and finishing all earlier ones. */
   async #segmentOf(index: number): Promise<CleanedSegment> {
     while (this.#new.length <= index) {
       await this.#new.at(-1)?.finish()

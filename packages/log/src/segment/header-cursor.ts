@@ -12,13 +12,13 @@ export class HeaderCursor {
   readonly batch: BatchView
   /** File position at which `batch` starts. */
   position: number
-  /** Set once `next` has returned false. */
+  /** Why the iteration stopped. Valid once `next` has returned false. */
   stopped: CursorEnd
   readonly #disk: Disk
   readonly #file: FileDescriptor
   readonly #endPosition: number
   readonly #scratch: Uint8Array
-  /** The range of the file that is in `#scratch`. */
+  /** The byte range of the file that is currently in the read buffer. */
   #loadedStart: number
   #loadedEnd: number
   #nextPosition: number

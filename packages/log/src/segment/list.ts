@@ -3,7 +3,7 @@ import type { Segment } from './segment.ts'
 
 /** The segments of a log, by ascending base offset. Never empty once the log is open. */
 export class SegmentList {
-  /** The array is replaced on every change, so that callers can await while they iterate over it. */
+  /** The segments. The array is replaced on every change, so that callers can await while they iterate over it. */
   #segments: readonly Segment[]
 
   constructor(segments: readonly Segment[] = []) {

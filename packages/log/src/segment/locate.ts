@@ -20,8 +20,8 @@ export function cursorAt(
 }
 
 /**
- * Returns undefined if the index entry points to no batch, or to a batch after the entry's offset, which would skip
- * earlier batches.
+ * Returns a cursor at the batch that the offset index gives for `offset`. Returns undefined if the entry is wrong:
+ * it points to no batch, or to one after the entry's offset.
  */
 function cursorAtEntry(
   environment: LogEnvironment,

@@ -27,7 +27,7 @@ export class Segment {
   readonly log: LogFile
   readonly offsetIndex: OffsetIndex
   readonly timeIndex: TimeIndex
-  /** Loaded at startup, unlike the offset and time indexes. */
+  /** The transaction index. Unlike the offset and time indexes, it is loaded at startup. */
   readonly transactionIndex: TransactionIndex
   /** Size of the batches written to the `.log` file, excluding preallocated space. */
   sizeBytes: number
@@ -60,7 +60,7 @@ export class Segment {
   isDamaged: boolean
   /** Data from this position on was written by this process, and needs no CRC check. */
   writtenFrom: number
-  /** Created lazily, because most segments are never read again. */
+  /** The byte ranges that have passed a CRC check. Created lazily, because most segments are never read again. */
   #checked: CheckedRanges | undefined
 
   constructor(

@@ -7,7 +7,7 @@ import { compactedConfig, logOf, write } from '../support/compacted.ts'
 import { formatted } from '../support/formatted.ts'
 import type { LogFixture } from '../support/log-fixture.ts'
 
-/** Records the inputs of the cleaner's tasks, and can hold the tasks back. */
+/** Records the inputs of the cleaner's tasks, and can delay the tasks. */
 class WatchedCompute implements Compute {
   readonly #below: Compute
   readonly tasks: { readonly name: string; readonly bytes: number; readonly mapBytes: number }[]
@@ -23,7 +23,7 @@ class WatchedCompute implements Compute {
     return this.#below.shouldOffload()
   }
 
-  /** Tasks wait until the returned function is called. */
+  /** Holds back all compute tasks until the returned function is called. */
   hold(): () => void {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#gate = promise

@@ -273,7 +273,7 @@ test('cleaning I/O is throttled, and stops immediately when the log closes', asy
   await log.roll()
   const startMs = fixture.clock.monotonicMs()
   await manager.runCleaner()
-  // 485 bytes are read twice, and 97 are written.
+  // The cleaner reads 485 bytes twice and writes 97, which takes about a second at the throttled rate.
   expect(fixture.clock.monotonicMs() - startMs).toBeGreaterThan(900)
   for (let round = 0; round < 500; round += 1) await write(log, abc)
   await log.roll()
@@ -281,7 +281,7 @@ test('cleaning I/O is throttled, and stops immediately when the log closes', asy
   await expect.poll(() => log.isBeingCleaned).toBe(true)
   const closeMs = fixture.clock.monotonicMs()
   await manager.close()
-  // At the throttled rate, the cleaning would take over 90 s.
+  // Closing must not wait for the cleaning, which would take over 90 s at the throttled rate.
   expect(fixture.clock.monotonicMs() - closeMs).toBeLessThan(30_000)
   await cleaning
   expect(readdirSync(fixture.path('.')).filter((name) => name.includes('cleaned'))).toEqual([])

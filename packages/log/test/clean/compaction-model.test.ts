@@ -91,7 +91,7 @@ async function play(steps: readonly Step[], dedupeBufferBytes: number): Promise<
 
 test.each([
   ['all keys at once', 1_048_576],
-  // Room for eight keys.
+  // An offset map with room for only eight keys.
   ['a few keys at a time', 64 + 9 * 16],
 ])(
   'for any history, compaction keeps the newest record of each key and the batches that producers need, %s',

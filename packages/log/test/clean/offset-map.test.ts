@@ -83,7 +83,7 @@ test('the map returns the newest offset of every key in it, and −1 for other k
       const memory = memoryFor(3, base, size)
       const expected = new Map<string, number>()
       for (const [text, relative] of all) {
-        // Use a new view each time, as the cleaner tasks do.
+        // Create a new `OffsetMap` over the same memory each time, as the cleaner tasks do.
         const map = new OffsetMap(memory)
         expect(map.isFullFor(base + relative)).toBe(false)
         put(map, text, base + relative)

@@ -15,7 +15,7 @@ export interface TestBatch {
   readonly baseSequence?: number
   readonly isTransactional?: boolean
   readonly codec?: number
-  /** Varies the record values. */
+  /** Seed for generating the record values. */
   readonly seed?: number
 }
 

@@ -22,7 +22,7 @@ export interface CompactedOptions {
   readonly config?: Partial<LogConfig>
   readonly cleaner?: Partial<CleanerConfig>
   readonly highWatermark?: (end: Offset) => number
-  /** Defaults to the fixture's own directory. */
+  /** The log directories. Defaults to the test fixture's own directory. */
   readonly directories?: readonly string[]
 }
 

@@ -10,7 +10,7 @@ export type Step =
       /** Each record's key number, and whether it is a tombstone. */
       readonly records: readonly (readonly [key: number, isTombstone: boolean])[]
       readonly codec: number
-      /** No producer ID, an idempotent producer, or a transactional one. */
+      /** The kind of producer: without a producer ID, idempotent, or transactional. */
       readonly producer: 'none' | 'sequences' | 'transactions'
     }
   | { readonly kind: 'end transaction'; readonly outcome: 'commit' | 'abort' }

@@ -9,7 +9,7 @@ import type {
   TransferDone,
 } from '@samsa/base'
 
-/** Reads from files with one suffix. */
+/** Read counters for the files that have one suffix. */
 export interface ReadCount {
   reads: number
   bytes: number
@@ -31,7 +31,7 @@ export class CountingDisk implements Disk {
   isTruncateFailing: boolean
   isSyncFailing: boolean
   isOpenFailing: boolean
-  /** Asynchronous writes wait here while this is set. */
+  /** While this array is set, asynchronous writes are queued in it instead of being performed. */
   heldWrites: (() => void)[] | undefined
   syncs: string[]
   writes: number

@@ -4,7 +4,7 @@ import { writeInt32 } from '../../src/bytes.ts'
 import { batchOf } from './batches.ts'
 import { CountingDisk } from './counting-disk.ts'
 
-/** The default index interval. */
+/** The default of `index.interval.bytes`. */
 const INTERVAL_BYTES = 4096
 
 /**

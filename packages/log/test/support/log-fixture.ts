@@ -55,8 +55,8 @@ export interface LogFixtureOptions {
 }
 
 /**
- * Test fixture: a temporary directory on the real disk, with its doors. Disposing it closes what was opened,
- * removes the directory and checks that no memory lease is left.
+ * Test fixture: a temporary directory on the real disk, with real I/O interfaces. Disposing it closes what was
+ * opened, removes the directory and checks that no pooled memory is still leased.
  */
 export class LogFixture implements AsyncDisposable {
   readonly directory: string
@@ -95,8 +95,8 @@ export class LogFixture implements AsyncDisposable {
   }
 
   /**
-   * Resolves at the end of the event loop turn, when gathered appends are being written or, with inline writes, are
-   * done.
+   * Resolves at the end of the event loop turn, when the appends queued during it are being written or, if written
+   * synchronously, are done.
    */
   turnEnd(): Promise<void> {
     return new Promise((resolve) => this.clock.endOfTurn(resolve))

@@ -80,7 +80,7 @@ interface ModelBatch {
   readonly nextOffset: number
   readonly bytes: Uint8Array
   readonly timestamps: readonly number[]
-  /** −1 for batches without a producer ID. */
+  /** The base sequence number; −1 for a batch without a producer ID. */
   readonly baseSequence: number
 }
 
@@ -218,7 +218,10 @@ export class LogModel {
     await this.#checkRead(at, step.maxBytes, upTo, step.minOneBatch)
   }
 
-  /** The result must be a prefix of the model's, and non-empty if the model's is. */
+  /**
+   * Reads from the log and checks that the result is a prefix of what the model expects, and non-empty unless the
+   * model expects nothing.
+   */
   async #checkRead(
     at: number,
     maxBytes: number,
@@ -292,7 +295,8 @@ export class LogModel {
     this.#endOffset = batch.baseOffset
     const last = this.#lastSequenced()
     if (last !== undefined) this.#nextSequence = last.baseSequence + last.timestamps.length
-    // A producer's state may stay in memory after all its batches are gone.
+    // The log may still have the producer's state after all its batches are gone, so take the sequence number from
+    // the log.
     else this.#nextSequence = (this.log.activeProducers()[0]?.lastSequence ?? -1) + 1
   }
 

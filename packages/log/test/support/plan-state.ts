@@ -20,7 +20,7 @@ export interface PlanStateOptions {
   readonly latestLeaderEpoch?: number
 }
 
-/** Builds the log state that `planAppend` reads. */
+/** Builds the log state that is needed to plan a write. */
 export function planState(options: PlanStateOptions = {}): AppendState & {
   readonly producerState: ProducerState
 } {

@@ -1,6 +1,6 @@
 import { BatchView, type Compression, records } from '@samsa/protocol'
 
-/** A record as listed in the sample kit's `expect/` directory. */
+/** A record as listed in the `expect/` directory of the Apache Kafka sample data. */
 export interface ExpectedRecord {
   readonly offset: number
   readonly leader_epoch: number
@@ -47,7 +47,10 @@ export function recordsOf(
   return found
 }
 
-/** Follows the sample kit's rule: text without control characters stays text, and anything else is base64. */
+/**
+ * Formats bytes as the Apache Kafka sample data lists them: text without control characters stays text, and
+ * anything else is base64.
+ */
 function expectedBytes(bytes: Uint8Array | null): ExpectedBytes {
   if (bytes === null) return null
   const buffer = Buffer.from(bytes)

@@ -55,7 +55,10 @@ export function partitionsOf(node: SampleNode): string[] {
     .map((entry) => entry.name)
 }
 
-/** Returns the records that the kit's Java consumer read, or undefined if it did not read the partition. */
+/**
+ * Returns the records that a Java consumer read from this sample partition, or undefined if it did not read the
+ * partition.
+ */
 export function expectedRecords(node: SampleNode, partition: string): ExpectedRecord[] | undefined {
   const path = join(node.expect, `${partition}.jsonl`)
   if (!existsSync(path)) return undefined
@@ -71,7 +74,7 @@ export interface ExpectedPartition {
   readonly last_stable: number
   /** Inclusive offset ranges. */
   readonly read_committed_offsets?: string
-  /** Sorted by producer ID. */
+  /** The partition's producers, sorted by producer ID. */
   readonly producers?: readonly {
     readonly producer_id: number
     readonly epoch: number

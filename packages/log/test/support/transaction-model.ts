@@ -10,7 +10,7 @@ import {
   transactional,
 } from './transactions.ts'
 
-/** An operation on a log with transactions. The appends of one event loop turn are written as one group. */
+/** A test operation on a log with transactions. The appends of one event loop turn are written together. */
 export type Step =
   | { kind: 'write'; producer: number; count: number }
   | { kind: 'plain'; count: number }

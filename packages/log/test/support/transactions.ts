@@ -38,7 +38,7 @@ export function appendAsCoordinator(
 interface Seen {
   readonly baseOffset: number
   readonly nextOffset: number
-  /** −1 for a non-transactional batch. */
+  /** The producer ID; −1 for a non-transactional batch. */
   readonly producerId: number
   readonly kind: 'data' | 'commit' | 'abort'
 }

@@ -11,7 +11,7 @@ export interface FetchParams {
   readonly replicas: ReplicaManager
   /** Whether topics are identified by ID. The zero ID then matches no topic. */
   readonly usesTopicIds: boolean
-  /** Negative for a consumer. */
+  /** The request's replica ID; negative for a consumer. */
   readonly replicaId: number
   /** Set for a replication fetch, from another broker or a client that claims to be one. */
   readonly follower: FollowerIdentity | undefined
@@ -34,9 +34,9 @@ export interface FetchParams {
 }
 
 /**
- * Examines a partition without reading it. Returns true if there are records to read below `upTo`. Errors are
- * checked in Apache Kafka's order: unknown, unauthorized, offline, inconsistent topic ID, wrong epoch, not leader,
- * diverged, out of range.
+ * Checks one partition of a fetch and records its offsets or error, without reading the log. Returns true if there
+ * are records to read. Errors are checked in Apache Kafka's order: unknown, unauthorized, offline, inconsistent
+ * topic ID, wrong epoch, not leader, diverged, out of range.
  */
 export function examinePartition(partition: FetchPartition, params: FetchParams): boolean {
   partition.resetResults(params.replicaId, params.acceptsFollower)
@@ -115,8 +115,8 @@ function resolve(partition: FetchPartition, params: FetchParams): LocalPartition
 }
 
 /**
- * Sets an error. A partition that disappears while the fetch is parked was already resolved, so it counts as a log
- * error and not as erroneous.
+ * Sets a fetch partition's error code. It counts as erroneous (unknown or unauthorized) only if its log was never
+ * found in this request, not if it disappeared while the fetch was parked.
  */
 function reject(partition: FetchPartition, errorCode: number, isUnresolved: boolean): undefined {
   partition.fail(errorCode)
@@ -137,7 +137,7 @@ function checkReplica(
   if (epochError !== ErrorCode.NONE) return epochError
   if (!canServeFetch(replica, acceptsFollower)) return errorCode
   if (follower === undefined || replica.isFollowedBy(follower.id)) return ErrorCode.NONE
-  // The follower may have learned the current replica set before this broker.
+  // The fetching broker is not a known replica, but it may have seen a reassignment before this broker has.
   return partition.currentLeaderEpoch === NO_LEADER_EPOCH
     ? ErrorCode.NOT_LEADER_OR_FOLLOWER
     : ErrorCode.UNKNOWN_LEADER_EPOCH

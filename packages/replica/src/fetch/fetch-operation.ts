@@ -24,9 +24,9 @@ export interface FetchEnvironment {
   readonly selectsByRack: boolean
   /** Number of fetches whose response is pending. */
   waitingCount: number
-  /** Schedules `operation.onWoken` for the end of the current event loop turn. */
+  /** Schedules a parked fetch to be rechecked at the end of the current event loop turn. */
   wake(operation: FetchOperation): void
-  /** Returns a sessionless operation to the pool, for reuse by another fetch. */
+  /** Returns the request object of a sessionless fetch to the pool, for reuse by another fetch. */
   recycle(operation: FetchOperation): void
   /** Creates a fetch session for these partitions. Returns undefined if the session cache has no room. */
   create(
@@ -34,12 +34,13 @@ export interface FetchEnvironment {
     usesTopicIds: boolean,
     partitions: readonly FetchPartition[],
   ): FetchSession | undefined
-  /** Called when the connection of the session's latest request has closed. */
+  /** Reports that the connection of the session's latest request has closed. */
   leave(session: FetchSession): void
 }
 
 /**
- * A Fetch request in progress. A session reuses one object for all its requests.
+ * A Fetch request in progress. A session reuses one object for all its requests. "Sweeping" is one pass over the
+ * partitions that checks and reads each of them.
  *
  * | state | event | next state |
  * | --- | --- | --- |
@@ -57,7 +58,7 @@ export interface FetchEnvironment {
  */
 export class FetchOperation implements SessionPoll {
   readonly #environment: FetchEnvironment
-  /** Undefined for a sessionless fetch. A full fetch creates its session when it responds. */
+  /** The fetch session; undefined for a sessionless fetch. A full fetch creates its session when it responds. */
   readonly #session: FetchSession | undefined
   readonly #sweep: FetchSweep
   readonly #onDeadline: () => void
@@ -110,7 +111,7 @@ export class FetchOperation implements SessionPoll {
     this.#stopWatching = undefined
   }
 
-  /** Whether the operation is ready for another `begin`. */
+  /** Whether this object can be reused for another Fetch request. */
   get isIdle(): boolean {
     return this.#state === 'idle' && this.#sweep.isIdle
   }
@@ -141,7 +142,7 @@ export class FetchOperation implements SessionPoll {
     this.#minBytes = Math.min(request.minBytes, this.#bytesMax)
     this.#waitMs = Math.min(request.maxWaitMs, limits.waitMsMax)
     this.#deadlineMs = this.#waitMs > 0 ? waitEndMs(clock.monotonicMs(), this.#waitMs) : 0
-    // A session counts its requests itself.
+    // Count only sessionless fetches in the topic metrics here, because a session counts its own requests.
     if (this.#session === undefined) countFetches(partitions)
     this.#startSweep()
     const response = this.#syncResponse
@@ -181,7 +182,10 @@ export class FetchOperation implements SessionPoll {
     this.#environment.wake(this)
   }
 
-  /** Runs at the end of an event loop turn. An unexpected error closes only this fetch's connection. */
+  /**
+   * Rechecks the parked fetch at the end of an event loop turn. An unexpected error closes only this fetch's
+   * connection.
+   */
   onWoken(): void {
     this.#isQueued = false
     if (this.#state !== 'parked') return
@@ -203,9 +207,9 @@ export class FetchOperation implements SessionPoll {
   #onSwept(): void {
     const { countedBytes, erroneousCount, mustRespond } = this.#sweep
     const count = this.#session?.size ?? this.#partitions.length
-    // Respond to a follower immediately if any partition was rejected, since it may learn of a new topic before
-    // this broker does. It must fetch again: only a fresh request counts as its progress, and appends to a
-    // partition that does not exist yet would not wake this fetch.
+    // Respond to a follower immediately if any partition was rejected, because the follower may learn of a new
+    // topic before this broker does. It must then fetch again: only a fresh request counts as its progress, and
+    // appends to a partition that does not exist yet would not wake this fetch.
     const isFollowerRejected = erroneousCount > 0 && this.#params!.follower !== undefined
     const isRejected = isFollowerRejected || erroneousCount === count
     const isEnough = countedBytes >= this.#minBytes || mustRespond || isRejected
@@ -242,7 +246,10 @@ export class FetchOperation implements SessionPoll {
     this.#startSweep()
   }
 
-  /** Returns the bytes available now: Infinity if the response cannot wait, or −1 if only a read can determine it. */
+  /**
+   * Returns the bytes now available to a parked fetch: Infinity if it must respond at once, or −1 if only reading
+   * the logs can tell.
+   */
   #countNow(): number {
     const params = this.#params!
     let bytes = 0
@@ -264,7 +271,7 @@ export class FetchOperation implements SessionPoll {
   #expire(): void {
     this.#timer = undefined
     this.#isFinal = true
-    // If a sweep is in progress, it becomes the final one.
+    // If the partitions are being read right now, that pass becomes the final one.
     this.#sweepAgain()
   }
 
@@ -294,8 +301,8 @@ export class FetchOperation implements SessionPoll {
   #respond(): void {
     const session = this.#session
     if (this.#requester!.quota?.takeFetched(readBytesOf(this.#partitions)) === false) {
-      // The fetch quota is exceeded, so nothing counts as sent. A session gets the same data on its next request,
-      // and a full fetch gets no session.
+      // If the fetch quota is exceeded, respond with no data. A session gets the same data on its next request, and
+      // a full fetch gets no session.
       if (session?.isClosed === true) session.unwatchAll()
       return this.abandon(ErrorCode.NONE)
     }
@@ -367,7 +374,7 @@ export class FetchOperation implements SessionPoll {
     else completion.resolve(response)
   }
 
-  /** Takes the pending completion, if any, and decrements the count of waiting fetches. */
+  /** Removes and returns the pending response's completion, if any, and decrements the count of waiting fetches. */
   #takeCompletion(): Completion<FetchResponse> | undefined {
     const completion = this.#completion
     if (completion === undefined) return undefined

@@ -22,7 +22,7 @@ export function replicaIdOf(request: FetchRequest, version: number): number {
   return version < REPLICA_STATE_VERSION ? request.replicaId : request.replicaState.replicaId
 }
 
-/** Returns undefined if the request is not from a replica. */
+/** Returns the fetching follower's node ID and broker epoch, or undefined if the request is not from a replica. */
 function followerOf(request: FetchRequest, version: number): FollowerIdentity | undefined {
   const id = replicaIdOf(request, version) as NodeId
   if (id < 0) return undefined

@@ -9,36 +9,39 @@ import type { LocalPartition } from '../partition/local-partition.ts'
 
 /** The session or sessionless fetch that a `FetchPartition` belongs to. */
 export interface FetchOwner {
-  /** Called in the middle of the partition's change. Only record it here, and act later. */
+  /**
+   * Notifies the fetch that a partition is changing. The change is still in progress, so only record it and act
+   * later.
+   */
   onPartitionChange(partition: FetchPartition): void
 }
 
 /**
  * One partition of a fetch. In a session it persists between requests, and holds what the client requested, what it
- * was last sent, and whether anything may have changed since (`isDirty`). A clean partition watches its replica, so
- * a request only examines partitions that changed.
+ * was last sent, and whether anything may have changed since (`isDirty`). An unchanged partition watches its
+ * replica, so a request needs to check only the partitions that changed.
  */
 export class FetchPartition extends Watcher {
   owner: FetchOwner
   /** Topic name; '' until the topic ID is resolved. It then stays, even if the topic is deleted. */
   topic: string
-  /** Zero if the client identified the topic by name. */
+  /** The topic ID; the zero UUID if the client identified the topic by name. */
   readonly topicId: Uuid
   readonly index: number
   replica: LocalPartition | undefined
 
-  /** The values from the client's latest request. An epoch of −1 means none. */
+  /** The fetch offset, size limit and epochs from the client's latest request. An epoch of −1 means none. */
   fetchOffset: Offset
   maxBytes: number
   currentLeaderEpoch: number
   lastFetchedEpoch: number
   /** Log start offset of the fetching follower; −1 for a consumer. */
   replicaLogStart: Offset
-  /** Replica ID of the request that last examined this partition; negative for a consumer. */
+  /** Replica ID of the request that last checked this partition; negative for a consumer. */
   replicaId: number
   acceptsFollower: boolean
 
-  /** The values last sent to the client; −1 if never sent, or after an error. */
+  /** The high watermark and log start offset last sent to the client; −1 if never sent, or after an error. */
   sentHighWatermark: Offset
   sentLogStart: Offset
   /** Position in the session's partition order, ascending. */
@@ -46,11 +49,17 @@ export class FetchPartition extends Watcher {
   isDirty: boolean
   isForgotten: boolean
 
-  /** The results of the latest examination of the partition. */
+  /**
+   * The error code from the latest time that a fetch checked this partition. The following fields come from the
+   * same check.
+   */
   errorCode: number
   /** Whether the partition was rejected before its log was consulted, because it is unknown or not authorized. */
   isErroneous: boolean
-  /** Whether the current request has not found the partition's log yet. It can become erroneous only until then. */
+  /**
+   * Whether the current request has not found the partition's log yet. Only until then can it be rejected as
+   * unknown or unauthorized.
+   */
   isUnresolved: boolean
   divergingEpoch: EpochEndOffset | undefined
   /** The preferred read replica for the client; −1 to keep reading from this broker. */
@@ -58,17 +67,20 @@ export class FetchPartition extends Watcher {
   highWatermark: Offset
   lastStableOffset: Offset
   logStartOffset: Offset
-  /** First offset that could not be returned at the latest examination. */
+  /** First offset that the client was not allowed to read when the partition was last checked. */
   upTo: Offset
   read: LogRead | undefined
   /** Whether the follower's reads of this partition are subject to the leader's replication throttle. */
   isThrottled: boolean
-  /** Bytes available at the latest examination, and `LocalPartition.appendedBytes` at that time. */
+  /**
+   * Bytes available to the fetch when the partition was last checked, and the replica's total appended bytes at
+   * that time.
+   */
   availableBytes: number
   appendedBytesThen: number
   /**
-   * Whether the log then had records at or after `upTo`, or was a follower's. The bytes of such records were not
-   * counted.
+   * Whether, at the last check, the log had records beyond the readable limit or this node was a follower. The
+   * bytes of such records were not counted.
    */
   hadMore: boolean
 
@@ -125,7 +137,7 @@ export class FetchPartition extends Watcher {
     this.owner.onPartitionChange(this)
   }
 
-  /** Clears the results of the previous examination. */
+  /** Clears the error code and offsets from the previous check of this partition. */
   resetResults(replicaId: number, acceptsFollower: boolean): void {
     this.replicaId = replicaId
     this.acceptsFollower = acceptsFollower
@@ -169,8 +181,8 @@ export class FetchPartition extends Watcher {
     if (upTo <= this.fetchOffset || this.isThrottled) return 0
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
-      // Only bytes appended since the last examination are counted, so they must be exactly the newly readable
-      // ones.
+      // Only the total of appended bytes is known, so it is usable only if exactly those bytes have become readable
+      // since the last check.
       if (this.hadMore || !replica.isLeader || upTo < replica.log.logEndOffset) return -1
       bytes += replica.appendedBytes - this.appendedBytesThen
     }
@@ -190,15 +202,15 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Sets a baseline high watermark for a partition that has not been sent one yet. Only a later high watermark then
-   * ends the wait; otherwise a sessionless follower would never wait. The partition is still included in the
-   * response, for its log start offset.
+   * Treats the current high watermark as already sent, if the client has not been sent one. Only a higher one then
+   * ends the fetch's wait; otherwise a follower without a session would never wait. The response still includes the
+   * partition, for its log start offset.
    */
   assumeHighWatermarkSent(highWatermark: Offset): void {
     if (this.sentHighWatermark === NO_OFFSET) this.sentHighWatermark = highWatermark
   }
 
-  /** Records that the results of the latest examination were sent to the client. */
+  /** Records that the partition's high watermark and log start offset were sent to the client. */
   markSent(): void {
     const isError = this.errorCode !== ErrorCode.NONE
     this.sentHighWatermark = isError ? NO_OFFSET : this.highWatermark
@@ -228,7 +240,10 @@ export class FetchPartition extends Watcher {
     return readsToEnd(this.replicaId) ? replica.log.logEndOffset : replica.highWatermark
   }
 
-  /** Marks the partition as clean and watches it. Only bytes appended from now on count as available. */
+  /**
+   * Marks the partition as unchanged and watches its replica for changes. Only bytes appended from now on count as
+   * available.
+   */
   markClean(replica: LocalPartition): void {
     this.isDirty = false
     this.availableBytes = 0
@@ -238,14 +253,14 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Records that a follower was fully caught up until its request at `polledMs`, during the time this partition was
-   * clean.
+   * Records that a follower stayed caught up until its request at `polledMs`, because this partition did not change
+   * until then.
    */
   endCleanPeriod(polledMs: number): void {
     if (this.replicaId >= 0) this.replica?.noteCaughtUp(this.replicaId as NodeId, polledMs)
   }
 
-  /** Records the baseline from which `bytesNow` counts. */
+  /** Records the partition's current position, so that `bytesNow` can count the bytes appended since. */
   recordBaseline(replica: LocalPartition, upTo: Offset): void {
     this.upTo = upTo
     this.appendedBytesThen = replica.appendedBytes

@@ -150,6 +150,6 @@ function releaseAll(reads: readonly LogRead[]): void {
   for (const read of reads) read.release()
 }
 
-/** Shared by all responses, so it must never be modified. */
+/** Default fields for a partition's response. All responses share this object, so it must never be modified. */
 const DEFAULTS: Readonly<FetchResponseTopicPartition> = fetchResponseTopicPartition()
 const NO_TRANSACTIONS: AbortedTransactions = []

@@ -34,7 +34,7 @@ const SESSION_ID_MAX = 0x7fffffff
 /** Maximum woken fetches processed before yielding to I/O. */
 const WOKEN_PER_TURN_MAX = 100
 
-/** Size of the pool of sessionless fetch operations. Many clients do not support sessions. */
+/** Maximum number of request objects pooled for fetches without a session. Many clients do not support sessions. */
 const IDLE_OPERATIONS_MAX = 64
 
 /** A node's incremental fetch sessions (KIP-227), and the state that all its fetches share. */
@@ -53,7 +53,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   /** Parked fetches that have a changed partition, in the order they were woken. */
   #woken: FetchOperation[]
   #isTurnDue: boolean
-  /** Pool of operations for sessionless fetches. */
+  /** Pool of reusable request objects for fetches without a session. */
   readonly #idleOperations: FetchOperation[]
   readonly #random: Random
   readonly #table: SessionTable
@@ -100,7 +100,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return this.#table.get(id)
   }
 
-  /** Schedules `operation` to be checked at the end of the current event loop turn. */
+  /** Schedules a parked fetch to be rechecked at the end of the current event loop turn. */
   wake(operation: FetchOperation): void {
     this.#woken.push(operation)
     if (this.#isTurnDue) return
@@ -146,7 +146,10 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     this.#table.touch(session, this.clock.monotonicMs())
   }
 
-  /** Called when the connection of the session's latest request has closed. A follower's session keeps its slot. */
+  /**
+   * Makes a session the first to be evicted, because the connection of its latest request has closed. A follower's
+   * session is exempt.
+   */
   leave(session: FetchSession): void {
     if (!session.isClosed && !session.isPrivileged) this.#table.leave(session)
   }
@@ -158,13 +161,13 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     this.#table.delete(session)
     const { operation } = session
     operation?.close()
-    // An in-flight fetch completes normally and unwatches the partitions itself.
+    // If a fetch is in flight, it completes normally and then stops watching the partitions itself.
     if (operation === undefined || operation.isIdle) session.unwatchAll()
   }
 
   /**
-   * Returns the operation for the session's next request. The previous one is reused unless it still has a read in
-   * flight.
+   * Returns the object that runs the session's next Fetch request. The previous one is reused unless it still has a
+   * read in flight.
    */
   operationFor(session: FetchSession): SessionPoll {
     const { operation } = session
@@ -174,7 +177,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return fresh
   }
 
-  /** Returns an operation for a sessionless fetch, or for the first fetch of a session. */
+  /** Returns the object that runs a fetch without a session, or the first fetch of a session. */
   takeOperation(): FetchOperation {
     return this.#idleOperations.pop() ?? new FetchOperation(this, undefined)
   }

@@ -18,7 +18,7 @@ export function nextEpoch(epoch: number): number {
 
 /** Handles the requests of a fetch session, one at a time. */
 export interface SessionPoll extends FetchOwner {
-  /** Whether the operation is ready for another `begin`. */
+  /** Whether this object can be reused for another Fetch request. */
   readonly isIdle: boolean
   /**
    * Starts a fetch. The `partitions` array is retained, and partitions added to it while the fetch is parked become
@@ -52,15 +52,21 @@ export class FetchSession implements FetchOwner {
   newer: FetchSession | undefined
   /** The session epoch that the next request must have. */
   epoch: number
-  /** Replica ID of the latest request. If it changes, the client may see more, so all partitions are examined again. */
+  /**
+   * Replica ID in the session's latest request. If it changes, the client may be allowed to read further, so all
+   * partitions are checked again.
+   */
   replicaId: number
-  /** `Requester.rights` of the latest incremental request. If it changes, all partitions are examined again. */
+  /**
+   * A token for the client's permissions at its latest incremental fetch. If it changes, all partitions are checked
+   * again.
+   */
   rights: unknown
   /** Whether the session was removed from the cache. An in-flight fetch still completes. */
   isClosed: boolean
-  /** The in-flight operation, or the previous one, which is reused. */
+  /** The object that runs the in-flight Fetch request, or that ran the previous one and is kept for reuse. */
   operation: SessionPoll | undefined
-  /** The partitions that the next request must examine. That request sorts the list. */
+  /** The partitions that may have changed, which the session's next request must check. That request sorts the list. */
   dirty: FetchPartition[]
   readonly #topics: Map<string, SessionTopic>
   #polls: number
@@ -109,7 +115,7 @@ export class FetchSession implements FetchOwner {
     for (const topic of request.forgottenTopicsData) this.#forget(topic)
   }
 
-  /** Called for each incremental request. */
+  /** Advances the session epoch and the request count. Call it for each incremental fetch. */
   advance(): void {
     this.epoch = nextEpoch(this.epoch)
     this.#polls++
@@ -135,7 +141,10 @@ export class FetchSession implements FetchOwner {
     for (const partition of this.partitions()) this.#touch(partition)
   }
 
-  /** Called after a response. Only partitions that may have more to send stay dirty for the next request. */
+  /**
+   * Updates the list of changed partitions after a response. Only those that may have more to send stay on it for
+   * the next request.
+   */
   settle(): void {
     const { dirty } = this
     let kept = 0

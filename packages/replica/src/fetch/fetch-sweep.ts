@@ -6,7 +6,7 @@ import type { FetchPartition } from './fetch-partition.ts'
 import { isFollowerThrottled, type LeaderThrottle } from './leader-throttle.ts'
 import { type FetchParams, hasUnsentHighWatermark, examinePartition } from './examine-partition.ts'
 
-/** Maximum partitions examined per event loop turn. */
+/** Maximum partitions that a fetch checks per event loop turn. */
 const TURN_PARTITIONS_MAX = 1024
 
 /** Reusable options for one read at a time. The log keeps a reference until the read is done. */
@@ -19,7 +19,7 @@ class SweepRead implements ReadOptions {
 }
 
 /**
- * One pass over a fetch's partitions, which examines and reads each in order while the response has room. The first
+ * One pass over a fetch's partitions, which checks and reads each in order while the response has room. The first
  * partition with data returns at least one batch (KIP-74). Synchronous reads cost no promise or callback
  * allocation. The pass is suspended for an asynchronous read and at the end of an event loop turn.
  */
@@ -82,14 +82,17 @@ export class FetchSweep {
     this.#isSuspended = false
   }
 
-  /** False while a read or the next event loop turn is pending, even if the sweep was stopped. */
+  /**
+   * Whether a new scan of a fetch's partitions can start. False while a read or the next event loop turn is
+   * pending, even if the scan was stopped.
+   */
   get isIdle(): boolean {
     return !this.#isRunning && !this.#isReadInFlight && !this.#isBetweenTurns
   }
 
   /**
-   * Starts the pass. `onSwept` is called synchronously unless the pass is suspended. Partitions added meanwhile are
-   * examined too.
+   * Starts checking and reading a fetch's partitions, including any added meanwhile. The completion callback runs
+   * synchronously unless a read is asynchronous or the work spans several event loop turns.
    */
   start(partitions: FetchPartition[], params: FetchParams, bytesMax: number): void {
     assert(
@@ -110,7 +113,7 @@ export class FetchSweep {
     this.#continue()
   }
 
-  /** Stops the sweep because its result is no longer needed. */
+  /** Stops scanning the fetch's partitions, because the result is no longer needed. */
   stop(): void {
     this.#isRunning = false
     this.#isSuspended = false
@@ -127,7 +130,7 @@ export class FetchSweep {
       const hasData = examinePartition(partition, params) && !this.#isHeldByThrottle(partition)
       if (hasData && this.#mayReadFrom(partition) && !this.#read(partition)) return
       this.#note(partition)
-      // As in Apache Kafka, a negative limit affects only one partition.
+      // As in Apache Kafka, a negative response size limit fails only the first partition that has data.
       if (this.#bytesLeft < 0) this.#bytesLeft = 0
     }
     this.#isRunning = false
@@ -167,8 +170,8 @@ export class FetchSweep {
   }
 
   /**
-   * Charges a read to the throttle. Returns false for a batch larger than one grant, which is sent once enough
-   * quota has accumulated.
+   * Charges a read to the replication throttle. Returns false if the batch is larger than the throttle allows now;
+   * it is sent once enough quota has accumulated.
    */
   #takeGrant(sizeBytes: number): boolean {
     const throttle = this.#throttle
@@ -186,12 +189,13 @@ export class FetchSweep {
 
   #mayReadFrom(partition: FetchPartition): boolean {
     const maxBytes = Math.min(partition.maxBytes, this.#bytesLeft)
-    // Apache Kafka fails on a negative size, and returns nothing for size 0 once the response has data.
+    // As in Apache Kafka, a negative size limit is an error, and a limit of 0 returns nothing once the response has
+    // data.
     if (maxBytes < 0) partition.fail(ErrorCode.UNKNOWN_SERVER_ERROR)
     return maxBytes > 0 || (maxBytes === 0 && !this.#hasData)
   }
 
-  /** Returns false if the read is asynchronous. */
+  /** Reads one partition's records. Returns false if the read completes asynchronously. */
   #read(partition: FetchPartition): boolean {
     const options = this.#options
     options.maxBytes = Math.min(partition.maxBytes, this.#bytesLeft)

@@ -10,16 +10,16 @@ import { replicaIdOf, TOPIC_ID_VERSION } from './fetch-params.ts'
 
 const NO_SESSION = 0
 
-/** Provides a fetch with its session and with the operation that handles it. */
+/** The session cache operations needed to start a Fetch request. */
 export interface SessionStore {
   readonly replicas: ReplicaManager
   get(id: number): FetchSession | undefined
   remove(session: FetchSession): void
   /** Advances the session epoch after a request with the expected epoch. */
   advance(session: FetchSession): void
-  /** Returns the operation for the session's next request. */
+  /** Returns the object that runs the session's next Fetch request. */
   operationFor(session: FetchSession): SessionPoll
-  /** Returns an operation for a sessionless fetch, or for the first fetch of a session. */
+  /** Returns the object that runs a fetch without a session, or the first fetch of a session. */
   takeOperation(): FetchOperation
   /** Returns a number that is unique to one request. */
   nextTicket(): number

@@ -2,7 +2,7 @@ import type { FetchSession } from './fetch-session.ts'
 
 /** Age or idle time after which a session can be evicted, as in Kafka. */
 export const EVICTION_MS = 120_000
-/** Minimum interval between searches of a full table for eviction candidates. */
+/** Minimum interval between searches for eviction candidates while the session cache is full. */
 const SEARCH_INTERVAL_MS = 1000
 
 /**
@@ -22,7 +22,7 @@ export class SessionTable {
   #searchedMs: number
   /** Eviction candidates from the latest search, least valuable last: the sessions older than two minutes. */
   #old: FetchSession[]
-  /** Eviction candidates for a follower's session: `#old` plus all non-follower sessions. */
+  /** Sessions that a new follower session may evict: those older than two minutes, plus all non-follower sessions. */
   #lesser: FetchSession[]
 
   constructor(slotsMax: number) {
@@ -65,8 +65,8 @@ export class SessionTable {
   }
 
   /**
-   * Called when the session's client disconnects. The client may return, but until then the session is the first to
-   * be evicted.
+   * Makes a session the first to be evicted, because its client has disconnected. The client may still return and
+   * use it.
    */
   leave(session: FetchSession): void {
     session.lastUsedMs = Number.NEGATIVE_INFINITY

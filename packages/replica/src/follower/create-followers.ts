@@ -45,7 +45,7 @@ export interface FollowersOptions extends Pick<
   isInSync(partition: FollowedPartition): boolean
 }
 
-/** `Followers`, plus the metrics and lifecycle methods for its owner. */
+/** The node's follower replication (`Followers`), plus its metrics and lifecycle methods. */
 export interface RunningFollowers extends Followers {
   /** Returns how many committed records of the leader the partition lacks, or −1 if unknown. */
   lag(partition: FollowedPartition): number
@@ -66,7 +66,7 @@ export function createFollowers(options: FollowersOptions): RunningFollowers {
   return new NodeFollowers(options)
 }
 
-/** The state of a partition that is followed, or was until just now. */
+/** The replication state of a partition that this node follows or has just stopped following. */
 interface FollowerEntry extends FollowerState {
   replication: PartitionFetcher | undefined
 }

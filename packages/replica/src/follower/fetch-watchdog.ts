@@ -1,17 +1,20 @@
 import type { Clock, Timer, Wheel } from '@samsa/base'
 
 /**
- * How long a newly added partition waits for the in-flight response. Most responses come sooner, and those that do
- * not are empty.
+ * How long a newly added partition waits for the in-flight fetch before that fetch is aborted. Most responses come
+ * sooner, and later ones are empty.
  */
 const NEW_PARTITION_WAIT_MS = 50
 /** Minimum interval between requests that are aborted for newly added partitions. */
 const PAUSE_MS_MIN = 1000
-/** A new session lists every partition, so the more there are, the less often an abort is worthwhile. */
+/**
+ * Extra time between aborts, per partition. Aborting a fetch starts a new session, which must list every partition
+ * again.
+ */
 const PAUSE_MS_PER_MEMBER = 1
 /** Minimum time by which a response may exceed the request's max wait time. */
 const DELAY_MS_MIN = 1000
-/** Multiple of the last response's delay that the next response is allowed. */
+/** A fetch response may be this many times as late as the previous one before the request is aborted. */
 const DELAY_FACTOR = 4
 
 /**
@@ -63,7 +66,7 @@ export class FetchWatchdog {
     })
   }
 
-  /** Called when the request got a response or failed. */
+  /** Stops watching the request, because it got a response or failed. */
   end(hasResponded: boolean): void {
     this.#abort = undefined
     this.#silenceTimer?.cancel()
@@ -76,8 +79,8 @@ export class FetchWatchdog {
   }
 
   /**
-   * Called when a partition is added that the in-flight request does not include. `count` is the fetcher's number
-   * of partitions.
+   * Schedules an abort of the in-flight fetch, because a partition was added that it does not include. `count` is
+   * the fetcher's number of partitions.
    */
   onPartitionAdded(count: number): void {
     if (this.#abort === undefined || this.#newPartitionTimer !== undefined || this.#isResponseDue)

@@ -15,7 +15,7 @@ import type { PartitionFetcher, PartitionFetcherOwner } from './partition-fetche
 import { ThrottledPartitions, type ThrottledPartitionsOptions } from './throttled-partitions.ts'
 
 export interface FetcherOptions extends LeaderConnectionOptions, ThrottledPartitionsOptions {
-  /** Returns −1 before the node has registered. */
+  /** Returns this node's broker epoch, or −1 before it has registered. */
   brokerEpoch(): number
 }
 
@@ -184,14 +184,14 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
     if (response.throttleTimeMs > 0) await this.#leaderConnection.pause(response.throttleTimeMs)
   }
 
-  /** Awaits a response, which the leader may delay by `waitMs`, under the watchdog. */
+  /** Awaits a response that the leader may delay by `waitMs`, and closes the connection if it is overdue. */
   async #awaitResponse<Result>(
     connection: ClientConnection,
     waitMs: number,
     response: Promise<Result>,
   ): Promise<Result> {
     let hasResponded = false
-    // If the connection was closed meanwhile, the request has already failed.
+    // Watch the request only if the connection is still open. Otherwise it has already failed.
     if (connection.isOpen) this.#watchdog.begin(waitMs, () => connection.close())
     try {
       const value = await response

@@ -29,8 +29,8 @@ export interface LeaderConnectionOptions {
 }
 
 /**
- * Responses have no practical size limit, because a follower could never get past a batch that the leader accepted
- * and it rejects.
+ * Fetch responses have no practical size limit. With one, a follower could get stuck forever on a large batch that
+ * the leader had accepted.
  */
 const RESPONSE_BYTES_MAX = 0x7fffffff
 

@@ -36,7 +36,7 @@ export class LogRepairer {
     | { readonly replication: PartitionFetcher; readonly leaderConnection: LeaderConnection }
     | undefined
 
-  /** `replications` returns the active partition fetchers. */
+  /** `replications` returns the active partition fetchers, whose logs are scanned for corrupt batches. */
   constructor(
     options: LeaderConnectionOptions,
     checksum: Checksum,
@@ -50,14 +50,17 @@ export class LogRepairer {
     this.#current = undefined
   }
 
-  /** Called when a partition fetcher has started or ended. */
+  /**
+   * Schedules a scan for corrupt logs after a partition fetcher has started or ended. Aborts the running repair if
+   * its fetcher has ended.
+   */
   onChange(): void {
     if (this.#current?.replication.isOver === true) this.#current.leaderConnection.close()
     const { clock, wheel } = this.#options
     this.#timer ??= wheel.schedule(clock.monotonicMs() + SCAN_INTERVAL_MS, () => void this.#scan())
   }
 
-  /** Call after all partition fetchers have ended. */
+  /** Stops repairing logs. Call it after all partition fetchers have ended. */
   close(): void {
     this.#timer?.cancel()
     this.#current?.leaderConnection.close()
@@ -72,8 +75,8 @@ export class LogRepairer {
   }
 
   /**
-   * A repair is due only once the leader has responded, which confirms that its records below the high watermark
-   * are the right ones.
+   * Whether a follower's corrupt log should be repaired now. The partition leader must have responded first, which
+   * confirms that it has the same records below the high watermark.
    */
   #isDue(replication: PartitionFetcher): boolean {
     const { isOver, lag, partition } = replication
@@ -132,7 +135,8 @@ export class LogRepairer {
       const error = errorName(partitionResponse?.errorCode ?? response.errorCode)
       throw new LogRepairError(name, `the leader returned ${error} at offset ${from}`)
     }
-    // Validate as for an empty log, because the first batch may start before the requested offset.
+    // Validate the fetched batches as if the local log were empty, because the first one may start before the
+    // requested offset.
     const emptyLog = { logStartOffset: from, logEndOffset: from }
     const records = partitionResponse.records?.pieces[0] ?? new Uint8Array(0)
     const { bytes, fault } = checkFetched(records, emptyLog, leaderEpoch, this.#checksum)

@@ -1,6 +1,6 @@
 /**
- * Counts replication's in-flight operations on a partition's log. Becoming leader, or following another leader,
- * waits until there are none.
+ * Counts the follower fetcher's in-flight operations on a partition's log. Becoming leader, or following another
+ * leader, waits until there are none.
  */
 export class LogUse {
   #count: number

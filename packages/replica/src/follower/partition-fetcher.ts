@@ -68,8 +68,8 @@ export interface PartitionFetcherTools {
   /** Whether the log must be discarded and copied again, as last marked or as found when it was loaded. */
   needsRecopy(log: PartitionLog): boolean
   /**
-   * Whether the recopy is needed because the log has leader epochs that the metadata has lost. The leader may then
-   * lack its records.
+   * Whether the log must be copied again because it has leader epochs that the cluster metadata has lost. The
+   * partition leader may then lack its records.
    */
   hasUnknownEpochs(log: PartitionLog): boolean
 }
@@ -82,14 +82,14 @@ export interface FollowerState {
 
 /** The fetcher that sends a partition's requests to the leader. */
 export interface PartitionFetcherOwner {
-  /** Called when the partition's phase or log has changed outside `onResponse`. */
+  /** Notifies the fetcher that the partition's fetch state or log has changed other than through a Fetch response. */
   onChange(replication: PartitionFetcher): void
 }
 
 /**
  * Replicates one partition from one leader, in one leader epoch. `core/fetch-state.ts` makes the decisions, and
- * this class applies them to the log. Once it has ended it starts no new work, and `use` signals when its in-flight
- * work is done.
+ * this class applies them to the log. Once stopped, it starts no new work; its `use` field tracks the log
+ * operations still in flight.
  */
 export class PartitionFetcher implements SessionMember {
   readonly partition: FollowedPartition
@@ -195,7 +195,7 @@ export class PartitionFetcher implements SessionMember {
     return undefined
   }
 
-  /** Handles the leader's log start and end offsets. */
+  /** Truncates or restarts the log as needed, now that the leader's log start and end offsets are known. */
   onLeaderRange(range: LeaderRange): void {
     if (this.isOver || this.phase !== 'locating') return
     if (this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
@@ -219,8 +219,9 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Contacts the leader before the log is discarded. After an outage the metadata may name a dead leader, and this
-   * log may be the best one left. The request used cannot put the replica into the ISR.
+   * Asks the partition leader for its offsets before the log is discarded. After an outage the metadata may name a
+   * dead leader, and this log may be the best one left. Unlike a fetch, this request cannot put the replica into
+   * the ISR.
    */
   #awaitLeader(): void {
     this.#state = { ...this.#state, phase: 'locating' }
@@ -263,7 +264,7 @@ export class PartitionFetcher implements SessionMember {
       if (this.isOver) return
       if (errorCode === ErrorCode.NONE) this.#enter(onAppended())
       else this.#onLogError(errorCode)
-      // Do this on a full disk too, because applying the leader's deletions frees space.
+      // Apply the leader's offsets even if the disk is full, because advancing the log start offset frees space.
       if (!this.isOver) this.#keepUp(response)
     })
   }
@@ -308,9 +309,9 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Resumes a pending recopy before any fetch, because a fetch could put the replica into the ISR. The divergence
-   * point is therefore unknown, so after an unclean election or a loss of metadata the truncator keeps a copy of
-   * all records.
+   * Resumes a pending discard and recopy of the log. This precedes any fetch, because a fetch could put the replica
+   * into the ISR. Without a fetch the divergence point is unknown, so after an unclean election or a loss of
+   * metadata all the log's records are saved to a file first.
    */
   #resumeRecopy(): Promise<void> {
     const { log, partition, topicId } = this.partition
@@ -376,7 +377,7 @@ export class PartitionFetcher implements SessionMember {
   }
 
   /**
-   * Runs one operation on the log; there is at most one between two responses. Callers that wait for the log wait
+   * Runs one operation on the follower's log; there is at most one per Fetch response. A leadership change waits
    * until it ends.
    */
   async #work(run: () => Promise<void>): Promise<void> {

@@ -31,23 +31,23 @@ export interface ThrottledPartitionsOptions {
  * is at the front of the leader's session.
  */
 export class ThrottledPartitions {
-  /** Time until `admit` may have work to do; Infinity while no partition is held. */
+  /** Time until the throttle may allow more bytes; Infinity while no partition is waiting for it. */
   waitMs: number
   readonly #options: ThrottledPartitionsOptions
   readonly #onChange: (replication: PartitionFetcher) => void
-  /** Partitions that are waiting for a grant, in order. */
+  /** Partitions that are waiting for throttle quota, in order. */
   readonly #held: Set<PartitionFetcher>
   readonly #admitted: Set<PartitionFetcher>
   /**
-   * Partitions whose latest grant returned records. They wait out that grant even if those were the last records,
-   * because it counts as part of the copy.
+   * Partitions whose latest throttled fetch returned records. They wait until that quota is paid off even if they
+   * have now caught up, because those bytes count as part of the throttled copy.
    */
   readonly #owing: Set<PartitionFetcher>
   #reservedBytes: number
   #hasReceivedRecords: boolean
   #reviewAtMs: number
 
-  /** `onChange` must call `update`. */
+  /** `onChange` is called when a partition's throttle state changes, and must call `update` for that partition. */
   constructor(
     options: ThrottledPartitionsOptions,
     onChange: (replication: PartitionFetcher) => void,
@@ -68,7 +68,7 @@ export class ThrottledPartitions {
     return this.#held.size
   }
 
-  /** Re-evaluates a partition after its state has changed. */
+  /** Re-evaluates whether a partition must wait for the throttle, after its state has changed. */
   update(replication: PartitionFetcher): void {
     if (replication.isOver || !this.#isThrottled(replication)) return this.#free(replication)
     const isFetching = replication.phase === 'fetching'
@@ -79,7 +79,10 @@ export class ThrottledPartitions {
     else this.#held.delete(replication)
   }
 
-  /** Grants bytes to held partitions, if the rate allows. Call before each request. */
+  /**
+   * Shares out the available throttle quota among the partitions that are waiting for it. Call before each Fetch
+   * request.
+   */
   admit(): void {
     this.waitMs = Infinity
     if (this.#held.size === 0) return
@@ -101,7 +104,7 @@ export class ThrottledPartitions {
       }
       this.#onChange(replication)
     }
-    // Reserve the bytes before the response arrives, so that other fetchers do not spend them too.
+    // Reserve the throttle quota before the response arrives, so that other fetchers do not spend it too.
     throttle.reserve(this.#reservedBytes)
     throttle.endGrant(this)
   }
@@ -117,7 +120,11 @@ export class ThrottledPartitions {
     this.#hasReceivedRecords = true
   }
 
-  /** Call after each request, or after a failed attempt to send one. */
+  /**
+   * Releases the throttle quota reserved for a Fetch request. If throttled records arrived or the request failed,
+   * its throttled partitions must wait for quota again. Call after each request, or after a failed attempt to send
+   * one.
+   */
   settle(hasResponded: boolean): void {
     this.#releaseReservation()
     const isOver = this.#hasReceivedRecords || !hasResponded
@@ -134,7 +141,10 @@ export class ThrottledPartitions {
     this.#reservedBytes = 0
   }
 
-  /** Frees the partitions that are no longer throttled. This is rate-limited, because there may be thousands. */
+  /**
+   * Releases the waiting partitions that are no longer throttled. This is rate-limited, because there may be
+   * thousands.
+   */
   #review(): void {
     const { clock, throttle } = this.#options
     const nowMs = clock.monotonicMs()

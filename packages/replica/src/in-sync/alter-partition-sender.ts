@@ -10,7 +10,7 @@ const RETRY_MS = 50
 /** Maximum partitions per request, because both sides process a request or response in one event loop turn. */
 const REQUEST_PARTITIONS_MAX = 1000
 
-/** A partition that this node leads, or led. */
+/** A partition for which this node proposes ISR changes. The node may have lost its leadership since. */
 export interface ProposingPartition {
   readonly topicId: Uuid
   readonly partition: number
@@ -57,7 +57,7 @@ export class AlterPartitionSender {
     this.#due.add(partition)
     if (this.#isBusy) return
     this.#isBusy = true
-    // Wait for the end of the event loop turn, because one fetch can produce proposals for many partitions.
+    // Send at the end of the event loop turn, because one fetch can produce ISR changes for many partitions.
     this.#options.clock.endOfTurn(() => this.#send())
   }
 

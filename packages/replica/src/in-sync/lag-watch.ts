@@ -18,8 +18,8 @@ export interface LagWatchOptions {
 }
 
 /**
- * Periodically checks for lagging followers. After a stall of this process, every follower gets the full lag time
- * again, because the silence was not theirs.
+ * Periodically checks for lagging followers. After this process has stalled, every follower gets the full
+ * `replica.lag.time.max.ms` again, because its fetches could not be processed meanwhile.
  */
 export class LagWatch {
   readonly #options: LagWatchOptions
@@ -36,7 +36,7 @@ export class LagWatch {
     this.#graceUntilMs = -Infinity
   }
 
-  /** Starts the checks. Call it when a partition has followers. */
+  /** Starts the periodic checks for lagging followers. Call it when a partition has followers. */
   start(): void {
     if (this.#isRunning) return
     this.#isRunning = true

@@ -1,9 +1,12 @@
-/** An append's slot in a partition's append order, reserved before its bytes are ready for the log. */
+/** An append's place in a partition's append order, reserved before its bytes are ready for the log. */
 export interface AppendSlot {
   /** False while the bytes are still being validated. */
   readonly isReady: boolean
   readonly bytes: Uint8Array
-  /** Called when the slot reaches the front. Passes its bytes to the log, or completes with an error. */
+  /**
+   * Passes the append's bytes to the log, or completes it with an error. Called when it reaches the front of the
+   * queue.
+   */
   enter(): void
 }
 
@@ -14,8 +17,8 @@ interface Waiting {
 }
 
 /**
- * Keeps appends in arrival order while one of them is still being validated in another thread. Otherwise it is
- * empty, and appends go straight to the log's own queue.
+ * Keeps a partition's appends in arrival order while one of them is still being validated in another thread. At
+ * other times this queue is empty, and appends go straight to the log's own queue.
  */
 export class AppendQueue {
   #waiting: Waiting[]

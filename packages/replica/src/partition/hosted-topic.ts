@@ -33,8 +33,8 @@ export class HostedTopic {
   }
 
   /**
-   * Whether this node leads the partition but cannot serve it yet, because its log is not open or is still held by
-   * replication.
+   * Whether this node leads the partition but cannot serve it yet, because its log is not open or the follower
+   * fetcher is still writing to it.
    */
   isOpening(partition: number): boolean {
     const hosted = this.partitions[partition]

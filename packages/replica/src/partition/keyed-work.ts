@@ -2,14 +2,14 @@
 export class KeyedWork {
   readonly #concurrencyMax: number
   readonly #onError: (key: string, error: unknown) => void
-  /** Queued tasks of each key. */
+  /** The queued tasks, by key. */
   readonly #waiting: Map<string, (() => Promise<void>)[]>
-  /** Keys that can start as soon as a slot is free. */
+  /** Keys whose next task can start as soon as the concurrency limit allows. */
   readonly #due: string[]
   readonly #idleCallbacks: (() => void)[]
   #running: number
 
-  /** At most `concurrencyMax` keys run at once. */
+  /** Tasks run for at most `concurrencyMax` keys at once. */
   constructor(concurrencyMax: number, onError: (key: string, error: unknown) => void) {
     this.#concurrencyMax = concurrencyMax
     this.#onError = onError

@@ -8,14 +8,17 @@ import type { TopicTraffic } from './topic-traffic.ts'
 
 /** The partition that receives a coordinator's append. */
 export interface LocalAppendTarget {
-  /** NONE while this node is the leader. */
+  /** The error code for appends; NONE while this node leads the partition. */
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
   readonly isUnderMinInSync: boolean
   readonly log: PartitionLog
   readonly hosted: { readonly traffic: TopicTraffic }
   submit(slot: AppendSlot): void
-  /** Called when an append of `bytes` has left the log's queue, whether or not it was written. */
+  /**
+   * Updates the traffic counters and backpressure after an append of `bytes` has left the log's queue, whether or
+   * not it was written.
+   */
   noteAppended(outcome: AppendOutcome, bytes: number): void
   /** Maps a failed append's error code to the one for the caller. */
   mapAppendError(errorCode: number): number

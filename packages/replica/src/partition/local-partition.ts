@@ -60,26 +60,35 @@ export interface PartitionTopic {
 export class LocalPartition implements Partition, FollowedPartition, LogListener {
   readonly hosted: PartitionTopic
   readonly partition: number
-  /** `topic-partition`. */
+  /** The partition's name, in the form `topic-partition`. */
   readonly name: string
   errorCode: number
   isStopped: boolean
   highWatermark: Offset
-  /** Advances with the high watermark and the log start offset, and never exceeds the high watermark. */
+  /**
+   * The last stable offset. It advances with the high watermark and the log start offset, and never exceeds the
+   * high watermark.
+   */
   lastStableOffset: Offset
   /**
    * Total bytes appended since the node started. The difference of two readings gives the bytes appended in
    * between.
    */
   appendedBytes: number
-  /** Ticket of the last Produce request that included this partition, used to detect duplicates within a request. */
+  /**
+   * A unique number for the last Produce request that included this partition, used to detect a partition that is
+   * listed twice.
+   */
   produceTicket: number
-  /** Ticket of the last Fetch request that included this partition, and the partition's index in that request. */
+  /**
+   * A unique number for the last Fetch request that included this partition, and the partition's index in that
+   * request.
+   */
   fetchTicket: number
   fetchIndex: number
-  /** Notified of every change except uncommitted appends. */
+  /** Watchers that are notified of every change to the partition except uncommitted appends. */
   readonly watchers: WatchList
-  /** Notified of every change, including uncommitted appends. */
+  /** Watchers that are notified of every change to the partition, including uncommitted appends. */
   readonly endWatchers: WatchList
   readonly rules: AppendRulesCache
   readonly #environment: PartitionEnvironment<LocalPartition>
@@ -142,7 +151,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#replicas.role
   }
 
-  /** −1 while the partition has no leader. */
+  /** The partition leader's node ID; −1 while there is none. */
   get leader(): NodeId {
     return this.#replicas.role.leader
   }
@@ -165,20 +174,23 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log !== undefined
   }
 
-  /** Whether the replica is waiting for its log to be opened or, as a new leader, released by replication. */
+  /**
+   * Whether the replica is waiting for its log to open or, as a new leader, for the follower fetcher's last writes
+   * to end.
+   */
   get isOpening(): boolean {
     if (this.#isOffline || this.isStopped) return false
     return this.#log === undefined || (this.isLeader && !this.#hold.isFree)
   }
 
-  /** Whether the log is open and neither replication nor an earlier append is writing to it. */
+  /** Whether the log is open and neither the follower fetcher nor an earlier append is writing to it. */
   get isLogIdle(): boolean {
     return this.#log?.appendQueueBytes === 0 && this.#hold.isFree
   }
 
   /** The log, which must be open. It always is if `errorCode` is NONE. */
   get log(): PartitionLog {
-    // Not `assert`, which would build the message on every call.
+    // Throw directly instead of using `assert`, which would build the message on every call.
     if (this.#log === undefined) {
       throw new AssertionError(`${this.name} is used before its log is open`)
     }
@@ -208,7 +220,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     if (this.#replicas.apply(image)) this.#changed(image.leaderEpoch > leaderEpoch)
   }
 
-  /** Called when the log is open. `checkpointed` is its high watermark at the last shutdown, or −1. */
+  /** Attaches the newly opened log to the replica. `checkpointed` is the high watermark at the last shutdown, or −1. */
   opened(log: PartitionLog, checkpointed: Offset): void {
     this.#log = log
     this.#moveHighWatermark(log, withinLog(log, checkpointed))
@@ -236,7 +248,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#hold.whenFree()
   }
 
-  /** Notifies `waiter` once, synchronously, when opening ends. The partition must be opening. */
+  /**
+   * Registers `waiter` to be notified once, synchronously, when the partition's log has opened or failed to open.
+   * It must still be opening.
+   */
   awaitOpening(waiter: OpeningWaiter): void {
     assert(this.isOpening, `${this.name} is not being opened`)
     this.#openingWaiters.add(waiter)
@@ -261,7 +276,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.failed()
   }
 
-  /** Applies the leader's offsets. Replication may call this until it has released the log. */
+  /**
+   * Applies the high watermark and log start offset received from the partition leader. The follower fetcher may
+   * call this until it has fully stopped.
+   */
   followed(highWatermark: Offset, logStartOffset: Offset): void {
     if (this.#hold.isFree) return
     const { log } = this
@@ -269,7 +287,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#moveHighWatermark(log, withinLog(log, highWatermark))
     if (this.highWatermark !== before) this.#wakeAll()
     if (logStartOffset <= log.logStartOffset) return
-    // Errors are ignored here, because a failure reports itself by taking the log directory offline.
+    // Errors are ignored here, because a disk failure is reported by taking the log directory offline.
     log.deleteRecordsBefore(logStartOffset).catch(() => undefined)
   }
 
@@ -299,7 +317,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return true
   }
 
-  /** Records that a caught-up follower kept fetching until `untilMs`. Those fetches were not recorded individually. */
+  /**
+   * Records that a caught-up follower kept fetching until `untilMs`. Fetches of an unchanged partition in a session
+   * are not recorded individually.
+   */
   noteCaughtUp(id: NodeId, untilMs: number): void {
     this.#replicas.noteCaughtUp(id, untilMs)
   }
@@ -312,7 +333,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.recheck()
   }
 
-  /** Recomputes the watermarks after brokers changed or time passed, since some followers may no longer count. */
+  /**
+   * Recomputes the high and low watermarks after broker registrations changed or time passed, because some
+   * followers may no longer hold them back.
+   */
   recheck(): void {
     if (this.#advanceHighWatermark()) this.#wakeAll()
     this.#noteRemoved()
@@ -333,7 +357,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#removals.wait(upTo, lowWatermark, wheel, deadlineMs).toPromise()
   }
 
-  /** Returns undefined if this node is not the leader. */
+  /**
+   * Returns the smallest log start offset among the live replicas, or undefined if this node is not the partition's
+   * leader.
+   */
   #lowWatermark(): Offset | undefined {
     const { leading } = this.#replicas
     if (this.errorCode !== ErrorCode.NONE || leading === undefined) return undefined
@@ -351,7 +378,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#appends.submit(slot)
   }
 
-  /** Called when a queued append has become ready for the log or has been rejected. */
+  /** Passes waiting appends on to the log, after one of them has finished validation or been rejected. */
   onSlotReady(): void {
     this.#appends.drain()
     this.#noteRoom()
@@ -381,7 +408,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     for (const room of waiting) room.resolve()
   }
 
-  /** Called when an append of `bytes` has left the log's queue, whether or not it was written. */
+  /**
+   * Updates the traffic counters and backpressure after an append of `bytes` has left the log's queue, whether or
+   * not it was written.
+   */
   noteAppended(
     { baseOffset, errorCode, isDuplicate, lastOffset }: AppendOutcome,
     bytes: number,
@@ -397,7 +427,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   whenCommitted(waiter: CommitWaiter): void {
-    // If another node is the leader, that offset may hold a different record by now.
+    // Check leadership first: if another node is the leader, the awaited offset may hold a different record by now.
     if (this.errorCode !== ErrorCode.NONE) waiter.onFailed(this.errorCode)
     else if (this.highWatermark >= waiter.awaitedOffset) waiter.onCommitted()
     else this.#commits.add(waiter)
@@ -427,7 +457,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return ErrorCode.NONE
   }
 
-  /** The only place where the replica's state changes. */
+  /** Applies a change to the replica's state. This is the only place where that state changes. */
   #changed(isNewEpoch: boolean): void {
     const wasLeading = this.errorCode === ErrorCode.NONE
     if (this.#leaderToFollow() === undefined) this.#hold.release()
@@ -481,7 +511,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log === undefined || this.#isOffline || this.isStopped ? undefined : leader
   }
 
-  /** Hands the log to replication, once the appends that this node accepted as leader are written. */
+  /** Starts fetching from the partition's leader, once the appends that this node accepted as leader are written. */
   #followLeader(isNewEpoch: boolean): void {
     const leader = this.#leaderToFollow()
     if (leader === undefined) return

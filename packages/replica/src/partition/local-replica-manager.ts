@@ -38,9 +38,12 @@ export interface ReplicaManagerOptions extends ClientAppendsOptions {
   readonly nodeId: NodeId
   /** The log manager, on which `load` has already run. */
   readonly logs: LogManager
-  /** Must receive metadata changes before this publisher does. */
+  /** The topic configs. They must be subscribed to metadata changes before the replica manager is. */
   readonly topicConfigs: TopicConfigs
-  /** Called for every log that a partition starts to use, and again if the metadata loses its directory assignment. */
+  /**
+   * Reports a log that a partition has started to use. Called again if the metadata loses the log's directory
+   * assignment.
+   */
   readonly onOpened?: (log: PartitionLog) => void
   /** Replicates the partitions that other nodes lead. Without it, follower logs are never updated. */
   readonly followers?: Followers
@@ -109,7 +112,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       check: (sinceMs) => this.#dropLagging(sinceMs),
     })
     this.#work = new KeyedWork(LOG_CONCURRENCY_MAX, (partition, error) => {
-      // The log manager has already logged an offline directory or a withheld replica.
+      // The log manager has already logged these errors: an offline log directory, or a replica that it keeps
+      // offline.
       if (error instanceof LogOfflineError || error instanceof LogWithheldError) return
       options.logger.log('error', 'failed to open or delete a partition', { partition, error })
     })
@@ -148,7 +152,10 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     })
   }
 
-  /** Returns false if no partition has followers. */
+  /**
+   * Proposes removing lagging followers from the ISRs of all partitions led here. Returns false if none of them has
+   * followers.
+   */
   #dropLagging(sinceMs: number): boolean {
     let hasFollowers = false
     for (const partition of this.all()) {
@@ -277,7 +284,10 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     }
   }
 
-  /** Partitions in the first metadata image should already have logs. Those that appear later (`isLater`) are new. */
+  /**
+   * Applies a topic's changed partitions. Those in the first metadata image should already have logs; those that
+   * appear later (`isLater`) are new.
+   */
   #applyTopic(topic: TopicImage, changed: readonly number[], isLater: boolean): void {
     const { nodeId } = this.#options
     for (const index of changed) {
@@ -341,7 +351,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     })
   }
 
-  /** `isRetry` means that the failure to create this log has already been logged. */
+  /** Opens or creates the partition's log. `isRetry` means that an earlier attempt failed and was already logged. */
   #open(partition: LocalPartition, placement: LogPlacement, isRetry: boolean = false): void {
     const { logs } = this.#options
     const { topic, topicId, partition: index, name } = partition
@@ -356,7 +366,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       try {
         const opened = await this.#openLog(partition, placement)
         if (partition.isStopped) return
-        // The configuration may have changed while the log was being opened.
+        // Apply the configuration again, because it may have changed while the log was being opened.
         const config = partition.hosted.config.log
         if (opened.config !== config) logs.updateConfig(topic, config)
         partition.opened(opened, NO_OFFSET)
@@ -374,7 +384,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     const isAbsent = error instanceof LogOfflineError || error instanceof LogWithheldError
     partition.failed()
     if (!isAbsent || placement.isHeldElsewhere === true) return
-    // Other brokers may have taken over while the log was being opened.
+    // Check the current metadata, because other brokers may have taken over the partition while its log was being
+    // opened.
     const image = this.#image!.topics.byId(partition.topicId)!.partitions[partition.partition]!
     if (!isHeldByOthers(image, this.#options.nodeId)) this.#awaited.add(partition)
     else this.#open(partition, { ...placement, isHeldElsewhere: true })
@@ -423,7 +434,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     if (config === hosted.config) return
     hosted.config = config
     logs.updateConfig(hosted.name, config.log)
-    // The old `min.insync.replicas` may have held back the high watermark.
+    // Recompute the high watermarks, because the old `min.insync.replicas` may have held them back.
     for (const partition of hosted.partitions) {
       if (partition !== undefined && hasFollower(partition)) partition.recheck()
     }

@@ -2,7 +2,7 @@ import type { NodeId } from '@samsa/base'
 import type { FollowedPartition, Followers } from '../follower/followers.ts'
 
 /**
- * Tracks whether replication holds a replica's log. The node may append as leader only while the log is free.
+ * Tracks whether the follower fetcher may still write to a replica's log. If not, the log is free for leader appends.
  *
  * | state | event | next state |
  * | --- | --- | --- |
@@ -19,7 +19,7 @@ export class LogHold {
   #state: 'free' | 'taken' | 'leaving'
   #awaiting: (() => void)[]
 
-  /** Without `followers`, the log is never replicated. */
+  /** `followers` replicates logs from their leaders. Without it, the log is never replicated. */
   constructor(followers: Followers | undefined, partition: FollowedPartition, onFree: () => void) {
     this.#followers = followers
     this.#partition = partition
@@ -32,7 +32,7 @@ export class LogHold {
     return this.#state === 'free'
   }
 
-  /** Hands the log to replication, which fetches from `leader` and writes to it. */
+  /** Starts replicating the partition from `leader`. From now on, the follower fetcher writes to the log. */
   follow(leader: NodeId): void {
     if (this.#followers === undefined || this.#state === 'leaving') return
     this.#state = 'taken'
@@ -40,8 +40,8 @@ export class LogHold {
   }
 
   /**
-   * Takes the log back from replication. `onFree` is called later, unless the log is already free when this
-   * returns.
+   * Stops the follower fetcher from writing to the log. `onFree` is called once its writes have ended, unless they
+   * already have when this returns.
    */
   release(): void {
     if (this.#state !== 'taken') return
@@ -55,7 +55,7 @@ export class LogHold {
     isLater = true
   }
 
-  /** Resolves once the log is free. Call it after `release`. */
+  /** Resolves once the follower fetcher no longer writes to the log. Call it after `release`. */
   whenFree(): Promise<void> {
     if (this.isFree) return Promise.resolve()
     return new Promise((resolve) => this.#awaiting.push(resolve))

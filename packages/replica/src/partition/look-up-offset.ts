@@ -7,13 +7,13 @@ import type { LocalPartition } from './local-partition.ts'
 /** Special timestamp values of ListOffsets. */
 export const LATEST = -1
 export const EARLIEST = -2
-/** KIP-734. */
+/** ListOffsets timestamp for the record with the largest timestamp (KIP-734). */
 export const MAX_TIMESTAMP = -3
-/** KIP-405. */
+/** ListOffsets timestamp for the earliest offset in the local log (KIP-405). */
 export const EARLIEST_LOCAL = -4
-/** KIP-1005. */
+/** ListOffsets timestamp for the latest offset in tiered storage (KIP-1005). */
 export const LATEST_TIERED = -5
-/** KIP-1023. */
+/** ListOffsets timestamp for the earliest offset that is not yet uploaded to tiered storage (KIP-1023). */
 export const EARLIEST_PENDING_UPLOAD = -6
 
 /** First ListOffsets version that supports the special timestamps −1, −2, …. Lower values are invalid. */

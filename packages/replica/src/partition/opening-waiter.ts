@@ -3,7 +3,7 @@ import type { Timer, Wheel } from '@samsa/base'
 
 /** A partition that is being opened. */
 export interface OpeningPartition {
-  /** `waiter.onOpeningEnded` is called once, synchronously, when opening ends. */
+  /** Registers `waiter` to be notified once, synchronously, when the partition's log has opened or failed to open. */
   awaitOpening(waiter: OpeningWaiter): void
   forgetOpening(waiter: OpeningWaiter): void
 }
@@ -15,7 +15,10 @@ export class OpeningWaiter {
   readonly #opening: Set<OpeningPartition>
   readonly #timer: Timer
 
-  /** `partitions` must be non-empty and still opening. `deadlineMs` is monotonic time. */
+  /**
+   * Starts waiting for `partitions`, a non-empty list of partitions whose logs are still being opened. `deadlineMs`
+   * is monotonic time.
+   */
   constructor(partitions: readonly OpeningPartition[], wheel: Wheel, deadlineMs: number) {
     this.completion = new Completion()
     this.#opening = new Set(partitions)
@@ -23,7 +26,7 @@ export class OpeningWaiter {
     for (const partition of partitions) partition.awaitOpening(this)
   }
 
-  /** Called by a partition once it is open or can never be opened. */
+  /** Records that a partition's log has opened or can never be opened. */
   onOpeningEnded(partition: OpeningPartition): void {
     this.#opening.delete(partition)
     if (this.#opening.size > 0) return

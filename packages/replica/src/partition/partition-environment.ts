@@ -18,7 +18,7 @@ export interface ReplicaEnvironment {
   readonly clock: Pick<Clock, 'monotonicMs'>
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax: number
-  /** Undefined if this node never changes an ISR. */
+  /** Sends ISR changes to the controller; undefined if this node never changes an ISR. */
   readonly alterPartitionSender: AlterPartitionSender | undefined
   readonly inSyncCounts: InSyncCounts
   /** Returns the current broker registrations. */
@@ -28,7 +28,7 @@ export interface ReplicaEnvironment {
 /** State shared by the partitions of a node. `Owned` is the partition type. */
 export interface PartitionEnvironment<Owned> extends ReplicaEnvironment {
   readonly wheel: Wheel
-  /** Undefined if this node replicates nothing from other nodes. */
+  /** Replicates partitions from their leaders; undefined if this node replicates nothing from other nodes. */
   readonly followers: Followers | undefined
   /** Called when this node becomes the partition's leader, and again for each new leader epoch. */
   onLeading(partition: Owned): void

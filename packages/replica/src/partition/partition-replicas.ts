@@ -67,7 +67,7 @@ export class PartitionReplicas implements ProposingPartition {
     return this.#role
   }
 
-  /** Undefined unless this node is the leader. */
+  /** This node's state as the partition's leader; undefined if it is not the leader. */
   get leading(): Leading | undefined {
     return this.#role.name === 'leading' ? this.#role : undefined
   }
@@ -121,7 +121,10 @@ export class PartitionReplicas implements ProposingPartition {
     return known
   }
 
-  /** Records that a caught-up follower kept fetching until `untilMs`. Those fetches were not recorded individually. */
+  /**
+   * Records that a caught-up follower kept fetching until `untilMs`. Fetches of an unchanged partition in a session
+   * are not recorded individually.
+   */
   noteCaughtUp(id: NodeId, untilMs: number): void {
     const role = this.leading
     const known = role && followerIn(role, id)

@@ -25,7 +25,7 @@ export interface Partition {
 }
 
 export interface InternalAppend {
-  /** NONE, NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR, MESSAGE_TOO_LARGE, … */
+  /** The append's error code, such as NONE, NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR or MESSAGE_TOO_LARGE. */
   readonly errorCode: number
   readonly baseOffset: Offset
   readonly lastOffset: Offset

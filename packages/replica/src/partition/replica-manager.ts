@@ -7,7 +7,10 @@ import type { ClientAppends } from '../produce/client-appends.ts'
 export interface LeadershipListener {
   /** Called when this node leads the partition and its log is open, and again for every new leader epoch. */
   onLeader(partition: Partition): void
-  /** Called when another node becomes leader, the partition is deleted, or its log directory fails. */
+  /**
+   * Notifies the listener that this node no longer leads the partition: another node became leader, the partition
+   * was deleted, or its log directory failed.
+   */
   onResigned(partition: Partition): void
 }
 

@@ -13,7 +13,7 @@ export class TopicTraffic {
   replicationBytesOut: number
   /** Size of the batches rejected as too large. */
   bytesRejected: number
-  /** Each partition in a request counts as one request. */
+  /** Number of Produce requests. Each partition in a request counts as one request. */
   produceRequests: number
   fetchRequests: number
   /** Requests that failed with an unexpected error. */

@@ -58,8 +58,9 @@ function reason(why: number): string {
 }
 
 /**
- * Whether the request lists a locally hosted partition twice. Stamps the partitions with `ticket`, which must be
- * unique to this request. Unauthorized topics do not count, because a merged response would reveal that they exist.
+ * Whether a Produce request lists a locally hosted partition twice. To detect that, each partition is marked with
+ * `ticket`, a number unique to this request. Unauthorized topics do not count, because a merged response would
+ * reveal that they exist.
  */
 export function hasDuplicates(
   topics: readonly ProduceRequestTopic[],

@@ -20,9 +20,9 @@ import { type BatchWork, takesSteps } from './postponed-batches.ts'
 export interface ProduceParts {
   /** Whether acks=all, so that the response waits for the commit. */
   readonly awaitsCommit: boolean
-  /** Called once the partition's append was written or rejected, and has no further effect on the log. */
+  /** Reports that a partition's append was written or rejected, so it has no further effect on the log. */
   partAppended(): void
-  /** The batch is appended but not committed. `partCommitted` follows. */
+  /** Reports that a partition's batch is appended but not yet committed. `partCommitted` is called later. */
   partWaits(part: PartitionProduce): void
   partCommitted(part: PartitionProduce): void
 }
@@ -39,7 +39,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
   awaitedOffset: Offset
   readonly #parts: ProduceParts
   readonly #done: AppendDone
-  /** Whether the batch was rejected after it had reserved its slot in the append order. */
+  /** Whether the batch was rejected after it had reserved its place in the append order. */
   #isRejected: boolean
 
   constructor(
@@ -59,7 +59,10 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     this.#isRejected = false
   }
 
-  /** Starts the append, which may complete synchronously. With `isPostponed`, only its slot is reserved now. */
+  /**
+   * Starts the append, which may complete synchronously. With `isPostponed`, it only reserves its place in the
+   * append order and is validated in a later event loop turn.
+   */
   begin(appends: ClientAppends, apiVersion: number, nowMs: number, isPostponed: boolean): void {
     const { partition } = this
     const { traffic } = partition.hosted
@@ -87,7 +90,10 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     partition.submit(this)
   }
 
-  /** Reserves the batch's slot before validation, so that later appends to this partition wait for it. */
+  /**
+   * Reserves the batch's place in the append order before validation, so that later appends to this partition wait
+   * for it.
+   */
   #reserveSlot(): void {
     this.isReady = false
     this.partition.submit(this)
@@ -173,7 +179,8 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
       this.awaitedOffset = (lastOffset + 1) as Offset
       this.#parts.partWaits(this)
     } else if (partition.isUnderMinInSync) {
-      // The batch is a duplicate that was committed while the ISR was larger.
+      // The batch is already committed although the ISR is too small now, so it is a duplicate of an earlier
+      // append.
       this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
     }
   }
@@ -182,7 +189,7 @@ export class PartitionProduce implements AppendEntry, AppendSlot, CommitWaiter {
     this.#parts.partCommitted(this)
   }
 
-  /** The commit failed after the append. The response keeps the base offset. */
+  /** Reports an error for a batch that was appended but could not be committed. The response keeps the base offset. */
   onFailed(errorCode: number): void {
     this.response.errorCode = errorCode
     this.#parts.partCommitted(this)

@@ -1,8 +1,9 @@
 import type { Clock } from '@samsa/base'
 
 /**
- * Bytes of a request that are validated in the event loop turn in which it arrives: 0.3 ms with large records, 1 ms
- * with small ones. Later turns validate a quarter of that, because other requests are delayed by each of them.
+ * Bytes of a Produce request that are validated in the event loop turn in which it arrives. That takes 0.3 ms with
+ * large records and 1 ms with small ones. Each later turn validates a quarter as much, because every such turn
+ * delays other requests.
  */
 const FIRST_TURN_BYTES_MAX = 1_048_576
 const TURN_BYTES_MAX = 262_144
@@ -25,7 +26,7 @@ export class FirstTurn {
     this.#bytes = 0
   }
 
-  /** Returns false if the batch must be postponed. */
+  /** Counts a batch. Returns false if its validation must be postponed to a later event loop turn. */
   takes(sizeBytes: number): boolean {
     const hasTime = this.#bytes < FIRST_TURN_BYTES_MAX && sizeBytes < 2 * FIRST_TURN_BYTES_MAX
     this.#bytes += sizeBytes + BATCH_BYTES
@@ -33,21 +34,21 @@ export class FirstTurn {
   }
 }
 
-/** Whether a postponed batch needs several event loop turns. */
+/** Whether a batch of this size needs several event loop turns to validate. */
 export function takesSteps(sizeBytes: number): boolean {
   return sizeBytes > TURN_BYTES_MAX
 }
 
 /**
- * Validates the batches of large requests in order, a limited amount per event loop turn. They already hold their
- * slots in the partitions' queues. Validating a 100 MB request at once would block all other work for tens of
- * milliseconds.
+ * Validates the batches of large requests in order, a limited amount per event loop turn. Their places in the
+ * partitions' append order are already reserved. Validating a 100 MB request at once would block all other work for
+ * tens of milliseconds.
  */
 export class PostponedBatches {
   readonly #clock: Pick<Clock, 'endOfTurn'>
   readonly #onTurn: () => void
   #waiting: Postponed[]
-  /** Index of the first unfinished entry in `#waiting`. */
+  /** Index of the first waiting batch whose validation has not finished. */
   #next: number
   #isTurnDue: boolean
 

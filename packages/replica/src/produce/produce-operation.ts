@@ -72,7 +72,7 @@ export class ProduceOperation implements ProduceParts {
     response: ProduceResponseTopicPartition,
     { records }: ProduceRequestTopicPartition,
   ): void {
-    // A request frame holds a partition's records in one piece.
+    // A decoded Produce request has each partition's records in a single buffer.
     const bytes = records?.pieces[0] ?? NO_BYTES
     const part = new PartitionProduce(this, partition, response, bytes)
     this.#appendsPending++
@@ -82,7 +82,10 @@ export class ProduceOperation implements ProduceParts {
     if (room !== undefined) (this.#rooms ??= []).push(room)
   }
 
-  /** Call once, after the last `append`. */
+  /**
+   * Returns the Produce request's response and backpressure, which may still be pending. Call it once, after the
+   * last `append`.
+   */
   admission(): Admission<RequestOutcome<ProduceResponse>> {
     const readAfter = this.#rooms
     if (this.#isOver()) return { effect: undefined, response: this.#finalResponse(), readAfter }
@@ -96,7 +99,8 @@ export class ProduceOperation implements ProduceParts {
     this.#appendsPending--
     if (this.#appendsPending > 0 || this.#pendingResponse === undefined) return
     this.#startTimer()
-    // Settle the response first, because the connection may start its next request as soon as the effect settles.
+    // Settle the response first, because the connection may start its next request as soon as the appends are
+    // reported as written.
     this.#settle()
     this.#effect?.resolve()
   }

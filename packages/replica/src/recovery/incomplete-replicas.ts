@@ -18,7 +18,10 @@ const FILE_BYTES_MAX = 67_108_864
 const FILE_HEAD =
   '# Replicas that may lack records they once acknowledged, until they are in the ISR again.\n' +
   '# topic id, partition, and the directory.id of the missing log directory if that is the cause\n'
-/** These markers go on a separate line after the replica's own, which older releases skip. */
+/**
+ * Keywords in the incomplete replicas file. Each goes on its own line after the replica's line, so that older
+ * releases skip it.
+ */
 const RECOPY = 'recopy'
 const UNKNOWN_EPOCHS = 'unknown-epochs'
 
@@ -32,14 +35,20 @@ export interface IncompleteReplicasOptions {
 interface IncompleteReplica {
   readonly topicId: Uuid
   readonly partition: number
-  /** Set if the log is in a missing log directory. The replica is intact again if that directory returns. */
+  /**
+   * The ID of the missing log directory that holds the log, if that is the cause. The replica is intact again if
+   * that directory returns.
+   */
   readonly missingDirectoryId: Uuid | undefined
   /**
    * Whether the log may differ from the leader's in a way that leader epochs do not show, so that a follower must
    * not continue it.
    */
   readonly needsRecopy?: boolean
-  /** Only with `needsRecopy`: whether the log had leader epochs that the metadata had not reached. */
+  /**
+   * Whether the log had leader epochs that the cluster metadata had not reached. Set only if the log must be copied
+   * again.
+   */
   readonly hasUnknownEpochs?: boolean
 }
 
@@ -116,7 +125,7 @@ export class IncompleteReplicas implements MetadataPublisher {
     })
   }
 
-  /** Resolves once the mark is on disk. */
+  /** Marks a replica as incomplete. Resolves once that is recorded on disk. */
   add(topicId: Uuid, partition: number, needsRecopy: boolean): Promise<void> {
     const hasUnknownEpochs = needsRecopy && this.hasUnknownEpochs(topicId, partition)
     const replica = {
@@ -176,7 +185,8 @@ export class IncompleteReplicas implements MetadataPublisher {
       )
       return isOnline ? lost : (stored ?? { ...lost, missingDirectoryId: directoryId })
     }
-    // The quorum has lost metadata, and may use the log's epochs again.
+    // A log with a later leader epoch than the metadata means that the KRaft quorum has lost metadata, and may
+    // assign those epochs again.
     const isAhead = log.latestLeaderEpoch > topic.partitions[partition]!.leaderEpoch
     if (isAhead || log.hasLostCleanedRecords || stored?.needsRecopy === true) {
       const hasUnknownEpochs = isAhead || stored?.hasUnknownEpochs === true

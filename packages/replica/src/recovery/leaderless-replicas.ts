@@ -23,7 +23,7 @@ export interface LeaderlessReplicasOptions {
   isReplaced(directoryId: Uuid): boolean
   /** The replicas that the log manager did not open at start. */
   readonly withheld: Iterable<WithheldReplica>
-  /** Called when there is more to report than the last heartbeat contained. */
+  /** Notifies the broker that there are more leaderless replicas to report than its last heartbeat contained. */
   onChange(): void
 }
 
@@ -60,7 +60,7 @@ export class LeaderlessReplicas implements MetadataPublisher {
   readonly name = 'leaderless replicas'
   readonly #options: LeaderlessReplicasOptions
   readonly #leaderless: Map<LocalPartition, PartitionImage>
-  /** Leaderless partitions for which `onChange` has not been called yet. */
+  /** Leaderless partitions that have not been announced to the broker for its next heartbeat yet. */
   readonly #unannounced: Set<LocalPartition>
   /** Replicas that have only strays or future logs, keyed by topic ID and partition. */
   readonly #withOnlyLeftovers: ReadonlySet<string>

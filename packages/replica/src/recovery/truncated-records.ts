@@ -34,7 +34,10 @@ export interface TruncatedRecordsOptions {
 
 export interface KeptRecords {
   readonly path: string
-  /** The first offset that the file lacks: the old log end offset, unless the copy had to stop early. */
+  /**
+   * The first truncated offset that was not saved to the file: the old log end offset, unless saving had to stop
+   * early.
+   */
   readonly endOffset: Offset
 }
 
@@ -56,9 +59,9 @@ export class TruncatedRecords {
   readonly #options: TruncatedRecordsOptions
   /** The files, keyed by absolute path. */
   #files: Map<string, KeptFile>
-  /** Truncations whose file could not be written; they are listed until the broker stops. */
+  /** Truncations whose removed records could not be saved to a file. They are reported until the broker stops. */
   readonly #withoutFile: Map<string, KeptTruncation>
-  /** Runs one operation at a time, so that the size limit holds. */
+  /** Runs one file operation at a time, so that concurrent copies cannot exceed the total size limit. */
   readonly #work: SerialExecutor
   #timer: Timer | undefined
   #isClosed: boolean
@@ -77,7 +80,10 @@ export class TruncatedRecords {
     return this.#files.size
   }
 
-  /** Checks the directories, deletes expired files and returns the others. Call it once at start. */
+  /**
+   * Scans the log directories for saved copies of truncated records, deletes the expired ones and returns the
+   * others. Call it once at startup.
+   */
   async list(): Promise<readonly KeptTruncation[]> {
     await this.#work.run(() => this.#scan())
     return [...this.#files.values(), ...this.#withoutFile.values()]

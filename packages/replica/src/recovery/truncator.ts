@@ -25,7 +25,10 @@ export class Truncator {
     this.#options = options
   }
 
-  /** Leaves the log unchanged if `isCancelled` becomes true during the copy. Rejects like `truncateTo`. */
+  /**
+   * Truncates a follower's log at `at`, first saving the removed records if they may have been acknowledged. Leaves
+   * the log unchanged if `isCancelled` becomes true while they are being saved. Rejects like `truncateTo`.
+   */
   async truncate(
     {
       log,

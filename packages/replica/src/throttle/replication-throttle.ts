@@ -3,15 +3,21 @@ import type { Clock } from '@samsa/base'
 /** A throttled caller rechecks at least this often, because rates and throttled replica lists can change. */
 export const RECHECK_MS_MAX = 100
 
-/** A grant is worth this much time at the configured rate, plus the saved balance. */
+/**
+ * A grant (the bytes that one caller may transfer at once) is this much time at the throttled rate, plus any saved
+ * credit.
+ */
 const GRANT_MS = 50
 /** Maximum unused time, such as round trips and writes, that is saved as credit. */
 const SAVED_MS_MAX = 500
-/** How long a grant is reserved for the next caller in the queue. */
+/** How long the throttle reserves available quota for the first caller in its queue. */
 const GRACE_MS = 20
 /** After this long without any caller, the throttle resets and the saved credit is dropped. */
 const IDLE_MS = 1000
-/** Debt from in-sync replicas that exceed the rate is capped at this much time, about Apache Kafka's quota window. */
+/**
+ * In-sync replicas may overdraw the throttle by at most this much time at the throttled rate, about Apache Kafka's
+ * quota window.
+ */
 const COUNTED_MS_MAX = 10_000
 
 /**
@@ -22,24 +28,25 @@ const COUNTED_MS_MAX = 10_000
 export class ReplicationThrottle<Taker> {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #bytesPerSecond: () => number
-  /** Waiting callers in arrival order, each with the balance that it needs. */
+  /** Callers waiting for the throttle, in arrival order, each with the token bucket balance that it needs. */
   readonly #queue: Map<Taker, number>
   #bytesPerMs: number
   #balanceBytes: number
   #balancedAtMs: number
   #lastCallMs: number
   /**
-   * Whether a grant has transferred bytes yet. Earlier time, such as for connecting, earns no credit, which would
-   * cause a burst.
+   * Whether any throttled bytes have been transferred yet. Time before that, such as for connecting, earns no
+   * credit, because the credit would cause a burst.
    */
   #hasBegun: boolean
   /**
-   * Size of the latest batch that exceeded a grant. A follower with its own throttle pauses for as long as that
-   * batch is worth. That pause does not count as idle, and its time is saved for the next batch.
+   * Size of the latest batch that was larger than the throttle allows at once. A follower with its own throttle
+   * then pauses for the time that this batch takes at the throttled rate. That pause does not count as idle, and
+   * its credit is saved for the next batch.
    */
   #batchBytes: number
 
-  /** `bytesPerSecond` is called on every use; 2^53−1 means no limit. */
+  /** `bytesPerSecond` returns the throttled rate and is called on every use; 2^53−1 means no limit. */
   constructor(clock: Pick<Clock, 'monotonicMs'>, bytesPerSecond: () => number) {
     this.#clock = clock
     this.#bytesPerSecond = bytesPerSecond
@@ -56,14 +63,14 @@ export class ReplicationThrottle<Taker> {
     return this.#bytesPerSecond() < Number.MAX_SAFE_INTEGER
   }
 
-  /** Bytes that the current grant allows; at least 1. */
+  /** Bytes that the throttle allows the next transfer; at least 1. */
   get grantBytes(): number {
     return Math.max(1, Math.floor(this.#balanceBytes + GRANT_MS * this.#bytesPerMs))
   }
 
   /**
-   * Returns 0 if the caller has a grant now. Otherwise queues the caller and returns how long it should wait before
-   * calling again.
+   * Returns 0 if the throttle allows the caller to transfer bytes now. Otherwise queues the caller and returns how
+   * long it should wait before calling again.
    */
   waitMs(taker: Taker): number {
     const nowMs = this.#update()
@@ -80,14 +87,15 @@ export class ReplicationThrottle<Taker> {
     const lackingMs = (this.#neededBytes() - this.#balanceBytes) / this.#bytesPerMs
     if (lackingMs <= (next === taker ? 0 : -GRACE_MS)) return 0
     if (!this.#queue.has(taker)) this.#queue.set(taker, 0)
-    // Retry well within the grace period, because this caller may be next in a moment.
+    // Even if quota is available, retry soon: this caller may be next in the queue, and its turn is reserved only
+    // briefly.
     const waitMs = lackingMs > 0 ? lackingMs : GRACE_MS / 4
     return Math.min(Math.ceil(waitMs), RECHECK_MS_MAX)
   }
 
   /**
-   * Called when a grant is too small for a batch of `bytes`. The caller's next grant comes once that many are saved
-   * up.
+   * Queues a caller whose next batch is larger than the throttle allows at once. Its turn comes when `bytes` of
+   * credit have accumulated.
    */
   saveFor(taker: Taker, bytes: number): void {
     this.#dropLate(taker)
@@ -95,33 +103,36 @@ export class ReplicationThrottle<Taker> {
     this.#batchBytes = bytes
   }
 
-  /** Removes a caller that has used its grant from the queue. */
+  /** Removes a caller from the throttle's queue after it has had its turn. */
   endGrant(taker: Taker): void {
     this.#dropLate(taker)
     this.#queue.delete(taker)
   }
 
-  /** Reserves bytes for an in-flight grant. A negative number releases them. */
+  /** Reserves throttle quota for a request in flight. A negative number releases it. */
   reserve(bytes: number): void {
     this.#update()
     this.#balanceBytes -= bytes
   }
 
-  /** Charges the bytes that a grant transferred. */
+  /** Charges the throttle for bytes that a throttled replica transferred. */
   spend(bytes: number): void {
     this.#update()
     this.#hasBegun = true
     this.#balanceBytes -= bytes
   }
 
-  /** Charges the bytes of in-sync replicas, which need no grant. */
+  /** Charges the throttle for the bytes of in-sync replicas, which never wait for it. */
   count(bytes: number): void {
     this.#update()
     const floorBytes = Math.min(this.#balanceBytes, -COUNTED_MS_MAX * this.#bytesPerMs)
     this.#balanceBytes = Math.max(this.#balanceBytes - bytes, floorBytes)
   }
 
-  /** Removes the first caller in the queue if it has missed its grant. */
+  /**
+   * Removes the first caller in the throttle's queue if another caller is served instead, because it has missed its
+   * turn.
+   */
   #dropLate(taker: Taker): void {
     const [next = taker] = this.#queue.keys()
     if (next !== taker) this.#queue.delete(next)

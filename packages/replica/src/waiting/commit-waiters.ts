@@ -4,7 +4,7 @@ import type { Offset } from '@samsa/base'
 export interface CommitWaiter {
   readonly awaitedOffset: Offset
   onCommitted(): void
-  /** Called if the high watermark will not reach the offset on this node. */
+  /** Reports that the awaited offset will not be committed on this node. */
   onFailed(errorCode: number): void
 }
 

@@ -17,7 +17,10 @@ export abstract class Watcher {
     this.next = undefined
   }
 
-  /** Called in the middle of the partition's change. Only record it here, and do the work later. */
+  /**
+   * Notifies the watcher that the partition is changing. The change is still in progress, so only record it and do
+   * the work later.
+   */
   abstract onChange(): void
 
   /** Removes the watcher from its list, if any. */
@@ -42,7 +45,7 @@ export class WatchList {
     return this.#size
   }
 
-  /** Does nothing if the watcher is already in this list. It must not be in another one. */
+  /** Adds a watcher, unless it is already in this list. It must not be in another one. */
   add(watcher: Watcher): void {
     if (watcher.list === this) return
     assert(watcher.list === undefined, 'a watcher can watch only one partition')

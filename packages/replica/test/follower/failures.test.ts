@@ -203,7 +203,8 @@ test('at most one response is held: the next request waits until the last respon
     await cluster.until(() =>
       follower.partitions.every(({ highWatermark }) => highWatermark === 50),
     )
-    // Otherwise a partition whose records are still being written would have to leave the session.
+    // No partition may leave the session, as it would if a request were sent while its records were still being
+    // written.
     const { fetches } = leader.service
     expect(fetches.length).toBeGreaterThan(10)
     expect(fetches.flatMap(({ forgottenTopicsData }) => forgottenTopicsData)).toEqual([])

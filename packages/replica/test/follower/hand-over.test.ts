@@ -43,7 +43,7 @@ test('once a log is released, replication neither appends to it nor truncates it
     expect(await follower!.content()).toEqual(content)
     expect(partition.highWatermark).toBe(highWatermark)
   })
-  // Some runs had to wait for the release, and others did not.
+  // Check that both cases occurred: some runs had to wait for replication to release the log, and others did not.
   expect(waits).toContain(0)
   expect(Math.max(...waits)).toBeGreaterThan(3)
 })

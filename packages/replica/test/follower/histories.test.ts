@@ -44,14 +44,14 @@ class History {
     else if (what === 15) this.#cluster.simulation.network.isolate(broker.host.name)
     else if (what === 16) this.#cluster.simulation.network.heal()
     else if (what > 17) {
-      // A middlebox silently drops their connections.
+      // Simulate a middlebox that silently drops the connections between two brokers.
       const other = this.#cluster.brokers[random.integer(REPLICAS)]!
       this.#cluster.simulation.network.silence(broker.host.name, other.host.name)
     }
     await this.#cluster.pass(random.integer(3) === 0 ? random.integer(200) : random.integer(5))
   }
 
-  /** Starts all brokers, and has a final leader write once more. */
+  /** Ends the test run: starts all brokers, elects a final leader and writes one more record. */
   async end(): Promise<void> {
     const { brokers, simulation, until } = this.#cluster
     simulation.network.heal()
@@ -66,7 +66,7 @@ class History {
     assert(tookMs < RECOVERY_MS_MAX, `the logs were equal after ${tookMs} ms`)
   }
 
-  /** The write may block until the node's disk is back. */
+  /** Writes records on the leader, with a timeout because the write may block while the node's disk is unavailable. */
   async #write(): Promise<void> {
     const leader = this.#leader
     if (!isUp(leader)) return

@@ -70,16 +70,17 @@ test('whatever a leader responds, the follower gets its log once the responses a
         await pass(10)
       }
       corrupter.isOver = true
-      // A value that was corrupted is sent again only once it changes.
+      // Write once more, because the leader resends an offset that was corrupted in transit only when it changes.
       for (const partition of leader.partitions) await leader.write(1, partition)
       for (const [index, { log }] of leader.partitions.entries()) {
         const own = follower.partitions[index]!
         await until(() => own.highWatermark === log.logEndOffset)
         const content = await leader.content(leader.partitions[index])
-        // The follower may have been sent a later log start offset.
+        // A corrupted response may have given the follower a later log start offset, so compare from there.
         expect(await follower.content(own)).toEqual(content.slice(own.log.logStartOffset))
       }
-      // A leader that claims a shorter log makes the follower truncate, which is rightly an error.
+      // A corrupted response that claims a shorter log makes the follower truncate, which is correctly logged as an
+      // error.
       expect(logger.lines.filter((line) => /^error (?!truncated log)/.test(line))).toEqual([])
     }
     try {

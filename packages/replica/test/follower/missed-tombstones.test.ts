@@ -6,7 +6,7 @@ import type { TestBroker } from './support/test-broker.ts'
 const RETENTION_MS = 10_000
 const OLD_MS = 1000
 
-/** Each fetch returns one batch. */
+/** Runs a scenario on three brokers with compacted logs, where each fetch returns only one batch. */
 function withCompactedLogs(
   run: (cluster: Cluster) => Promise<void>,
   retentionMs = RETENTION_MS,

@@ -16,7 +16,7 @@ export function retryPauseMs(failures: number, backOffMs: number): number {
 /** Timing of a connection attempt to an unreachable leader. */
 export interface DialTiming {
   readonly pauseMs: number
-  /** Timeout for the attempt, whose packets may be going to a machine that no longer exists. */
+  /** Timeout for one connection attempt, because the leader's machine may no longer exist. */
   readonly attemptMsMax: number
 }
 
@@ -26,9 +26,9 @@ export const ATTEMPT_MS_MIN = 250
 const ATTEMPT_MS_MAX = 5000
 
 /**
- * Returns the connection timing for a leader that has been unreachable for `unreachableMs`. Both times grow in
- * proportion to it. A leader that restarts within ten seconds is found within 50 ms of its port opening, and one
- * that stays down costs less and less.
+ * Returns the retry delay and connection timeout for a partition leader that has been unreachable for
+ * `unreachableMs`. Both grow with that time, so a leader that restarts within ten seconds is found within 50 ms of
+ * its port opening, and one that stays down is tried less and less often.
  */
 export function dialTiming(unreachableMs: number, backOffMs: number): DialTiming {
   const pauseMs = Math.min(Math.max(DIAL_PAUSE_MS, unreachableMs * DIAL_PAUSE_PART), backOffMs)

@@ -33,7 +33,7 @@ export interface FetchState {
   readonly lastWarning: string
 }
 
-/** The action to take in response to an event. */
+/** The action that the follower's fetch state machine asks its caller to perform. */
 export type FetchEffect =
   /** The log has everything the leader sent, so the response's high watermark and log start offset apply. */
   | { readonly kind: 'keepUp' }
@@ -43,7 +43,7 @@ export type FetchEffect =
   | { readonly kind: 'restart'; readonly at: Offset }
   /** Requests the leader's log start and end offsets. */
   | { readonly kind: 'locate' }
-  /** `warning` is the problem to log; '' if it was already logged or is not worth logging. */
+  /** Backs off for `ms`. `warning` is the problem to log; '' if it was already logged or is not worth logging. */
   | { readonly kind: 'pause'; readonly ms: number; readonly warning: string }
 
 export interface FetchStep {
@@ -122,7 +122,7 @@ function onRecords(
   leaderStartOffset: Offset,
   params: FollowerFetchParams,
 ): FetchStep {
-  // A log that has only records which its leader has deleted counts as empty.
+  // If the leader has deleted all records that the follower's log has, treat that log as empty.
   const logStartOffset = offset(Math.max(log.logStartOffset, leaderStartOffset))
   const { bytes, fault, hasGap, restartOffset } = checkFetched(
     records,
@@ -135,7 +135,10 @@ function onRecords(
   return fault === '' ? KEPT_UP : failed(state, fault, params)
 }
 
-/** Handles the leader's log start and end offsets. */
+/**
+ * Returns the follower's next state once it knows the leader's log start and end offsets, after
+ * OFFSET_OUT_OF_RANGE.
+ */
 export function onLeaderRange(
   state: FetchState,
   log: FollowerLog,
@@ -146,7 +149,7 @@ export function onLeaderRange(
   if (change !== undefined) return written(state, change)
   const { startOffset, endOffset } = range
   const what = `The leader rejects offset ${log.logEndOffset} as out of range, although its log spans ${startOffset} to ${endOffset}.`
-  // The offset may have come into range in the meantime.
+  // Warn only if this persists, because the offset may have come into range since the leader rejected it.
   return failed(state, state.failures < PERSISTENT_FAILURES ? '' : what, params)
 }
 
@@ -169,21 +172,21 @@ const STILL_ELECTABLE =
   'The log must be copied again, but this broker must first leave the ISR and the ELR.'
 
 /**
- * Handles a log that must be discarded while the controller could still elect it. The local metadata may just be
- * stale.
+ * Backs off when the log must be discarded and copied again but this broker is still in the ISR or ELR. No warning
+ * is logged at first, because the local metadata may just be stale.
  */
 export function onRecopyBlocked(state: FetchState, params: FollowerFetchParams): FetchStep {
   return failed(state, state.failures < PERSISTENT_FAILURES ? '' : STILL_ELECTABLE, params)
 }
 
-/** Called after the fetched batches were appended. */
+/** Returns the follower's next state after the fetched batches were appended. */
 export function onAppended(): FetchStep {
   return KEPT_UP
 }
 
 /**
- * Called after the log was truncated or restarted. If that changed nothing, the leader would send the same response
- * again, so back off.
+ * Returns the follower's next state after its log was truncated or restarted. If that changed nothing, it backs
+ * off, because the leader would send the same response again.
  */
 export function onLogTruncated(
   state: FetchState,
@@ -194,7 +197,7 @@ export function onLogTruncated(
   return failed(state, 'The leader requested a truncation that does not change the log.', params)
 }
 
-/** Called when the backoff has elapsed. */
+/** Returns the follower's next state after its backoff has elapsed. */
 export function onPauseOver(state: FetchState): FetchState {
   return { ...state, phase: 'fetching' }
 }

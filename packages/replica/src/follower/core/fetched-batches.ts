@@ -7,7 +7,7 @@ const SEGMENT_OFFSETS_MAX = 0x7fffffff
 
 /** The batches from a leader's response that continue the follower's log. */
 export interface FetchedBatches {
-  /** A view of whole batches, in order, each with a valid checksum. */
+  /** The usable part of the fetched bytes: whole batches, in order, each with a valid checksum. */
   readonly bytes: Uint8Array
   /**
    * The offset at which the empty log must restart for these batches; −1 if they simply follow. A restart is needed

@@ -15,7 +15,7 @@ import {
 export interface FetchPosition {
   readonly leaderEpoch: LeaderEpoch
   readonly fetchOffset: Offset
-  /** −1 if the log is empty. */
+  /** Leader epoch of the last batch in the follower's log; −1 if the log is empty. */
   readonly lastFetchedEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   /** Overrides the session's size limit per partition. */
@@ -27,11 +27,11 @@ export interface SessionMember {
   readonly topicId: Uuid
   readonly index: number
   /**
-   * A token that is replaced whenever a response for the partition was not applied. The leader does not send the
-   * same information twice unless the partition is removed from the session and added again.
+   * A token that is replaced whenever a response for the partition was not applied. The partition is then removed
+   * from the fetch session and added again, because the leader would not otherwise resend the same information.
    */
   readonly resendToken: object
-  /** Undefined while the partition should not be fetched. */
+  /** The position to fetch from; undefined while the partition should not be fetched. */
   readonly position: FetchPosition | undefined
 }
 
@@ -45,7 +45,10 @@ export interface SessionRequest {
 
 export interface SessionStep<Member> {
   readonly request: SessionRequest
-  /** Partitions to add with the next request, because this one removes them or has no room for them. */
+  /**
+   * Partitions to add to the session in the next request, because this request removes them or has no room for
+   * them.
+   */
   readonly postponed: readonly Member[]
 }
 
@@ -99,8 +102,8 @@ export class FollowerSession<Member extends SessionMember> {
   }
 
   /**
-   * Builds the next request. `members` are the partitions that may have changed or left since the last one, or all
-   * partitions for a new session.
+   * Builds the follower's next Fetch request. `members` are the partitions that may have changed or been removed
+   * since the last request, or all partitions for a new session.
    */
   next(members: Iterable<Member>): SessionStep<Member> {
     if (this.isNew) this.#topics.clear()
@@ -192,7 +195,10 @@ export class FollowerSession<Member extends SessionMember> {
     topic.set(member.index, { member, resendToken: member.resendToken, position })
   }
 
-  /** Removes the partitions that left, unless a new member has replaced them, and returns them as forgotten topics. */
+  /**
+   * Removes partitions from the fetch session, unless they have been added again since, and returns them as the
+   * request's forgotten topics.
+   */
   #forget(left: readonly Member[]): FetchRequestForgottenTopic[] {
     const forgotten = new Map<Uuid, FetchRequestForgottenTopic>()
     for (const member of left) {

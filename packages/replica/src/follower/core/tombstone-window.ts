@@ -6,14 +6,14 @@ export type GapDecision =
   /** The leader may have removed tombstones for values in this log, so discard the log and copy it again. */
   | 'recopy'
   /**
-   * The second consecutive copy is also too slow. It continues anyway, or it would never finish. Returned only
-   * once.
+   * Copying the log has taken too long for `delete.retention.ms` twice in a row. Continue with a warning, or the
+   * copy would never finish. Returned only once.
    */
   | 'append and warn'
 
 /**
- * Inputs for a `GapDecision`. Times are wall-clock, like delete horizons, because a monotonic clock stops while the
- * machine is suspended.
+ * The facts needed to decide whether an offset gap in fetched batches may hide a tombstone. Times are wall-clock,
+ * like delete horizons, because a monotonic clock stops while the machine is suspended.
  */
 export interface Gap {
   readonly nowMs: number
@@ -23,7 +23,7 @@ export interface Gap {
   readonly lastTimestampMs: number
 }
 
-/** A log that started empty and has not caught up yet. */
+/** The state of a follower that is copying a partition into an empty log and has not caught up yet. */
 interface Copy {
   readonly leader: NodeId
   readonly sinceMs: number
@@ -49,8 +49,8 @@ interface Copy {
  */
 export class TombstoneWindow {
   /**
-   * A time before the next response was requested. The response's arrival time proves nothing, because the process
-   * may have been paused.
+   * A time no later than when the follower sent its current Fetch request. The response's arrival time cannot be
+   * used, because this process may have been paused.
    */
   #requestedMs: number
   #caughtUpMs: number
@@ -64,15 +64,18 @@ export class TombstoneWindow {
     this.#isRetryNext = false
   }
 
-  /** Call before the first fetch in a leader epoch. The previous leader may have responded long after it was deposed. */
+  /**
+   * Resets the state before the first fetch in a leader epoch. Having caught up with the previous leader does not
+   * count, because it may have responded long after it was deposed.
+   */
   onStart(nowMs: number): void {
     this.#caughtUpMs = -Infinity
     this.#requestedMs = nowMs
   }
 
   /**
-   * Call before each append. A different leader may have compacted much earlier than the one that a copy started
-   * from.
+   * Records which leader the next append comes from. If the leader changes while an empty log is being filled, the
+   * start time of that copy no longer counts, because the new leader may have compacted much earlier.
    */
   onRecords(leader: NodeId, isLogEmpty: boolean): void {
     if (isLogEmpty) {
@@ -81,7 +84,10 @@ export class TombstoneWindow {
     } else if (this.#copy?.leader !== leader) this.#copy = undefined
   }
 
-  /** Call after a response is applied. `isCaughtUp` means that the log has everything the leader can have compacted. */
+  /**
+   * Records that a Fetch response was applied. `isCaughtUp` means that the log has every record that the leader can
+   * have compacted.
+   */
   onResponse(nowMs: number, isCaughtUp: boolean): void {
     if (isCaughtUp) {
       this.#caughtUpMs = this.#requestedMs
@@ -91,7 +97,7 @@ export class TombstoneWindow {
     this.#requestedMs = nowMs
   }
 
-  /** Call after the log was truncated. */
+  /** Records that the log was truncated, so the follower no longer counts as recently caught up. */
   onTruncated(): void {
     this.#caughtUpMs = -Infinity
   }

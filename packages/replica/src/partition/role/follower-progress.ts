@@ -37,7 +37,7 @@ export function initialProgress(id: NodeId): FollowerProgress {
 /** The node ID and broker epoch of a fetching follower. */
 export interface FollowerIdentity {
   readonly id: NodeId
-  /** −1 if the request does not include it. */
+  /** The follower's broker epoch; −1 if the request does not include it. */
   readonly brokerEpoch: number
 }
 
@@ -75,8 +75,8 @@ export function progressAfterFetch(
 function caughtUpMs(known: FollowerProgress, fetch: FollowerFetch): number {
   const { at, brokerEpoch, logEndOffset, nowMs } = fetch
   if (at >= logEndOffset) return nowMs
-  // Reset after a broker restart. Commits wait for a recently caught-up follower, and must not wait for everything
-  // that a restarted one has missed.
+  // A follower whose broker has restarted no longer counts as recently caught up. Otherwise commits would wait for
+  // it to fetch everything that it missed.
   if (known.brokerEpoch !== null && known.brokerEpoch !== brokerEpoch) return -Infinity
   const hadAll = at >= known.leaderEndOffset
   return hadAll ? Math.max(known.caughtUpMs, known.fetchedMs) : known.caughtUpMs

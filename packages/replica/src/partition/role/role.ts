@@ -6,7 +6,7 @@ import { type FollowerProgress, initialProgress } from './follower-progress.ts'
 /** The role of a replica whose partition has another leader, or none. */
 export interface Following {
   readonly name: 'following'
-  /** −1 while the partition has no leader. */
+  /** The partition leader's node ID; −1 while there is none. */
   readonly leader: NodeId
   readonly epoch: LeaderEpoch
   /** Version of the partition's metadata. */

@@ -5,7 +5,7 @@ import { TestBroker, type TestBrokerOptions } from './test-broker.ts'
 /** A logger that records its lines. */
 export class RecordingLogger implements Logger {
   readonly lines: string[] = []
-  /** The fields of each line. */
+  /** The structured fields of each logged line. */
   readonly fields: LogFields[] = []
 
   isEnabled(): boolean {

@@ -49,7 +49,7 @@ export const servedByLeaders: readonly ServedVersions[] = [
 export class FetchService {
   /** Every Fetch request received. */
   readonly fetches: FetchRequest[]
-  /** Can modify a response before it is sent. */
+  /** Test hook that can modify a response before it is sent. */
   onResponse: (response: FetchResponse, request: FetchRequest) => void
   /** Delay of every response. */
   delayMs: number

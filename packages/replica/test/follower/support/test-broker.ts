@@ -133,7 +133,7 @@ export class TestBroker {
   partitions: TestPartition[]
   followers!: RunningFollowers
   service!: FetchService
-  /** The timer wheel, used only by the broker's followers. */
+  /** The timing wheel. Only this broker's follower fetchers use it. */
   wheel!: Wheel
   /** Whether the metadata has the broker in the ISR or the ELR. */
   isElectable = false
@@ -162,7 +162,8 @@ export class TestBroker {
   /** Shuts down cleanly and restarts with an empty leader epoch checkpoint. */
   async loseEpochs(): Promise<void> {
     await this.log.close()
-    // A missing file would be rebuilt at load, but one without entries is accepted.
+    // Write a leader epoch checkpoint without entries. Deleting the file would not work, because it would be
+    // rebuilt at load.
     const noEntries = Buffer.from('0\n0\n')
     await replaceFile(this.host.doors.disk, this.log.path, 'leader-epoch-checkpoint', noEntries)
     this.host.kill()
