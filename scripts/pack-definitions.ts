@@ -42,7 +42,10 @@ const dropped = ['description', 'example']
 /** Deduplicated schemas (as JSON) and their indexes. A schema comes after the schemas that it references. */
 const shapes = new Map<string, number>()
 
-/** Merges `schemas` and returns the type name if the result is only a type, otherwise its index in `shapes`. */
+/**
+ * Merges several versions of a CRD schema. Returns the type name if the result has nothing but a type, otherwise
+ * its index in the table of deduplicated schemas.
+ */
 function pack(schemas: readonly Schema[]): string | number {
   const isOneType = schemas.every(({ type }) => type === schemas[0]!.type)
   const shape = isOneType ? mergeSchemas(schemas) : { [OPEN]: true }
@@ -77,7 +80,8 @@ function mergeSchemas(schemas: readonly Schema[]): object {
     required: required?.length === 0 ? undefined : required,
     // Drop a `oneOf` in which no choice has required fields: it does not constrain the value.
     oneOf: newest.oneOf?.some((choice) => choice.required) === true ? newest.oneOf : undefined,
-    // Keep the newest validation rules: they cover newer fields, or replace `required` of older releases.
+    // Keep the newest release's CRD validation rules. They cover newer fields, or replace the `required` lists of
+    // older releases.
     [RULES]: newest[RULES],
     items: packed((one) => one.items),
     additionalProperties: packed((one) => one.additionalProperties),

@@ -98,7 +98,7 @@ function commandText({ name, summary, usage, command, words, options }: Describe
   ].join('')
 }
 
-/** A paragraph with indented lines becomes a code block. */
+/** Converts a command's help notes to Markdown. A paragraph with indented lines becomes a code block. */
 function notesText(notes: string): string {
   return notes
     .split(/\n\n/)
@@ -108,7 +108,7 @@ function notesText(notes: string): string {
     .join('\n')
 }
 
-/** Renders a shape as example JSON with comments. `comma` is appended if another field follows. */
+/** Renders a command's JSON output format as an example with comments. `comma` is appended if another field follows. */
 function shapeText(
   shape: JsonShape<unknown>,
   indent: string = '',

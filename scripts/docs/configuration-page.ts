@@ -59,7 +59,7 @@ function table(title: string, keys: readonly KeyDescription[]): string {
 
 /** Renders all used keys, grouped by scope. */
 export function configurationPage(keys: readonly KeyDescription[]): string {
-  // Kafka's internal keys are for tests.
+  // Omit Kafka's `internal.*` config keys, which exist only for tests.
   const used = keys.filter(({ isUsed, name }) => isUsed && !name.startsWith('internal.'))
   const isOurs = ({ name }: KeyDescription): boolean => name.startsWith('samsa.')
   const brokers = used.filter(({ scope }) => scope === 'broker')

@@ -8,7 +8,7 @@ export const PERFORMANCE_CHART = 'docs/performance.svg'
 interface BenchmarkRun {
   readonly id: string
   readonly command: string
-  /** The commit that first recorded the figures. */
+  /** The Git commit that first recorded this benchmark run's results. */
   readonly commit: string
   readonly date: string
   readonly cpu: string
@@ -17,12 +17,12 @@ interface BenchmarkRun {
 
 interface BenchmarkRow {
   readonly name: string
-  /** Empty for a count. */
+  /** The unit of measurement; empty if the value is a plain count. */
   readonly unit: string
   readonly samsa: number
   readonly apache: number
   readonly better: 'lower' | 'higher'
-  /** The `id` of a run. */
+  /** ID of the benchmark run that produced this row. */
   readonly run: string
 }
 
@@ -143,7 +143,10 @@ function drawTick(ratio: number, y: number, rowCount: number): string {
   return line + drawText(x, y, String(ratio), 'text-anchor="middle" fill="#57606a"')
 }
 
-/** The ratio is printed on the side of the baseline that the bar leaves free. */
+/**
+ * Draws one benchmark's bar, which starts at the axis for ratio 1. The ratio is printed on the other side of that
+ * axis.
+ */
 function drawBar(row: BenchmarkRow, y: number): string {
   const ratio = ratioOf(row)
   const x = scaleRatio(ratio)
@@ -156,7 +159,7 @@ function drawBar(row: BenchmarkRow, y: number): string {
   return drawText(MARGIN, y, row.name) + bar + label
 }
 
-/** `y` is the baseline of the text beside the box. */
+/** Draws a bar or a legend swatch. `y` is the baseline of the text beside it. */
 function drawBox(x: number, y: number, width: number, color: string): string {
   return `<rect x="${x}" y="${y - 12}" width="${width}" height="14" fill="${color}"/>`
 }

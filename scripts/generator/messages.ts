@@ -39,7 +39,10 @@ export function structsWithDefault(model: MessageModel): ReadonlySet<StructModel
   return held
 }
 
-/** Structures that are compared with their defaults, by a parent's `isDefault…` or encoder. */
+/**
+ * Returns the nested structures that generated code compares with their defaults, in the parent's `isDefault…`
+ * function or encoder.
+ */
 export function structsCompared(model: MessageModel): ReadonlySet<StructModel> {
   const compared = new Set<StructModel>()
   const add = ({ field, struct }: FieldModel): void => {

@@ -30,7 +30,10 @@ export function apisTable(apis: readonly ListedApi[]): string {
   )
 }
 
-/** Generates the tables for one record origin. Numbered record types also get a table by type and a union. */
+/**
+ * Generates the schema tables for one family of stored records, such as metadata records. If the record types are
+ * numbered, it also generates a lookup by number and a union type.
+ */
 export function originFile(origin: RecordOrigin, stored: readonly ListedRecord[]): string {
   const name = pascalCase(
     origin.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase()),

@@ -34,7 +34,10 @@ const scalarDefaults: Readonly<Record<ScalarType, string>> = {
   records: 'EMPTY_RECORDS',
 }
 
-/** The field's scalar wire type. A `bytes` view is read and written like `records`. */
+/**
+ * Returns the field's scalar wire type. A `bytes` field that is decoded without copying is read and written like
+ * `records`.
+ */
 export function scalarOf(field: Field): ScalarType | null {
   if (field.type.kind !== 'scalar' && field.type.kind !== 'scalars') return null
   return field.view ? 'records' : field.type.scalar
@@ -74,7 +77,10 @@ export function defaultConstant(struct: StructModel): string {
   return `default${struct.typeName}`
 }
 
-/** Expression that is true when the field of `of` differs from its default. */
+/**
+ * Generates an expression that is true when a field differs from its default. `of` names the object that has the
+ * field.
+ */
 export function isSetExpression(model: FieldModel, of: string): string {
   const { field, struct, name } = model
   const value = `${of}.${name}`
@@ -93,7 +99,10 @@ export function initName(typeName: string): string {
   return isHeader(typeName) ? `new${typeName}` : camelCase(typeName)
 }
 
-/** Whether the type is a header. Its codec takes the plain name, so its factory is named `new…`. */
+/**
+ * Whether the type is the request or response header. A header's codec is named like `requestHeader`, so its
+ * factory needs the prefix `new`.
+ */
 export function isHeader(typeName: string): boolean {
   return typeName === 'RequestHeader' || typeName === 'ResponseHeader'
 }

@@ -1,6 +1,6 @@
 import type { VersionRange } from '@samsa/protocol/schema'
 
-/** Code for the versions from `since` on, up to the next group. */
+/** Generated code for a range of protocol versions, from `since` up to the start of the next range. */
 export interface VersionGroup {
   readonly since: number
   readonly code: string
@@ -19,7 +19,10 @@ export function groupVersions(
   return groups
 }
 
-/** Combines version groups into one expression: `version >= 12 ? reader.compactString() : reader.string()`. */
+/**
+ * Generates one expression that selects code by protocol version: `version >= 12 ? reader.compactString() :
+ * reader.string()`.
+ */
 export function expressionOf(groups: readonly VersionGroup[]): string {
   return groups.reduce(
     (older, group, index) =>
@@ -28,7 +31,7 @@ export function expressionOf(groups: readonly VersionGroup[]): string {
   )
 }
 
-/** Combines version groups into one statement; groups with empty code do nothing. */
+/** Generates one statement that selects code by protocol version. Versions with empty code do nothing. */
 export function statementOf(groups: readonly VersionGroup[]): string {
   let code = ''
   for (const [index, group] of groups.entries()) {

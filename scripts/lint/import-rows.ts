@@ -26,8 +26,8 @@ const anything = /./
 const anythingButThirdPartyClients = new RegExp(`^(?!${thirdPartyClients.source.slice(1)})`)
 
 /**
- * Matches the listed Samsa packages, including their subpaths, and the listed other modules. The real doors
- * (`@samsa/base/node`) match only if they are listed explicitly in `modules`.
+ * Builds a pattern that matches the listed Samsa packages, with their subpaths, and the listed other modules.
+ * `@samsa/base/node`, which does real I/O, matches only if it is listed in `modules`.
  */
 function only(packages: string, modules: string = ''): RegExp {
   const ours = [`(?!${realDoors}$)@samsa/(${packages.replaceAll(' ', '|')})(/.+)?`]
@@ -125,7 +125,7 @@ export const importRows: readonly ImportRow[] = [
   },
   { files: /^packages\/console\/src\//, may: only('base client') },
 
-  // This script builds the published package before the workspace is installed.
+  // The prepare script runs before the workspace is installed, so it cannot import workspace packages.
   { files: /^packages\/samsa\/bin\/prepare-package\.mjs$/, may: /^(node:.+|esbuild)$/ },
   { files: /^packages\/[^/]+\/bin\//, may: /^node:/ },
   {
@@ -136,7 +136,7 @@ export const importRows: readonly ImportRow[] = [
     ),
   },
 
-  // These files give simulations access to the real machine, and block I/O that bypasses the doors.
+  // These files give simulations access to the real machine, and block real I/O from the simulated code.
   { files: /^packages\/testkit\/src\/doors\/node-[^/]+$/, may: /^node:/ },
   // The testkit may import only `base`, because the tests of all higher packages depend on the testkit.
   { files: /^packages\/testkit\/src\//, may: only('base', 'vitest fast-check') },

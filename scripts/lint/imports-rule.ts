@@ -50,7 +50,7 @@ function validateModuleImport(file: string, source: string, row: ImportRow, type
 
 /**
  * Enforces the import allow-list on `import`, `export … from`, `import()`, `import('…')` in types and `import x =
- * require()`. A computed module name cannot be checked, so it is rejected unless the row allows everything.
+ * require()`. A computed module name cannot be checked, so it is rejected unless the file may import anything.
  */
 export const importsRule: LintRule = {
   create(context) {

@@ -1,4 +1,7 @@
-/** The contents of `packages/samsa/package.json`. The fields listed in `published` are published unchanged. */
+/**
+ * The contents of `packages/samsa/package.json`, some fields of which are copied unchanged into the published
+ * package.
+ */
 export interface PackageManifest {
   readonly name: string
   readonly version: string

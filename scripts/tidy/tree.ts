@@ -22,7 +22,10 @@ export interface TidyProblem {
   readonly message: string
 }
 
-/** One tidy check. A rule depends only on the tree, although it may import a table module from it. */
+/**
+ * One check of `pnpm tidy`. It depends only on the repository's files, although it may import one of them to read a
+ * table.
+ */
 export interface TidyRule {
   readonly name: string
   check(tree: Tree): readonly TidyProblem[] | Promise<readonly TidyProblem[]>

@@ -100,12 +100,12 @@ const avoidedWords: readonly (readonly [pattern: RegExp, replacement: string])[]
 ]
 
 /**
- * How many avoided words a package or top-level directory still has. A count may only fall, and any other place,
- * a new package included, has none.
+ * Number of avoided words that each package or top-level directory still contains. A count may only fall.
+ * Unlisted places, including new packages, must have none.
  */
 const avoidedWordCounts: Readonly<Record<string, number>> = {}
 
-/** Splits identifiers too: `hasUnsentHighWatermark` and `PATIENCE_MS` each contain an avoided word. */
+/** Matches one word, also inside an identifier: `hasUnsentHighWatermark` has four words. */
 const WORD = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
 
 function findAvoidedWords({ path, text }: TextFile): TidyProblem[] {

@@ -33,7 +33,10 @@ import { connectFrom, formatHost, startSimulatedNode } from './support/simulated
 
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = ErrorCode
 const AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
-/** Allows everything until ACLs exist, and has no super users. Clients and nodes differ only by address. */
+/**
+ * An authorizer config that allows everything until ACLs exist, and has no super users. Only their addresses
+ * distinguish clients from nodes.
+ */
 const OPEN = [AUTHORIZER, 'allow.everyone.if.no.acl.found=true']
 const VOTER = 'controller.quorum.voters=1@c1:9093'
 const cluster = { resourceType: 'cluster', resourceName: 'kafka-cluster' } as const
@@ -101,7 +104,8 @@ test(
     await admin.createAcls([denial])
     expect(await readable()).toEqual([])
 
-    // The node registers with itself, although no principal has ClusterAction.
+    // After a restart, the broker can register with the controller in its own process, although no principal has
+    // ClusterAction.
     await node.stop()
     await startSimulatedNode(host, [AUTHORIZER])
     expect(await readable()).toEqual([])

@@ -17,7 +17,7 @@ import { formatHost, simulatedTools, startSimulatedNode } from './support/simula
 interface World {
   readonly admin: Admin
   readonly options: ClusterOptions
-  /** `stop` stops the node, and `start` starts it again. */
+  /** Stops the node. `start` restarts it. */
   readonly stop: () => Promise<void>
   readonly start: () => Promise<void>
   /** Writes a record for each of these timestamps. */
@@ -26,7 +26,7 @@ interface World {
 
 const overrides = ['advertised.listeners=PLAINTEXT://node:9092']
 
-/** Runs `story` with an admin client and a node that has the topic `orders` with 3 partitions. */
+/** Runs a test body with an admin client and a node that has the topic `orders` with 3 partitions. */
 function withAdmin<Value>(story: (world: World) => Promise<Value>): Promise<Value> {
   const simulation = new Simulation({ seed: 13 })
   const host = simulation.host('node')

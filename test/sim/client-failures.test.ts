@@ -47,7 +47,8 @@ test.each([
         /^3 of 3 records were not (written|acknowledged, and may have been written)\. Produce to story-0: timed out after 20000 ms/,
       )
       expect(error.failed.map(({ index }) => index)).toEqual([0, 1, 2])
-      // A dead process closes the connection before the send; after a power cut the request is sent.
+      // A killed broker's connection closes before the request is sent. After a power cut it stays open, so the
+      // records may have been written.
       expect(error.failed[0]!.mayBeWritten).toBe(mode !== 'process')
       expect(stalls.length).toBeGreaterThan(15)
       producer.abort()
@@ -64,8 +65,8 @@ test('a record that expires because its topic was deleted reports that cause', a
     await producer.send({ topic: TOPIC, value: 'a' })
     const sending = producer.send({ topic: TOPIC, value: 'b' }).catch((error: unknown) => error)
     await world.admin.deleteTopic(TOPIC)
-    // The first record for another topic refreshes the metadata, so the deletion is known before anything is sent
-    // to the deleted topic.
+    // Producing to another topic refreshes the metadata, so the producer learns of the deletion before it sends
+    // anything to the deleted topic.
     await producer.send({ topic: 'other', value: 'c' })
     expect(((await sending) as Error).message).toMatch(
       /timed out after 20000 ms; .*UNKNOWN_TOPIC_OR_PARTITION/,
@@ -109,7 +110,7 @@ test('a closed consumer stops retrying, even for a partition that no longer exis
     const consumer = new Consumer({
       ...world.options(),
       offsetReset: 'earliest',
-      // Otherwise the consumer could recreate the topic before the test does.
+      // Disable auto-creation, or the consumer could recreate the topic before the test does.
       allowsTopicCreation: false,
       onStall: (stall) => void stalls.push(stall),
     })

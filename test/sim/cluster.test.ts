@@ -6,11 +6,12 @@ const orders: readonly SeedRequest[] = [
   // These seeds cover a rolling restart, a failing disk, and a power loss with a controller that is stopped during
   // startup.
   ...[3, 6, 2013].map((seed) => ({ nodes: 3, seed })),
-  // A group member is assigned a partition while its metadata still has a deposed leader, which lacks the committed
-  // offset.
+  // With this seed, a consumer is assigned a partition while its metadata still lists a deposed leader, whose log
+  // ends before the group's committed offset.
   { nodes: 3, seed: 190 },
   { nodes: 4, seed: 8, hasMoves: true },
-  // A consumer's connection attempt outlasts the leader, which returns as a follower with an empty log.
+  // With this seed, a partition leader restarts as a follower with an empty log while a consumer is still
+  // connecting to it.
   { nodes: 4, seed: 638, hasMoves: true },
 ]
 

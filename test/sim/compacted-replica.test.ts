@@ -33,7 +33,8 @@ test('a replica that lost cleaned segments is copied again, also after a second 
     await disk.truncate(file, (await disk.sizeOf(file)) - 1)
     await disk.close(file)
 
-    // The first start resets the cleaner checkpoint, and is killed before the partition has a leader.
+    // Kill the node during its first restart, after it has reset the cleaner checkpoint but before the partition
+    // has a leader.
     let isListed = false
     node.host.volume.watch((operation, path) => {
       isListed ||= operation === 'rename' && path.includes('incomplete-replicas')

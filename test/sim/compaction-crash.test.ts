@@ -3,11 +3,17 @@ import { expect, test } from 'vitest'
 import { CompactionWorld } from './support/compaction-world.ts'
 
 const STEPS = 16
-/** Number of events between crash points. A campaign over every event and ten seeds passed. */
+/**
+ * Number of simulation events between crash points. A one-off run that crashed at every event, with ten seeds,
+ * passed.
+ */
 const STRIDE = 3
 const modes = ['process', ...crashModes] as const
 
-/** Runs the script up to an event, crashes and verifies. Then crashes again and verifies once more. */
+/**
+ * Runs the test's log operations up to a simulation event, crashes and verifies. Then crashes again and verifies
+ * once more.
+ */
 async function crashAt(seed: number, event: number, mode: (typeof modes)[number]): Promise<void> {
   const world = new CompactionWorld(seed, STEPS)
   await world.prepare()

@@ -3,7 +3,7 @@ import { kitSamples, ownSample } from './storage/samples.ts'
 import { Sweep } from './storage/sweep.ts'
 import { runSweep, describeFinding } from './storage/sweep-report.ts'
 
-/** Number of cases to run here. `pnpm sweep:corruption` runs thousands. */
+/** Number of corruption cases in this test. `pnpm sweep:corruption` runs thousands. */
 const CASES = 1000
 const SLOWEST_MS = 5000
 /** Allows for a busy machine; the test normally takes a few seconds. */

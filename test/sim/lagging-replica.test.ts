@@ -94,7 +94,7 @@ test.for(Object.entries(hindrances))(
       await admin.deleteTopic('renewed')
       await create(world, 'renewed')
       await write(world, 'new')
-      // Delete up to the middle of a batch. The response waits for any follower that is alive.
+      // Delete records up to the middle of a batch. The DeleteRecords response waits for every live follower.
       const trimming = admin.deleteRecords([{ topic: 'trimmed', partition: 0, beforeOffset: 16 }])
       await operator.sleep(2000)
       release()

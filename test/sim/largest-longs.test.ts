@@ -16,7 +16,10 @@ const LARGEST = String(2n ** 63n - 1n)
 const isInternal = ({ name }: KeyDescription): boolean => name.startsWith('internal.')
 const longs = describedKeys().filter((key) => key.type === 'long' && !isInternal(key))
 
-/** Returns overrides for the static configs that accept the largest long on their own. */
+/**
+ * Returns overrides that set static configs to the largest long, for each config that accepts that value when set
+ * alone.
+ */
 function staticOverrides(): string[] {
   const propertiesText = 'process.roles=broker,controller\nnode.id=1'
   return longs

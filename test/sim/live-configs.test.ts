@@ -19,14 +19,17 @@ const TOPIC = 2
 const BROKER = 4
 const BROKER_LOGGER = 8
 
-/** Runs periodic tasks at least once a second, so that their effects show within a few seconds. */
+/** Config overrides that run periodic tasks at least once a second, so that their effects show within a few seconds. */
 const overrides = [
   'log.cleaner.backoff.ms=500',
   'log.retention.check.interval.ms=1000',
   'producer.id.expiration.check.interval.ms=1000',
 ]
 
-/** Returns the resources on which an effect's config can be set: resource type, resource name and key. */
+/**
+ * Returns each place where the config under test can be set (topic, broker, cluster default), as resource type,
+ * resource name and key.
+ */
 function resourcesOf(
   { topic, broker, isPerBroker }: ConfigEffect,
   name: string,
@@ -38,7 +41,7 @@ function resourcesOf(
   return resources
 }
 
-/** The observations of one topic with a config set on one resource, and after the config was removed. */
+/** What a test topic showed while a config was set on one resource, and after the config was removed. */
 interface Observation {
   readonly where: string
   readonly changed: unknown

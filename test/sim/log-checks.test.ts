@@ -12,8 +12,8 @@ const BROKER = 4
 const CORRUPT_MESSAGE = 2
 const VALUE_BYTES = 200_000
 /**
- * Longer than one checker interval. The checker looks for due segments every ten minutes, and reads them quickly by
- * default.
+ * Just over the ten-minute interval at which the background corruption check looks for segments to verify. By
+ * default, verifying them takes little time.
  */
 const PASS_MS = 601_000
 

@@ -133,7 +133,8 @@ test.for([
     const host = simulation.host('node')
     const log = await damagedLog(simulation, host)
     let isFirst = true
-    // The value at offset 0 is copied. Then the leader compacts it away, and later its tombstone at offset 1.
+    // The log repair copies the value at offset 0 from the leader. The leader then compacts that value away, and
+    // later its tombstone at offset 1.
     const slowCopy: ReplicaBatchSource = async (from) => {
       if (from === 1 && isFirst) {
         isFirst = false

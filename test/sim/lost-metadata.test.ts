@@ -61,7 +61,8 @@ test.for([
       expect(await Promise.race([...starts, waited])).toBe('no leader')
       await Promise.all([...starts, cluster.start(leader, settings)])
 
-      // The emptied voter votes again: the quorum continues without the node that had the only copy.
+      // The voter that lost its metadata log votes again, so the quorum survives losing the node that had the only
+      // copy.
       cluster.kill(leader)
       await cluster.sleep(10_000)
       expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)

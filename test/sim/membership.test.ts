@@ -61,7 +61,7 @@ test(
     await cluster.sleep(1000)
     const active = await cluster.activeController('b4')
     cluster.simulation.host('b4').kill('process')
-    // The controller detects the dead broker only after the new process has started.
+    // Freeze the controller, so that it detects the broker's death only after the broker has restarted.
     cluster.simulation.host(active).freeze(300)
     expect(await cluster.timeOf(cluster.start('b4'))).toBeLessThan(2000)
   }),

@@ -2,7 +2,7 @@ import { crashModes, type KillMode } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { MetadataWorld, type MetadataWorldOptions } from './support/metadata-world.ts'
 
-/** Number of random scripts in the last tests. A campaign of 1,500 passed when this was written. */
+/** Number of random operation sequences to crash-test. A one-off run with 1,500 passed. */
 const SEEDS = 40
 
 /**

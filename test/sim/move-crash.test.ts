@@ -2,7 +2,7 @@ import { crashModes } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { crashAt, eventsOf } from './support/log-crash.ts'
 
-/** Number of random scripts in the last test. A campaign of 4,000 passed when this was written. */
+/** Number of random operation sequences to crash-test. A one-off run with 4,000 passed. */
 const SEEDS = 40
 
 const modes = ['process', ...crashModes] as const

@@ -37,7 +37,7 @@ async function createTopic(connection: ClientConnection): Promise<void> {
   expect(metadata.topics.map(({ name }) => name)).toEqual([TOPIC])
 }
 
-/** Produces the records `turn:0 … turn:n` to a partition. */
+/** Produces one batch to a partition, with the values `TURN:0`, `TURN:1` and so on. */
 async function produce(
   connection: ClientConnection,
   partition: number,

@@ -15,12 +15,15 @@ const code = 'DISK_TOO_MANY_FILES'
 /** The disk operations that need a file descriptor. */
 const operations: readonly DiskOperation[] = ['open', 'list', 'syncDirectory']
 
-/** Fails each call once in the metadata log directory, and occasionally elsewhere. Returns the paths that were hit. */
+/**
+ * Simulates a file descriptor shortage: each operation that needs one fails once in the metadata log directory, and
+ * occasionally elsewhere. Returns the affected paths.
+ */
 function runShortOfFiles({ volume }: SimHost, random: Prng): ReadonlySet<string> {
   const hit = new Set<string>()
   const failed = new Set<string>()
   volume.watch((operation, path) => {
-    // Skip the reads that happen at startup before the quorum opens, because they are not retried.
+    // Do not fail the reads at startup before the Raft replica opens, because they are not retried.
     if (!operations.includes(operation) || (hit.size === 0 && !path.endsWith('.part'))) return
     if (failed.delete(operation + path)) return
     if (!path.includes('__cluster_metadata') && random.chance(0.7)) return
@@ -86,7 +89,7 @@ test('a node that is short of file descriptors fetches a snapshot, and grants no
       })
     }
     await operator.sleep(10_000)
-    // A new leader would have written its first record.
+    // No KRaft leader was elected during the file descriptor shortage: it would have written a record.
     expect([shortage.hits > 0, written]).toEqual([true, []])
     shortage.remove()
     await world.eventually('a leader is elected', HEALTHY_MS_MAX, () =>

@@ -53,7 +53,7 @@ class Outage extends WrittenTopic {
     return valueOf((await this.world.admin.describeTopics(['t'])).get('t')!).partitions[0]!.leaderId
   }
 
-  /** Waits longer than the controller takes to fence a dead broker and then to time out waiting for it. */
+  /** Waits until the controller has fenced a dead broker, and has stopped waiting for it before an unclean election. */
   waitOutTimeout(): Promise<void> {
     return this.world.operator.sleep(3 * TIMEOUT_MS)
   }
@@ -295,7 +295,8 @@ describe('a truncation', () => {
     await it.write(10)
     it.kill(1, 2, 3)
     for (const id of [2, 3]) await truncateToHalf(it.disk(id), SEGMENT)
-    // As after a crash within seconds of the writes: the high watermark does not show the loss.
+    // Remove the high watermark checkpoint, as if the crash came seconds after the writes, so that it cannot reveal
+    // the lost records.
     await removeRecursively(it.disk(1), `${DATA}/replication-offset-checkpoint`).catch(
       () => undefined,
     )

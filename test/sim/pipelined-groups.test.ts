@@ -44,7 +44,8 @@ async function createTopics(connection: ClientConnection): Promise<void> {
   )
   const request = createTopicsRequest({ topics, timeoutMs: 10_000 })
   await connection.send(createTopicsApi, 7, request)
-  // The offsets log is opened and loaded only after the topic appears in the metadata.
+  // Retry until the coordinator has loaded `__consumer_offsets`, which happens only after that topic appears in the
+  // metadata.
   while ((await commit(connection, 1n)) !== ErrorCode.NONE) continue
 }
 

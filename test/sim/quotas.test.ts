@@ -47,8 +47,8 @@ import { simulatedConfig, simulatedTools, startSimulatedNode } from './support/s
 
 const { NONE, THROTTLING_QUOTA_EXCEEDED } = ErrorCode
 /**
- * A rate that fits many batches in a quota window, because Kafka's quota formula costs a consumer about one batch
- * per window.
+ * The quota in bytes per second. It is high enough for many batches per quota window, because with Kafka's quota
+ * formula a consumer falls short by about one batch per window.
  */
 const BYTE_RATE = 50_000
 const RECORD_BYTES = 10_000
@@ -170,7 +170,8 @@ test('a throttled connection outlives the idle timeout, and resumes when its quo
     await admin.alterClientQuotas([{ entity: ANY_USER, remove: ['producer_byte_rate'] }])
     await sleep(clock, 100)
     expect(await admin.endOffset(partition)).toBe(3)
-    // The batch with its headers is 101 seconds' worth of quota, of which the burst allowance covers ten.
+    // The batch, with its headers, uses 101 seconds of quota. The burst allowance covers 10, so the throttle time
+    // is 91 seconds.
     expect((await responses).map((it) => Math.round(it.throttleTimeMs / 1000))).toEqual([91, 0, 0])
   }, 'connections.max.idle.ms=10000'))
 
@@ -207,7 +208,7 @@ test('a throttled fetch is empty and not charged, and its session delivers the r
     await produceAhead(connection, 1, 50_000)
     await limit(admin, ANY_USER, { consumer_byte_rate: 1000 })
     let [sessionId, sessionEpoch] = [0, 0]
-    /** An incremental fetch, which lists the partition only if its offset has changed. */
+    /** Sends an incremental fetch, which lists the partition only if its fetch offset has changed. */
     const poll = async (...offsets: number[]) => {
       const partitions = offsets.map((fetchOffset) =>
         fetchRequestTopicPartition({ fetchOffset, partitionMaxBytes: 1e6 }),
@@ -329,8 +330,8 @@ function creationOf(counts: Record<string, number>, validateOnly = false): Creat
 }
 
 /**
- * Sends mutations under a quota that allows each client ID a burst of 5.5 partitions, and one more every two
- * seconds. Returns the topics that remain.
+ * Creates and deletes topics under a controller mutation quota that allows each client ID a burst of 5.5
+ * partitions, and one more every two seconds. Returns the topics that remain.
  */
 async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: string) {
   const { clock } = simulation.host('client').doors
@@ -359,7 +360,7 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
   expect((await sendAs('a', createPartitionsApi, 3, growth)).results).toMatchObject(rejected)
   expect((await sendAs('a', deleteTopicsApi, 5, deletion)).responses).toMatchObject(rejected)
 
-  // An older client's request succeeds, and its next request is delayed.
+  // An older request version is not rejected over quota: it succeeds, and the client's next request is delayed.
   const old = await connect(simulation, host, 'a')
   const fromMs = clock.monotonicMs()
   const [permissive] = await Promise.all([
@@ -370,13 +371,14 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
   expect(permissive.throttleTimeMs).toBeGreaterThan(18_000)
   expect(clock.monotonicMs() - fromMs).toBeCloseTo(permissive.throttleTimeMs, -3)
 
-  // validateOnly is charged, and an auto-created topic is charged to the client that requested it.
+  // A validateOnly request counts against the quota, and an auto-created topic counts against the client that
+  // requested it.
   await sendAs('b', createTopicsApi, 7, creationOf({ large: 100 }, true))
   for (const name of ['b', 'c']) {
     const topics = [metadataRequestTopic({ name })]
     await sendAs(name, metadataApi, 9, metadataRequest({ topics, allowAutoTopicCreation: true }))
   }
-  // Samsa's admin client waits and retries.
+  // Samsa's admin client waits out the throttle time and retries.
   const created = await admin.createTopics([{ name: 'x', partitions: 8 }, { name: 'y' }])
   expect([...created.values()].map(({ ok }) => ok)).toEqual([true, true])
   await sleep(clock, 1000)

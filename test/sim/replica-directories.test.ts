@@ -82,7 +82,7 @@ class LoneNode {
     return (await this.#client.produce(topic, 0, -1, buildBatch(tools, {}, [record]))).errorCode
   }
 
-  /** Returns how many records that contain the topic's own name it serves. */
+  /** Fetches the topic, and counts the records that contain its name, which excludes records of any other topic. */
   async count(topic: TopicName): Promise<number | 'offline'> {
     const { errorCode, records } = await this.#client.fetch(topic, 0, 0)
     if (errorCode !== ErrorCode.NONE) return 'offline'
@@ -97,7 +97,10 @@ class LoneNode {
   }
 }
 
-/** Moves a partition from `A` to `B` under writes. Returns the disk as a kill at each step would leave it. */
+/**
+ * Moves a partition between two log directories while producing to it. Returns the disk image that a kill at each
+ * step would leave.
+ */
 async function stepsOfMove() {
   const node = new LoneNode()
   const { volume } = node.host
@@ -133,7 +136,8 @@ test('after a kill at any step of a move, a start without either disk serves eve
       const node = new LoneNode()
       node.host.volume.restore(image)
       await node.simulation.complete(async () => {
-        // The second start no longer finds the absent disk in the broker's registration.
+        // Start twice without one of the disks: by the second start, the broker's registration no longer lists that
+        // disk.
         for (const paths of [[kept], [kept], [A, B]]) {
           await node.start(paths)
           await node.pass(100)

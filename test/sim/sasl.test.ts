@@ -59,7 +59,7 @@ const authenticate = (connection: ClientConnection, token: string) =>
     saslAuthenticateRequest({ authBytes: Buffer.from(token) }),
   )
 
-/** Wraps a login so that its messages pass through `change`. */
+/** Wraps a SASL login so that a test can alter its messages. */
 function altered(login: SaslLogin, change: (message: string) => string): SaslLogin {
   return {
     mechanism: login.mechanism,
@@ -97,8 +97,8 @@ function frameOf<Request>(api: Api<Request, unknown>, version: number, request: 
 }
 
 /**
- * Writes all pieces at once. Returns the frames received within a second, each as its API key, and the connection's
- * state.
+ * Writes raw bytes to a new connection. Returns the API key of each response received within a second, followed by
+ * the connection's state.
  */
 async function sendRaw(world: SaslWorld, ...pieces: Uint8Array[]): Promise<(number | string)[]> {
   const socket = world.client.doors.net.connect({ host: 'node', port: 9094 })
@@ -591,7 +591,8 @@ test(
     await cluster.sleep(5000)
     cluster.logged.length = 0
 
-    // The brokers' password is wrong for PLAIN, which the follower logs once.
+    // Switch inter-broker authentication to PLAIN, for which the brokers' password is wrong. The follower logs the
+    // failure once.
     const configs = [
       incrementalAlterConfigsRequestResourceConfig({
         name: 'sasl.mechanism.inter.broker.protocol',

@@ -4,7 +4,7 @@ import { ClusterWorld } from './cluster/cluster-world.ts'
 
 const HEALTHY_MS_MAX = 60_000
 const RATE = 10_000
-/** ID of the lagging node. */
+/** ID of the follower that starts out stopped and must catch up under the throttle. */
 const LAGGING = 3
 
 const sides = [
@@ -24,8 +24,8 @@ const sides = [
 type Side = (typeof sides)[number]
 
 /**
- * Node 1 leads the topics `copied` and `other`. The leader or follower side throttles two partitions of `copied`.
- * The lagging node starts out stopped.
+ * A cluster for testing replication throttles. Node 1 leads the topics `copied` and `other`, and two partitions of
+ * `copied` are throttled on the leader or the follower side. The follower that must catch up starts out stopped.
  */
 class ThrottledCopy {
   readonly world = new ClusterWorld({ seed: 1, nodes: 3 })
@@ -53,7 +53,7 @@ class ThrottledCopy {
       await admin.createTopic({ name: 'other', assignment: [replicas] })
       if (broker === LAGGING) await this.setRate(RATE)
       await nodes[LAGGING - 1]!.stop()
-      // Wait until commits no longer wait for the stopped node.
+      // Wait until the stopped node has left the ISR, so that it no longer delays writes.
       await operator.sleep(3500)
       await story()
     })
@@ -90,7 +90,7 @@ class ThrottledCopy {
     return this.world.simulation.nowMs
   }
 
-  /** Returns the sizes of the partitions of `copied` on a broker. */
+  /** Returns the size of each partition of the topic `copied` on a broker. */
   async bytesOn(broker: number): Promise<number[]> {
     const described = await this.world.admin.describeLogDirs({ brokerIds: [broker] })
     const bytes = [0, 0, 0]
@@ -102,7 +102,7 @@ class ThrottledCopy {
     return bytes
   }
 
-  /** Returns the bytes that the lagging node copies in this many milliseconds, or while `work` runs. */
+  /** Returns the bytes that the throttled follower copies in this many milliseconds, or while `work` runs. */
   async gained(work: number | (() => Promise<unknown>)): Promise<number> {
     const before = sum(await this.bytesOn(LAGGING))
     await (typeof work === 'number' ? this.world.operator.sleep(work) : work())

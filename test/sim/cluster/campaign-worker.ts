@@ -1,6 +1,6 @@
 import { runSeed, type SeedRequest } from './campaign.ts'
 
-/** Worker process of a cluster campaign: runs each seed that the parent sends. */
+/** Worker process for cluster simulations: runs each seed that the parent sends. */
 process.on('message', (order: SeedRequest) => {
   void runSeed(order).then((outcome) => process.send!(outcome))
 })

@@ -11,7 +11,10 @@ export interface SeedResult {
   /** The failure message; undefined if the seed passed. */
   readonly failure: string | undefined
   readonly simulatedMs: number
-  /** Hash of all door calls. Every run of a seed must produce the same hash. */
+  /**
+   * Hash of all calls to the simulated clock, disk, network and other I/O. Every run of a seed must produce the
+   * same hash.
+   */
   readonly hash: string
   readonly seen: readonly (readonly [string, number])[]
 }

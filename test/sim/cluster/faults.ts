@@ -31,7 +31,10 @@ async function restart(world: ClusterWorld, node: ClusterNode): Promise<void> {
 }
 
 const BROKEN_LINK = 'loses its link to another node'
-/** Data that a failed sync did not write is lost at the next power loss, so this fault needs other replicas. */
+/**
+ * The failing-disk fault needs other replicas, because data that a failed fsync did not write is lost at the next
+ * power loss.
+ */
 const BAD_DISK = 'has a failing disk'
 const NEW_DISK = 'gets a new disk'
 
@@ -223,7 +226,7 @@ export async function killCoordinator(
   awaitHealthy: AwaitHealthy,
 ): Promise<void> {
   const node = await new Promise<ClusterNode | undefined>((resolve) => {
-    // Time out, because all group members may be down.
+    // Stop waiting for an offset commit after a while, because all group members may be down.
     world.after(REST_MS_MAX, () => resolve(undefined))
     world.onOperation = ({ kind }) => {
       if (kind === 'committed') resolve(world.nodes.find(({ id }) => id === watch.coordinatorId))

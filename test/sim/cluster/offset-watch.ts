@@ -35,7 +35,7 @@ interface Leadership {
  * epoch must serve every commit that was acknowledged before the round began.
  */
 export class OffsetWatch {
-  /** The node that returned offsets in the last round; undefined if none did. */
+  /** The group coordinator that answered the last OffsetFetch poll; undefined if none did. */
   coordinatorId: number | undefined
   readonly #world: OperatedCluster
   readonly #pauseMsMax: number
@@ -141,7 +141,7 @@ async function leadershipAt(node: ClientConnection): Promise<Leadership | undefi
   return partitions.find(({ partitionIndex }) => partitionIndex === index)
 }
 
-/** Resolves with the first `count` responses, or with none if fewer arrive. */
+/** Resolves with the first `count` responses to arrive, or with an empty list if fewer arrive. */
 function firstOf<Response>(
   responses: readonly Promise<Response | undefined>[],
   count: number,

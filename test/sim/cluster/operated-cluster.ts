@@ -40,7 +40,7 @@ export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> 
     this.seen.set(what, (this.seen.get(what) ?? 0) + 1)
   }
 
-  /** Polls `missing` until it reports no problem. After `withinMs`, throws with the last problem that it reported. */
+  /** Polls a condition until it is met. After `withinMs`, throws with the last reason why it was not. */
   async eventually(what: string, withinMs: number, missing: ConditionCheck): Promise<void> {
     const endMs = this.operator.nowMs() + withinMs
     for (;;) {

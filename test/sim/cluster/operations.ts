@@ -77,7 +77,10 @@ export class ClusterOperations<Node extends OperatedNode> {
     })
   }
 
-  /** Returns the node that currently has the role, or a random node if none takes it on in time. */
+  /**
+   * Picks the target of a fault: the node that has the given role, such as group coordinator, or a random node if
+   * none has that role in time.
+   */
   async find(role: FaultTarget, watch: OffsetWatch): Promise<readonly [Node, FaultTarget]> {
     const cluster = this.#cluster
     const endMs = cluster.operator.nowMs() + ROLE_MS_MAX
@@ -91,8 +94,8 @@ export class ClusterOperations<Node extends OperatedNode> {
   }
 
   /**
-   * Drains a node and removes it from the voters while `meanwhile` runs. Then stops and unregisters it, starts a
-   * new node with the same or a new ID on its host, and assigns replicas to that.
+   * Replaces a node. Moves its replicas away and removes it from the voters while `meanwhile` runs, then stops and
+   * unregisters it. Starts a new node on the same host, with the same or a new ID, and assigns it replicas.
    */
   async replace(node: Node, meanwhile: () => Promise<void>): Promise<void> {
     const cluster = this.#cluster
@@ -158,8 +161,8 @@ export class ClusterOperations<Node extends OperatedNode> {
   }
 
   /**
-   * A broker may still have queued a request that the client has since retried on another broker. Brokers forward
-   * in order, so one request through each broker flushes those.
+   * Drains the brokers' queues of requests to forward to the controller, which may hold one that the client has
+   * since retried elsewhere. Brokers forward in order, so one request through each broker is enough.
    */
   async #flushForwardedRequests(): Promise<void> {
     const cluster = this.#cluster

@@ -23,7 +23,7 @@ const ZERO_RATE_MS_MAX = 1500
 const SIDES = ['leader', 'follower'] as const
 
 /**
- * Expected errors of a cancellation: the reassignment has already completed, or only its new replicas are in the
+ * Expected errors when cancelling a reassignment: it has already completed, or only its new replicas are in the
  * ISR.
  */
 const expectedCancelErrors: ReadonlySet<number | undefined> = new Set([
@@ -179,8 +179,8 @@ export class RandomReassigner {
       await this.#ignoreTimeout(this.#throttle(0))
       await this.#cluster.operator.sleep(random.integer(ZERO_RATE_MS_MAX))
     }
-    // A leader sends the produced load to each follower. The rest of the rate copies all existing data in a few
-    // seconds.
+    // The throttle rate must cover the produce traffic to each follower, plus enough to copy all existing data in a
+    // few seconds.
     const seconds = (this.#cluster.operator.nowMs() - this.#startMs) / 1000
     const loads = 2 * this.#cluster.nodes.length + seconds * (0.15 + random.fraction() / 2)
     const rate = Math.round(this.#limits.loadBytesPerSecond * loads)

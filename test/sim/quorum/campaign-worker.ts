@@ -1,6 +1,6 @@
 import { runSeedBatch, type SeedBatch } from './worker-pool.ts'
 
-/** Worker process of a quorum campaign: runs each batch of seeds that the parent sends. */
+/** Worker process for KRaft quorum simulations: runs each batch of seeds that the parent sends. */
 process.on('message', (order: SeedBatch) => {
   void runSeedBatch(order).then((report) => process.send!(report))
 })

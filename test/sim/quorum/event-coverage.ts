@@ -1,8 +1,8 @@
 import { latestVoters, type RaftState } from '@samsa/raft/core'
 
 /**
- * Events that a campaign must reach; otherwise they are untested. Most are detected by comparing a replica's state
- * before and after a step.
+ * Events that must occur at least once across a multi-seed run; otherwise they are untested. Most are detected by
+ * comparing a replica's state before and after a step.
  */
 export const coverageEvents = [
   'a log is truncated',

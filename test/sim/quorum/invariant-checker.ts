@@ -75,7 +75,10 @@ export class InvariantChecker {
     }
   }
 
-  /** `isLeaders` is true if the node is the leader, or was until this event. */
+  /**
+   * Checks that only a KRaft leader advances the quorum's high watermark. `isLeaders` is true if the node is the
+   * leader, or was until this event.
+   */
   #checkCommitted(node: QuorumNode, { highWatermark }: RaftState, isLeaders: boolean): void {
     if (highWatermark <= this.#highWatermark) return
     if (isLeaders) this.#highWatermark = highWatermark

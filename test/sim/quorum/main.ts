@@ -19,7 +19,7 @@ import { traceTo } from './trace.ts'
 const SEEDS = 300
 /** With fewer seeds than this, starting worker processes is not worthwhile. */
 const PARALLEL_SEEDS_MIN = 20
-/** A campaign with fewer runs, or with only one scenario, is not required to reach every expected event. */
+/** With fewer runs than this, or with only one scenario, not every expected event has to occur. */
 const RUNS_TO_SEE_ALL = 1000
 
 const { values } = parseArgs({

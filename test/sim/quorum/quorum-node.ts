@@ -105,8 +105,8 @@ export class QuorumNode {
   }
 
   /**
-   * Whether the node has flushed everything below `end`, with the last record in `epoch`, which implies that it
-   * matches the other logs. Data on a disk that was since replaced also counts.
+   * Whether the node has flushed all records below `end` and the last of them has `epoch`, so that its log matches
+   * the others up to there. Data on a disk that was since replaced also counts.
    */
   hasFlushed(end: number, epoch: number | undefined): boolean {
     const { log } = this
@@ -203,7 +203,7 @@ export class QuorumNode {
     this.log = undefined
   }
 
-  /** Appends a record if this node is the leader; otherwise returns false. */
+  /** Appends a record if this node is the KRaft leader; otherwise returns false. */
   append(value: string): boolean {
     const { raft } = this
     if (!this.isLeading || raft === undefined) return false
@@ -278,7 +278,8 @@ export class QuorumNode {
       .map((name) => metadataRecord(topicRecordSchema, topicRecord({ name })))
     const id = { offset: this.#appliedEnd, epoch: leaderEpoch(epoch) }
     const content = { id, lastContainedLogTimestampMs: appendTimestampMs, records }
-    // Defer the snapshot: listeners are notified of a commit before the replica records that they were.
+    // Defer the snapshot: the Raft replica calls its commit listeners before it records that it has delivered the
+    // commit.
     this.host.doors.clock.afterIo(() => {
       raft
         .createSnapshot(content)

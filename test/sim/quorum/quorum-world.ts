@@ -87,7 +87,7 @@ export class QuorumWorld {
     return (this.#options.kraftVersion ?? 0) === 0
   }
 
-  /** The leader with the highest epoch, ignoring frozen nodes. */
+  /** The KRaft leader with the highest epoch, ignoring frozen nodes. */
   get leader(): QuorumNode | undefined {
     return this.nodes
       .filter((node) => node.isLeading && !node.host.isFrozen)
@@ -160,7 +160,7 @@ export class QuorumWorld {
     )
   }
 
-  /** Runs `happen` soon, during a burst of appends, so that the affected node has a lot of work in flight. */
+  /** Runs a fault soon, during a burst of appends, so that the affected node has a lot of work in flight. */
   duringBurst(happen: () => void): void {
     const { nowMs } = this.simulation
     if (nowMs >= this.#burstUntilMs) {
@@ -188,7 +188,7 @@ export class QuorumWorld {
     this.simulation.after(delayMs, run)
   }
 
-  /** Appends one record, if there is a leader. */
+  /** Appends one record, if there is a KRaft leader. */
   append(): boolean {
     const isAppended = this.leader?.append(`v${this.#appended}`) ?? false
     if (isAppended) this.#appended++

@@ -5,11 +5,11 @@ import type { QuorumNode } from './quorum-node.ts'
 import type { QuorumWorld } from './quorum-world.ts'
 import { addVoter, removeVoter } from './voter-changes.ts'
 
-/** Duration of a run's fault phase. This file has the scenario steps that are too long for scenarios.ts. */
+/** Duration of the fault phase of a quorum simulation. */
 
 export const FAULTS_MS = 20_000
 
-/** Applies `harm` to the current leader every `everyMs` during the fault phase. */
+/** Applies a fault to the current KRaft leader every `everyMs` during the fault phase. */
 export function toLeaders(
   world: QuorumWorld,
   everyMs: number,
@@ -24,8 +24,8 @@ export function toLeaders(
 }
 
 /**
- * Each leader can reach only one follower, and is killed soon. That follower has records that no other has, may be
- * elected, and is killed the same way. Logs therefore diverge over more than one epoch.
+ * Lets each KRaft leader reach only one follower, and kills it soon after. That follower then has records that no
+ * other node has, may be elected, and is treated the same way. Logs therefore diverge over more than one epoch.
  */
 export function limitLeadersToOneFollower(world: QuorumWorld): void {
   const cuts = world.simulation.network.newCuts()
@@ -50,7 +50,7 @@ export function limitLeadersToOneFollower(world: QuorumWorld): void {
 }
 
 /**
- * Requests a voter change, and kills the leader after it has appended the change but before the change is
+ * Requests a voter change, and kills the KRaft leader after it has appended the change but before the change is
  * committed.
  */
 export function killInVoterChange(world: QuorumWorld, leader: QuorumNode): void {
@@ -126,7 +126,7 @@ function hasAddresses({ nodes }: QuorumWorld, { raft }: QuorumNode): boolean {
   return offset < highWatermark && voters.every(isThere)
 }
 
-/** Runs `happen`, and checks that it does not cause a new election. */
+/** Runs an action, and checks that it does not cause a KRaft election. */
 function expectNoElection(world: QuorumWorld, happen: (leader: QuorumNode) => void): void {
   world.after(6000, () => {
     const { leader } = world

@@ -17,7 +17,7 @@ import { addVoter, removeVoter } from './voter-changes.ts'
 
 type WorldOptions = Omit<QuorumWorldOptions, 'seed' | 'settings'>
 
-/** The events that a run applies to a quorum, in addition to the random faults. */
+/** A test scenario: the events to apply to a simulated KRaft quorum, in addition to the random faults. */
 export interface Scenario {
   readonly name: string
   readonly options: (seed: number) => WorldOptions
@@ -74,7 +74,7 @@ export const scenarios: readonly Scenario[] = [
       const cuts = simulation.network.newCuts()
       toLeaders(world, 6000, (leader) => {
         cuts.heal()
-        // Put as many voters on the leader's side as still leaves the other side a majority.
+        // Split the network so that the KRaft leader's side is as large as possible while still a minority.
         const others = firstVoters.filter((node) => node !== leader)
         const friends = pickNodes(others, Math.ceil(firstVoters.length / 2) - 2, random)
         cuts.split([leader, ...friends].map(({ name }) => name))

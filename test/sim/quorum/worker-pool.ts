@@ -23,7 +23,7 @@ export interface SeedBatch {
   readonly seeds: readonly number[]
 }
 
-/** A campaign report as a worker sends it to the parent process. */
+/** The results of a batch of seeds, as a worker process sends them to the parent. */
 export interface WorkerReport {
   readonly failures: readonly ScenarioFailure[]
   readonly counts: readonly (readonly [CoverageEvent, number])[]

@@ -3,7 +3,7 @@ import type { Start } from './samples.ts'
 
 interface Rule {
   readonly region: RegExp
-  /** The kinds of start that the rule applies to; all by default. */
+  /** The startup conditions (clean or unclean) under which Kafka accepts this corruption; all by default. */
   readonly start?: RegExp
   readonly why: string
 }

@@ -5,7 +5,7 @@ import { guaranteedBatches, type TopicGuarantees, type WrittenBatch } from './gu
 import { tools } from './storage-node.ts'
 import { checkTransactions, isCommittedIn } from './transaction-rules.ts'
 
-/** Checks a topic's log after a crash against the guarantees given before it. Throws on any violation. */
+/** Checks a topic's log after a crash against what was acknowledged and flushed before it. Throws on any violation. */
 export function checkRecoveredLog(
   topic: TopicGuarantees,
   view: LogView | undefined,

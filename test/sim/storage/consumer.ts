@@ -13,7 +13,7 @@ export interface Consumed {
   readonly stopped: '' | 'an error' | 'its CRC check'
 }
 
-/** Limit that detects an endless read loop. No sample has this many batches. */
+/** Limit that detects an endless read loop. No test log has this many batches. */
 const READS_MAX = 1000
 
 export async function consume(log: PartitionLog): Promise<Consumed> {

@@ -4,7 +4,7 @@ import { type CrashKind, crashKinds, type CrashScript, record } from './crash-po
 
 export interface CampaignOptions {
   readonly seed: number
-  /** Try about one in `stride` crashes, chosen by the seed; 1 tries all. */
+  /** Sampling rate: about one in this many possible crashes is tried, chosen by the seed. 1 tries all. */
   readonly stride: number
   /** Crash only before this disk operation (counted from 0), and only with this `kind`. */
   readonly operation?: number | undefined
@@ -22,13 +22,13 @@ export interface ScriptReport {
   readonly operations: number
   /** Number of possible crashes: operations × kinds of crash. */
   readonly crashes: number
-  /** Number of possible crashes whose state differs from that of the previous operation. */
+  /** Number of possible crashes, excluding those that leave the same state as a crash one disk operation earlier. */
   readonly distinct: number
   readonly tried: number
   readonly failures: readonly CrashFailure[]
 }
 
-/** Stop a script after this many failures. If every crash fails, more of them add no information. */
+/** Stop crash-testing a script after this many failures. If every crash fails, more of them add no information. */
 const FAILURES_MAX = 3
 
 /** Crashes a node before the disk operations of a script, and checks each recovery. */

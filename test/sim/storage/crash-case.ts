@@ -76,7 +76,7 @@ function expectSameLogs(when: string, got: readonly LogView[], expected: readonl
   throw new Error(`the logs changed ${when}: now …${now}…, before …${before}…`)
 }
 
-/** A producer that no script uses, so it has no open transaction. */
+/** A producer ID that no crash test script uses, so it has no open transaction. */
 const PROBE_PRODUCER = 50
 
 /** Checks that every topic accepts a new batch, and detects it as a duplicate when it is sent again. */

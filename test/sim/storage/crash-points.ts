@@ -11,7 +11,7 @@ import { LogDriver } from './log-driver.ts'
 import type { TopicGuarantees } from './guarantees.ts'
 import { format } from './storage-node.ts'
 
-/** A sequence of operations on a node's logs. It must cause at least a hundred disk operations. */
+/** A crash test script: a sequence of operations on a node's logs. It must cause at least a hundred disk operations. */
 export interface CrashScript {
   readonly name: string
   readonly limits?: Partial<LogLimits>
@@ -27,22 +27,25 @@ export interface CrashPoint {
   readonly operation: string
   readonly image: VolumeImage
   readonly topics: readonly TopicGuarantees[]
-  /** True if neither the disk nor a guarantee has changed since the previous point, so a crash here is equivalent. */
+  /**
+   * True if a crash here is equivalent to one at the previous crash point: neither the disk nor the set of records
+   * that must survive has changed.
+   */
   readonly isSame: boolean
 }
 
 const reading = new Set(['status', 'list', 'volume', 'read', 'close'])
 
-/** The disk operations that a script performed. */
+/** The disk operations that a crash test script performed. */
 export interface Recording {
   readonly points: readonly CrashPoint[]
-  /** Methods of the disk door that were called. */
+  /** Names of the disk interface methods that were called. */
   readonly calls: ReadonlySet<string>
 }
 
 /**
- * Runs a script once, and records the disk and the guarantees before each disk operation. Rejects if a guarantee is
- * violated without any crash.
+ * Runs a crash test script once without crashing. Before each disk operation, records the disk contents and which
+ * data must survive a crash. Rejects if data is lost even without a crash.
  */
 export async function record(script: CrashScript, seed: number): Promise<Recording> {
   const simulation = new Simulation({ seed })
@@ -57,7 +60,7 @@ export async function record(script: CrashScript, seed: number): Promise<Recordi
     try {
       return driver.guarantees()
     } catch (error) {
-      // Throwing from the watcher would appear to the node as a disk failure, so rethrow later.
+      // Throwing from the disk watcher would look like a disk failure to the node, so rethrow later.
       broken.push(error)
       return []
     }

@@ -8,8 +8,8 @@ import type { SweepCase } from './sweep.ts'
 const LINES_MAX = 4
 
 /**
- * Returns the output of kafka-dump-log for a corrupt file. Empty without the peers kit, or for file types that the
- * tool cannot read.
+ * Returns the output of kafka-dump-log for a corrupt file. Empty without `SAMSA_PEERS_KIT`, or for file types that
+ * the tool cannot read.
  */
 export async function dumpWithKafka({ damage }: SweepCase): Promise<readonly string[]> {
   const kit = process.env['SAMSA_PEERS_KIT']

@@ -9,8 +9,8 @@ export interface WrittenBatch {
 }
 
 /**
- * What a script has written to one topic, and the guarantees that it received. Immutable, so that the state at each
- * point of a script can be kept.
+ * What a crash test has written to one topic, and which of it must survive a crash. Immutable, so that the state at
+ * each crash point can be kept.
  */
 export interface TopicGuarantees {
   readonly name: string
@@ -56,8 +56,8 @@ export function newTopic(name: string, generation: number, topicId: Uuid): Topic
 }
 
 /**
- * Updates the guarantees from the log's current start offset and recovery point. Throws if the log has deleted
- * records above the high watermark.
+ * Updates which records must survive a crash, from the log's start offset and recovery point. Throws if the log has
+ * deleted records above the high watermark.
  */
 export function observed(topic: TopicGuarantees, log: PartitionLog): TopicGuarantees {
   const { logStartOffset, recoveryPoint } = log
@@ -72,7 +72,10 @@ export function observed(topic: TopicGuarantees, log: PartitionLog): TopicGuaran
   return { ...topic, durableEnd, startMax }
 }
 
-/** Drops all guarantees from offset `at` on. A power loss may bring the truncated batches back. */
+/**
+ * Notes a truncation at offset `at`: later records no longer have to survive a crash, although a power loss may
+ * bring them back.
+ */
 export function truncated(topic: TopicGuarantees, at: number): TopicGuarantees {
   return {
     ...topic,

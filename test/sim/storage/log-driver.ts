@@ -12,8 +12,8 @@ import { configOf, openNode, type StorageNode } from './storage-node.ts'
 import { appendTo, batchAt, type BatchOptions, markerAt, nextPosition } from './writer.ts'
 
 /**
- * The API for crash scripts: each method operates on a node's logs and records the guarantee that it received. Each
- * topic has one partition and is created on first use.
+ * The API for crash test scripts: each method operates on a node's logs and records which data must now survive a
+ * crash. Each topic has one partition and is created on first use.
  */
 export class LogDriver {
   readonly random: Prng
@@ -33,7 +33,7 @@ export class LogDriver {
     this.#node = undefined
   }
 
-  /** Returns the current guarantees of all topics. Throws if a log has already violated one. */
+  /** Returns, for each topic, which data must currently survive a crash. Throws if a log has already violated that. */
   guarantees(): readonly TopicGuarantees[] {
     for (const [name, topic] of this.#topics) {
       const log = this.#node?.manager.get(name, 0)

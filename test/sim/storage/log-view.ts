@@ -96,7 +96,10 @@ export function fingerprintOf(view: LogView): string {
   return JSON.stringify({ ...view, batches, producers, aborted, lastStableOffset: undefined })
 }
 
-/** Looks up batches by offset, leader epochs and timestamps, and throws if a result contradicts `view`. */
+/**
+ * Queries the log by offset, leader epoch and timestamp, and throws if a result contradicts the log contents in
+ * `view`.
+ */
 export async function checkLookUps(log: PartitionLog, view: LogView): Promise<void> {
   for (const batch of view.batches.toReversed()) {
     const at = Math.max(batch.nextOffset - 1, view.startOffset)

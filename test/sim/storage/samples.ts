@@ -5,11 +5,11 @@ import { Simulation, type VolumeImage } from '@samsa/testkit'
 import { LogDriver } from './log-driver.ts'
 import { format } from './storage-node.ts'
 
-/** The kinds of start, by what the node finds of its last shutdown. */
+/** The startup conditions to test: whether the last shutdown was clean, and whether checkpoint files exist. */
 export const starts = ['clean', 'unclean', 'unclean, without checkpoints'] as const
 export type Start = (typeof starts)[number]
 
-/** Log directories after a clean shutdown. */
+/** Test data: a disk image of log directories after a clean shutdown. */
 export interface Sample {
   readonly name: string
   readonly image: VolumeImage
@@ -17,7 +17,10 @@ export interface Sample {
 
 const MARKER = '/data/.kafka_cleanshutdown'
 const kit = process.env['SAMSA_PEERS_KIT']
-/** Partitions of the peers kit's `single-clean` sample: small ones that together have every type of file. */
+/**
+ * The partitions to test from `single-clean`, a data directory written by Apache Kafka. They are small, and
+ * together have every type of file.
+ */
 const kitPartitions = [
   'codec-zstd-0',
   'compacted-0',
@@ -29,11 +32,11 @@ const kitPartitions = [
   'transactional-0',
 ]
 
-/** Why Apache Kafka's samples are unavailable; undefined if they are available. */
+/** Why the log directories written by Apache Kafka are unavailable; undefined if they are available. */
 export const kitMissing: string | undefined =
   kit === undefined ? 'SAMSA_PEERS_KIT is not set to the kit with data directories' : undefined
 
-/** Writes a sample with every type of file and several segments. */
+/** Writes test log directories with every type of file and several segments. */
 async function writeSample(driver: LogDriver): Promise<void> {
   for (let index = 0; index < 12; index += 1) {
     if (index % 4 === 3) driver.elect('t')
@@ -61,8 +64,8 @@ export async function ownSample(seed: number): Promise<Sample> {
 }
 
 /**
- * Returns one sample per partition written by Apache Kafka, each in a Samsa log directory. Empty without the peers
- * kit.
+ * Returns a test log directory for each partition written by Apache Kafka. Empty if `SAMSA_PEERS_KIT` does not
+ * provide that data.
  */
 export async function kitSamples(): Promise<readonly Sample[]> {
   if (kit === undefined) return []
@@ -83,7 +86,7 @@ export async function kitSamples(): Promise<readonly Sample[]> {
   return samples
 }
 
-/** Returns the files to remove from a sample to get this kind of start. */
+/** Returns the files to remove from a cleanly shut down log directory to simulate this startup condition. */
 export function filesAbsentAt(start: Start): readonly string[] {
   if (start === 'clean') return []
   const markers = [MARKER, MARKER.replace('/data', '/more')]

@@ -9,7 +9,7 @@ async function times(count: number, step: (index: number) => Promise<void>): Pro
 /** Limits that send all reads and writes to the disk's thread pool. By default small ones run synchronously. */
 const onThePool = { writeNowBytesMax: 0, readNowBytesMax: 0, tailCacheBytesMax: 0 }
 
-/** Runs random operations, so each seed gives a different script. */
+/** A crash test script that runs random log operations, which differ by seed. */
 async function randomOperations(driver: LogDriver, steps: number): Promise<void> {
   const topics = ['t', 'u']
   const acts: readonly ((name: string) => Promise<void>)[] = [

@@ -54,7 +54,7 @@ export interface StorageNode {
 
 /** Formats the log directories of a host. */
 export async function format(simulation: Simulation, host: SimHost): Promise<void> {
-  // Create this file up front, because creating a file syncs all directory entries.
+  // Create the assignments file up front. Creating it mid-test would sync all directory entries as a side effect.
   host.volume.placeFile(ASSIGNMENTS, Buffer.from('{}'))
   for (const [index, directory] of DIRECTORIES.entries()) {
     host.volume.makeDirectories(directory)
@@ -76,7 +76,7 @@ export async function openNode(host: SimHost, options: NodeOptions = {}): Promis
     directories: DIRECTORIES,
     clusterId: CLUSTER_ID,
     nodeId: 1,
-    // The scripts run the cleaner explicitly.
+    // Disable the background cleaner, because the crash tests run compaction explicitly.
     cleaner: () => ({ ...defaultCleanerConfig, isEnabled: false }),
   })
   const assigned = JSON.parse(textOf(host, ASSIGNMENTS)) as Record<string, Uuid>

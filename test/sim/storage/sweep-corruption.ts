@@ -1,9 +1,9 @@
 /**
  * `pnpm sweep:corruption [--seed S] [--cases N] [--case NUMBER] [--bail]`: starts a node on copies of log
- * directories, each with one corruption in one file. Uses Samsa's own directories and, with `SAMSA_PEERS_KIT`,
- * Apache Kafka's. Prints the results by file region and, with the kit, the output of kafka-dump-log for some
- * corruptions that both accept. Exits with 1 if only Samsa accepted a corruption, or if one caused a hang or an
- * unbounded allocation.
+ * directories, each with one corruption in one file. Uses directories written by Samsa and, if `SAMSA_PEERS_KIT` is
+ * set, by Apache Kafka. Prints the results by file region and, with that variable, the output of kafka-dump-log for
+ * some corruptions that both brokers accept. Exits with 1 if only Samsa accepted a corruption, or if one caused a
+ * hang or an unbounded allocation.
  */
 import { parseArgs } from 'node:util'
 import { kitMissing, kitSamples, ownSample } from './samples.ts'

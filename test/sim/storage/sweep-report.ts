@@ -7,13 +7,13 @@ export interface SweepFinding {
 }
 
 export interface SweepReport {
-  /** Number of cases with each classification, by region. */
+  /** Number of corruption cases with each result, by file region. */
   readonly regions: ReadonlyMap<string, Readonly<Record<Classification, number>>>
   readonly total: Readonly<Record<Classification, number>>
   readonly slowestMs: number
-  /** The cases classified as `ours`. */
+  /** The corruptions that only Samsa accepted. */
   readonly violations: readonly SweepFinding[]
-  /** One case per region that was classified as `apache`. */
+  /** One example per file region of a corruption that both Samsa and Apache Kafka accept. */
   readonly acceptedByApache: readonly SweepFinding[]
 }
 
@@ -64,7 +64,7 @@ export function tableOf({ regions, total }: SweepReport): string {
   return [head, ...rows.map(([name, row]) => line(name, row)), line('all', total)].join('\n')
 }
 
-/** Describes a case in one line. */
+/** Describes a corruption test case in one line. */
 export function describeFinding({ number, one, why }: SweepFinding): string {
   const { sample, start, damage } = one
   const { kind, at, path, region } = damage

@@ -8,8 +8,8 @@ import { filesAbsentAt, type Sample, type Start, starts } from './samples.ts'
 import { openNode } from './storage-node.ts'
 
 /**
- * `apache`: the corruption was accepted, and Apache Kafka's checks would accept it too. `ours`: only Samsa accepts
- * it.
+ * The possible results of a corruption test. `apache`: Samsa accepted the corruption, and Apache Kafka would too.
+ * `ours`: only Samsa accepts it.
  */
 export const classifications = ['detected', 'harmless', 'apache', 'ours'] as const
 export type Classification = (typeof classifications)[number]
@@ -22,11 +22,14 @@ export interface SweepCase {
 
 export interface SweepOutcome {
   readonly classification: Classification
-  /** The evidence: a startup error, a warning, a rule of Apache Kafka's, or the difference found. */
+  /**
+   * The reason for the classification: a startup error, a warning, why Apache Kafka accepts the corruption too, or
+   * how the records differ.
+   */
   readonly why: string
 }
 
-/** No sample has a file this large, so a read of this size means that a corrupt length was trusted. */
+/** No test file is this large, so a read of this size means that the broker trusted a corrupt length field. */
 const READ_BYTES_MAX = 1_048_576
 /** Limit that detects an endless loop. A start and its reads take a few hundred disk operations. */
 const OPERATIONS_MAX = 50_000
@@ -67,11 +70,14 @@ class WarningCollector implements Logger {
   }
 }
 
-/** Tests corrupt copies of the samples. The same seed and case number always give the same case. */
+/**
+ * Starts nodes on corrupted copies of the test log directories. The same seed and case number always give the same
+ * corruption.
+ */
 export class Sweep {
   readonly #samples: readonly Sample[]
   readonly #seed: number
-  /** The result without corruption, for each sample and kind of start. */
+  /** The result of starting without corruption, for each test log directory and startup condition. */
   readonly #baselines: Map<string, StartResult>
   readonly #files: Map<Sample, ReadonlyMap<string, Uint8Array>>
 
@@ -183,7 +189,8 @@ function classifyDamage(one: SweepCase, found: StartResult, baseline: StartResul
   }
   const isForgery = difference.startsWith('forged')
   const isLogDamaged = one.damage.path.endsWith('.log')
-  // A loss must be logged, and only corruption of the log file itself may lose records.
+  // The corruption counts as detected if a warning was logged. Even then, only a corrupt `.log` file may lose
+  // records.
   if (warning !== undefined && !isForgery && (isLogDamaged || !difference.startsWith('lost'))) {
     return { classification: 'detected', why: warning }
   }
@@ -193,7 +200,7 @@ function classifyDamage(one: SweepCase, found: StartResult, baseline: StartResul
   return { classification: 'ours', why: difference }
 }
 
-/** Briefly describes the worst difference; empty if a client would see none. */
+/** Briefly describes the worst difference from the uncorrupted logs; empty if a client would see none. */
 function differenceOf(found: StartResult, baseline: StartResult): string {
   const differences = [...baseline.logs].map(([name, expected]) => {
     const log = found.logs.get(name)

@@ -86,7 +86,7 @@ export class CompactionWorld {
     await this.simulation.complete(() => writeMetaProperties(this.host.doors.disk, DIRECTORY, meta))
   }
 
-  /** Runs the script for at most `eventsMax` events. Returns the number of events run. */
+  /** Runs the test's log operations for at most `eventsMax` simulation events. Returns the number of events run. */
   async runScript(eventsMax: number): Promise<number> {
     const work = this.#script()
     work.catch((error: unknown) => this.simulation.fail(error))
@@ -171,8 +171,8 @@ export class CompactionWorld {
   }
 
   /**
-   * Checks that each key has its latest guaranteed record or a newer one, and that each producer's state matches
-   * its last batch. Records without a guarantee may be missing.
+   * Checks that each key has its latest durable record or a newer one, and that each producer's state matches its
+   * last batch. Records that did not have to survive the crash may be missing.
    */
   async #check(log: PartitionLog): Promise<void> {
     const end = log.logEndOffset

@@ -10,14 +10,14 @@ import type { LiveNode, Write } from './live-node.ts'
 export interface ConfigEffect {
   /** The topic config's name; absent if there is none. */
   readonly topic?: string
-  /** The corresponding broker config. It is set for one broker, then as the cluster-wide default. */
+  /** Name of the equivalent broker config. The test sets it for one broker, then as the cluster-wide default. */
   readonly broker?: string
-  /** The broker config cannot be set as a cluster-wide default. */
+  /** True if the broker config cannot be set as a cluster-wide default. */
   readonly isPerBroker?: true
   readonly value: string
-  /** Configs of the topic that is observed. */
+  /** Configs with which the test topic is created. */
   readonly configs?: Readonly<Record<string, string>>
-  /** The expected observation without the value and with it. */
+  /** The expected result of `observe` before and after the config is set. */
   readonly shows: readonly [without: unknown, withIt: unknown]
   observe(node: LiveNode, topic: TopicName): Promise<unknown>
 }
@@ -30,12 +30,12 @@ const CODEC = 0x07
 const LOG_APPEND_TIME = 0x08
 const HOUR_MS = 3_600_000
 
-/** Observes the error code of this write. */
+/** Produces a record, and observes the error code. */
 function writes(write: Write = {}): ConfigEffect['observe'] {
   return (node, topic) => node.produce(topic, write)
 }
 
-/** Observes the masked attribute bits with which the next batch is stored. */
+/** Produces a batch, and observes the bits of its stored attributes that `mask` selects. */
 function attribute(mask: number): ConfigEffect['observe'] {
   return async (node, topic) => {
     await node.produce(topic)
@@ -64,8 +64,8 @@ function rolls(value: Uint8Array, pauseMs: number = 0): ConfigEffect['observe'] 
 }
 
 /**
- * Like `rolls`, but in a segment created after the config change, because a segment's index size is fixed when it
- * is created.
+ * Observes whether a few writes roll a segment that was created after the config change. An older segment would not
+ * show it, because its index size was fixed at creation.
  */
 const rollsAgain: ConfigEffect['observe'] = async (node, topic) => {
   await node.sleep(2000)
@@ -124,7 +124,7 @@ const key = Buffer.from('key')
 async function cleans(node: LiveNode, topic: TopicName): Promise<boolean> {
   for (let write = 0; write < 4; write++) await node.produce(topic, { key })
   await node.sleep(4000)
-  // Two values remain: one in the active segment, and the latest one in the closed segments.
+  // After compaction two values remain: one in the active segment, and the latest one in the closed segments.
   return (await node.keys(topic)).length <= 2
 }
 
@@ -395,7 +395,7 @@ const followers = 'packages/replica/test/follower/followers.test.ts'
 
 /** Dynamic configs that need more than one node and a client to observe, and the test file that covers each. */
 export const testedElsewhere: Readonly<Record<string, string>> = {
-  // The test checks that a dynamic value of this key has no effect.
+  // This key's test checks that setting it dynamically has no effect.
   'config.providers': 'packages/config/test/secrets.test.ts',
   'follower.replication.throttled.rate': 'test/sim/throttles.test.ts',
   'follower.replication.throttled.replicas': 'test/sim/throttles.test.ts',

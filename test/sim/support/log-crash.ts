@@ -1,14 +1,17 @@
 import type { CrashMode } from '@samsa/testkit'
 import { LogWorld, type LogWorldOptions } from './log-world.ts'
 
-/** Returns the number of events that the whole script takes. */
+/** Returns the number of simulation events that the test's log operations take without a crash. */
 export async function eventsOf(options: LogWorldOptions): Promise<number> {
   const world = new LogWorld(options)
   await world.prepare()
   return world.runScript(1_000_000)
 }
 
-/** Runs the script up to an event, crashes and verifies. Then crashes the process again and verifies once more. */
+/**
+ * Runs the test's log operations up to a simulation event, crashes and verifies. Then crashes the process again and
+ * verifies once more.
+ */
 export async function crashAt(
   options: LogWorldOptions,
   event: number,

@@ -1,9 +1,9 @@
 import type { Offset, Uuid } from '@samsa/base'
 
-/** What the script has written to one incarnation of the topic, and the guarantees that it received. */
+/** What a crash test has written to the topic since its creation, and which of it must survive a crash. */
 export class LogGuarantees {
   readonly topicId: Uuid
-  /** Each incarnation of the topic has its own producer, so that their batches cannot be confused. */
+  /** The producer ID. It changes when the topic is recreated, so that old and new batches cannot be confused. */
   readonly producerId: number
   /** Every batch passed to `append`, as the log would store it, by base offset. */
   readonly attempted: Map<number, Uint8Array[]>
@@ -36,7 +36,10 @@ export class LogGuarantees {
     this.#holes = new Set()
   }
 
-  /** Drops all guarantees from the batch at `at` on. A power loss may bring the truncated batches back. */
+  /**
+   * Notes a truncation at the batch at `at`: it and later batches no longer have to survive a crash, although a
+   * power loss may bring them back.
+   */
   truncate(at: Offset): void {
     this.durableEnd = Math.min(this.durableEnd, at)
     this.acknowledgedEnd = Math.min(this.acknowledgedEnd, at)
@@ -58,7 +61,7 @@ export class LogGuarantees {
   }
 
   /**
-   * Whether an offset gap is allowed, which requires that it contains no guaranteed record. A gap that a power loss
+   * Whether an offset gap is allowed, which requires that no record in it had to survive. A gap that a power loss
    * left above the flushed offset stays allowed afterwards.
    */
   allowsHole(from: number, to: number, mayBeNew: boolean): boolean {

@@ -40,14 +40,14 @@ const config = {
   fileDeleteDelayMs: 50,
 }
 
-/** Numbers of the steps that tests can request by name. */
+/** The log operations that a test can request by name, mapped to their step numbers. */
 const steps = { flush: 0, checkpoint: 1, roll: 2, truncate: 5, move: 7, append: 14 } as const
 type Step = keyof typeof steps
 const STEPS = 15
 
 export interface LogWorldOptions {
   readonly seed: number
-  /** Number of steps in the script. */
+  /** Number of log operations to run. */
   readonly steps: number
   /** Add a second log directory, and move the partition between the two. */
   readonly moves?: boolean
@@ -60,8 +60,8 @@ export interface LogWorldOptions {
 }
 
 /**
- * A log manager on a simulated disk, a script that operates on one partition, and the guarantees that the script
- * received. After a crash, `verify` checks the directory against those guarantees.
+ * A log manager on a simulated disk, with a scripted sequence of operations on one partition. After a crash,
+ * `verify` checks that all data that had to survive is still there.
  */
 export class LogWorld {
   readonly simulation: Simulation
@@ -104,7 +104,7 @@ export class LogWorld {
     }
   }
 
-  /** Runs the script for at most `eventsMax` events. Returns the number of events run. */
+  /** Runs the test's log operations for at most `eventsMax` simulation events. Returns the number of events run. */
   async runScript(eventsMax: number): Promise<number> {
     const work = this.#script()
     work.catch((error: unknown) => this.simulation.fail(error))
@@ -308,7 +308,7 @@ export class LogWorld {
     this.#guarantees.durableEnd = Math.max(durableEnd, acknowledgedEnd)
   }
 
-  /** Opens the directory after a crash, checks every guarantee, and appends again. */
+  /** Opens the log directory after a crash, checks that all durable data survived, and appends again. */
   async verify(): Promise<void> {
     await this.simulation.complete(async () => {
       const manager = await this.#start()
@@ -377,14 +377,17 @@ export class LogWorld {
   async #checkHole(log: PartitionLog, from: number, to: number): Promise<void> {
     if (to === from || (to < from && from === log.logStartOffset)) return
     const names = await this.host.doors.disk.list(log.path)
-    // A moved log has different segment boundaries.
+    // Moving a log to another directory changes its segment boundaries, so a gap may then end anywhere.
     const isAtSegment =
       this.#options.moves === true || names.includes(`${String(to).padStart(20, '0')}.log`)
     if (isAtSegment && this.#guarantees.allowsHole(from, to, this.#hasLostPower)) return
     throw this.#violation(`unexpected gap from offset ${from} to ${to}`)
   }
 
-  /** Checks that the log accepts the producer's next batch. Attempts beyond the log end are forgotten. */
+  /**
+   * Checks that the log accepts the producer's next batch. First forgets the attempted appends that did not survive
+   * the crash.
+   */
   async #checkAppend(log: PartitionLog): Promise<void> {
     const { attempted } = this.#guarantees
     this.#guarantees.continueAfter(log.activeProducers()[0]?.lastSequence)

@@ -102,7 +102,7 @@ export class RoleCluster {
     await removeRecursively(host.restart().disk, DATA)
   }
 
-  /** Creates a topic with one partition through that node, and returns the error code. */
+  /** Creates a topic with one partition through the node on `host`, and returns the error code. */
   async create(host: string, name: string, replicationFactor = 1): Promise<number> {
     const topics = [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor })]
     return (await this.send(host, createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
@@ -115,7 +115,7 @@ export class RoleCluster {
     return `c${described.topics[0]!.partitions[0]!.leaderId}`
   }
 
-  /** Returns the IDs of the unfenced brokers, according to that broker. */
+  /** Returns the IDs of the unfenced brokers, as reported by `broker`. */
   async unfenced(broker: string): Promise<number[]> {
     const { brokers } = await this.send(broker, metadataApi, metadataRequest({ topics: [] }))
     return brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b)

@@ -20,7 +20,7 @@ export type Tampering =
   | 'loseResponse'
   /** The request arrives, but its response and all later ones are delayed. */
   | 'delayResponse'
-  /** The request arrives, but nothing is delivered any more and the connection stays open. */
+  /** The request arrives, but the client receives nothing more, and the connection stays open. */
   | 'goSilent'
 
 export interface Exchange {
@@ -32,7 +32,7 @@ export interface Exchange {
 export interface TamperingRules {
   /** Called just before the request is sent. */
   onRequest?(exchange: Exchange): Tampering
-  /** May modify the response in place. */
+  /** Called with each response before the client gets it. May modify the response in place. */
   onResponse?(exchange: Exchange, response: unknown): void
 }
 

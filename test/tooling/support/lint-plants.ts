@@ -30,7 +30,7 @@ function importViolation(
   return { promise, path, text: `${text}\n`, rule: imports, expectedMessage }
 }
 
-/** Builds a violation that uses a global in a package that must use the doors instead. */
+/** Builds a lint violation: a package uses a global directly, instead of an injected interface such as the clock. */
 function globalViolation(what: string, file: string, expression: string): Violation {
   return {
     promise: `${what} outside the doors`,
@@ -338,7 +338,7 @@ const everyDoor = `import { createServer } from 'node:net'
 export const doors = [createServer, Date.now(), setTimeout, process.pid, Math.random()]
 `
 
-/** Files that use every exception that the rules allow. */
+/** Files that must pass the linter. Together they use every exception that the lint rules allow. */
 export const allowed: Files = {
   'packages/base/src/doors/node-net.ts': everyDoor,
   'packages/base/src/pino-logger.ts': "import { pino } from 'pino'\nexport const make = pino\n",

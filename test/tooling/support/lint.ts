@@ -7,7 +7,7 @@ export interface LintRun {
   readonly exitCode: number
   /** The findings as `path rule`, sorted and deduplicated. */
   readonly findings: readonly string[]
-  /** All messages by path. */
+  /** The lint messages, by file path. */
   readonly messages: ReadonlyMap<string, string>
 }
 

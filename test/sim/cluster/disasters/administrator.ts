@@ -22,7 +22,7 @@ const START_CHECK_MS = 100
 /** A request that got no response may still be executed for this long. */
 const LATE_REQUEST_MS = 1000
 
-/** Starts and stops nodes, and follows the advice in their logs. */
+/** A simulated administrator, who starts and stops nodes and follows the advice in their log messages. */
 export class Administrator {
   readonly #world: DisasterWorld
   readonly #disks: DiskTamperer
@@ -30,7 +30,10 @@ export class Administrator {
   readonly #wanted = new Set<ClusterNode>()
   /** IDs of the log directories that each node has logged as missing since it started. */
   readonly #missingIds = new Map<ClusterNode, Set<string>>()
-  /** Brokers whose own log, or a controller's, advised declaring their missing directories lost. */
+  /**
+   * Brokers that were advised, in their own log output or a controller's, to declare their missing log directories
+   * lost.
+   */
   readonly #advisedToDeclareLost = new Set<ClusterNode>()
   /** The last startup error of each node. */
   readonly #startErrors = new Map<ClusterNode, string>()
@@ -68,7 +71,7 @@ export class Administrator {
     if (how === 'stop') await node.stop()
     node.kill(how === 'cutPower' ? world.random.pick(crashModes) : 'process')
     this.#missingIds.delete(node)
-    // The advice is to set `samsa.lost.log.dirs` for one start only.
+    // Clear `samsa.lost.log.dirs`, because the broker's log message advises setting it for one start only.
     if (world.brokers.includes(node)) world.settingsOf(node).lostDirectoryIds = []
   }
 

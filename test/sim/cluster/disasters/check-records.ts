@@ -22,8 +22,8 @@ export interface FinalPartitionState {
 }
 
 /**
- * Throws if a record was lost that a recovery could have kept, if a deleted key has reappeared, or if replicas
- * differ.
+ * Throws if a record was lost that an unclean election could have kept, if a deleted key has reappeared, or if
+ * replicas differ.
  */
 export function checkRecords(
   world: DisasterWorld,

@@ -27,7 +27,8 @@ const properties = [
   'log.cleaner.backoff.ms=700',
   'log.cleaner.io.buffer.size=16384',
   'metadata.max.idle.interval.ms=0',
-  // The checks read the whole metadata log, which a voter that fetches a snapshot would not have.
+  // Prevent metadata snapshots. The checks read the whole metadata log, which a voter that fetched a snapshot would
+  // not have.
   'metadata.log.max.record.bytes.between.snapshots=100000000',
   `samsa.unclean.recovery.timeout.ms=${RECOVERY_TIMEOUT_MS}`,
 ]
@@ -48,7 +49,7 @@ export interface BrokerSettings {
   lostDirectoryIds: string[]
 }
 
-/** A loss of records on one replica that its broker is able to detect. */
+/** A loss of records on one replica, of a kind that the broker can detect. */
 export interface RecordLoss {
   readonly nodeId: number
   readonly partition: DisasterPartition

@@ -32,7 +32,10 @@ export class DiskTamperer {
   readonly #world: DisasterWorld
   readonly #tools: BatchTools
   readonly #snapshots = new Map<ClusterNode, Snapshot[]>()
-  /** The voter that has lost metadata since the cluster was last healthy, and the positions that it had reached. */
+  /**
+   * The voter that has lost part of its metadata log since the cluster was last healthy, and the log positions that
+   * it had reached before.
+   */
   #voterWithLoss: { readonly voter: ClusterNode; readonly had: QuorumPosition[] } | undefined
 
   constructor(world: DisasterWorld, tools: BatchTools) {
@@ -62,7 +65,10 @@ export class DiskTamperer {
       )
   }
 
-  /** Call when the cluster is healthy again, so all voters have the full metadata log. */
+  /**
+   * Forgets the earlier disk changes. Call when the cluster is healthy again, and so all voters have the full
+   * metadata log.
+   */
   onClusterHealthy(): void {
     this.#voterWithLoss = undefined
     this.#world.withChangedDisks.clear()
@@ -84,7 +90,8 @@ export class DiskTamperer {
       () => this.#editLogDirs(node, isMoving),
     ]
     await (isMoving && random.chance(0.5) ? actions.at(-1)! : random.pick(actions))()
-    // A changed disk may no longer record where the metadata log is, and the node would then create a second one.
+    // Set the metadata log directory explicitly. A wiped or restored disk may no longer record where that log is,
+    // and the node would then create a second one.
     const settings = this.#world.settingsOf(node)
     const isChanged = this.#world.withChangedDisks.has(node)
     if (isChanged && settings.logDirs[0] !== DATA) settings.metadataLogDir = DATA
@@ -96,7 +103,8 @@ export class DiskTamperer {
     if (snapshots === undefined || !this.#mayLose(node, directories)) return
     const index = world.random.integer(snapshots.length)
     world.act(action, `${node.name} ${directories.join()}, snapshot ${index}`)
-    // A broker cannot distinguish a consistent older state from having merely missed some writes.
+    // Stop expecting the broker to detect its losses: it cannot distinguish a restored backup from having merely
+    // missed some writes.
     world.losses = world.losses.filter(({ nodeId }) => nodeId !== node.id)
     for (const directory of directories) this.#empty(node, directory)
     for (const [path, bytes] of snapshots[index]!) {
@@ -187,8 +195,8 @@ export class DiskTamperer {
   }
 
   /**
-   * Records a loss only if the partition's last directory on this broker is affected, because a copy in the other
-   * log directory may be the replica.
+   * Notes which partitions lose records with these directories. A partition is skipped if the broker has another
+   * copy of it in its other log directory, because that copy may be the replica.
    */
   #recordLosses(
     node: ClusterNode,

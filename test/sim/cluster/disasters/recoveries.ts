@@ -16,11 +16,14 @@ export const recoveryKinds = {
 /** An election of a replica that was in neither the ISR nor the ELR. */
 export interface Recovery {
   readonly atMs: number
-  /** The logs of the replicas that took part in the recovery. */
+  /** The logs of the replicas that the controller could choose from in this unclean election. */
   readonly logs: readonly StoredLog[]
 }
 
-/** Returns the unclean recoveries among one partition's changes. Throws if one of them should have waited longer. */
+/**
+ * Returns the unclean leader elections among one partition's changes. Throws if the controller should have waited
+ * longer before one of them.
+ */
 export function checkRecoveries(
   world: DisasterWorld,
   changes: readonly PartitionChange[],
@@ -67,8 +70,8 @@ function describe({ after, atMs, before, partition }: PartitionChange): string {
 }
 
 /**
- * Returns the batches that a replica contributes to a recovery. Undefined if the replica is absent: its broker is
- * fenced or shutting down, or its log directory was removed from `log.dirs`.
+ * Returns a replica's batches at the time of an unclean election. Undefined if the replica was unavailable: its
+ * broker was fenced or shutting down, or its log directory was removed from `log.dirs`.
  */
 function batchesTakingPart(
   { before, brokers, image }: PartitionChange,
@@ -77,7 +80,7 @@ function batchesTakingPart(
   const { inControlledShutdown, isFenced } = image.cluster.brokers.get(id)!
   if (isFenced || inControlledShutdown) return undefined
   const broker = brokers!.get(id)
-  // The broker has just stopped, and the controller may still have its report.
+  // The broker has only just stopped, so the controller may still count the log position that it reported.
   if (broker === undefined) return []
   const assignedId = before.directories[before.replicas.indexOf(id)]!
   const assigned = broker.directories.find((directory) => directory.id === assignedId)

@@ -71,10 +71,7 @@ export class DisasterRound {
     if (world.random.chance(0.5)) this.#admin.start(node)
   }
 
-  /**
-   * Removes a replica and adds it back. The second reassignment does not wait for the first to complete, and the
-   * outage does not wait for the second.
-   */
+  /** Removes a replica from a partition and adds it back, without waiting for either reassignment to complete. */
   async #reassign(node: ClusterNode = this.#world.random.pick(this.#world.brokers)): Promise<void> {
     const world = this.#world
     const partition = world.random.pick(world.partitions)
@@ -184,7 +181,10 @@ export class DisasterRound {
     }
   }
 
-  /** Brings every replica back, or declares it lost as its broker advises. No leader is elected manually. */
+  /**
+   * Brings every replica back, or declares its log directory lost if the broker's log output advises that. No
+   * leader is elected manually.
+   */
   async #heal(): Promise<void> {
     const world = this.#world
     for (const node of world.brokers) {

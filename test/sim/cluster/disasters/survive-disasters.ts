@@ -16,13 +16,16 @@ import { DisasterRound, roundActions } from './round.ts'
 import { type StoredLog, type StoredRecord, textOf } from './stored-logs.ts'
 import { Ledger, ledgerWorkload } from './writers.ts'
 
-/** Probability of another round. Later rounds add older snapshots and the leftovers of earlier rounds on the disks. */
+/**
+ * Probability of simulating another outage on the same cluster. Later outages can restore older disk snapshots, and
+ * find files left by earlier ones.
+ */
 const NEXT_ROUND_CHANCE = 0.3
 const HEALTHY_MS_MAX = 60_000
 const RUN_MS_MAX = 600_000
 const COPIED_AGAIN = 'a follower copies a compacted log again'
 
-/** Events that a campaign must reach at least once; otherwise they are untested. */
+/** Events that must occur at least once across a multi-seed run; otherwise they are untested. */
 export const expectedEvents: readonly string[] = [
   ...[adminActions, diskActions, roundActions, recoveryKinds].flatMap((it) => Object.values(it)),
   DURING_MOVE,
@@ -30,7 +33,7 @@ export const expectedEvents: readonly string[] = [
   COPIED_AGAIN,
 ]
 
-/** Runs the rounds of one seed under load, then the checks. Throws on the first violation. */
+/** Simulates one seed's outages under load, then checks the results. Throws on the first violation. */
 export async function surviveDisasters(world: DisasterWorld): Promise<void> {
   const tools = simulatedTools()
   const watch = new ElectionWatch(world, tools)

@@ -4,8 +4,8 @@ import type { DisasterPartition } from './disaster-world.ts'
 import type { StoredRecord } from './stored-logs.ts'
 
 /**
- * Pauses between bursts, because requests dominate the run time of a seed. A compacted topic needs more requests,
- * to fill segments.
+ * Longest pause between bursts of writes, which keeps the simulation fast. It is shorter for a compacted topic,
+ * which needs more writes to fill segments.
  */
 const PAUSE_MS_MAX = { plain: 1000, compacted: 600 }
 const BURST_MAX = 3
