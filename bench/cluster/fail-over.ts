@@ -70,7 +70,7 @@ async function withLedPartition(
   return withTopic(cluster.bootstrap, [replicas], async ({ name }, admin) => {
     await delay(Math.random() * HEARTBEAT_MS)
     const tookMs = await measure(name, id, cluster.pids()[id - 1]!)
-    // A node that was just resumed still believes that it is the leader.
+    // A node that was just resumed after SIGSTOP still believes that it is the partition's leader.
     await eventually('the old leader becomes a follower', async () => {
       const { partitions } = await whenInSync(admin, name)
       return partitions[0]!.leaderEpoch > 0 || undefined

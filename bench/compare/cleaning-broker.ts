@@ -57,7 +57,7 @@ export async function withNode<Result>(
   })
   const killChild = (): void => void child.kill('SIGKILL')
   process.once('exit', killChild)
-  // Samsa logs to stderr; the kit's Apache Kafka logs to stdout.
+  // Samsa logs to stderr, and Apache Kafka to stdout.
   const [log, rest] =
     node.name === 'Samsa' ? [child.stderr, child.stdout] : [child.stdout, child.stderr]
   rest.resume()

@@ -146,8 +146,8 @@ function readAhead(cleaningIterator: AsyncIterator<Cleaning, never>): () => Prom
 }
 
 /**
- * Measures latency without and with cleaning. The second flow starts before the cleaner run and ends after it; only
- * records sent during the run count.
+ * Measures latency without and with log cleaning. For the latter, the producer starts before the cleaner run and
+ * stops after it, and only records sent during the run count.
  */
 async function runRound(side: Side, round: number, quietMs: number): Promise<Round> {
   const { topics, flow, nextCleaning } = side

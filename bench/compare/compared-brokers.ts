@@ -32,7 +32,10 @@ export interface ComparedBrokers {
   stop(): Promise<void>
 }
 
-/** Returns the directory of the kit that runs Apache Kafka. Throws if SAMSA_PEERS_KIT does not point to it. */
+/**
+ * Returns SAMSA_PEERS_KIT, the directory of the script that runs Apache Kafka. Throws if it is unset or the script
+ * is missing.
+ */
 export function peersKit(): string {
   const kit = process.env['SAMSA_PEERS_KIT']
   if (kit === undefined || !existsSync(join(kit, 'kafka'))) {
@@ -129,7 +132,10 @@ function stallsTextOf(json: string): string {
   return `Samsa's event loop stalled for more than 50 ms ${stallCount} times, including the warm-up (${longest}).`
 }
 
-/** Starts Apache Kafka. `more` holds additional arguments for the kit's `server start`. */
+/**
+ * Starts Apache Kafka. `more` holds additional arguments for the `server start` command of the SAMSA_PEERS_KIT
+ * script.
+ */
 export async function startApache(
   kit: string,
   folder: string,

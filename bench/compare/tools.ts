@@ -15,7 +15,10 @@ Runs Apache Kafka's Java performance tools against both brokers, using the kit. 
   --markdown FILE     write the table between its markers in FILE, or create FILE
   --out FILE          write all results to FILE as JSON`
 
-/** `pnpm bench compare-tools`: starts both brokers and runs the kit's `bench compare` against them. */
+/**
+ * `pnpm bench compare-tools`: starts Samsa and Apache Kafka and runs the `bench compare` command from
+ * SAMSA_PEERS_KIT against them.
+ */
 export async function compareTools(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],

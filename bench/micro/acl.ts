@@ -20,7 +20,10 @@ const COUNT = 10_000
 const HOST = '10.0.0.1'
 const { literal, prefixed } = aclPatternTypes
 const topicOf = (index: number): string => `company.department.orders-${index}`
-/** Cycles through the four ways to match a client: exact or wildcard principal, and exact or wildcard host. */
+/**
+ * Cycles through the four ways in which an ACL can match a client: exact or wildcard principal, and exact or
+ * wildcard host.
+ */
 const spread = (index: number) => ({
   principal: index & 1 ? 'User:*' : 'User:u0',
   host: index & 2 ? '*' : HOST,
@@ -63,7 +66,8 @@ for (const [name, shape] of Object.entries(shapes)) {
     return accessControlEntryRecord({ ...acl, resourceName: decoded(acl.resourceName) })
   })
   const images = [acls, acls.slice(1)].map((some) => new Map(some.map((acl) => [acl.id, acl])))
-  // `allowsWithoutAcl` is the more expensive setting: a denial must also check the ACLs of all other clients.
+  // Allow access to resources without ACLs, which is the more expensive setting: a denial must also check the ACLs
+  // of all other clients.
   const authorizer = new StandardAuthorizer(
     { superUsers: [], allowsWithoutAcl: true, earlyListeners: [] },
     silentLogger,

@@ -23,7 +23,7 @@ import {
 const WARM_MS = 40
 const SAMPLES = 9
 const SAMPLE_MS = 3
-/** Number of lowest and of highest ratios that are printed without `--all`. */
+/** Without `--all`, only this many of the lowest and of the highest timing ratios are printed. */
 const EXTREMES = 5
 
 interface Subject {
@@ -123,8 +123,8 @@ interface Ratio {
 }
 
 /**
- * Whether a peer's decoded result contains every string of the message, which shows that the peer decoded all of
- * it.
+ * Whether a third-party client's decoded result contains every string of the message, which shows that it decoded
+ * all of it.
  */
 function containsAllStrings(decoded: unknown, message: object): boolean {
   const found = collectStrings(decoded)
@@ -142,12 +142,12 @@ function collectStrings(value: unknown, found: Set<string> = new Set()): Set<str
   return found
 }
 
-/** Topic IDs are left out of the comparison, because the peers format UUIDs differently. */
+/** Topic IDs are left out of the comparison, because the third-party clients format UUIDs differently. */
 const isTopicId = (text: string): boolean => text === SAMPLE_UUID
 
 /**
- * Times Samsa's codec against a peer's. Returns null if the peer cannot handle the message or encodes different
- * bytes.
+ * Times Samsa's codec against a third-party client's. Returns null if that client does not support the message or
+ * encodes different bytes.
  */
 async function compare(peer: PeerCodec): Promise<Ratio | null> {
   const { api, version, side } = peer
@@ -192,7 +192,7 @@ async function comparePeer(codecs: readonly PeerCodec[]): Promise<void> {
   if (left.length > 0) console.log(`not comparable: ${listsAll ? left.join(', ') : left.length}`)
 }
 
-/** Prints the ratios in ascending order. */
+/** Prints the ratios of the third-party codec's time to Samsa's, in ascending order. */
 function printRatios(ratios: readonly Ratio[]): void {
   const lines = ratios
     .toSorted((one, other) => one.theirs / one.ours - other.theirs / other.ours)

@@ -30,7 +30,10 @@ const COLUMNS = [
 ]
 const ROUND_MS = 250
 const ROUNDS = 5
-/** A file is rewritten from the start at this size, so that the benchmark does not use gigabytes of disk. */
+/**
+ * When a file reaches this size, writing restarts at its beginning, so that the benchmark does not use gigabytes of
+ * disk.
+ */
 const FILE_BYTES_MAX = 256 * KIB * KIB
 const PRESSURE_MS_MAX = 20_000
 const sizes = [1, 4, 16, 64, 128, 256, 512, 1024].map((kib) => kib * KIB)
@@ -176,7 +179,7 @@ async function measureUnderPressure(directory: string): Promise<void> {
   await exited
 }
 
-/** Cycles through all write modes and sizes while the background process writes. */
+/** Cycles through all write modes and sizes while another process fills the page cache with dirty pages. */
 async function stallsUnder(directory: string, exited: Promise<unknown>): Promise<void> {
   const disk = new NodeDisk()
   const subjects = sizesUnderPressure.flatMap((bytes) =>

@@ -106,7 +106,10 @@ for (const partitions of [1, 50]) {
   await measure(`sessionless, ${partitions} partitions, no data`, socket, () => socket.send(frame))
 }
 
-/** Measures the time from a Produce to the response of the parked fetch, over the faster half of the rounds. */
+/**
+ * Measures the time from a Produce request to the response of the waiting fetch that it wakes, over the faster half
+ * of the rounds.
+ */
 async function wakeMicroseconds(): Promise<number> {
   await node.createTopic('w', 1)
   const [socket, writer] = [node.connectClient(), node.connectClient()]
@@ -120,7 +123,7 @@ async function wakeMicroseconds(): Promise<number> {
     const responsesBefore = socket.responseCount
     const start = performance.now()
     writer.send(produceToIt)
-    // An append at the end of one event loop turn may wake the parked fetch only at the end of the next.
+    // An append at the end of one event loop turn may not wake the waiting fetch until the end of the next turn.
     for (let turn = 0; turn < 3 && socket.responseCount === responsesBefore; turn++) {
       node.endTurn()
       await Promise.resolve()

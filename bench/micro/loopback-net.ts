@@ -52,7 +52,7 @@ export class LoopbackSocket implements Socket {
     this.hasEnded = true
   }
 
-  /** Sends a request and completes the writes of any synchronous response. */
+  /** Sends a request. If the node responds synchronously, also completes its writes. */
   send(frame: Uint8Array): void {
     this.#handlers?.onData(frame)
     this.drain()
@@ -66,7 +66,7 @@ export class LoopbackSocket implements Socket {
   }
 }
 
-/** An in-memory Net door whose listeners are reachable only from this process. */
+/** An in-memory `Net` implementation whose listeners are reachable only from this process. */
 export class LoopbackNet implements Net {
   readonly #listening: Map<number, (socket: Socket) => void> = new Map()
 

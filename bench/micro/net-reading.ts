@@ -1,7 +1,7 @@
 /**
- * `node bench/micro/net-reading.ts`: compares the server's cost of three ways to read and write a socket: the Net
- * door with its own buffer, the Net door on Node's streams, and plain streams (`data` events, `cork` and `uncork`).
- * The server runs in its own process, and the rounds are interleaved.
+ * `node bench/micro/net-reading.ts`: compares the server's cost for three ways to read and write a socket:
+ * `NodeNet` with its own buffer, `NodeNet` on Node's streams, and plain streams (`data` events, `cork` and
+ * `uncork`). The server runs in its own process, and the rounds are interleaved.
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -94,7 +94,7 @@ async function serveStreams(shape: Shape, pieces: readonly Buffer[]): Promise<nu
   return typeof address === 'object' && address !== null ? address.port : 0
 }
 
-/** Copies bytes into the frame, as a broker does, and calls `respond` for each complete frame. */
+/** Copies received bytes into the frame buffer, as a broker does, and calls `respond` for each complete frame. */
 function take(bytes: Uint8Array, frame: Uint8Array, pending: number, respond: () => void): number {
   let filled = pending
   let at = 0

@@ -1,6 +1,6 @@
 /**
- * `node bench/micro/net.ts`: measures round trips through the real Net door over loopback, with both ends in this
- * process and with up to 16 messages in flight.
+ * `node bench/micro/net.ts`: measures round trips through the real `Net` implementation over loopback, with both
+ * ends in this process and with up to 16 messages in flight.
  */
 import type { Socket } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'

@@ -1,6 +1,6 @@
 /**
  * `node bench/micro/raft-call.ts`: measures the CPU time to transport a metadata quorum heartbeat (an empty fetch
- * and its response), including both ends and their doors. The Raft state machine is not included; `raft.ts`
+ * and its response), including both ends and their socket I/O. The Raft state machine is not included; `raft.ts`
  * measures that.
  */
 import { cpuUsage } from 'node:process'

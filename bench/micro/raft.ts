@@ -36,7 +36,7 @@ const config: RaftConfig = {
   ...defaultTimeouts,
 }
 
-/** Returns the state of a leader whose first record is committed and replicated to the other voters. */
+/** Returns the state of a KRaft leader whose first record is committed and replicated to the other voters. */
 function elected(voterCount: number): RaftState {
   const voters = Array.from({ length: voterCount }, (_, index): Voter => {
     const { endpoints, self } = replicaOf(index + 1)
@@ -65,8 +65,8 @@ function elected(voterCount: number): RaftState {
 }
 
 /**
- * Returns a function that delivers one heartbeat and responds to the expired fetches. It returns the number of
- * effects.
+ * Returns a function that delivers one replica's Fetch to the KRaft leader and lets the leader respond to the
+ * fetches that have timed out. That function returns the number of effects that the Raft state machine emitted.
  */
 function heartbeats(
   voters: number,

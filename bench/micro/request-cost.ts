@@ -13,7 +13,7 @@ const REQUESTS_PER_TURN_MAX = 16
 const WARM_TURNS = 400
 const TIMED_TURNS = 300
 const HEAP_TURNS = 60
-/** Maximum total number of turns in which a response was not immediate. Beyond it, the benchmark fails. */
+/** The benchmark fails after this many event loop turns in which a response was delayed. */
 const DISCARDED_TURNS_MAX = 2000
 
 /** Waits for one full event loop turn, including I/O and timers. */
@@ -22,10 +22,10 @@ function turnPassed(): Promise<void> {
 }
 
 /**
- * Measures the cost of a request that completes in the event loop turn in which it arrives. `send` must end that
- * turn for the node's appends.
+ * Measures the cost of a request that completes in the event loop turn in which it arrives. If the request appends
+ * records, `send` must also run the node's `endOfTurn` callbacks.
  *
- * As in a real node, each turn handles only a few requests. A turn in which a slow disk delayed a response is
+ * As in a real node, each turn processes only a few requests. A turn in which a slow disk delayed a response is
  * discarded. The time is the mean over the faster half of the turns.
  */
 export async function measureRequestCost(
@@ -44,7 +44,10 @@ export async function measureRequestCost(
   return { nanoseconds: lowerHalf(times), heapBytes: await heapBytesOf(turn) }
 }
 
-/** Returns the heap bytes per request, from turns without a garbage collection. GC entries arrive between turns. */
+/**
+ * Returns the heap bytes per request, from event loop turns without a garbage collection. GC performance entries
+ * arrive between turns.
+ */
 async function heapBytesOf(turn: RequestTurn): Promise<number> {
   let collections = 0
   const observer = new PerformanceObserver((list) => (collections += list.getEntries().length))
@@ -100,7 +103,10 @@ class RequestTurn {
     return this.#sentCount
   }
 
-  /** Ends the turn and waits for outstanding responses. Returns whether all responses were immediate. */
+  /**
+   * Lets the event loop turn end and waits for outstanding responses. Returns whether all responses had already
+   * arrived.
+   */
   async finish(): Promise<boolean> {
     const wasImmediate = this.#missing === 0
     do {

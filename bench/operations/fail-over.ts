@@ -13,8 +13,8 @@ import type { OperationsContext } from './operations-context.ts'
 
 const METADATA_VERSION = 9
 /**
- * Settling time before the signal and after all partitions have leaders, for followers to switch and checkpoints to
- * be written.
+ * Time for followers to switch leaders and for checkpoints to be written. The benchmark waits this long before it
+ * stops the node, and again after all partitions have new leaders.
  */
 const SETTLE_MS = 3000
 const ENDS = [

@@ -6,7 +6,7 @@ import type { OperationsContext } from './operations-context.ts'
 
 /** Time for followers to create their logs and for JIT compilation to finish. */
 const SETTLE_MS = 10_000
-/** The CPU goal applies up to this number of partitions per node. */
+/** The target for idle CPU use applies up to this number of partitions per node. */
 const GOAL_PARTITIONS = 1000
 
 /**

@@ -58,8 +58,8 @@ export function withFilledTopic<Result>(
     await runTool('sync', [])
     return use({ topic, admin, bytes: requests * requestBytes })
   }
-  // The new replica counts from the start of a reassignment, so with min.insync.replicas=2, acks=all would wait for
-  // its end.
+  // A reassignment adds the new replica to the replica set at once, so with min.insync.replicas=2, acks=all writes
+  // would wait until the reassignment completes.
   return withTopic(bootstrap, assignment, fillAndUse, { 'min.insync.replicas': '1' })
 }
 

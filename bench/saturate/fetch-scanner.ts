@@ -1,8 +1,11 @@
-/** Size, correlation ID, throttle time, error code, session ID, topic count. */
+/**
+ * Size of the fields at the start of a Fetch response: size prefix, correlation ID, throttle time, error code,
+ * session ID and topic count.
+ */
 const RESPONSE_HEAD_BYTES = 4 + 4 + 4 + 2 + 4 + 4
 /**
- * Partition index, error code, high watermark, last stable offset, log start offset, aborted transaction count,
- * preferred read replica, records size.
+ * Size of the fixed fields for each partition in a Fetch response: partition index, error code, high watermark,
+ * last stable offset, log start offset, aborted transaction count, preferred read replica and records size.
  */
 const PARTITION_HEAD_BYTES = 4 + 2 + 8 + 8 + 8 + 4 + 4 + 4
 const BATCH_START_BYTES = 8

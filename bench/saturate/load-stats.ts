@@ -32,7 +32,7 @@ export class LoadStats {
     if (this.#latencyCount < LATENCIES_MAX) this.#latencies[this.#latencyCount++] = latencyMs
   }
 
-  /** Records bytes of a response that is still arriving. */
+  /** Counts the bytes received so far for a response that is still arriving. */
   addBytes(payloadBytes: number): void {
     if (this.#isCounting) this.payloadBytes += payloadBytes
   }

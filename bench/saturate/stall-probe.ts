@@ -17,7 +17,10 @@ export interface Stall {
   readonly loopTime: LoopTime | null
   /** The kernel function in which the broker's main thread was last seen sleeping. */
   readonly sleptIn: string | undefined
-  /** The probe's own longest pause during the stall. If it is as long as the stall, the whole machine was paused. */
+  /**
+   * The longest pause of the measuring process itself during the stall. If it is as long as the stall, the whole
+   * machine was paused.
+   */
   readonly ownPauseMs: number
 }
 
@@ -40,7 +43,10 @@ export class StallProbe {
     return new StallProbe(await connectTo(target.port, target.host, securityOf(target)), pid)
   }
 
-  /** Probes the broker until `work` settles. Rejects if `work` rejects. */
+  /**
+   * Sends ApiVersions requests until `work` settles, and returns the broker stalls that they detect. Rejects if
+   * `work` rejects.
+   */
   async during(work: Promise<unknown>): Promise<StallReport> {
     const state = { isDone: false }
     const done = (): void => void (state.isDone = true)

@@ -24,7 +24,10 @@ Compares one Samsa and one Apache Kafka node with the same RSA-2048 certificate.
   --profile DIR       Samsa writes one .cpuprofile per thread to DIR on shutdown
   --markdown FILE     write the tables between the "security" markers in FILE, or create FILE`
 
-/** The storm runs last: the other cases warm up its code paths, and it leaves many sockets for the OS to clean up. */
+/**
+ * The TLS handshake storm runs last: the other cases warm up its code paths, and it leaves many sockets for the OS
+ * to clean up.
+ */
 const cases = new Map([
   ['traffic', compareTraffic],
   ['login', compareLogin],
@@ -88,8 +91,8 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
 }
 
 /**
- * Describes the TLS parameters that the broker negotiates with the login client. The traffic case gets the same
- * cipher.
+ * Describes the TLS parameters that the broker negotiates with the login benchmark's client. The traffic benchmark
+ * uses the same cipher.
  */
 async function negotiatedText({ name, ssl }: SecuredBroker): Promise<string> {
   const socket = tls.connect({ host: ssl.host, port: ssl.port, ...tlsClientOptions(ssl.tls!) })

@@ -18,7 +18,7 @@ import { readTarget, type LoadTarget } from '../saturate/target.ts'
 export const HOST = '127.0.0.1'
 export const MECHANISM = 'SCRAM-SHA-512'
 export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
-/** The listeners get consecutive ports. The kit expects the first two in this order. */
+/** The listeners get consecutive ports. The SAMSA_PEERS_KIT script expects the first two in this order. */
 const LISTENERS = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 /** A range below the ephemeral ports, which stay in use for a minute after a handshake storm. */
 const PORTS = { first: 21_000, last: 22_000 }

@@ -21,7 +21,7 @@ export interface StormOptions {
 
 type Outcome = 'completed' | 'closed' | 'abandoned'
 
-/** Results of a storm. Each attempted connection is counted under exactly one outcome. */
+/** Results of a TLS handshake storm. Each attempted connection is counted under exactly one outcome. */
 export interface StormResult extends Readonly<Record<Outcome, number>> {
   readonly offered: number
   /** The longest delay of a connection attempt relative to its schedule. */

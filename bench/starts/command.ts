@@ -83,7 +83,7 @@ export async function starts(args: readonly string[]): Promise<void> {
   }
 }
 
-/** Measures starts after a kill. There is no recovery point, so both brokers must read all batches. */
+/** Measures startup after a kill. There is no recovery point, so Samsa and Apache Kafka must both read all batches. */
 async function afterKills(
   folder: string,
   rounds: number,

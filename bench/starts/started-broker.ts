@@ -73,7 +73,7 @@ export class StartedBroker {
         : [join(peersKit(), 'kafka'), ['tool', 'kafka-server-start', file]]
     const startMs = performance.now()
     const child = spawn(command, args, {
-      // Use a new process group, so that the processes that the kit starts are killed with it.
+      // Use a new process group, so that the child's own child processes are killed with it.
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {

@@ -1,9 +1,9 @@
 /**
  * `pnpm chaos:cluster [KILLS]`: kills the three node processes of a cluster in rotation with SIGKILL and restarts
  * them, 30 times by default. Meanwhile producers write with acks=all, and consumer groups read and commit. The
- * clients are kafkajs and, if SAMSA_PEERS_KIT points to the kit with Apache Kafka, the Java clients. Their
- * histories are then checked as by `pnpm check:history`. Prints one row per kill and `N passed, N failed`. On
- * failure, exits with 1 and keeps the histories and the data.
+ * clients are kafkajs and, if SAMSA_PEERS_KIT is set, Apache Kafka's Java clients. Their histories are then checked
+ * as by `pnpm check:history`. Prints one row per kill and `N passed, N failed`. On failure, exits with 1 and keeps
+ * the histories and the data.
  */
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'

@@ -52,7 +52,7 @@ class Occurrences {
     this.set(what, (this.#counts.get(what) ?? 0) + count)
   }
 
-  /** Prints the counts and returns the number of events that never occurred. */
+  /** Prints how often each expected event occurred, and returns the number of events that never did. */
   report(): number {
     for (const [what, count] of this.#counts) print(`${String(count).padStart(10)}  ${what}`)
     return [...this.#counts.values()].filter((count) => count === 0).length

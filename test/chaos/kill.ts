@@ -11,7 +11,10 @@ import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 
 const KILLS = 20
 const UNACKNOWLEDGED_RECORDS_MIN = 1_000
-/** At least one kill in four must straddle a segment roll. */
+/**
+ * At least one kill in four must happen during a segment roll, before the new segment's first records are
+ * acknowledged.
+ */
 const STRADDLING_FRACTION = 1 / 4
 const AFTER_MS_MAX = 600
 

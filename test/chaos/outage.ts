@@ -20,7 +20,7 @@ import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 
 const TOPIC = 'loaded'
 const LOADED_PARTITIONS = 6
-/** The other partitions are in topics of this size, and stay empty. */
+/** The partitions that get no load are created in topics with this many partitions each. */
 const TOPIC_PARTITIONS = 1000
 const START_GAP_MS_MAX = 2000
 const RECOVERY_MS_MAX = 600_000
@@ -40,12 +40,15 @@ function print(line: string): void {
 }
 
 class Campaign {
-  /** From the launch of the last node until all partitions have leaders, for each round. */
+  /** For each round, the time from the launch of the last node until all partitions have leaders. */
   readonly leaderTimesMs: number[] = []
   readonly #cluster: ClusterProcesses
   readonly #random: Prng
   readonly #admin: Admin
-  /** The node whose disk the next round damages. The `snapshot` directory holds its disk as of the last outage. */
+  /**
+   * The node whose disk is wiped or rolled back in the next round. The `snapshot` directory holds a copy of its
+   * disk from the last outage.
+   */
   #victim: number | undefined
 
   constructor(cluster: ClusterProcesses, seed: number) {
@@ -118,7 +121,7 @@ class Campaign {
     }
     const launchedMs = performance.now()
     const elapsedMs = (): number => Math.round(performance.now() - launchedMs)
-    // Until all have registered again, the metadata may name a killed process as leader.
+    // Until all nodes have registered again, the metadata may name a killed process as a partition's leader.
     await Promise.all(starts)
     const readyMs = elapsedMs()
     await this.#whenAll('have a leader', ({ leaderId }) => leaderId >= 0)
@@ -128,7 +131,10 @@ class Campaign {
     return [order.join(' '), readyMs, leadersMs, elapsedMs()]
   }
 
-  /** Queries every node, since the one that started first may not have applied the last registration yet. */
+  /**
+   * Waits until the condition holds for all partitions on every node. Each node is asked, because the one that
+   * started first may not have applied the last broker registration yet.
+   */
   async #whenAll(what: string, holds: (partition: PartitionDescription) => boolean): Promise<void> {
     for (const { host, port } of this.#cluster.nodes) {
       const admin = new Admin({ ...createNodeDoors(), bootstrap: [{ host, port }], clientId: what })

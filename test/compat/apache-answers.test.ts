@@ -12,7 +12,7 @@ import { freePortPair } from '../support/free-ports.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
-/** Marks inputs to which Apache Kafka sends no response. These are not sent, to avoid the wait. */
+/** Marks test cases to which Apache Kafka sends no response. These are not sent, to avoid the wait. */
 const NO_RESPONSE = 'no answer'
 
 let directory: string | undefined

@@ -32,7 +32,7 @@ const metrics = (...argv: readonly string[]): ToolStep => ({
   arguments: ['--bootstrap-server', 'BOOTSTRAP', ...argv],
 })
 
-/** Later steps describe what earlier steps altered, so that a constant response cannot pass. */
+/** Later commands read back the configs that earlier ones altered, so that a constant response cannot pass. */
 const steps: readonly (readonly [name: string, step: ConfigStep])[] = [
   [
     'alters all brokers',
@@ -87,7 +87,7 @@ const steps: readonly (readonly [name: string, step: ConfigStep])[] = [
   ['deletes a subscription', metrics('--delete', '--name', 'm')],
 ]
 
-/** Reduces both outputs to the lines that are compared. */
+/** Reduces Apache Kafka's and Samsa's output to the lines that are compared. */
 function selectComparedLines(step: ConfigStep, outputs: readonly string[]): string[] {
   const all = outputs.map((output) => maskOutput(step, output).split('\n'))
   const keyOf = (line: string): string => line.slice(0, line.indexOf('='))

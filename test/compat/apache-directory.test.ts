@@ -44,7 +44,10 @@ interface RoundTrip {
   readonly samsaAgain: DirectoryView
 }
 
-/** All three runs use the same address, because the quorum's voter set records the controller's endpoint. */
+/**
+ * Samsa and Apache Kafka use the same address in all three runs, because the quorum's voter set records the
+ * controller's endpoint.
+ */
 function listenersAt(port: number): string {
   return `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
 }
@@ -240,7 +243,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     const indexes = await dumpOf(partitions, /\.index$/, '--index-sanity-check')
     expectValid(indexes)
     const { lines, files } = indexes
-    // The tool does not check empty indexes.
+    // kafka-dump-log does not check empty indexes.
     expect(lines.filter((line) => line.endsWith(' passed sanity check.'))).toHaveLength(4)
     expect(lines.filter((line) => line.endsWith(' is empty.'))).toHaveLength(files.length - 4)
     expectValid(await dumpOf(partitions, /\.index$/, '--verify-index-only'))
@@ -284,7 +287,7 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
   })
 })
 
-/** The number of batches that the client sends at once, and of acknowledgements before the node is killed. */
+/** The client sends `SENT` batches at once, and the node is killed after `ACKNOWLEDGED_MIN` acknowledgements. */
 const SENT = 2000
 const ACKNOWLEDGED_MIN = 100
 

@@ -25,7 +25,7 @@ const groups = (...argv: string[]): ToolStep => ({
 
 const lines = Array.from({ length: 50 }, (_, index) => `h:${index}\tk${index}\tvalue ${index}`)
 
-/** Steps that run in order on both brokers. The output of each step is compared. */
+/** Tool commands that run in order against both Apache Kafka and Samsa. The output of each is compared. */
 const steps: readonly (readonly [name: string, step: ToolStep])[] = [
   ['creates a topic', topics('--create', '--topic', 'story', '--partitions', '3')],
   [

@@ -20,8 +20,8 @@ beforeAll(async () => {
 afterAll(() => shell?.close())
 
 /**
- * Whether an index belongs to a segment with more than a single empty batch. As in Apache Kafka, an empty batch's
- * timestamp is indexed. kafka-dump-log then finds no record with that timestamp and reports an error.
+ * Whether an index file's segment contains more than a single empty batch. Samsa, like Apache Kafka, indexes the
+ * timestamp of an empty batch. kafka-dump-log then finds no record with that timestamp and reports an error.
  */
 function hasRecords(index: string): boolean {
   return statSync(index.replace(/\.[a-z]+$/, '.log')).size > RECORD_BATCH_OVERHEAD

@@ -232,7 +232,7 @@ describe('after a restart of the broker', () => {
 
   beforeAll(async () => {
     for (const testClient of testClients) committed.set(testClient, commit(testClient))
-    // A failure is reported by that client's own test.
+    // Ignore failures here: each client's own test reports its failure.
     await Promise.allSettled(committed.values())
     await cluster.restart()
   })
@@ -319,7 +319,10 @@ describe('on a node with TLS, SASL and ACLs', () => {
   })
 })
 
-/** Returns true if the member's latest assignment has `count` partitions, or undefined to keep waiting. */
+/**
+ * Returns true if the group member's latest assignment has `count` partitions, or else undefined, so that
+ * `eventually` keeps polling.
+ */
 function owns(member: GroupMemberProcess, count: number): true | undefined {
   expect(member.hasExited, member.stderr).toBe(false)
   return member.assigned.length === count ? true : undefined

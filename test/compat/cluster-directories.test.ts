@@ -27,7 +27,7 @@ const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
-/** A group in the data samples whose Apache Kafka consumers have left. */
+/** A consumer group in the sample data directories. Its members have all left. */
 const GROUP = 'g-quorum'
 
 /** The implementation that runs the three nodes in each phase. */
@@ -38,7 +38,7 @@ interface Origin {
   /** Extra arguments for the first `samsa broker start`. */
   readonly args: readonly string[]
   readonly ending: 'stop' | 'kill'
-  /** The sample's subdirectory that records what Apache Kafka's clients read from it. */
+  /** The subdirectory of the sample cluster that records what Apache Kafka's clients read from that cluster. */
   readonly expected?: string
 }
 
@@ -78,7 +78,7 @@ const origins: Readonly<Record<string, Origin>> = {
   },
 }
 
-/** The cluster's state at the start and at the end of one phase. */
+/** The cluster's state at the start and at the end of one run on Samsa or Apache Kafka. */
 interface Phase {
   readonly found: ClusterView
   readonly left: ClusterView

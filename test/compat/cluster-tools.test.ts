@@ -13,13 +13,13 @@ const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
 const MINUTES_5_MS = 300_000
 
-/** Tool outcomes by phase name and command. */
+/** The outcome of each tool command, by test phase and command line. */
 type OutcomesByPhase = ReadonlyMap<string, ReadonlyMap<string, ToolOutcome>>
 
 const properties: readonly string[] = [
   'min.insync.replicas=2',
   'offsets.topic.replication.factor=3',
-  // Leaders move only when a phase requests an election.
+  // Partition leaders move to their preferred replicas only when a test phase requests an election.
   'auto.leader.rebalance.enable=false',
   // Disable retention, because the sample's records are old.
   'log.retention.ms=-1',

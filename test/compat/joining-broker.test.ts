@@ -141,7 +141,7 @@ test('when the broker loses a log directory, the partition in it has no leader',
   const [partition, ...others] = lost.topics[0]!.partitions
   expect(others).toEqual([])
   await rm(lost.logDir, { recursive: true })
-  // The broker notices the failure when it creates a log in that directory.
+  // The broker notices the missing log directory only when it creates a log there.
   await createTopic(client, 'u')
   const leaders = await eventually(
     'the controller has marked the partition leaderless',

@@ -28,7 +28,10 @@ interface RoundTrip {
   /** The kafka-dump-log output for all files that Samsa left. */
   readonly dumps: readonly Dump[]
   readonly after: ReportedState
-  /** Produce results on Apache Kafka afterwards, for the tenant it created and for the one Samsa created. */
+  /**
+   * The results of producing to Apache Kafka after the switch back, as the tenant created on Apache Kafka and as
+   * the one created on Samsa.
+   */
   readonly produceResults: readonly ProduceResults[]
 }
 
@@ -70,7 +73,10 @@ async function dumpsOf(data: string, shell: ToolShell): Promise<readonly Dump[]>
   ]
 }
 
-/** `ending` determines how both the first Apache Kafka run and the last Samsa run end. */
+/**
+ * Runs the sample on Apache Kafka, on Samsa, and on Apache Kafka again. `ending` says whether the first Apache
+ * Kafka run and the last Samsa run are stopped or killed.
+ */
 async function runRoundTrip(sample: string, ending: Ending, shell: ToolShell): Promise<RoundTrip> {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-kept-'))
   const data = join(directory, 'data')

@@ -72,7 +72,7 @@ async function startCluster(kitPath: string): Promise<ObservedCluster> {
   return { samsa, apache, directory }
 }
 
-/** Waits until the leader reports that the observer has reached the high watermark. */
+/** Waits until the KRaft leader reports that the observer has reached the high watermark. */
 function waitForObserver({
   samsa,
 }: ObservedCluster): Promise<DescribeQuorumResponseTopicPartition> {

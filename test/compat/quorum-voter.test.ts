@@ -50,7 +50,7 @@ async function startQuorum(kitPath: string): Promise<Quorum> {
     `node.id=${APACHE}`,
     `listeners=CONTROLLER://${controller}`,
     'controller.listener.names=CONTROLLER',
-    // A removed voter finds the quorum through this list.
+    // After its removal from the voters, this controller finds the quorum through these bootstrap servers.
     `controller.quorum.bootstrap.servers=${controller},127.0.0.1:${port + 1}`,
     `log.dirs=${logDir}`,
   ])
@@ -101,7 +101,8 @@ test('a Samsa replica becomes a voter in an Apache Kafka quorum, and the leader 
   const { directoryId } = latestVoters(samsa.raft.state.voters).voters[0]!
   const client = await PlainClient.open(addressOf(controller))
   const request = { clusterId: CLUSTER_ID, voterId: APACHE, voterDirectoryId: directoryId }
-  // Ignore the response: Apache Kafka is no longer the leader by the time its removal is committed.
+  // Ignore the response: the Apache Kafka controller is no longer the KRaft leader by the time its removal is
+  // committed.
   await client.send(removeRaftVoterApi, removeRaftVoterRequest(request))
   client.close()
 

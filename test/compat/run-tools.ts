@@ -1,7 +1,7 @@
 /**
  * `pnpm compat:tools`: runs Apache Kafka's performance and verification tools against a node started as by `pnpm
  * start`, then kafka-dump-log on the node's files. Prints one row per check and exits with 1 on a failure. Takes
- * two minutes. SAMSA_PEERS_KIT must point to the kit's directory.
+ * two minutes. Requires SAMSA_PEERS_KIT.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'

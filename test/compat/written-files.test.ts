@@ -134,6 +134,7 @@ test('kafka-metadata-shell reads a metadata snapshot', async ({ skip }) => {
   }
   // Run a separate process: this tool writes directly to the terminal, which `ToolShell` does not capture.
   const outcome = await runTool(kit!, step, { bootstrap: '', directory })
-  // Another thread of the tool logs the snapshot's footer, before or after the result.
+  // Look for the result on any line: another thread of kafka-metadata-shell logs the snapshot's footer before or
+  // after it.
   expect(outcome.output.split('\n').map((line) => line.trim())).toContain('seen')
 })

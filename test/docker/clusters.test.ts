@@ -57,7 +57,7 @@ describe.each([
   test('nodes log no warnings while they wait for each other', async () => {
     const log = await cluster.compose('logs', '--no-log-prefix')
     expect(log.match(/"msg":"ready"/g)).toHaveLength(brokers.length + controllers.length)
-    // A node logs this after waiting ten seconds, which can happen on a busy machine.
+    // A node logs "waiting for the metadata quorum" after ten seconds, which can happen on a busy machine.
     const usual = /"level":"info"|waiting for the metadata quorum: /
     expect(log.split('\n').filter((line) => !usual.test(line))).toEqual([])
   })

@@ -33,7 +33,7 @@ function startIn(environment: NodeJS.ProcessEnv, args: readonly string[]): Child
     ...process.env,
     ...environment,
     CLUSTER_ID: 'cluster-of-the-environment',
-    // `pnpm start` sets this variable.
+    // Simulate `pnpm start`, which sets this variable.
     npm_lifecycle_event: 'start',
   }
   const started = spawn(process.execPath, [program, ...args], { cwd: folder, env })
@@ -150,7 +150,8 @@ test('the config shown by broker start --help starts a node that ignores SIGHUP 
     'cluster.id=cluster-of-the-environment\n',
   )
 
-  // The process has no terminal, as under nohup. Pending signals are delivered in this order.
+  // Check that the process, which has no terminal as under nohup, survives SIGHUP and SIGUSR1. Pending signals are
+  // delivered in the order sent here.
   let stderr = ''
   broker.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text))
   for (const signal of ['SIGHUP', 'SIGUSR1', 'SIGTERM'] as const) broker.kill(signal)

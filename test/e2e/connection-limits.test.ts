@@ -58,7 +58,7 @@ beforeEach(() => {
   }
 })
 
-/** Sets these limits on the running node and removes all others. */
+/** Sets the given connection limits on the running node and removes all other connection limits. */
 async function configure(limits: Readonly<Record<string, string>>): Promise<void> {
   const configs = keys.map((name) =>
     incrementalAlterConfigsRequestResourceConfig({
@@ -105,7 +105,7 @@ async function isRejected(connection: RawConnection): Promise<boolean> {
   return connection.received.length === 0
 }
 
-/** Whether the request sent on the connection gets its response. */
+/** Waits for the response to the request already sent on the connection, and checks its correlation ID. */
 async function getsResponse(connection: RawConnection): Promise<boolean> {
   return (await connection.frame()).readInt32BE(0) === 1
 }

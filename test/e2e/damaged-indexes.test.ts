@@ -8,7 +8,10 @@ import { PlainClient, type TopicName } from '../support/plain-client.ts'
 const SEGMENT_BYTES = 1_048_576
 const FIRST_MS = 1_750_000_000_000
 const BATCHES = 8
-/** Contents that replace an index file. The full sizes match index files that were preallocated but never written. */
+/**
+ * Damaged index files, each with its extension and its size in zero bytes. The largest sizes match index files that
+ * were preallocated but never written.
+ */
 const damages = [
   ['a time index preallocated with zeroes', '.timeindex', 10_485_756],
   ['an empty time index', '.timeindex', 0],

@@ -5,7 +5,7 @@ import { type Command, commandsOf, fencesOf } from '../support/documents/fences.
 import { DocumentReader, missingTool } from '../support/documents/reader.ts'
 
 const root = new URL('../../', import.meta.url)
-/** Pages to run, except those that form a single script and have their own test. */
+/** The docs pages whose commands this file runs. Pages that form a single script have their own tests. */
 const pages = ['README.md', ...globSync('docs/*.md', { cwd: fileURLToPath(root) })].filter(
   (page) => !['docs/security.md', 'docs/operator.md', 'docs/operations.md'].includes(page),
 )
@@ -14,7 +14,7 @@ const commandsByPage = pages.map((page) => {
   return [page, fences.flatMap(commandsOf)] as const
 })
 
-/** Commands that another test runs. */
+/** Commands in the docs that this test skips, each with the test that runs it. */
 const elsewhere: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npm install git\+https:/, 'test/install'],
   [/^npx -y pnpm@12 test\b/, 'this'],
@@ -22,7 +22,7 @@ const elsewhere: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx samsa broker start cluster\.properties/, 'test/e2e/clusters-page.test.ts'],
 ]
 
-/** Setup commands for state that a page assumes to exist. */
+/** Commands to run before a docs page, to create the state that the page assumes. */
 const given: Readonly<Record<string, readonly string[]>> = {
   'docs/configuration.md': ['echo hello | samsa produce greetings'],
   'docs/looking-into-files.md': ['echo hello | samsa produce orders'],

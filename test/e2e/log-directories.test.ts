@@ -176,7 +176,7 @@ test('partitions of an unmounted log directory stay offline until it is mounted 
   await node.formatNew()
   await isServedWithout()
   expect(await readdir(mounted)).toEqual([])
-  // Replacing the directory with another disk, or removing it from log.dirs, also leaves its partitions offline.
+  // The partitions also stay offline if their directory is replaced with another disk or removed from log.dirs.
   node.reconfigure(['a', 'd', 'c'])
   await node.formatNew()
   await isServedWithout()
@@ -258,7 +258,7 @@ test('a partition with logs in two directories has no leader until one log is ch
   await node.start()
   expect(await node.write(topic, 0)).toEqual([0])
   await node.stop()
-  // Put the older copy in the first directory, which the metadata assigns to the partition.
+  // Put the older copy of the partition in the first log directory, where the metadata says it belongs.
   const [stray] = (await readdir(join(node.folder, 'b'))).filter((name) => name.endsWith('-stray'))
   await rename(first, second)
   await rename(join(node.folder, 'b', stray!), first)
@@ -311,7 +311,7 @@ test(`a move between log directories follows changes to ${COPY_RATE} and resumes
   await using node = await Node.start()
   await node.configure(COPY_RATE, '1')
   const topic = await node.client.createTopic('t', 1)
-  // The batches are large enough to be copied one at a time.
+  // Use large batches, so that the move between log directories copies them one at a time.
   const large = batch({}, ['x'.repeat(700_000)])
   for (let count = 0; count < 3; count++) await node.client.produce(topic, 0, -1, large)
   const [first, second] = [join(node.folder, 'a'), join(node.folder, 'b')]
@@ -331,7 +331,8 @@ test(`a move between log directories follows changes to ${COPY_RATE} and resumes
   })
   expect(await describeDirectories(node.client)).toEqual({ a: [], b: ['t-0'], c: [] })
   expect((await node.client.produce(topic, 0, -1, batch())).baseOffset).toBe(3)
-  // The metadata now has the new directory: a failure of that directory takes the partition offline.
+  // Check that the metadata now records the new log directory: a failure of that directory must take the partition
+  // offline.
   node.failing.fail(['writev', 'writevNow'], /\/b\/t-0/)
   expect(await node.write(topic, 0)).toEqual([ErrorCode.KAFKA_STORAGE_ERROR])
   await eventually('the replica is offline', async () => {

@@ -38,7 +38,7 @@ interface Vector {
   readonly steps: readonly Step[]
 }
 
-/** Fixed wall-clock time for all vectors, because batch timestamps are validated against it. */
+/** Fixed wall-clock time for all test vectors, because batch timestamps are validated against it. */
 const NOW_MS = 1_750_000_000_000
 const LEADER_EPOCH_AT = 12
 const LEADER_EPOCH_OF_VECTORS = 7
@@ -51,7 +51,7 @@ let samsa: InProcessNode
 let client: PlainClient
 let topics = 0
 
-/** Reads the vectors that describe Produce behaviour: one rejected or stored batch, or several steps on one log. */
+/** Reads the test vectors for Produce. Each describes one rejected or stored batch, or several steps on one log. */
 function readVectors(): readonly Vector[] {
   const text = goldenVectors()['batches.jsonl'] ?? ''
   return text
@@ -81,7 +81,10 @@ afterAll(async () => {
   await samsa.dispose()
 })
 
-/** Returns the log's bytes from an offset, with each batch's leader epoch replaced by the one used in the vectors. */
+/**
+ * Returns the log's bytes from an offset, with each batch's leader epoch replaced by the one used in the test
+ * vectors.
+ */
 async function logFrom(topic: TopicName, offset: number): Promise<Buffer> {
   const { errorCode, records } = await client.fetch(topic, 0, offset)
   expect(errorCode).toBe(ErrorCode.NONE)

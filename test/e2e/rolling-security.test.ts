@@ -73,7 +73,10 @@ async function replaceStore(id: number, store: string, pems: readonly string[]):
   valueOf(outcome!)
 }
 
-/** Returns, per listener, the certificate serial number served to a client signed by that CA, or "refused". */
+/**
+ * Connects to each listener with a client certificate signed by `authority`. Returns the serial number of each
+ * listener's certificate, or "refused".
+ */
 function served(node: ClusterNode, authority: TlsIdentity): Promise<string[]> {
   const { chain, key } = issuedBy(authority)
   return Promise.all(
@@ -132,7 +135,8 @@ async function expectHealthy(): Promise<void> {
     (await admin.listTopics()).flatMap(({ partitions }) =>
       partitions.map(({ inSyncReplicas }) => inSyncReplicas.length),
     )
-  // Three partitions of the topic and one of `__consumer_offsets`.
+  // Expect three in-sync replicas for each of the topic's three partitions and the one partition of
+  // `__consumer_offsets`.
   await vi.waitFor(async () => expect(await inSync()).toEqual([3, 3, 3, 3]), LONG_WAIT)
   expect(load.errors).toEqual([])
 }
@@ -166,7 +170,7 @@ beforeAll(async () => {
     { ...right, resourceType: 'group' },
   ])
   for (const outcome of outcomes) valueOf(outcome)
-  // A node that has the user also has the ACLs, which come earlier in the metadata log.
+  // Waiting for the new user also waits for the ACLs, which come earlier in the metadata log.
   await setPassword('shop', passwordOf('shop'))
   const kafka = new Kafka({
     brokers: cluster.bootstrap.split(','),
@@ -227,8 +231,8 @@ test(
       await expectHealthy()
     }
     await setPassword('first', null)
-    // Open connections survive the deletion of their user. Only new connections prove that the first user is no
-    // longer needed.
+    // Open connections survive the deletion of their SCRAM user, so only new connections prove that the original
+    // user is no longer needed.
     await cluster.restart(1)
     await expectHealthy()
     expect(await loginAt(cluster.nodes[0]!, 'first')).toMatch(/invalid credentials/)

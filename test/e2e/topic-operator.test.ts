@@ -337,7 +337,7 @@ test('a thousand topics are created within 20 s, then compared and deleted, in b
   expect([await names(), bench.all(), bench.requests.length]).toEqual([[], [], 40])
 })
 
-/** Runs a scenario that kills the operator before or after call number `killAt` and starts a new one. */
+/** Runs a scenario that kills the Topic Operator before or after its call number `killAt` and starts a new operator. */
 async function runWithKill(killAt: number, when: 'before' | 'after') {
   let calls = 0
   let killed: Promise<void> | undefined

@@ -99,7 +99,7 @@ export const installMethods: readonly InstallMethod[] = [
   },
 ]
 
-/** Describes a global installation by adding its bin directory to the PATH. */
+/** Returns the shell and command for running a globally installed `samsa`, with its bin directory added to the PATH. */
 function command({ cwd, env }: Shell, folder: string): Installed {
   const PATH = [folder, env['PATH']].join(delimiter)
   return { shell: { cwd, env: { ...env, PATH } }, samsa: ['samsa'], isDependency: false }

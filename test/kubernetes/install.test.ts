@@ -17,7 +17,7 @@ const listeners = [{ name: 'plain', port: 9092, type: 'internal', tls: false }]
 const storage = { type: 'ephemeral' }
 const oauth = { type: 'oauth', validIssuerUri: 'https://issuer.example' }
 
-/** Fields and values that only v1beta2 has. */
+/** Resource specs with fields and values that exist only in Strimzi's v1beta2 API. */
 const oldSpecs = {
   Kafka: {
     kafka: {

@@ -1,4 +1,7 @@
-/** One of two operators that run the same scenarios on real nodes. One of them is killed ten times. */
+/**
+ * One of two operators that run the same scenarios on real Kubernetes nodes. One operator runs undisturbed, and the
+ * other is killed ten times.
+ */
 import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
 import {
   expectedRestarts,
@@ -22,8 +25,8 @@ interface OperatorUnderTest {
 
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
 /**
- * The kinds of API calls before which the operator is killed in each of the first scenarios, ten in total. Most are
- * writes, which are rare and leave work half done.
+ * For each of the first scenarios, the kinds of Kubernetes API call before which the operator is killed. There are
+ * ten kills in total. Most are before writes, which are rare and where a kill leaves work half done.
  */
 const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'read'],
@@ -35,8 +38,8 @@ const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'write', 'read'],
 ]
 /**
- * Kill points are chosen within this share of the undisturbed operator's calls. The number of calls varies, and a
- * chosen call must occur.
+ * The operator is killed only within this fraction of the API calls that the undisturbed operator made. The number
+ * of calls varies, and each call chosen for a kill must occur.
  */
 const CERTAIN_SHARE = 0.75
 const cluster = useCluster({ nodes: 'real' })

@@ -104,7 +104,7 @@ const securedExample = once(async () => {
       resource: { type, name: `${USER}-`, patternType: 'prefix' },
       operations: ['All'],
     })),
-    // Needed to reassign partitions and to describe the quorum and the log directories.
+    // The user needs these permissions to reassign partitions and to describe the quorum and the log directories.
     { resource: { type: 'cluster' }, operations: ['Alter', 'Describe'] },
   ]
   const rights = { authentication: { type: 'tls' }, authorization: { type: 'simple', acls } }
@@ -150,7 +150,7 @@ async function topicConfig(name: string, key: string): Promise<string | null | u
   return valueOf(outcome!).find((entry) => entry.name === key)?.value
 }
 
-/** Reassigns the first replica of each partition to one of `brokers`. */
+/** Reassigns each partition of the topic so that its first replica is on one of `brokers`. */
 async function spreadOnto(topic: string, brokers: readonly number[]): Promise<void> {
   const served = async (): Promise<number[]> =>
     (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId)
@@ -166,7 +166,7 @@ async function spreadOnto(topic: string, brokers: readonly number[]): Promise<vo
   await expect.poll(() => admin.listPartitionReassignments(), LONG_POLL).toEqual([])
 }
 
-/** Waits until the first three brokers are the only registered ones, and have all partitions of the topic in sync. */
+/** Waits until the first three brokers are the only registered ones and are in sync for all partitions of the topic. */
 async function awaitFirstThree(topic: string): Promise<void> {
   const registered = async (): Promise<number[]> =>
     (await admin.describeCluster({ includesFenced: true })).brokers.map(({ nodeId }) => nodeId)

@@ -131,7 +131,7 @@ test('the only controller is replaced by three of another pool, and the cluster 
       await api.create(nodePoolKind, poolOf('c', { roles: ['controller'] }))
       await api.delete(nodePoolKind, named(world.stage, 'a'))
       await awaitVoters(world, 4, 5, 6)
-      // The brokers also take the controller role, and then become the only controllers.
+      // The brokers now take the controller role as well, and then become the only controllers.
       const roles = ['controller', 'broker']
       await api.patch(nodePoolKind, named(world.stage, 'b'), { spec: { roles } })
       await api.delete(nodePoolKind, named(world.stage, 'c'))
@@ -234,7 +234,7 @@ test('single-replica partitions get a leader after delete-pod-and-pvc, but after
     await awaitOrder(stage, 'the loss is reported', async () => (await warning()) !== undefined)
     await awaitLeader(world, -1)
     expect(await warning()).toMatch(new RegExp(`${BROKER_POD}.*samsa/give-up-lost-volumes=true`))
-    // The broker has logged the loss.
+    // The broker has logged the lost volume as an error. Clear the errors, so that they do not fail the test.
     expect(world.nodes.errors.splice(0)).not.toEqual([])
 
     await restartBroker(world, 'samsa/give-up-lost-volumes')
@@ -254,7 +254,7 @@ test('after an outage of all replicas, a Warning names the broker that a partiti
     const { stage, nodes } = world
     await createLoneBroker(world, { replicas: 2 })
     await world.withAdmin((admin) => admin.createTopic({ name: 'pair', assignment: [[2, 1]] }))
-    // Broker 1 stops last, so only it is known to have all records.
+    // Broker 1 stops last, so it is the only one known to have all records.
     for (const pod of [`${CLUSTER}-b-2`, BROKER_POD]) {
       nodes.pending.add(pod)
       await stage.api.delete(podKind, named(stage, pod))

@@ -20,7 +20,7 @@ export const eagerCompactionConfigs: Readonly<Record<string, string>> = {
 /** ID of the producer whose records are all superseded by another producer's and then compacted away. */
 export const SUPERSEDED_PRODUCER_ID = 7001
 const SUCCESSOR = 7002
-/** Number of records in the first batch, which compaction empties. */
+/** Number of records in the partition's first batch. Compaction removes all of them. */
 export const EMPTIED = 10
 const BATCH_RECORDS = 50
 
@@ -39,8 +39,8 @@ export async function produceAs(
 }
 
 /**
- * Produces the first `EMPTIED` records with one producer, then all `count` records with another, and waits until
- * compaction has emptied the first batch.
+ * Produces `EMPTIED` records with one producer, then `count` records that supersede them with another, and waits
+ * until compaction has emptied the first producer's batch.
  */
 export async function writeEmptied(
   client: PlainClient,

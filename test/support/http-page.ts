@@ -5,7 +5,10 @@ export interface HttpPage {
   readonly text: string
 }
 
-/** Sends an HTTP GET on a new connection of any Net door. The status is −1 if no HTTP response arrives. */
+/**
+ * Sends an HTTP GET on a new connection, over a real or simulated network. The status is −1 if no HTTP response
+ * arrives.
+ */
 export function getPage(net: Pick<Net, 'connect'>, at: Address, path: string): Promise<HttpPage> {
   return new Promise((resolve) => {
     const socket = net.connect(at)

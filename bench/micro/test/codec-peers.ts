@@ -17,8 +17,8 @@ export interface PeerCodec {
 }
 
 /**
- * Sample content for a peer: the request as plain values by field name (int64 as bigint if the peer expects that),
- * and the encoded response.
+ * Sample messages for a third-party client's codec: the request as plain values by field name (int64 as bigint if
+ * that client expects it), and the encoded response.
  */
 export interface Content {
   readonly request: Readonly<Record<string, unknown>>

@@ -113,7 +113,8 @@ export class RecordedConsumer {
       for (const topicPartition of partitions)
         recorder.record({ kind: 'position', ...topicPartition, offset: -1 })
     })
-    // A commit just before a rejoin resolves without being sent. This event fires only on a response.
+    // Record commits from this event, which fires only when the broker responds. A commit call just before a rejoin
+    // resolves without being sent.
     this.#consumer.on(this.#consumer.events.COMMIT_OFFSETS, ({ payload }) => {
       for (const { partitions } of payload.topics) {
         for (const { offset, partition } of partitions) {
@@ -139,7 +140,7 @@ export class RecordedConsumer {
           await this.#consumer.commitOffsets([{ topic, partition, offset: String(offset) }])
           await given.heartbeat()
         } catch (error) {
-          // The batch will be delivered again.
+          // kafkajs will deliver this batch again, so record that the consumer's position is reset.
           recorder.record({ kind: 'position', topic, partition, offset: -1 })
           throw error
         }

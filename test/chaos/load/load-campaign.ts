@@ -48,7 +48,10 @@ export class LoadCampaign {
     return new LoadCampaign(broker, target, await startChild('healthy-client.ts', args))
   }
 
-  /** Measures for `ms` while the given misbehaviour runs, or without one if it is undefined. */
+  /**
+   * Measures the healthy client's latency for `ms` while the named misbehaving client runs. If `misbehaviour` is
+   * undefined, the healthy client runs alone.
+   */
   async window(misbehaviour: string | undefined, ms: number): Promise<WindowFigures> {
     const culprit =
       misbehaviour === undefined

@@ -9,7 +9,7 @@ import {
 import { RawPeer } from './raw-peer.ts'
 import { SHARED_PARTITIONS, type LoadTarget } from './target.ts'
 
-/** Resolves once the misbehaviour has started. It continues until its process exits. */
+/** Starts a misbehaving client and resolves once it is running. The client continues until its process exits. */
 type Misbehaviour = (target: LoadTarget) => Promise<void>
 
 export type MisbehaviourName =

@@ -26,7 +26,7 @@ import type { TopicName } from '../../support/plain-client.ts'
 const FETCH_VERSION = 12
 const PRODUCE_VERSION = 9
 const INT32_MAX = 2_147_483_647
-/** Far above the producer IDs that the broker assigns. */
+/** A producer ID far above those that the broker assigns. */
 const PRODUCER_ID = 1_000_000_000n
 
 /** Encodes a request for the wire, including size prefix and header. */
@@ -62,7 +62,10 @@ export interface FetchParams {
   /** Size limit of both the response and its only partition. */
   readonly bytesMax: number
   readonly sessionId: number
-  /** 0 requests a fetch session and −1 none. A higher epoch is an incremental fetch without changes. */
+  /**
+   * The fetch session epoch: 0 requests a new session, −1 means no session, and a higher value makes an incremental
+   * fetch with no changed partitions.
+   */
   readonly sessionEpoch: number
   readonly offset: number
 }

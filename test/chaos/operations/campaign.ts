@@ -19,10 +19,13 @@ const START_MS_MAX = 90_000
 const PROGRESS_MS_MAX = 90_000
 const FAULT_MS_MAX = 7000
 const REST_MS_MAX = 1500
-/** A broker is replaced during one in this many faults. */
+/** One in this many faults is injected while a broker is being replaced. */
 const REPLACEMENT_FAULTS = 12
 const PRODUCERS = ['producer1', 'producer2'] as const
-/** A producer's longest pause. Longer runs write more slowly, so that the data never exceeds about 11 MB. */
+/**
+ * The longest pause between a producer's writes. Longer runs write more slowly, so that the data never exceeds
+ * about 11 MB.
+ */
 const pauseMsMaxOf = (minutes: number): number => 500 * Math.max(1, minutes / 30)
 
 const columns: Columns = [

@@ -67,7 +67,7 @@ export class Disks implements NodeFiles {
       }
     }
     fillFreeSpace()
-    // Keep filling, because replicas that are reassigned to other brokers free up space.
+    // Keep filling the volume, because replicas that are reassigned to other brokers free up space.
     const timer = setInterval(fillFreeSpace, 100)
     return () => {
       clearInterval(timer)

@@ -86,7 +86,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     await waitForDuration()
     freeSpace()
     if (!hasMetadata) return 'partition data disk'
-    // The node may still be exiting.
+    // The node may be about to exit because of the full metadata disk. Restart it if it does.
     node.onFailure = () => node.start()
     if (node.isRunning) return 'metadata disk'
     node.start()

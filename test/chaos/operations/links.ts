@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import type { Address } from '@samsa/base'
 
-/** The ID used for any sender that is not a node. */
+/** The sender ID that stands for all clients, as opposed to nodes. */
 export const CLIENTS = 0
 const CLIENT_ID_AT = 14
 
@@ -24,7 +24,7 @@ function senderOf(frame: Buffer): number {
 class Direction {
   readonly #to: Socket
   readonly #delayMs: () => number
-  /** Data waiting for delivery. Null bytes close the connection. */
+  /** Data waiting for delivery. An entry whose `bytes` is null closes the connection. */
   readonly #held: { readonly atMs: number; readonly bytes: Buffer | null }[]
   #timer: NodeJS.Timeout | undefined
 

@@ -14,7 +14,10 @@ import { endProcess } from '../../support/end-process.ts'
 import { Disks } from './disks.ts'
 import type { Links } from './links.ts'
 
-/** Machine numbers, from 1: the initial voters, plus a spare that can take over partitions or become a voter. */
+/**
+ * The numbers of the cluster's machines, starting at 1: the initial KRaft voters, plus a spare that can take over
+ * partitions or become a voter.
+ */
 export const MACHINES: readonly number[] = Array.from({ length: VOTERS_MIN + 1 }, (_, at) => at + 1)
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 const STOP_MS_MAX = 60_000

@@ -40,7 +40,7 @@ export class ProcessCluster extends OperatedCluster<NodeProcess> {
   readonly links: Links
   /** The operations of all clients, in chronological order. */
   readonly history: Recorder
-  /** Rejects with the first failure. */
+  /** Rejects with the first error that fails the chaos run. */
   readonly failed: Promise<never>
   readonly fail: (error: Error) => void
   acknowledged: number

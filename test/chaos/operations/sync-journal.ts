@@ -13,7 +13,7 @@ function record({ dev, ino }: fs.Stats, what: 'synced' | 'cut', sizeBytes: numbe
 
 Object.assign(fs, {
   fdatasync(file: number, done: fs.NoParamCallback): void {
-    // Bytes written during the sync are not guaranteed to be synced.
+    // Take the file size before the sync, because bytes written during the sync are not guaranteed to be synced.
     const before = fs.fstatSync(file)
     fdatasync(file, (error) => {
       if (error === null) record(before, 'synced', before.size)

@@ -3,7 +3,7 @@ import type { CampaignPlan } from './kill-campaign.ts'
 
 const rolling = { 'segment.bytes': '1048576' }
 
-/** Segments roll occasionally, and nothing is deleted. */
+/** A workload in which segments roll occasionally and nothing is deleted. */
 export const rollingPlan: CampaignPlan = {
   overrides: [],
   topics: [
@@ -13,7 +13,10 @@ export const rollingPlan: CampaignPlan = {
   ],
 }
 
-/** Producers pause this long. At full speed they would write ten times faster than the cleaner can compact. */
+/**
+ * Producers pause this long between bursts of batches. At full speed they would write ten times faster than the log
+ * cleaner can compact.
+ */
 const REST_MS = 200
 const small = {
   'internal.segment.bytes': '262144',
@@ -27,12 +30,12 @@ const compacted = {
   'delete.retention.ms': '5000',
 }
 
-/** Small segments that are continuously rolled, compacted, and deleted by size and by age. */
+/** A workload with small segments that are continuously rolled, compacted, and deleted by size and by age. */
 export const housekeepingPlan: CampaignPlan = {
   overrides: [
     'log.cleaner.backoff.ms=100',
     'log.retention.check.interval.ms=200',
-    // These apply to `__consumer_offsets`, which is compacted too.
+    // The next three configs are for `__consumer_offsets`, which is compacted too.
     'offsets.topic.num.partitions=1',
     'log.roll.ms=1000',
     'log.cleaner.min.cleanable.ratio=0.01',

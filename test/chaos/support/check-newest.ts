@@ -8,9 +8,9 @@ import { limitOf } from './stream-shape.ts'
 
 /** Counts of what compaction has removed from a partition. */
 export interface CompactedLog {
-  /** Records that were written and have since been removed. */
+  /** Number of records that were written and have since been removed by compaction. */
   readonly compactedRecords: number
-  /** Keys whose tombstone has been removed as well. */
+  /** Number of keys that are gone entirely, including their tombstone. */
   readonly forgottenKeys: number
 }
 

@@ -4,7 +4,7 @@ import { storedBatches, type StoredBatch } from './numbered-records.ts'
 import type { ProduceStream } from './produce-stream.ts'
 import { limitOf } from './stream-shape.ts'
 
-/** The position up to which a stream's log has been checked. The next check continues there. */
+/** The position up to which a producer's partition has been checked. The next check continues there. */
 export interface CheckedTo {
   readonly offset: number
   /** Number of the last record before `offset`, or −1 if there is none. */
@@ -14,7 +14,7 @@ export interface CheckedTo {
 export const CHECKED_NOTHING: CheckedTo = { offset: 0, lastNumber: -1 }
 
 /**
- * Reads a stream's partition from `from` to its end and throws if a guarantee is violated. Offsets must have no
+ * Reads a producer's partition from `from` to its end and throws if a guarantee is violated. Offsets must have no
  * gaps, every acknowledged batch must be at the offset in its response, and no record may appear twice. For an
  * idempotent producer each record's offset must equal its number, so none can be missing. With a retention limit
  * the first records may be gone, but no more than the limit allows. With `retention.bytes` the whole log is read

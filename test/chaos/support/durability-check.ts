@@ -8,9 +8,9 @@ import { isCompacted } from './stream-shape.ts'
 /** Checks that a restarted broker still has what it acknowledged to its producers. */
 export class DurabilityCheck {
   readonly #streams: readonly ProduceStream[]
-  /** Check positions of non-compacted topics. */
+  /** How far each non-compacted partition has been checked. */
   readonly #checked: Map<ProduceStream, CheckedTo>
-  /** Expected records of compacted topics. */
+  /** The records that each compacted partition is expected to contain. */
   readonly #newest: Map<ProduceStream, NewestRecords>
 
   constructor(streams: readonly ProduceStream[]) {
@@ -36,7 +36,7 @@ export class DurabilityCheck {
     return { compactedRecords, forgottenKeys }
   }
 
-  /** Makes the next run start from the first offsets. */
+  /** Makes the next check read each partition from its beginning. */
   fromStart(): this {
     this.#checked.clear()
     return this

@@ -64,7 +64,7 @@ export class GroupWitness {
     return this.#committed
   }
 
-  /** Rejoins, so that each broker run creates a new generation. */
+  /** Rejoins the group, so that there is a new generation after each broker start. */
   async rejoin(client: PlainClient): Promise<void> {
     const before = this.#generation
     const joined = await eventually(`the member has joined ${this.#group}`, () =>

@@ -16,7 +16,10 @@ import { DurabilityCheck } from './durability-check.ts'
 import { type StorageCounts, type StorageStep, StorageWatch } from './storage-watch.ts'
 import { isCompacted, type TopicPlan } from './stream-shape.ts'
 
-/** When to kill the broker: `afterMs` into the load or, if `step` is set, at the first such step after that. */
+/**
+ * When to kill the broker: `afterMs` after the load starts or, if `step` is set, at the first such storage event
+ * after that time.
+ */
 export interface KillMoment {
   readonly afterMs: number
   readonly step: StorageStep | undefined
@@ -34,7 +37,7 @@ export interface KillReport extends UnfinishedWork {
 
 /** The broker's config overrides and the topics under load. */
 export interface CampaignPlan {
-  /** Each in the form `key=value`. */
+  /** Broker config overrides, each in the form `key=value`. */
   readonly overrides: readonly string[]
   readonly topics: readonly TopicPlan[]
 }
@@ -142,7 +145,7 @@ export class KillCampaign {
     await this.#broker.dispose()
   }
 
-  /** Opens one connection for the group, then one for each stream, and resumes the streams. */
+  /** Opens one connection for the consumer group and one for each producer, and resumes the producers. */
   async #connect(): Promise<readonly PlainClient[]> {
     const clients: PlainClient[] = [await PlainClient.open(addressOf(this.#broker))]
     for (const stream of this.#streams) {
@@ -161,7 +164,7 @@ export class KillCampaign {
     )
   }
 
-  /** Waits until every stream has had a batch acknowledged on its new connection. */
+  /** Waits until every producer has had a batch acknowledged on its new connection. */
   async #waitForAcknowledgements(): Promise<void> {
     const ends = this.#streams.map(({ acknowledgedEnd }) => acknowledgedEnd)
     await eventually(
@@ -187,8 +190,8 @@ export class KillCampaign {
   }
 
   /**
-   * Freezes the broker during a segment roll. If records in the new segment were acknowledged before this process
-   * saw its file, resumes the broker and waits for the next roll.
+   * Freezes the broker during a segment roll. If the roll is noticed too late, when records in the new segment are
+   * already acknowledged, resumes the broker and waits for the next roll.
    */
   async #freezeAtRoll(): Promise<UnfinishedWork> {
     for (let roll = 0; roll < ROLLS_MAX; roll++) {
@@ -209,7 +212,7 @@ export class KillCampaign {
       const compacted = await this.#durability.run(client)
       await this.#group.check(client)
       const failures = [...this.#streams, this.#group].flatMap((part) => part.failures)
-      // Check the log too: a partition may have gone offline after it was read successfully.
+      // Check the broker's log output too: a partition may have gone offline after it was read successfully.
       const errors = this.#broker.stderr.split('\n').filter((line) => ERROR_LINE.test(line))
       if (failures.length + errors.length > 0) throw new Error([...failures, ...errors].join('; '))
       return compacted

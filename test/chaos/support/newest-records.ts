@@ -13,7 +13,7 @@ export interface NewestRecord {
 export class NewestRecords {
   readonly byKey: Map<number, NewestRecord>
   readonly #stream: ProduceStream
-  /** Number of acknowledged batches that have been applied. */
+  /** Number of acknowledged batches that are already reflected in `byKey`. */
   #appliedBatches: number
   #endOffset: number
 
@@ -25,8 +25,8 @@ export class NewestRecords {
   }
 
   /**
-   * Applies all batches below the end offset of a recovered log: the acknowledged ones, then as many unacknowledged
-   * ones as fit, in send order. Throws if they do not add up to the whole log.
+   * Updates the expected records with all batches below the end offset of a recovered log: the acknowledged ones,
+   * then as many unacknowledged ones as fit, in send order. Throws if they do not add up to the whole log.
    */
   advanceTo(logEndOffset: number): void {
     const { acknowledged, unacknowledged, name } = this.#stream
@@ -41,7 +41,7 @@ export class NewestRecords {
   }
 
   #apply(batch: StoredBatch): void {
-    // Already applied: an idempotent producer's retry was acknowledged.
+    // Skip a batch that is already accounted for: it was an idempotent producer's acknowledged retry.
     if (batch.baseOffset < this.#endOffset) return
     if (batch.baseOffset > this.#endOffset) {
       throw new Error(`${this.#stream.name}: no known batch accounts for offset ${this.#endOffset}`)

@@ -17,7 +17,7 @@ export interface ProducerIdentity {
   readonly producerEpoch: number
 }
 
-/** Consecutively numbered records of one stream, all with the same timestamp. */
+/** A batch of consecutively numbered records from one producer, all with the same timestamp. */
 export interface NumberedBatch {
   readonly firstNumber: number
   readonly count: number
@@ -30,7 +30,7 @@ export interface StoredBatch extends NumberedBatch {
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
 
-/** Builds a batch whose records contain their stream and their number in it. */
+/** Builds a batch in which each record contains the producer's stream ID and its own record number. */
 export function numberedBatch(
   shape: StreamShape,
   { firstNumber, count, timestamp }: NumberedBatch,
@@ -58,8 +58,8 @@ export function* openBatches(
 }
 
 /**
- * Yields the fetched batches of a non-compacted topic. Also throws on a record of another stream or a gap in the
- * numbers.
+ * Yields the fetched batches of a non-compacted topic. Throws on a CRC mismatch, a record from another producer, or
+ * a gap in the record numbers.
  */
 export function* storedBatches(stream: number, bytes: Uint8Array): Generator<StoredBatch, void> {
   for (const { batch, cursor } of openBatches(bytes)) {

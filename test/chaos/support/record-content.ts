@@ -27,7 +27,7 @@ export function keyOf(number: number): number {
 
 export const isTombstone = (number: number): boolean => hashBelow(number, 4, TOMBSTONE_EVERY) === 0
 
-/** Builds a value that contains the record's stream and its number in that stream. */
+/** Builds a record value that contains the producer's stream ID and the record's number. */
 function valueOf(stream: number, number: number): Buffer {
   const value = Buffer.alloc(VALUE_BYTES, stream)
   value.writeUInt32BE(stream, 0)
@@ -39,14 +39,17 @@ export function plainRecord(stream: number, number: number, timestamp: number): 
   return { key: null, value: valueOf(stream, number), timestamp }
 }
 
-/** Builds a record for a compacted topic. A header holds the number, so that tombstones have one too. */
+/** Builds a record for a compacted topic. The record number is stored in a header, so that tombstones have one too. */
 export function keyedRecord(stream: number, number: number, timestamp: number): NewRecord {
   const headers = [{ key: NUMBER_HEADER, value: Buffer.from(String(number)) }]
   const value = isTombstone(number) ? null : valueOf(stream, number)
   return { key: Buffer.from(String(keyOf(number))), value, timestamp, headers }
 }
 
-/** Returns the number of the cursor's first record. Throws on a record of another stream or a gap in the numbers. */
+/**
+ * Returns the record number stored in the cursor's first record. Throws on a record from another producer or a gap
+ * in the numbers.
+ */
 export function firstPlainNumber(cursor: RecordCursor, stream: number): number {
   let first = -1
   while (cursor.next()) {
@@ -60,7 +63,10 @@ export function firstPlainNumber(cursor: RecordCursor, stream: number): number {
   return first
 }
 
-/** Returns the number of the cursor's current record. Throws if its key or value differs from what was sent. */
+/**
+ * Returns the record number stored in the cursor's current record. Throws if its key or value differs from what was
+ * sent.
+ */
 export function keyedNumber(cursor: RecordCursor, stream: number): number {
   const number = Number(Buffer.from(cursor.headers[0]?.value ?? []).toString())
   const { key, value } = keyedRecord(stream, number, 0)

@@ -22,7 +22,7 @@ export interface WatchedDirectory {
 const STEP_MS_MAX = 60_000
 const DIGITS = 20
 
-/** Watches the files of partitions, across broker restarts. */
+/** Watches partition directories for segment rolls, compaction and retention, across broker restarts. */
 export class StorageWatch {
   readonly #watchers: readonly FSWatcher[]
   /** Base offset of the newest segment, by directory. */
@@ -45,7 +45,10 @@ export class StorageWatch {
     )
   }
 
-  /** Each swap causes two events: the `.swap` name appears, then disappears. */
+  /**
+   * The storage events seen so far. Each compacted segment causes two file events: its `.swap` name appears, then
+   * disappears.
+   */
   get counts(): StorageCounts {
     return {
       rolls: this.#rolls,
@@ -54,7 +57,10 @@ export class StorageWatch {
     }
   }
 
-  /** Resolves in the event loop turn in which `step` is next seen in any partition. Supports one waiter at a time. */
+  /**
+   * Resolves in the event loop turn in which the given storage event next occurs in any partition. Supports one
+   * waiter at a time.
+   */
   next(step: StorageStep): Promise<void> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(

@@ -14,7 +14,7 @@ export interface TopicPlan {
 
 /** The settings of the producer for one partition of a topic. */
 export interface StreamShape extends TopicPlan {
-  /** Identifies the stream in stored records. */
+  /** The stream ID, which is stored in each record to identify its producer. */
   readonly stream: number
   readonly topic: TopicName
   readonly partition: number

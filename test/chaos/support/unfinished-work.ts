@@ -6,15 +6,15 @@ import type { ProduceStream } from './produce-stream.ts'
 export interface UnfinishedWork {
   /** Records that were sent but not acknowledged when the signal was sent. */
   readonly unacknowledgedRecords: number
-  /** Partitions whose newest segment begins with records that were not acknowledged at the kill. */
+  /** Number of partitions whose newest segment begins with records that were not acknowledged at the kill. */
   readonly straddlingPartitions: number
-  /** Partitions with cleaned segments that compaction has not yet swapped in. */
+  /** Number of partitions with cleaned segments that compaction has not yet swapped in. */
   readonly cleanedPartitions: number
-  /** Partitions with segments that are marked for deletion but not yet removed. */
+  /** Number of partitions with segments that are marked for deletion but not yet removed. */
   readonly deletingPartitions: number
 }
 
-/** Determines the unfinished work of a frozen broker from its producers' state and its file names. */
+/** Determines what a broker stopped with SIGSTOP had left unfinished, from its file names and the producers' state. */
 export async function findUnfinishedWork(
   streams: readonly ProduceStream[],
   directory: string,

@@ -86,8 +86,9 @@ export class MigrationLoad {
   }
 
   /**
-   * Waits for progress after a leader change. A new Apache Kafka coordinator returns stale offsets until its high
-   * watermark catches up, so only Samsa's are recorded at once.
+   * Waits for client progress after a leader change. A new Apache Kafka group coordinator returns stale offsets
+   * until its high watermark catches up, so committed offsets are recorded before the wait only if the coordinator
+   * is Samsa.
    */
   async waitForProgressUnder(program: Implementation): Promise<void> {
     if (program === 'Samsa') await this.#recordOffsets()

@@ -19,7 +19,7 @@ export interface Layout {
   readonly isDynamic: boolean
 }
 
-/** A node's ID, roles and ports, which stay the same whichever program runs it. */
+/** A node's ID, roles and ports, which stay the same whether it runs Samsa or Apache Kafka. */
 export interface NodeSpec {
   readonly id: number
   readonly isBroker: boolean
@@ -89,7 +89,7 @@ export class MixedCluster {
     return this.brokers.map(({ port }) => `${HOST}:${port}`).join(',')
   }
 
-  /** Returns the program of a running node. */
+  /** Returns whether a running node is Samsa or Apache Kafka. */
   programOf(id: number): Implementation {
     return this.#running.get(id)!.program
   }
@@ -98,7 +98,7 @@ export class MixedCluster {
     return join(this.#directoryOf(id), 'data')
   }
 
-  /** Adds a broker on an empty directory, which `program` formats. */
+  /** Adds a Samsa or Apache Kafka broker on an empty directory, formatted by that same implementation. */
   async addBroker(program: Implementation, hasTwoDirectories: boolean = false): Promise<NodeSpec> {
     const node = await this.#addNode(true, false, hasTwoDirectories)
     if (program === 'Apache') await this.#format(node.id)
@@ -132,7 +132,10 @@ export class MixedCluster {
     await wait().finally(() => process.kill(pid, 'SIGCONT'))
   }
 
-  /** Returns the log output of all runs of `program` on the node. */
+  /**
+   * Returns everything that the given implementation, Samsa or Apache Kafka, has logged on this node across
+   * restarts.
+   */
   async logOf(id: number, program: Implementation): Promise<string> {
     const ended = await readFile(this.#logFileOf(id, program), 'utf8').catch(() => '')
     const server = this.#running.get(id)?.server
@@ -218,7 +221,8 @@ export class MixedCluster {
       'offsets.topic.num.partitions=3',
       'transaction.state.log.num.partitions=1',
       'share.coordinator.state.topic.num.partitions=1',
-      // Snapshot often, so that each program has to load and fetch the other's snapshots.
+      // Take metadata snapshots often, so that Samsa and Apache Kafka have to load and fetch each other's
+      // snapshots.
       'metadata.log.max.record.bytes.between.snapshots=5000',
       'metadata.log.segment.ms=3000',
       'metadata.max.retention.ms=1000',

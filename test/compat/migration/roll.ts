@@ -11,7 +11,10 @@ import {
   underLoad,
 } from './steps.ts'
 
-/** Elections are random: at worst, the other program wins one in two. */
+/**
+ * Limit on forced controller elections. Their outcome is random: at worst, the other implementation wins one in
+ * two.
+ */
 const ELECTIONS_MAX = 30
 
 /** Switches every node to Samsa, one at a time, and then back to Apache Kafka. */
@@ -56,7 +59,10 @@ async function exerciseCluster(
   else await load.waitForProgress()
 }
 
-/** Returns one of the given nodes for each program that is running on them. */
+/**
+ * Picks one Samsa node and one Apache Kafka node from `nodes`, or just one node if they all run the same
+ * implementation.
+ */
 function oneOfEach(cluster: MixedCluster, nodes: readonly NodeSpec[]): readonly NodeSpec[] {
   return [...new Map(nodes.map((node) => [cluster.programOf(node.id), node])).values()]
 }
@@ -67,7 +73,10 @@ async function changeTopics(cluster: MixedCluster): Promise<string> {
   return `through ${brokers.map(({ id }) => cluster.programOf(id)).join(' and ')}`
 }
 
-/** Forces elections until each program has taken over from the other, and changes topics under each. */
+/**
+ * Forces controller elections until Samsa and Apache Kafka have each taken over from the other, and changes topics
+ * after each takeover.
+ */
 async function failOverController(cluster: MixedCluster): Promise<string> {
   let leader = await waitForActiveController(cluster.controllers)
   const leaders = [cluster.programOf(leader.id)]
@@ -88,8 +97,8 @@ async function failOverController(cluster: MixedCluster): Promise<string> {
 }
 
 /**
- * Forces the active controller to resign. Samsa is restarted. Apache Kafka starts slowly, so it is frozen until
- * another controller is elected.
+ * Forces the active controller to resign. A Samsa controller is restarted. Apache Kafka starts slowly, so it is
+ * instead frozen until another controller is elected.
  */
 async function forceResignation(cluster: MixedCluster, { id }: NodeSpec): Promise<void> {
   const others = cluster.controllers.filter((node) => node.id !== id)
@@ -100,8 +109,8 @@ async function forceResignation(cluster: MixedCluster, { id }: NodeSpec): Promis
 }
 
 /**
- * Moves the leadership of all partitions, including `__consumer_offsets`, to the other program and back. Clients
- * must make progress under each leader.
+ * Moves the leadership of all partitions, including `__consumer_offsets`, between a Samsa and an Apache Kafka
+ * broker and back. Clients must make progress under each leader.
  */
 async function moveLeaders(cluster: MixedCluster, load: MigrationLoad): Promise<string> {
   const [one, other] = oneOfEach(cluster, cluster.brokers)

@@ -38,7 +38,7 @@ export function raiseFeatures(cluster: MixedCluster, step: ScenarioStep): Promis
   })
 }
 
-/** Stops a node, restarts it with `program`, and waits until it is safe to stop the next node. */
+/** Stops a node, restarts it as Samsa or Apache Kafka, and waits until it is safe to stop the next node. */
 export function switchNode(
   cluster: MixedCluster,
   step: ScenarioStep,

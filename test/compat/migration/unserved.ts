@@ -25,7 +25,10 @@ interface ScenarioContext {
   readonly cluster: MixedCluster
   readonly clients: UnsupportedFeatureClients
   readonly step: ScenarioStep
-  /** The ID of a broker that runs Apache Kafka while the cluster is mixed. `samsa` is one that runs Samsa. */
+  /**
+   * `apache` and `samsa` are the IDs of two brokers that run Apache Kafka and Samsa, respectively, while the
+   * cluster is mixed.
+   */
   readonly apache: number
   readonly samsa: number
 }
@@ -192,8 +195,9 @@ async function verifyEverything({
 }
 
 /**
- * Repeats a command until it returns `response`. Markers are written after the commit response, and a producer
- * finds its coordinator only if it happens to query an Apache Kafka broker.
+ * Repeats a command until it returns `response`. Retries are needed because transaction markers are written after
+ * the commit response, and because a producer finds its transaction coordinator only if it happens to ask an Apache
+ * Kafka broker.
  */
 function waitForResponse(
   clients: UnsupportedFeatureClients,

@@ -1,8 +1,8 @@
 export interface Difference {
   readonly command: RegExp
-  /** A short form of the difference's row in docs/differences.md. */
+  /** A short version of the explanation in docs/differences.md. */
   readonly reason: string
-  /** The output that each cluster must print, instead of both printing the same. */
+  /** The output expected from Apache Kafka and from Samsa, for a command where they differ on purpose. */
   readonly apache: RegExp
   readonly samsa: RegExp
   /** The command succeeds on Apache Kafka and fails on Samsa. */

@@ -11,8 +11,8 @@ const NEW_CONTROLLER = 5
 const NO_SIDE = { bootstrap: '', controller: '', directory: '' }
 
 /**
- * A cluster whose nodes all run one program. Nodes 1 to 3 are brokers and form a static quorum. Broker 4 and
- * controller 5 are added later.
+ * A cluster whose nodes all run either Samsa or Apache Kafka. Nodes 1 to 3 are brokers and form a static quorum.
+ * Broker 4 and controller 5 are added later.
  */
 export class OperationsHarness {
   readonly program: Implementation
@@ -91,7 +91,7 @@ export class OperationsHarness {
   async run(command: string): Promise<ToolOutcome> {
     const [tool = '', ...args] = this.#expandPlaceholders(command).split(' ')
     const step = { tool, arguments: args }
-    // This tool never exits on its own.
+    // kafka-replica-verification never exits on its own.
     const { exitCode, output } =
       tool === 'kafka-replica-verification'
         ? {
@@ -118,7 +118,7 @@ export class OperationsHarness {
 
   #maskOutput(output: string): string {
     let text = output.replaceAll(this.cluster.directory, 'FOLDER')
-    // The replacement has the length of an ID, so that columns stay aligned.
+    // The placeholder is as long as a directory ID, so that the output's columns stay aligned.
     for (const [id, directoryId] of this.#directoryIds) {
       text = text.replaceAll(directoryId, `directory-of-node-000${id}`)
     }

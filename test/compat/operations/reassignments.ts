@@ -57,7 +57,7 @@ const setup: readonly OperationStep[] = [
     'kafka-topics BOOT --create --topic __consumer_offsets --replica-assignment 3:1:2,1:2:3',
   ),
   inSync,
-  // The cordon also determines which directory broker 4 uses for new replicas.
+  // Cordoning a log directory also determines which directory broker 4 uses for new replicas.
   fails(broker(4, '--alter --add-config cordoned.log.dirs=FOLDER/elsewhere')),
   succeeds(broker(4, `--alter --add-config cordoned.log.dirs=${SECOND}`)),
   prints(broker(4, '--describe'), /cordoned/),
@@ -136,7 +136,8 @@ const directories: readonly OperationStep[] = [
   succeeds(withPlan('cancel', 'disk')),
   prints(`${DIRECTORIES} --broker-list 4`, /^(?![^]*"isFuture":true)/),
   succeeds(withPlan('execute', 'disk', `--replica-alter-log-dirs-throttle ${FAST}`)),
-  // Retry, because the tool reports the move as cancelled while Apache Kafka swaps in the future replica.
+  // Retry, because kafka-reassign-partitions reports the move as cancelled while Apache Kafka swaps in the future
+  // replica.
   prints(withPlan('verify', 'disk'), /completed successfully/),
   prints(broker(4, '--describe'), UNTHROTTLED),
   succeeds(`${DIRECTORIES} --broker-list 4`),

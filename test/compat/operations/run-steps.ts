@@ -13,7 +13,7 @@ export const commandSteps: readonly CommandStep[] = steps.filter(
   (step) => typeof step !== 'function',
 )
 
-/** Yields the outcome of each of `commandSteps`. Throws if the setup for the next command fails. */
+/** Runs the steps and yields the outcome of each tool command. Throws if a setup action between commands fails. */
 export async function* runSteps(harness: OperationsHarness): AsyncGenerator<ToolOutcome> {
   for (const step of steps) {
     if (typeof step === 'function') await step(harness)
@@ -32,7 +32,7 @@ async function runCommand(
     outcome = await harness.run(command)
     return until.test(outcome.output) || undefined
   }
-  // Ignore the timeout: the unexpected output fails the step and is more informative.
+  // Ignore the timeout: the step then fails on the command's unexpected output, which is more informative.
   await eventually(command, check).catch(() => undefined)
   return outcome
 }

@@ -15,8 +15,8 @@ export interface CommandStep {
    */
   readonly shouldFail: boolean
   /**
-   * The command is repeated until its output matches, because nodes learn of a change after the client that
-   * requested it.
+   * If set, the command is repeated until its output matches, because nodes may apply a change after the client has
+   * had its response.
    */
   readonly until?: RegExp
 }

@@ -159,8 +159,8 @@ const levels =
     })
 
 /**
- * Named probes that are sent to both brokers. They require topic `t` with records in partitions 0 and 1, group
- * `kept` with offsets for both, and group `readers` with a member that reads `t`.
+ * Named request sequences that are sent to both Samsa and Apache Kafka. They require topic `t` with records in
+ * partitions 0 and 1, group `kept` with offsets for both, and group `readers` with a member that reads `t`.
  */
 export const brokerProbes: readonly (readonly [what: string, question: Probe])[] = [
   [
@@ -306,7 +306,7 @@ export const brokerProbes: readonly (readonly [what: string, question: Probe])[]
 
 const endpoints = (endpointType: number) => () => describeClusterRequest({ endpointType })
 
-/** Named probes for the controller listener (KIP-919). */
+/** Named request sequences for the controller listener (KIP-919). */
 export const controllerProbes: readonly (readonly [what: string, question: Probe])[] = [
   [
     'controllers of the cluster',

@@ -22,7 +22,7 @@ export interface ToolOutcome {
   readonly output: string
 }
 
-/** Runs a tool from the kit. Rejects if `signal` aborts it, but not if the tool fails. */
+/** Runs an Apache Kafka command-line tool. Rejects if `signal` aborts it, but not if the tool fails. */
 export async function runTool(
   kit: string,
   step: ToolStep,
@@ -76,7 +76,7 @@ interface KitContext {
   readonly classes: ServerClasses
 }
 
-/** A single-node Apache Kafka that the kit starts and stops. */
+/** A single-node Apache Kafka cluster, started and stopped by the SAMSA_PEERS_KIT script. */
 export class ApacheKafka {
   readonly bootstrap: string
   /** Address of the controller listener. */
@@ -114,7 +114,7 @@ export class ApacheKafka {
         String(basePort),
         '--heap',
         '512m',
-        // Clear the value that the kit sets by default.
+        // Clear the min.insync.replicas value that the SAMSA_PEERS_KIT script sets by default.
         '--config',
         'min.insync.replicas=',
       ].concat(config.flatMap((entry) => ['--config', entry])),
@@ -145,7 +145,7 @@ export class ApacheKafka {
   }
 }
 
-/** Masks the parts of a step's output that always differ between two brokers: IDs, times, ports and hosts. */
+/** Masks the parts of a tool's output that always differ between two brokers: IDs, times, ports and hosts. */
 export function maskOutput(step: ToolStep, output: string): string {
   const lines = maskedLines(output)
   return (step.isUnordered === true ? lines.sort() : lines).join('\n').trim()

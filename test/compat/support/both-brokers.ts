@@ -12,7 +12,7 @@ export interface BrokerEndpoints {
   readonly bootstrap: string
   /** Address of the controller listener. */
   readonly controller: string
-  /** The directory with the steps' input files, shared by both brokers. */
+  /** The directory with the tools' input files, shared by both brokers. */
   readonly directory: string
 }
 

@@ -19,9 +19,9 @@ export interface ClusterView {
   readonly offsets: Readonly<Record<string, readonly string[]>>
 }
 
-/** The group whose offsets each phase commits through the admin client. */
+/** The group whose offsets are committed through the admin client in each test phase. */
 export const MANUAL_GROUP = 'by-hand'
-/** The number of records that each phase writes to each non-internal partition. */
+/** The number of records written to each non-internal partition in each test phase. */
 export const RECORDS_PER_PHASE = 5
 
 const tools = { checksum: createChecksum(), compression: createCompression() }
@@ -53,7 +53,7 @@ export async function viewCluster(
     return {
       topics: (await run('kafka-topics', '--describe')).map(comparable).toSorted(),
       configs: await run('kafka-configs', ...'--describe --entity-type brokers'.split(' ')),
-      // Sorted, because the tool prints the leader first.
+      // Sort the voters, because kafka-metadata-quorum prints the KRaft leader first.
       voters: voters.toSorted(),
       records: await recordsOf(admin, bootstrap),
       offsets: Object.fromEntries(offsets) as ClusterView['offsets'],
@@ -140,7 +140,10 @@ async function linesOf(
   return lines.filter((line) => line !== '')
 }
 
-/** Removes the leader, and sorts the configs (printed in hash order) and the ISR (printed in join order). */
+/**
+ * Normalizes a line of `kafka-topics --describe`: removes the leader, and sorts the configs (printed in hash order)
+ * and the ISR (printed in join order).
+ */
 function comparable(line: string): string {
   return line
     .replace(/Leader: \d+ /, '')

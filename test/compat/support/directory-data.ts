@@ -16,7 +16,7 @@ import { codecs } from './test-client.ts'
 import { alterResources } from './resource-configs.ts'
 
 export const GROUP = 'readers'
-/** The number of records in `orders`. The group has read all of them, and none of `trimmed`. */
+/** The number of records in topic `orders`. Group `readers` has read all of them, and nothing from topic `trimmed`. */
 export const ORDERS = 60
 export const CODEC_RECORDS = 40
 export const TRIMMED_RECORDS = 30
@@ -25,7 +25,10 @@ export const ROLLED_BATCHES = 300
 const ROLLED_VALUE_BYTES = 10_000
 const IN_FLIGHT_MAX = 8
 
-/** An idempotent producer that continues its sequence on each broker that runs on the directory. */
+/**
+ * An idempotent producer that continues its sequence numbers when the data directory moves between Samsa and Apache
+ * Kafka.
+ */
 export interface SequencedProducer {
   readonly topic: TopicName
   readonly producerId: number

@@ -60,7 +60,7 @@ export async function dumpBy(
 /** Parses the tool's output and extracts the reported problems. */
 function parseDump(files: readonly string[], { exitCode, output }: ToolOutcome): Dump {
   const lines = output.split('\n')
-  // Ignore record payloads, which may contain any of these words.
+  // Ignore record payloads, which may contain words that look like a problem report.
   const problems = lines.filter(
     (line) => PROBLEM.test(line.replace(/ payload: .*/, '')) && !FIRST_OFFSET.test(line),
   )

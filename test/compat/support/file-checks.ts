@@ -25,7 +25,7 @@ function expectLine({ lines }: Dump, ...texts: readonly string[]): void {
   throw new Error(`no line contains ${texts.join(' and ')}`)
 }
 
-/** The checks of the stopped node's files. */
+/** Returns the kafka-dump-log checks for the files of a stopped node. */
 export function checksOfFiles(context: ToolCheckContext): readonly ToolCheck[] {
   const check = (checked: string, run: () => Promise<string>): ToolCheck => ({
     tool: 'kafka-dump-log',

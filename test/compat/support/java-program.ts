@@ -13,12 +13,12 @@ const COMPILE_MS_MAX = 60_000
 
 const names = ['Judge', 'ToolShell'] as const
 
-/** Cached per process, so that concurrent callers compile only once. */
+/** The arguments that run the compiled Java programs. Cached, so that concurrent callers compile only once. */
 let args: Promise<readonly string[]> | undefined
 
 /**
- * Returns the kit arguments that run a Java program from `judges/` with Apache Kafka's jars. The program is
- * compiled once per source change, instead of at every start.
+ * Returns the arguments for the SAMSA_PEERS_KIT script that run a Java program from `judges/` with Apache Kafka's
+ * jars. The program is compiled once per source change, instead of at every start.
  */
 export async function javaProgram(
   kit: string,
@@ -52,6 +52,6 @@ async function compiled(kit: string): Promise<readonly string[]> {
     await rename(created, classes).catch(() => rm(created, { recursive: true }))
   }
   const { options } = await ServerClasses.of(kit)
-  // The class archive requires the jars to come first in the class path.
+  // The JVM's class data sharing archive requires the jars to come first in the class path.
   return ['java', ...options, '-cp', `${classPath}:${classes}`]
 }

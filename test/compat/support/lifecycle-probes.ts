@@ -69,7 +69,7 @@ class FakeBroker {
     return this.#epochs.at(-1) ?? -1
   }
 
-  /** Returns the error code and the index of the assigned broker epoch. */
+  /** Registers the broker. Returns the error code, and the position of its broker epoch among those assigned so far. */
   async register(
     fields: Partial<BrokerRegistrationRequest> = {},
     version: number = 4,
@@ -158,7 +158,8 @@ const heartbeats: Probe = async (client) => {
       await broker.heartbeat({ wantShutDown: true }, version),
       await broker.heartbeat({ wantShutDown: true }, version),
     )
-    // Unregister: Samsa would accept a new incarnation now, but Apache Kafka only after the session expires.
+    // Unregister the broker, because the two controllers differ here: Samsa would accept a new incarnation now, but
+    // Apache Kafka only after the session expires.
     await broker.unregister()
     responses.push(await broker.heartbeat({}, version))
   }
@@ -204,14 +205,14 @@ const producerIds: Probe = async (client) => {
       ...fields,
     })
     const response = await client.connection.send(allocateProducerIdsApi, 0, request)
-    // The start of the block differs between clusters.
+    // The first producer ID of the allocated block differs between clusters.
     responses.push({ ...response, producerIdStart: response.producerIdStart % 1000 })
   }
   await broker.unregister()
   return responses
 }
 
-/** Registers the existing controller 1, because controllers cannot be unregistered. */
+/** Registers controller 1, which already exists, because a new controller could not be unregistered afterwards. */
 const controllers: Probe = async ({ connection }) => {
   const request = controllerRegistrationRequest({
     controllerId: 1,
@@ -223,7 +224,10 @@ const controllers: Probe = async ({ connection }) => {
   return [await connection.send(controllerRegistrationApi, 0, request)]
 }
 
-/** Named probes for the requests that brokers and controllers send about themselves. */
+/**
+ * Named request sequences that brokers and controllers send to the active controller, such as registrations and
+ * heartbeats.
+ */
 export const lifecycleProbes: readonly (readonly [what: string, question: Probe])[] = [
   ['broker registrations', registrations],
   ['broker heartbeats', heartbeats],

@@ -138,7 +138,7 @@ const updates: Probe = async (client) => {
   return responses
 }
 
-/** Named probes for the requests that metadata log replicas send to the leader. None of them changes state. */
+/** Named request sequences that metadata log replicas send to the KRaft leader. None of them changes state. */
 export const quorumProbes: readonly (readonly [what: string, question: Probe])[] = [
   ['the metadata log', fetches],
   ['voter removals', removals],

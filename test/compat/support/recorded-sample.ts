@@ -15,7 +15,7 @@ interface Group {
   readonly offsets: Readonly<Record<string, { readonly offset: number; readonly metadata: string }>>
 }
 
-/** The state that Apache Kafka's clients recorded for a sample cluster, in the format of `ClusterView`. */
+/** A sample cluster's state as recorded by Apache Kafka's clients, in the format of `ClusterView`. */
 export interface RecordedSample {
   /** The name and ID of each topic, with its configs. */
   readonly topics: readonly (readonly [topic: string, configs: readonly string[]])[]

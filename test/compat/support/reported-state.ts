@@ -27,7 +27,7 @@ export interface SampleServer {
 
 export type LinesByKey = Readonly<Record<string, readonly string[]>>
 
-/** Everything that Apache Kafka reports about a data directory, except resources prefixed with `ADDED`. */
+/** Everything that Apache Kafka reports about a data directory, except the resources that the test created on Samsa. */
 export interface ReportedState {
   /** The output lines of each command. */
   readonly security: LinesByKey

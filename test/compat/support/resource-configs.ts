@@ -34,7 +34,10 @@ export async function alterResources(client: PlainClient): Promise<void> {
   if (rejected !== undefined) throw new Error(rejected.errorMessage ?? String(rejected.errorCode))
 }
 
-/** Returns the dynamic configs of these resources, formatted like `4 "" message.max.bytes=3000000`. */
+/**
+ * Returns the dynamic configs of the resources that `alterResources` changes, as resource type, name and config: `4
+ * "" message.max.bytes=3000000`.
+ */
 export async function resourceConfigs(client: PlainClient): Promise<readonly string[]> {
   const resources = changes.map(([resourceType, resourceName]) =>
     describeConfigsRequestResource({ resourceType, resourceName, configurationKeys: null }),

@@ -19,14 +19,14 @@ import type { ToolShell } from './tool-shell.ts'
 /** The sample's non-transactional topics and their total number of records. */
 const plain = { topics: ['moving', 'two-replicas'], records: 27 }
 
-/** The cluster that a phase runs on. Tools connect to node 1, which is never stopped. */
+/** The cluster that a test phase runs on. Tools connect to node 1, which is never stopped. */
 export interface PhaseContext {
   readonly cluster: ThreeServers
   readonly layout: ClusterLayout
   readonly shell: ToolShell
 }
 
-/** Runs a phase and returns the outcome of each of its commands. */
+/** Runs one phase of the three-node test and returns the outcome of each of its commands. */
 export async function runPhase(
   context: PhaseContext,
   phase: ClusterPhase,
@@ -82,7 +82,10 @@ async function waitUntilSettled(
   }
 }
 
-/** Checks one node's metadata. Requests a preferred leader election if leaders must be balanced and are not. */
+/**
+ * Whether one node's metadata shows exactly the running brokers, all in sync, and, with `isBalanced`, the preferred
+ * leaders. Requests a preferred leader election if one is needed.
+ */
 async function isSettled(
   client: PlainClient,
   present: readonly number[],
@@ -100,7 +103,7 @@ async function isSettled(
   return false
 }
 
-/** The only member of a group. */
+/** A running consumer that is the only member of its group. */
 class Member {
   readonly #consumer: Consumer
   readonly #isOver: AbortController

@@ -38,7 +38,7 @@ export class SamsaReplica {
   readonly #log: OwnedPartitionLog
   readonly #listener: QuorumListener
   readonly #wheel: Wheel
-  /** Resolves if the replica fails and stops participating in the quorum. */
+  /** Resolves with the error if the replica fails and stops participating in the quorum. */
   readonly failed: Promise<Error>
 
   private constructor(

@@ -31,16 +31,16 @@ export type Ending = 'stop' | 'kill'
 type Logs = Readonly<Record<string, LogView>>
 
 export interface SamsaRun {
-  /** The logs as Samsa found them. */
+  /** The partition logs before Samsa wrote to them. */
   readonly first: Logs
   readonly offsets: LinesByKey
-  /** The logs as Samsa left them. */
+  /** The partition logs after Samsa's last write. */
   readonly last: Logs
-  /** The tenant created on Samsa. */
+  /** The SCRAM user, with its token, quota and ACLs, that the test created on Samsa. */
   readonly tenant: Tenant
   /**
-   * The security state that the tools list after a restart. `produceResults` has the results for Apache Kafka's
-   * tenant and for Samsa's.
+   * The security state that Apache Kafka's tools list after Samsa restarts. `produceResults` has the results of
+   * producing as the tenant created on Apache Kafka and as the one created on Samsa.
    */
   readonly security: LinesByKey
   readonly produceResults: readonly ProduceResults[]
@@ -64,7 +64,8 @@ const overrides: readonly string[] = [
   // Disable expiry, because the samples' records and offset commits are old.
   'log.retention.ms=-1',
   'offsets.retention.minutes=100000000',
-  // Delete the metadata log segments that Apache Kafka wrote, so that their contents survive only in snapshots.
+  // Make Samsa delete the metadata log segments that Apache Kafka wrote, so that their contents survive only in
+  // snapshots.
   'metadata.log.max.record.bytes.between.snapshots=2000',
   'metadata.max.retention.bytes=1',
   'internal.metadata.log.segment.bytes=4000',
@@ -76,9 +77,9 @@ const overrides: readonly string[] = [
 ]
 
 /**
- * Runs Samsa on an Apache Kafka data directory: writes to it, restarts, and finally ends as `last` specifies. In
- * between, all of Apache Kafka's metadata log segments are deleted after a snapshot, and `__consumer_offsets` is
- * compacted.
+ * Runs Samsa on an Apache Kafka data directory: writes to it, restarts, and is finally stopped or killed, as `last`
+ * specifies. In between, all of Apache Kafka's metadata log segments are deleted after a snapshot, and
+ * `__consumer_offsets` is compacted.
  */
 export async function runSamsaOn(
   { data, groupIds, tenant: theirs, securityProperties, tools }: Handover,
@@ -182,7 +183,10 @@ async function segmentsOf(data: string, partition: string): Promise<readonly num
   return names.filter((name) => name.endsWith('.log')).map((name) => parseInt(name, 10))
 }
 
-/** Waits until `__consumer_offsets` and the added compacted topic are compacted up to their active segments. */
+/**
+ * Waits until `__consumer_offsets` and the compacted topic created on Samsa are compacted up to their active
+ * segments.
+ */
 async function waitForCompaction(data: string): Promise<void> {
   const partitions = [0, 1, 2, 3].map((index) => `__consumer_offsets-${index}`)
   for (const partition of [...partitions, `${ADDED}-compacted-0`]) {

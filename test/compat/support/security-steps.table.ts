@@ -123,7 +123,7 @@ const tokens: readonly SecurityStep[] = [
   ['kafka-delegation-tokens --describe as alice', 'Total number'],
 ]
 
-/** The steps must run in this order. */
+/** The security tool commands, in the order in which they must run. */
 export const securitySteps: readonly SecurityStep[] = [
   ...credentials,
   ...quotas,

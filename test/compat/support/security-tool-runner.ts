@@ -104,7 +104,7 @@ function comparable(output: string): string {
         (date) => `+${Math.round((Date.parse(date) - Date.now()) / HOUR_MS)}h`,
       )
       .replaceAll(/(?<= are )SCRAM.*/g, (list) => list.split(', ').toSorted().join(', '))
-      // Apache Kafka prints its request object here, with memory addresses.
+      // Apache Kafka's error message includes its request object, with memory addresses.
       .replaceAll(
         /(?<=ClusterAuthorizationException: )Request Request\(.*/g,
         'Cluster authorization failed.',

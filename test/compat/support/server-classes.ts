@@ -7,16 +7,19 @@ import { promisify } from 'node:util'
 
 /** JVM options for the fastest startup. */
 const fastStartOptions: readonly string[] = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1']
-/** Suppresses the JVM's warning about a missing class archive. */
+/** Suppresses the JVM's warning about a missing class data sharing archive. */
 const quietOptions: readonly string[] = ['-Xlog:disable', '-Xlog:all=error:stderr']
 
 /**
  * A JVM class data sharing archive of Apache Kafka's classes, which halves the startup time. The first server that
- * stops gracefully writes it next to the kit's jars, and it is deleted with them.
+ * stops gracefully writes it next to Apache Kafka's jars, and it is deleted with them.
  */
 export class ServerClasses {
   readonly #path: string
-  /** The temporary path to which this server writes the archive. Undefined if an archive already exists. */
+  /**
+   * The temporary path to which this server writes the class data sharing archive. Undefined if an archive already
+   * exists.
+   */
   readonly #pendingPath: string | undefined
 
   private constructor(directory: string) {
@@ -30,25 +33,25 @@ export class ServerClasses {
     return new ServerClasses(stdout.trim())
   }
 
-  /** Whether the server must stop gracefully in order to write the archive. */
+  /** Whether the server must stop gracefully in order to write the class data sharing archive. */
   get isBeingCreated(): boolean {
     return this.#pendingPath !== undefined
   }
 
-  /** JVM options that use the archive if it exists. */
+  /** JVM options that use the class data sharing archive if it exists. */
   get options(): readonly string[] {
     return [...fastStartOptions, ...quietOptions, `-XX:SharedArchiveFile=${this.#path}`]
   }
 
-  /** JVM options for a server, which creates the archive if it does not exist. */
+  /** JVM options for an Apache Kafka server. They create the class data sharing archive if it does not exist. */
   get serverOptions(): readonly string[] {
     if (this.#pendingPath === undefined) return this.options
     return [...fastStartOptions, ...quietOptions, `-XX:ArchiveClassesAtExit=${this.#pendingPath}`]
   }
 
   /**
-   * Call after the server has exited. Keeps the archive only after a graceful stop, because a killed server may
-   * leave a partial one.
+   * Keeps the new class data sharing archive only after a graceful stop, because a killed server may leave a
+   * partial one. Call after the server has exited.
    */
   async keep(hasStoppedGracefully: boolean): Promise<void> {
     if (this.#pendingPath === undefined || !existsSync(this.#pendingPath)) return

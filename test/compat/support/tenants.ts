@@ -21,7 +21,7 @@ export interface Tenant {
   readonly token: ScramLogin
 }
 
-/** The result of producing to both of a tenant's topics, for each login method. */
+/** The outcome of producing to a tenant's allowed topic and its denied topic, for each login method. */
 export type ProduceResults = Readonly<Record<'password' | 'token' | 'wrongPassword', string>>
 
 /** The last version that identifies topics by name. */

@@ -101,7 +101,7 @@ const kafkaPython = defineTestClient(
   ['none', 'gzip'],
 )
 
-/** Filled in by `buildJava`. */
+/** The command-line arguments that run the Java test client. `buildJava` fills them in. */
 const javaArgs: string[] = []
 
 /** Compiles Judge.java. Returns undefined on success, or else the reason it cannot run. */
@@ -128,7 +128,7 @@ const java: TestClient = {
   },
 }
 
-/** A fixed path, so that Go relinks the program only if it is stale. */
+/** The franz-go test client's executable. The path is fixed, so that Go relinks it only if it is stale. */
 const goProgram = fileURLToPath(new URL('../../../node_modules/.cache/go/judge', import.meta.url))
 
 /** Builds the franz-go program. Returns undefined on success, or else the reason it failed. */
@@ -152,7 +152,7 @@ export async function closeTestClients(): Promise<void> {
 }
 
 const kcatMissing = once(() => whyUnavailable('kcat', 'kcat', '-V'))
-/** Filled in by `kcatScramMissing`. */
+/** Extra environment variables for running kcat with SCRAM. `kcatScramMissing` fills them in. */
 const kcatScramEnvironment: Record<string, string> = {}
 
 async function kcatHasScram(): Promise<boolean> {

@@ -26,8 +26,8 @@ export function bootstrapOf({ ports }: ClusterLayout): string {
 }
 
 /**
- * Copies a sample's data directories. The nodes must use the sample's original ports, because its metadata log
- * records them as the voters' endpoints.
+ * Copies the data directories of a sample Apache Kafka cluster. The nodes must use the sample's original ports,
+ * because its metadata log records them as the voters' endpoints.
  */
 export async function copySampleLayout(
   kit: string,
@@ -71,7 +71,7 @@ interface Server {
 
 type Start = (id: number) => Promise<Server>
 
-/** A cluster of three processes. */
+/** A Samsa or Apache Kafka cluster of three node processes. */
 export class ThreeServers {
   readonly #start: Start
   readonly #running: Map<number, Server>

@@ -6,10 +6,10 @@ export const written = {
   topics: ['plain', 'zstd', 'verifiable', 'latency'],
 } as const
 
-/** One row of the table. */
+/** One check with an Apache Kafka tool, shown as a row in the results table. */
 export interface ToolCheck {
   readonly tool: string
-  /** A description of what is checked. */
+  /** What the check verifies, as shown in the results table. */
   readonly checked: string
   /** Returns the result to show in the table. Throws if the check fails. */
   run(): Promise<string>

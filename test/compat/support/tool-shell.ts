@@ -8,7 +8,7 @@ import { javaProgram } from './java-program.ts'
 
 const STEP_MS_MAX = 90_000
 
-/** The values for the `BOOTSTRAP`, `CONTROLLER` and `FOLDER` placeholders in a step. */
+/** The values for the `BOOTSTRAP`, `CONTROLLER` and `FOLDER` placeholders in a tool's arguments. */
 export interface ToolPlaceholders {
   readonly bootstrap: string
   readonly controller: string
@@ -20,7 +20,10 @@ export interface ToolPlaceholders {
  * tool.
  */
 export class ToolShell {
-  /** Closed shells, kept warm for the next test. They exit with this process, when their stdin closes. */
+  /**
+   * Closed shells whose JVMs keep running for reuse by the next test. They exit with this process, when their stdin
+   * closes.
+   */
   static readonly #idle: ToolShell[] = []
   readonly #child: ChildProcessWithoutNullStreams
   /** Main class of each tool. */

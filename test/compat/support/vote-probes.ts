@@ -68,8 +68,8 @@ async function epochOf({ connection }: PlainClient): Promise<number> {
 }
 
 /**
- * Sends competing election requests, in every version, to node `id`, the leader and only voter, and returns its
- * responses. Checks that its epoch is unchanged afterwards.
+ * Sends competing election requests, in every version, to node `id`, the KRaft leader and only voter, and returns
+ * its responses. Checks that its epoch is unchanged afterwards.
  */
 export async function probeElections(client: PlainClient, id: number): Promise<readonly unknown[]> {
   const epoch = await epochOf(client)
@@ -112,7 +112,7 @@ export async function probeElections(client: PlainClient, id: number): Promise<r
     end({ leaderEpoch: epoch, leaderId: NON_VOTER }, { clusterId: OTHER_CLUSTER }),
     end({ leaderEpoch: epoch, leaderId: NON_VOTER, partitionIndex: 1 }),
   )
-  // A pre-vote.
+  // Also send a pre-vote request.
   const last = voteApi.versionMaxStable
   const preVoteRequest = vote({ ...candidacy, lastOffsetEpoch: epoch, preVote: true })
   responses.push(maskLeader(await client.connection.send(voteApi, last, preVoteRequest), id))
@@ -120,7 +120,7 @@ export async function probeElections(client: PlainClient, id: number): Promise<r
   return responses
 }
 
-/** Masks the ID, epoch and address, which differ between two leaders. */
+/** Masks the ID, epoch and address, which differ between two KRaft leaders. */
 function maskLeader(response: unknown, id: number): unknown {
   const text = JSON.stringify(response, (key, value: unknown) => {
     if (key === 'leaderEpoch' || key === 'port' || key === 'host') return 'OWN'

@@ -10,7 +10,10 @@ import { buildRelease } from './earlier-release.ts'
 import { MixedReleases } from './mixed-releases.ts'
 import { upgradeAndGrow, rollingUpgrade } from './scenarios.ts'
 
-/** The first commit whose data directories all later ones can open, and an early commit that supports clusters. */
+/**
+ * The default commits to upgrade from: the first whose data directories all later commits can open, and an early
+ * one that supports multi-node clusters.
+ */
 const REVISIONS = ['f1d8d11f', '3679a6c2']
 
 function print(line: string): void {

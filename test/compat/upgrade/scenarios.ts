@@ -57,7 +57,7 @@ export const upgradeAndGrow: UpgradeScenario = async (nodes, earlier, print) => 
   })
 }
 
-/** Upgrades three nodes of the earlier release one at a time, rolls them back, and upgrades them again. */
+/** Upgrades three nodes from an earlier Samsa release one at a time, rolls them back, and upgrades them again. */
 export const rollingUpgrade: UpgradeScenario = async (nodes, earlier, print) => {
   const voters = nodeIds.map((id) => {
     const { host, port } = nodes.controllerOf(id)

@@ -9,7 +9,7 @@ const [, , brokers = '', action, topic = '', argument = ''] = process.argv
 const kafka = new Kafka({
   brokers: brokers.split(','),
   logLevel: logLevel.NOTHING,
-  // A dead broker remains the leader until its session expires, after 9 s.
+  // Retry for a long time: a dead broker remains the partition leader until its session expires, after 9 s.
   retry: { retries: 60, maxRetryTime: 500 },
 })
 

@@ -6,7 +6,7 @@ import { sendRequest, CLOSED } from '../../support/schema-client.ts'
 import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-messages.ts'
 
 const MIB = 1_048_576
-/** How far each resource may exceed its baseline after the node has handled an input. */
+/** How far the usage of each resource may exceed its baseline after the node has processed a test case. */
 const allowed: ResourceUsage = {
   heapBytes: 8 * MIB,
   residentBytes: 64 * MIB,

@@ -14,7 +14,8 @@ import type { ResourceUsage, LeakKind, MeasuredMessage } from './measured-messag
 
 const HEAP_LEAK_BYTES = 12 * 1024 * 1024
 
-// This pool does not overwrite released buffers: that would make memory resident that the node never touches.
+// Unlike in other tests, the memory pool does not overwrite released buffers, because that would add memory that
+// the node never touches to its resident size.
 const samsa = await startInProcessNode(process.argv.slice(2), createNodeDoors(), createMemoryPool())
 const planted: unknown[] = []
 

@@ -38,7 +38,7 @@ export async function startApiProxy(
     const sent = request(target, { path: call.url, method: call.method, headers, agent })
     sent.on('error', () => response.destroy())
     sent.on('response', (upstreamResponse) => {
-      // The caller was killed in the meantime.
+      // The client that sent this request was killed while it was being forwarded.
       if (response.destroyed) return void upstreamResponse.destroy()
       response.writeHead(upstreamResponse.statusCode!, upstreamResponse.headers).flushHeaders()
       pipeline(upstreamResponse, response, () => {})

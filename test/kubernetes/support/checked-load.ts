@@ -23,7 +23,7 @@ export class CheckedLoad {
   readonly #consumer: Consumer
   readonly #history: Operation[] = []
   readonly #errors: string[] = []
-  /** Values that were sent but not yet read. */
+  /** Record values that the producer has sent and the consumer has not read yet. */
   readonly #unread = new Set<string>()
   readonly #producing: Promise<void>
   readonly #consuming: Promise<void>

@@ -16,26 +16,32 @@ const kit = process.env['SAMSA_KUBE_KIT']
 const runningDirectory = process.env['SAMSA_KUBE_DIR']
 const givenImage = process.env['SAMSA_KUBE_IMAGE']
 
-/** The image for real nodes: SAMSA_KUBE_IMAGE if set, or else one built from the sources. */
+/** The Samsa image for real Kubernetes nodes: SAMSA_KUBE_IMAGE if set, or else one built from the sources. */
 export const image: string = givenImage ?? `samsa:${SAMSA_VERSION}-test`
 
 export interface ClusterNeeds {
-  /** On simulated nodes, pods become ready without running anything. Real nodes need root and a Docker daemon. */
+  /**
+   * The kind of Kubernetes nodes. On simulated nodes, pods become ready without running anything. Real nodes need
+   * root and a Docker daemon.
+   */
   readonly nodes: 'simulated' | 'real'
-  /** The number of nodes. Default: three simulated nodes or one real node. */
+  /** The number of Kubernetes nodes. Default: three simulated nodes or one real node. */
   readonly count?: number
 }
 
-/** The kit's JSON description of a cluster. */
+/** A Kubernetes cluster as the SAMSA_KUBE_KIT script describes it in JSON. */
 interface Report {
   readonly dir: string
   readonly kubeconfig: string
-  /** The real nodes. */
+  /** The real Kubernetes nodes. Empty if the nodes are simulated. */
   readonly nodes: readonly { readonly name: string; readonly ip: string }[]
   readonly with: string
 }
 
-/** Returns why such a cluster cannot be provided on this machine, or undefined if it can. */
+/**
+ * Returns why a Kubernetes cluster with these requirements cannot be provided on this machine, or undefined if it
+ * can.
+ */
 export async function whyNoCluster({ nodes }: ClusterNeeds): Promise<string | undefined> {
   if (kit === undefined) return 'SAMSA_KUBE_KIT is not set'
   if (nodes === 'real' && process.getuid?.() !== 0) return 'real nodes need root'
@@ -52,10 +58,13 @@ async function reportOf(...args: Parameters<typeof kube>): Promise<Report> {
   return JSON.parse(await kube(...args)) as Report
 }
 
-/** A Kubernetes cluster from the kit: a new one or, for real nodes, the one in SAMSA_KUBE_DIR. */
+/**
+ * A Kubernetes cluster run by the SAMSA_KUBE_KIT script: a new one or, for real nodes, the existing one in
+ * SAMSA_KUBE_DIR.
+ */
 export class KubeCluster {
   readonly kubeconfig: string
-  /** The real nodes. */
+  /** The real Kubernetes nodes. Empty if the nodes are simulated. */
   readonly nodes: Report['nodes']
   readonly #directory: string
   readonly #namespaces: string[] = []

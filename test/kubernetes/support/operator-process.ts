@@ -16,9 +16,12 @@ export type CallKind = 'read' | 'write'
 export class OperatorProcess {
   /** API call counts, summed over all restarts. */
   readonly calls: Record<CallKind, number> = { read: 0, write: 0 }
-  /** Time of the last API call, from `performance.now()`. Infinite while the operator is starting. */
+  /**
+   * Time of the operator's last Kubernetes API call, from `performance.now()`. Infinite while the operator is
+   * starting.
+   */
   lastCallMs: number = Infinity
-  /** The calls before which the operator gets SIGKILL, such as `write 17`. */
+  /** The Kubernetes API calls before which the operator gets SIGKILL. For example, `write 17` is its 17th write. */
   readonly fatalCalls: Set<`${CallKind} ${number}`> = new Set()
   /** The method and path of each call at which the operator was killed. */
   readonly deaths: string[] = []

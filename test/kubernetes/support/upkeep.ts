@@ -1,6 +1,6 @@
 /**
- * Maintenance that other clusters do automatically but the kit's clusters do not. Each function returns a function
- * that stops it.
+ * Maintenance that ordinary Kubernetes clusters do automatically but the test clusters do not. Each function
+ * returns a function that stops it.
  */
 import { chmod, watch } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ const RENEW_MS = 15_000
  * ignore `fsGroup`.
  */
 export function openVolumes(parent: string): () => void {
-  // The chmod triggers another event, which must be ignored.
+  // Remember the directories already changed, because the chmod itself triggers another watch event.
   const opened = new Set<string>()
   const watcher = watch(parent, (_, name) => {
     if (name === null || opened.has(name)) return

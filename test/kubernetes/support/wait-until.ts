@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 /** Each poll costs the API server several list requests. */
 const POLL_MS = 300
 const WAIT_MS_MAX = 400_000
-/** Longer than the operator's polling interval. */
+/** How long the operator must make no API calls to count as idle. Longer than its polling interval. */
 const QUIET_MS = 1000
 
 export async function waitUntil(what: string, holds: () => Promise<boolean>): Promise<void> {
@@ -16,8 +16,8 @@ export async function waitUntil(what: string, holds: () => Promise<boolean>): Pr
 }
 
 /**
- * Returns true if `holds` does and the operator has been idle for `QUIET_MS`. `silenceMs` returns the time since
- * its last API call.
+ * Returns true if the condition holds and the operator has made no API call for `QUIET_MS`. `silenceMs` returns the
+ * time since the operator's last API call.
  */
 export async function holdsQuietly(
   holds: () => Promise<boolean>,

@@ -17,7 +17,7 @@ function int32(value: number): Buffer {
   return bytes
 }
 
-/** An input that makes the broker close the connection without a response. */
+/** A test case that makes the broker close the connection without a response. */
 const closes = (name: string, sent: string, bytes: Uint8Array): Input => ({
   name,
   sent,
@@ -169,7 +169,7 @@ const aMillionTopics: Input = {
   name: 'a request with a million topics is rejected, even in a version without tagged fields',
   sent: 'ListOffsets v1, 1,000,001 topics',
   expected: 'INVALID_REQUEST',
-  // Apache Kafka reads all entries and responds for a single topic, since they have the same name.
+  // Apache Kafka reads all the topic entries and responds for a single topic, since they all have the same name.
   apache: '',
   send: async (to) => {
     const count = 1_000_001

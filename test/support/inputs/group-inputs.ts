@@ -80,7 +80,7 @@ interface Member {
   readonly generationId: number
 }
 
-/** An input that joins a new group, sends a request as its member, and leaves the group. */
+/** A test case that joins a new group, sends a request as its member, and leaves the group. */
 function asMember(
   name: string,
   sent: string,
@@ -210,7 +210,7 @@ const members: readonly Input[] = [
   },
 ]
 
-/** Commits offset 1 for partition 0 of the default target topic. */
+/** Commits offset 1 for partition 0 of the default test topic. */
 async function commit(
   to: TargetBroker,
   request: JsonObject,

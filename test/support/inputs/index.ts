@@ -11,13 +11,13 @@ import { voterInputs } from './voter-inputs.ts'
 export type { Input } from './input.ts'
 export { TargetBroker } from './target-broker.ts'
 
-/** Broker configs that the inputs require. */
+/** Broker configs that the invalid-request test cases require. */
 export const inputConfigs: readonly string[] = [
   'group.initial.rebalance.delay.ms=0',
   'group.max.size=2',
 ]
 
-/** All inputs, grouped by subject. */
+/** All test cases with invalid or unusual requests, grouped by subject. */
 export const inputs: Readonly<Record<string, readonly Input[]>> = {
   'invalid frames': frameInputs,
   'invalid request headers': headerInputs,

@@ -2,7 +2,7 @@ import type { TargetBroker } from './target-broker.ts'
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** The input with its expected and actual outcome, for the table printed at the end of a run. */
+    /** A test case with its expected and actual outcome, for the table printed at the end of a run. */
     input?: { readonly sent: string; readonly expected: string; readonly got: string }
   }
 }
@@ -17,6 +17,6 @@ export interface Input {
   readonly expected: string
   /** Apache Kafka's outcome, if Samsa differs on purpose. docs/differences.md gives the reasons. */
   readonly apache?: string
-  /** Sends the input and returns the outcome. */
+  /** Sends the test case's request and returns the outcome. */
   readonly send: (to: TargetBroker) => Promise<string>
 }

@@ -23,7 +23,7 @@ function partitionOf(response: JsonObject | typeof CLOSED): JsonObject {
   return topics[0]?.partitionResponses[0] ?? {}
 }
 
-/** An input that produces a batch to a topic with the default configs. */
+/** Builds a test case that produces a batch to a topic with the default configs. */
 function produceInput(
   name: string,
   sent: string,
@@ -39,7 +39,7 @@ function produceInput(
   }
 }
 
-/** An input that produces a batch to a topic with the given configs. */
+/** Builds a test case that produces a batch to a topic with the given configs. */
 function produceInputWithConfigs(
   configs: Readonly<Record<string, string>>,
   name: string,
@@ -234,8 +234,8 @@ const batches: readonly Input[] = [
       () => {
         const bytes = batch()
         bytes.writeInt32BE(length, BATCH_LENGTH_OFFSET)
-        // The broker reads the remaining bytes as the next batch. Zero them so that its length does not depend on
-        // the timestamp.
+        // The broker reads the remaining bytes as a second batch. Zero them, so that the length it reads for that
+        // batch does not depend on the timestamp.
         return length < 0 ? bytes : bytes.fill(0, LOG_OVERHEAD + length)
       },
       'CORRUPT_MESSAGE',
@@ -341,8 +341,8 @@ const limits: readonly Input[] = [
 ]
 
 /**
- * An input that sends several batches from one producer to one partition, in order. Its outcome is that of the last
- * batch.
+ * A test case that sends several batches from one producer to one partition, in order. Its outcome is that of the
+ * last batch.
  */
 function sequence(
   name: string,

@@ -16,7 +16,7 @@ interface RequestOverrides {
   readonly partition?: JsonObject
 }
 
-/** An input that fetches from a topic containing one record. */
+/** Builds a test case that fetches from a topic containing one record. */
 function fetching(
   name: string,
   sent: string,
@@ -177,7 +177,7 @@ const fetches: readonly Input[] = [
   ),
 ]
 
-/** An input that sends ListOffsets for a topic containing one record. */
+/** Builds a test case that sends ListOffsets for a topic containing one record. */
 function listing(name: string, sent: string, overrides: RequestOverrides, expected: string): Input {
   return {
     name,
@@ -243,7 +243,7 @@ const lists: readonly Input[] = [
   ),
 ]
 
-/** An input that sends OffsetForLeaderEpoch for a topic containing one record. */
+/** Builds a test case that sends OffsetForLeaderEpoch for a topic containing one record. */
 function epochEnd(
   name: string,
   sent: string,

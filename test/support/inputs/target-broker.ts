@@ -5,7 +5,7 @@ import { RawConnection } from '../raw-connection.ts'
 import { apiOf, sendRequest, CLOSED, type ResponseOrClosed } from '../schema-client.ts'
 import { outcomeOf } from './outcome.ts'
 
-/** A single-partition topic that inputs are sent to. */
+/** A single-partition topic that the test requests are sent to. */
 export interface Target {
   readonly name: string
   readonly topicId: string
@@ -25,12 +25,15 @@ const TOPIC_ID_VERSION = 13
 /** Enough groups to cover all 50 partitions of `__consumer_offsets`. */
 const GROUPS_OF_ALL_PARTITIONS = 500
 
-/** The broker that receives the inputs: Samsa or Apache Kafka. Each request uses a new connection. */
+/**
+ * The broker that the invalid or unusual requests are sent to: Samsa or Apache Kafka. Each request uses a new
+ * connection.
+ */
 export class TargetBroker {
   readonly address: Address
   readonly #controllerAddress: Address
   readonly #targets: Map<string, Promise<Target>>
-  /** The most recent incarnation of each topic created by `topic`, by name. */
+  /** Maps each name to the topic that `topic()` most recently created with that name. */
   readonly #topics: Map<string, Target>
 
   constructor(address: Address, controllerAddress: Address = address) {

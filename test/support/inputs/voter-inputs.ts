@@ -4,8 +4,8 @@ import type { Input } from './input.ts'
 const voter = { clusterId: null, voterId: 70, voterDirectoryId: 'LXhJPt2FVoAU9poXTy9PZw' }
 
 /**
- * Builds one input per version of AddRaftVoter and RemoveRaftVoter. No input lists an endpoint, so the node opens
- * no connections.
+ * Builds one test case per version of AddRaftVoter and RemoveRaftVoter. No request lists an endpoint, so the node
+ * opens no connections.
  */
 function changes(name: string, sent: string, expected: string, fields: JsonObject): Input[] {
   const added = { timeoutMs: 1000, listeners: [] }

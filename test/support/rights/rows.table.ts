@@ -9,7 +9,10 @@ export const KNOWN = 'known'
 /** A name and a topic ID that do not exist. */
 export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw' }
 
-/** A request that every user sends. It must not change state that other cells of the matrix depend on. */
+/**
+ * A row of the authorization matrix: a request that every user sends. It must not change state that other cells of
+ * the matrix depend on.
+ */
 export interface Row {
   readonly api: string
   readonly label?: string
@@ -17,7 +20,7 @@ export interface Row {
   readonly targets?: readonly ('known' | 'absent' | 'fresh')[]
   /** Overrides for the fields of `filledRequest`. Fields that a version lacks are dropped. */
   readonly fields?: (names: Names) => JsonObject
-  /** Restricts the row to one listener type, for APIs that both brokers and controllers serve. */
+  /** Sends the request to only this listener type. For APIs that both brokers and controllers serve. */
   readonly only?: 'broker' | 'controller'
   readonly versionMin?: number
   /** Users to skip: their ACLs allow transactions, but Samsa rejects transactions for all users. */
@@ -283,7 +286,7 @@ export const rows: readonly Row[] = [
   { api: 'AddRaftVoter', fields: otherCluster },
   { api: 'RemoveRaftVoter', fields: otherCluster },
   { api: 'UpdateRaftVoter', fields: otherCluster },
-  // This row comes last because the controller registration is permanent.
+  // This request comes last, because a controller registration cannot be undone.
   {
     api: 'ControllerRegistration',
     fields: () => ({ controllerId: 99, listeners: [], features: [] }),

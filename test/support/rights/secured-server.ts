@@ -31,7 +31,7 @@ export class SecuredServer implements Disposable {
     this.#portOf = portOf
   }
 
-  /** Creates the ACLs of all users, and the topic, group and token named `KNOWN`. */
+  /** Creates the ACLs of all users, and the topic, group and delegation token that the test requests refer to. */
   async prepare(): Promise<Names> {
     await this.asSuperUser('CreateAcls', 3, { creations: users.flatMap(aclsOf) })
     await this.as(TOKEN_OWNER, 'broker', 'CreateDelegationToken', 2, {})

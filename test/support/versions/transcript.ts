@@ -89,7 +89,10 @@ const isSet = (value: Json): boolean => value !== null && value !== '' && value 
 const isKnownId = (value: Json): boolean => value === NO_TOPIC || value === ZERO_UUID
 const idOf = (value: Json): Json => (isKnownId(value) ? value : '…')
 
-/** Whether a list item is an internal topic, or a topic or group created for another API. */
+/**
+ * Whether an item in a response array is an internal topic, or a topic or group that was created to test another
+ * API.
+ */
 function isOthers(item: Json, own: string): boolean {
   if (item === null || typeof item !== 'object' || Array.isArray(item)) return false
   const name = item['name'] ?? item['groupId'] ?? item['topicName'] ?? item['resourceName'] ?? ''

@@ -30,7 +30,10 @@ const PAUSE_MS_MAX = 2000
 const SHOWN_MAX = 5
 const LIMITS = { connectMsMax: 2000, requestMsMax: 5000, operationMsMax: 5000 } as const
 
-/** An operator that is killed at seeded API calls, an in-memory API server, and real Samsa nodes in a simulation. */
+/**
+ * A simulated test environment: an in-memory Kubernetes API server, real Samsa nodes, and an operator that is
+ * killed at API calls chosen by the seed.
+ */
 export class OperatorWorld {
   readonly stage: Stage
   readonly nodes: PodNodes

@@ -49,7 +49,7 @@ export class PodNodes {
   readonly #kubelet: SimulatedKubelet
   /** The running node instances, by pod name. */
   readonly #instances = new Map<string, NodeInstance>()
-  /** The UID of the PVC or pod that owns the data, by host and log directory. */
+  /** For each host and log directory, the UID of the PVC or pod that owns the data in it. */
   readonly #owners = new Map<string, string | undefined>()
 
   constructor(simulation: Simulation, bridge: SimulationBridge, api: MemoryApi) {

@@ -3,8 +3,9 @@ import type { Simulation } from '@samsa/testkit'
 import { turn } from '@samsa/testkit/by-hand'
 
 /**
- * Runs code outside a simulation, between its events and on its clock. The operator needs this because it generates
- * keys, which is forbidden inside a simulation. No decision depends on the keys' bytes.
+ * Runs the operator outside the deterministic simulation, between simulated events and on the simulated clock. The
+ * operator generates cryptographic keys, which is forbidden inside a simulation. None of its decisions depend on
+ * the keys' bytes.
  */
 export class SimulationBridge {
   readonly clock: Clock
@@ -33,7 +34,7 @@ export class SimulationBridge {
     })
   }
 
-  /** Wraps `client` so that every promise it returns passes through `out`. */
+  /** Wraps a client that runs inside the simulation so that the promises it returns settle outside the simulation. */
   client<Client extends object>(client: Client): Client {
     return new Proxy(client, {
       get:
