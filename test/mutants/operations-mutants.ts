@@ -74,7 +74,7 @@ export const operationsMutants: readonly Mutant[] = [
   {
     name: 'copy-outlives-its-partition',
     file: `${log}/manager/log-manager.ts`,
-    find: 'this.#moves.cancel(name).then(',
+    find: 'this.#moves\n      .cancel(name)\n      .then(',
     replace: 'Promise.resolve().then(',
   },
   {

@@ -172,7 +172,7 @@ test(
         [0, 0, 0, 0],
       ],
     )
-    // The response does not wait for a topic that the controller rejects.
+    // The Metadata response is not delayed if the controller refuses to auto-create the topic.
     const rejected = requestMetadata('b5', 'too-many-replicas')
     expect(await cluster.timeOf(rejected)).toBeLessThan(1000)
     expect(await rejected).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION])
@@ -209,6 +209,6 @@ test('an unsupported CreateTopics version is logged once a minute with version, 
   })
   expect(lines).toHaveLength(2)
   expect(lines[0]).toMatch(
-    / WARN .+ only 2-7" api=CreateTopics version=1 clientId=\w+ client=\S+:\d+/,
+    / WARN .+ \(supported: 2-7\)" api=CreateTopics version=1 clientId=\w+ client=\S+:\d+/,
   )
 })

@@ -35,7 +35,7 @@ test(
     await cluster.create('b4', 'shared', 2)
     const logged = await startWiped()
     expect(logged).not.toContain('samsa.lost.log.dirs')
-    expect(logged).toContain('copied from the leader')
+    expect(logged).toContain('copied from their leader')
     await other!.stop()
     await cluster.create('b4', 'own')
     expect(await startWiped()).toContain('discard their records by setting samsa.lost.log.dirs=')
