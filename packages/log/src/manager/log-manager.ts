@@ -22,7 +22,6 @@ import {
   type PartitionDirectorySuffix,
   STRAY_DIRECTORY_SUFFIX,
 } from '../files/names.ts'
-import { writeCleanShutdown } from '../meta/clean-shutdown.ts'
 import {
   defaultLiveLogLimits,
   defaultLogIntervals,
@@ -40,6 +39,7 @@ import type {
   PartitionAssignments,
   WithheldReplica,
 } from '../types.ts'
+import { closeDirectory } from './close-directory.ts'
 import { FutureLogs } from './future-logs.ts'
 import { DirectoryFiles } from './directory-files.ts'
 import { runOrFailDirectory, logDirectoryFailure } from './fail-directory.ts'
@@ -508,7 +508,7 @@ export class LocalLogManager implements LogManager, LogOwner {
     const logs = [...this.#all()]
     if (this.#metadataLog !== undefined) logs.push(this.#metadataLog)
     await forEachConcurrently(logs, limits.loadConcurrencyMax, (log) => this.#closeLog(log))
-    for (const files of this.#files) await this.#closeDirectory(files)
+    for (const files of this.#files) await closeDirectory(this.#environment, files, this.#sources)
     if (!this.#open.includes(this.#metadata)) await this.#metadata.unlock()
     this.#isClosed = true
     this.#closeWheel()
@@ -525,23 +525,6 @@ export class LocalLogManager implements LogManager, LogOwner {
       const directory = this.#open.find(({ state }) => state === log.core.identity.directory)
       if (directory !== undefined) directory.isFullyLoaded = false
       await log.abandon()
-    }
-  }
-
-  async #closeDirectory(files: DirectoryFiles): Promise<void> {
-    const { directory } = files
-    try {
-      if (!directory.isFullyLoaded || directory.isOffline) return
-      await files.write('recoveryPoints')
-      await files.write('logStartOffsets')
-      if (this.#sources !== undefined) await files.write('highWatermarks')
-      const brokerEpoch = this.#sources?.brokerEpoch() ?? -1
-      await writeCleanShutdown(this.#environment.disk, directory.path, { brokerEpoch })
-    } catch (error) {
-      const { path } = directory
-      this.#environment.logger.log('error', 'failed to record a clean shutdown', { path, error })
-    } finally {
-      await directory.unlock()
     }
   }
 
