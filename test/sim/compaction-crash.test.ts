@@ -1,6 +1,8 @@
-import { crashModes } from '@samsa/testkit'
-import { expect, test } from 'vitest'
+import { crashModes, keepGuardsInstalled } from '@samsa/testkit'
+import { beforeAll, expect, test } from 'vitest'
 import { CompactionWorld } from './support/compaction-world.ts'
+
+beforeAll(keepGuardsInstalled)
 
 const STEPS = 16
 /**

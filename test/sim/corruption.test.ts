@@ -1,7 +1,10 @@
-import { expect, test } from 'vitest'
+import { keepGuardsInstalled } from '@samsa/testkit'
+import { beforeAll, expect, test } from 'vitest'
 import { kitSamples, ownSample } from './storage/samples.ts'
 import { Sweep } from './storage/sweep.ts'
 import { runSweep, describeFinding } from './storage/sweep-report.ts'
+
+beforeAll(keepGuardsInstalled)
 
 /** Number of corruption cases in this test. `pnpm sweep:corruption` runs thousands. */
 const CASES = 1000

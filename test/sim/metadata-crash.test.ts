@@ -1,6 +1,8 @@
-import { crashModes, type KillMode } from '@samsa/testkit'
-import { expect, test } from 'vitest'
+import { crashModes, type KillMode, keepGuardsInstalled } from '@samsa/testkit'
+import { beforeAll, expect, test } from 'vitest'
 import { MetadataWorld, type MetadataWorldOptions } from './support/metadata-world.ts'
+
+beforeAll(keepGuardsInstalled)
 
 /** Number of random operation sequences to crash-test. A one-off run with 1,500 passed. */
 const SEEDS = 40

@@ -1,6 +1,8 @@
-import { crashModes } from '@samsa/testkit'
-import { expect, test } from 'vitest'
+import { crashModes, keepGuardsInstalled } from '@samsa/testkit'
+import { beforeAll, expect, test } from 'vitest'
 import { crashAt, eventsOf } from './support/log-crash.ts'
+
+beforeAll(keepGuardsInstalled)
 
 /** Number of random operation sequences to crash-test. A one-off run with 4,000 passed. */
 const SEEDS = 40

@@ -11,7 +11,7 @@ export type { SimCuts } from './doors/sim-cuts.ts'
 export type { SimNetwork } from './doors/sim-network.ts'
 export type { HostState } from './doors/sim-process.ts'
 export type { SimVolume, VolumeImage } from './doors/sim-volume.ts'
-export { withPoisonedGlobals } from './doors/node-globals.ts'
+export { keepGuardsInstalled, withPoisonedGlobals } from './doors/node-globals.ts'
 export { Prng } from './doors/prng.ts'
 export {
   type RunEnd,

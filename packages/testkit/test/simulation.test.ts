@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 
-import { Simulation, withPoisonedGlobals } from '../src/index.ts'
+import { keepGuardsInstalled, Simulation, withPoisonedGlobals } from '../src/index.ts'
 import { chatter } from './support/chatter.ts'
 
 /** Calls `Math.random` indirectly, because the linter bans direct calls. */
@@ -204,6 +204,22 @@ test('globals are untouched before, between and after runs', async () => {
   await expect(simulation.run()).rejects.toThrow('broken')
   expect(globals()).toEqual(before)
   expect(Date.now()).toBeGreaterThan(0)
+})
+
+test('guards that are kept installed forbid calls only during a run, and are removed afterwards', async () => {
+  const { random } = Math
+  const release = keepGuardsInstalled()
+  try {
+    for (const seed of [1, 2]) {
+      const run = new Simulation({ seed }).complete(() => Promise.resolve(Math.random()))
+      await expect(run).rejects.toThrow('Math.random was called')
+      expect(Math.random).not.toBe(random)
+      expect(Math.random()).toBeLessThan(1)
+    }
+  } finally {
+    release()
+  }
+  expect(Math.random).toBe(random)
 })
 
 test('withPoisonedGlobals detects door bypasses without a simulation', () => {

@@ -25,6 +25,8 @@ export interface ScriptReport {
   /** Number of possible crashes, excluding those that leave the same state as a crash one disk operation earlier. */
   readonly distinct: number
   readonly tried: number
+  /** The `Disk` methods that the script called. */
+  readonly calls: ReadonlySet<string>
   readonly failures: readonly CrashFailure[]
 }
 
@@ -43,7 +45,7 @@ export async function crashEverywhere(
     failures.push({ what: `without a crash: ${error.message}`, command })
     return { points: [], calls: new Set<string>() }
   })
-  const { points } = recording
+  const { calls, points } = recording
   let tried = 0
   for (const [operation, point] of points.entries()) {
     if (point.isSame && options.operation === undefined) continue
@@ -69,6 +71,7 @@ export async function crashEverywhere(
     crashes: points.length * crashKinds.length,
     distinct,
     tried,
+    calls,
     failures,
   }
 }

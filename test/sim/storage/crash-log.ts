@@ -5,9 +5,12 @@
  * failure. Exits with 1 if anything failed.
  */
 import { parseArgs } from 'node:util'
+import { keepGuardsInstalled } from '@samsa/testkit'
 import { crashEverywhere } from './crash-campaign.ts'
 import { crashKinds } from './crash-points.ts'
 import { crashScripts } from './scripts.ts'
+
+keepGuardsInstalled()
 
 const { values } = parseArgs({
   args: process.argv.slice(2).filter((word) => word !== '--'),

@@ -51,7 +51,7 @@ export class ByteStore {
 
   #grow(sizeBytes: number): void {
     if (sizeBytes <= this.#bytes.length) return
-    const grown = new Uint8Array(Math.max(sizeBytes, this.#bytes.length * 2, 4096))
+    const grown = new Uint8Array(Math.max(sizeBytes, this.#bytes.length * 2, 64))
     grown.set(this.#bytes.subarray(0, this.#sizeBytes))
     this.#bytes = grown
   }

@@ -52,28 +52,73 @@ interface GuardedFunction {
   readonly name: string
 }
 
+interface Watcher {
+  readonly isForbidden: () => boolean
+  readonly onViolation: (error: Error) => void
+}
+
+/** The guards replace globals, so their state belongs to the process and is kept on the global object. */
+interface InstalledGuards {
+  readonly watchers: Set<Watcher>
+  readonly uninstall: () => void
+}
+
+const INSTALLED_GUARDS = Symbol.for('samsa.guards')
+
 /**
  * Intercepts every global and module function that gives access to real time, randomness or I/O. While
  * `isForbidden` is true, calling one throws, and also calls `onViolation` in case the caller swallows the error.
- * Returns a function that restores the originals.
+ * Returns a function that ends the interception. The originals are restored once no caller needs the guards.
  */
 export function guardGlobals(
   isForbidden: () => boolean,
   onViolation: (error: Error) => void,
 ): () => void {
+  const root = globalThis as { [INSTALLED_GUARDS]?: InstalledGuards }
+  const { watchers, uninstall } = (root[INSTALLED_GUARDS] ??= installGuards())
+  const watcher = { isForbidden, onViolation }
+  watchers.add(watcher)
+  return () => {
+    if (!watchers.delete(watcher) || watchers.size > 0) return
+    delete root[INSTALLED_GUARDS]
+    uninstall()
+  }
+}
+
+/**
+ * Keeps the guards against real time, randomness and I/O installed between simulation runs, until the returned
+ * function is called. Installing them for each run costs a fifth of the CPU time of a test with thousands of short runs.
+ */
+export function keepGuardsInstalled(): () => void {
+  return guardGlobals(
+    () => false,
+    () => {},
+  )
+}
+
+function installGuards(): InstalledGuards {
+  const watchers = new Set<Watcher>()
+  const throwIfForbidden = (name: string): void => {
+    for (const { isForbidden, onViolation } of watchers) {
+      if (!isForbidden()) continue
+      const error = violation(name)
+      onViolation(error)
+      throw error
+    }
+  }
   const undo: (() => void)[] = []
   for (const { holder, key, name } of guardedFunctions()) {
     const original = holder[key]
     if (typeof original !== 'function') continue
-    const guarded = guardOf(original as AnyFunction, name, isForbidden, onViolation)
-    undo.push(replace(holder, key, guarded))
+    undo.push(replace(holder, key, guardOf(original as AnyFunction, name, throwIfForbidden)))
   }
-  undo.push(replace(globalThis as unknown as Holder, 'Date', guardedDate(isForbidden, onViolation)))
+  undo.push(replace(globalThis as unknown as Holder, 'Date', guardedDate(throwIfForbidden)))
   module.syncBuiltinESMExports()
-  return () => {
+  const uninstall = (): void => {
     for (const restore of undo.reverse()) restore()
     module.syncBuiltinESMExports()
   }
+  return { watchers, uninstall }
 }
 
 /**
@@ -189,35 +234,22 @@ function violation(name: string): Error {
 function guardOf(
   original: AnyFunction,
   name: string,
-  isForbidden: () => boolean,
-  onViolation: (error: Error) => void,
+  throwIfForbidden: (name: string) => void,
 ): AnyFunction {
-  const throwIfForbidden = (): void => {
-    if (!isForbidden()) return
-    const error = violation(name)
-    onViolation(error)
-    throw error
-  }
   return new Proxy(original, {
     apply(target, self, parameters) {
-      throwIfForbidden()
+      throwIfForbidden(name)
       return Reflect.apply(target, self, parameters) as unknown
     },
     construct(target, parameters, newTarget) {
-      throwIfForbidden()
+      throwIfForbidden(name)
       return Reflect.construct(target, parameters, newTarget) as object
     },
   })
 }
 
 /** `new Date(5)` is allowed; `new Date()`, `Date()` and `Date.now()` read the real clock. */
-function guardedDate(isForbidden: () => boolean, onViolation: (error: Error) => void): unknown {
-  const throwIfForbidden = (name: string): void => {
-    if (!isForbidden()) return
-    const error = violation(name)
-    onViolation(error)
-    throw error
-  }
+function guardedDate(throwIfForbidden: (name: string) => void): unknown {
   return new Proxy(Date, {
     apply(target, self, parameters) {
       throwIfForbidden('Date()')
