@@ -20,7 +20,7 @@ export class BrokerValues {
     return this.#layers
   }
 
-  /** Switches to `layers`. `changed` must include every key whose value differs. */
+  /** Switches to new static and dynamic config values. `changed` must include every key whose value differs. */
   replace(layers: ConfigLayers, changed: ReadonlySet<string>): void {
     this.#layers = layers
     for (const name of this.#read.keys()) {

@@ -4,7 +4,7 @@ import { propertyText } from '@samsa/base'
 export interface ClusterNode {
   readonly id: number
   readonly logDir: string
-  /** Address for clients and other brokers. */
+  /** The address at which clients and other brokers reach this node. */
   readonly host: string
   readonly port: number
   /** Port of the controller listener. It must be known before any node starts. */
@@ -18,7 +18,7 @@ const REPLICATION_FACTOR = 3
 export function clusterNodeProperties(node: ClusterNode, nodes: readonly ClusterNode[]): string {
   const { controllerPort, host, id, logDir, port } = node
   const replicas = Math.min(REPLICATION_FACTOR, nodes.length)
-  // Allow writes while one node is offline.
+  // Set `min.insync.replicas` so that writes still succeed while one node is offline.
   const inSyncMin = Math.max(1, replicas - 1)
   const voters = nodes.map((it) => `${it.id}@${it.host}:${it.controllerPort}`)
   return [

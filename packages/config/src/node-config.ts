@@ -14,11 +14,11 @@ export interface NodeConfig {
    * other units are converted: `log.retention.ms` is 604,800,000 if only `log.retention.hours=168` is set.
    */
   number(key: string): number
-  /** The value as text; '' if there is none. */
+  /** Returns a broker config's value as text; '' if it has no value. */
   text(key: string): string
   flag(key: string): boolean
   list(key: string): readonly string[]
-  /** The value as text; null if there is none. */
+  /** Returns a broker config's value as text; null if it has no value. */
   optionalText(key: string): string | null
 
   /**

@@ -96,7 +96,10 @@ test.each(kinds)('%s keys accept and reject the same values as Apache Kafka', (k
   }
 })
 
-/** Optional reference data: all Kafka keys with their broker fallbacks. */
+/**
+ * Directory with optional reference data for this test: all Kafka configs, each with the broker configs that
+ * provide its default.
+ */
 const reference = process.env['SAMSA_REFERENCE']
 const file = reference === undefined ? '' : join(reference, 'protocol/config-keys.json')
 

@@ -61,7 +61,7 @@ test('broker defaults of unused topic configs count as unused', () => {
 })
 
 const packages: string = fileURLToPath(new URL('../../', import.meta.url))
-/** The packages that may read configs. */
+/** The Samsa packages whose source code may read configs. */
 const readers: readonly string[] = [
   'security',
   'config',

@@ -13,7 +13,7 @@ export interface SaslClient {
 export interface SaslLogin {
   /** The mechanism name used in SaslHandshake. */
   readonly mechanism: string
-  /** The user name; absent if the server takes it from a token. */
+  /** The SASL user name; absent if the server takes it from an OAuth token. */
   readonly username?: string
   begin(): SaslClient
 }

@@ -32,7 +32,7 @@ const names = (...each: Buffer[]): Buffer =>
 
 interface Options {
   readonly by?: TlsIdentity
-  /** Without extensions, the certificate has version 1. */
+  /** The certificate's extensions. Without them, it is an X.509 version 1 certificate. */
   readonly extensions?: readonly Buffer[]
   readonly key?: string
   readonly isExpired?: boolean
@@ -111,8 +111,8 @@ describe.for(['client', 'server'] as const)("a %s's certificate", (role) => {
   const permitted = sequence(der(tags.explicit, sequence(dnsName('example.com'))))
   const expiredTwin = ca('root', { isExpired: true })
 
-  // OpenSSL rejects all of these certificates because two CAs share a name, so Samsa's own certification path
-  // search decides.
+  // In these test cases, two CAs share a name. OpenSSL therefore rejects every certificate, and the result depends
+  // on Samsa's own search for a certification path.
   test.for([
     ['of a third CA with that name', leaf(ca('root'))],
     ['that has expired', certificate('peer', { by: twin, isExpired: true })],
@@ -142,7 +142,7 @@ describe.for(['client', 'server'] as const)("a %s's certificate", (role) => {
   })
 })
 
-/** Forwards the bytes in small chunks, one per event loop turn. */
+/** Relays bytes from one socket to another in small chunks, one chunk per event loop turn. */
 async function trickle(from: Socket, to: Socket): Promise<void> {
   for await (const bytes of from as AsyncIterable<Buffer>) {
     for (let at = 0; at < bytes.length; at += 32) {

@@ -18,8 +18,9 @@ import { sendForClient } from '../quorum/forward-request.ts'
 import { InnerConnection } from '../quorum/inner-connection.ts'
 
 /**
- * Only a broker knows its own loggers, keystores and static configuration. It therefore handles logger changes and
- * rejects invalid values for itself; the active controller handles the remaining resources.
+ * Splits a request to alter configs between this broker and the active controller. Only the broker knows its own
+ * loggers, keystores and static configuration, so it changes its loggers and validates its own new configs. The
+ * controller gets the remaining resources.
  */
 
 /** Whether a request can be forwarded to the active controller unchanged. */
@@ -84,8 +85,8 @@ function decide<
 }
 
 /**
- * Restricts changes sent directly to a controller listener, not in an Envelope, because no broker has validated
- * them.
+ * Restricts broker config changes that a client sends directly to a controller listener. Unlike forwarded changes,
+ * they have not been validated by a broker.
  */
 function restricted(
   { connection, services }: SharedContext,
@@ -101,7 +102,7 @@ function restricted(
 
 const keyOf = (outcome: AlterOutcome): string => `${outcome.resourceType} ${outcome.resourceName}`
 
-/** Sets an error on the resource if it is this broker and the new values are invalid for it. */
+/** If the config resource is this broker and its new configs are invalid, returns the resource with an error set. */
 function validated({ services }: SharedContext, resource: AlteredResource): AlteredResource {
   const isOwn =
     resource.resourceType === resourceType.broker &&

@@ -91,7 +91,7 @@ interface Deletion {
   readonly timeoutMs: number
 }
 
-/** Starts deleting one partition's records. Returns undefined if the result is already known. */
+/** Starts deleting one partition's records. Returns undefined if there is nothing to wait for. */
 function startDeletion(
   context: NodeContext,
   requested: Deletion,

@@ -17,7 +17,7 @@ import { topicResource } from '../security/authorizer.ts'
 /** Limit on producers per response. A request could otherwise repeat a partition to get a huge response. */
 const PRODUCERS_MAX = 1_000_000
 
-/** How many more producers fit in the response; negative once a partition has exceeded the limit. */
+/** How many more producers fit in the DescribeProducers response; negative once the limit has been exceeded. */
 interface Budget {
   producers: number
 }

@@ -169,7 +169,7 @@ export class HttpConnection {
       return this.#write(isHttp11 ? [LAST_CHUNK] : [], () => this.#onResponseSent(options))
     }
     const goOn = (): void => this.#host.clock.afterIo(() => this.#sendPieces(pieces, options))
-    // An empty chunk would terminate the response.
+    // Skip an empty chunk, because in HTTP's chunked encoding it would end the response.
     if (next.value === '') return goOn()
     const bytes = Buffer.from(next.value)
     const size = Buffer.from(`${bytes.length.toString(16)}\r\n`)

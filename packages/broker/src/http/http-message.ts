@@ -8,7 +8,7 @@ export interface HttpRequest {
 export interface HttpResponse {
   readonly status: HttpStatus
   readonly contentType: string
-  /** The whole body, or chunks that are rendered as the peer reads them. */
+  /** The HTTP response body: one string, or chunks that are rendered as the client reads them. */
   readonly body: string | Iterator<string>
 }
 

@@ -8,7 +8,10 @@ export interface HeapSpace {
 
 /** Garbage collections of one kind since the first scrape. */
 export interface Collections {
-  /** The kind of garbage collection, named as in Node's own metrics: `major`, `minor`, `incremental` or `weakcb`. */
+  /**
+   * The kind of garbage collection, named as in the usual Node.js metrics: `major`, `minor`, `incremental` or
+   * `weakcb`.
+   */
   readonly kind: string
   readonly count: number
   readonly seconds: number

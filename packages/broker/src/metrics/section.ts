@@ -19,12 +19,18 @@ export interface SectionOptions<Row> {
    * does not run this component.
    */
   rows(scrape: Scrape): Iterable<Row>
-  /** A row's label values. Empty values are omitted, since Prometheus treats them as absent. */
+  /**
+   * Returns the label values of one metric sample. Empty values are omitted, since Prometheus treats them as
+   * absent.
+   */
   labelsOf?(row: Row): readonly string[]
   readonly families: readonly MetricFamily<Row>[]
 }
 
-/** Metric families that are sampled over the same rows, with the row type erased. */
+/**
+ * A section of `/metrics`: metric families that are reported for the same objects, such as partitions. This
+ * interface hides the objects' type.
+ */
 export interface MetricsSection {
   readonly labels: readonly string[]
   readonly families: readonly Pick<MetricFamily<never>, 'help' | 'name' | 'type'>[]
@@ -34,7 +40,7 @@ export interface MetricsSection {
 
 /** A chunk of this size takes about 0.1 ms to render. The event loop runs other work between chunks. */
 const CHUNK_CHARACTERS = 32_768
-/** While rows are collected, before any text is rendered, yield to the event loop after this many rows. */
+/** While collecting the objects to report metrics for, such as partitions, yield to the event loop after this many. */
 const CHUNK_ROWS = 500
 
 export function section<Row>(options: SectionOptions<Row>): MetricsSection {

@@ -16,8 +16,8 @@ export interface NodeAccelerators {
   /** The CRC-32C function from the optional dependency `@node-rs/crc32`. */
   readonly nativeCrc32c: NativeCrc32c | undefined
   /**
-   * The module from the optional dependency `lz4-wasm`. Without it, lz4 frames are written with uncompressed
-   * blocks.
+   * The WebAssembly module from the optional dependency `lz4-wasm`. Without it, lz4 frames are written with
+   * uncompressed blocks.
    */
   readonly lz4WasmBytes: Uint8Array | undefined
   /** Whether native zlib contexts may be reused on this Node.js version (docs/adr/0001-compression.md). */

@@ -131,9 +131,9 @@ export class BrokerPart {
   }
 
   /**
-   * Whether to keep the ports closed until the broker requests unfencing. In a cluster, this sends clients to other
-   * brokers and lets the active controller see that the previous process is dead. It requires advertised addresses
-   * that are known before binding.
+   * Whether the broker keeps its ports closed until it asks to be unfenced. In a cluster, closed ports send clients
+   * to other brokers and show the active controller that the broker's previous process is dead. This works only if
+   * the advertised addresses are known before the ports are bound.
    */
   #bindsLate(): boolean {
     const { metadata, nodeId } = this.#parts

@@ -89,7 +89,7 @@ export class BrokerServing {
     this.#listeners = this.#createListeners()
   }
 
-  /** The components that expose metrics. */
+  /** The node's components that expose metrics. */
   get watched(): ServedParts {
     return {
       followers: this.#followers,

@@ -26,7 +26,7 @@ export function countStoredVoters(nodeDirectory: string): number {
   try {
     return parseStoredVoters(readFileSync(path, 'utf8'), path).length
   } catch {
-    // The node reports unreadable files itself when it starts.
+    // Ignore an unreadable `quorum-state` file here: the node reports it when it starts.
     return 0
   }
 }

@@ -7,7 +7,7 @@ const FILES_SHARE = 0.4
 /** The process's limit on open file descriptors; `Infinity` if the system does not report one. */
 export function descriptorsMax(): number {
   try {
-    // Node raises the soft limit to the hard one when it starts.
+    // Node.js raises the soft limit on open files to the hard limit when it starts.
     const limits = readFileSync('/proc/self/limits', 'utf8')
     return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Infinity)
   } catch {

@@ -39,11 +39,11 @@ export class DirectoryReports {
    * that replicas that have already moved to another directory stay online.
    */
   #lostNow: Uuid[]
-  /** The latest assignment of each partition, kept until the controller acknowledges it. */
+  /** The latest log directory assignment of each partition, kept until the controller acknowledges it. */
   readonly #assignments: Map<string, DirectoryAssignment>
   /** Target directories of the replica moves whose assignment has been requested, by partition. */
   readonly #moves: Map<string, Uuid>
-  /** One request is in flight at a time, so that the controller gets the assignments in order. */
+  /** One AssignReplicasToDirs request is in flight at a time, so that the controller gets the assignments in order. */
   #isSending: boolean
   #isClosed: boolean
 
@@ -57,7 +57,7 @@ export class DirectoryReports {
     this.#isClosed = false
   }
 
-  /** Stops sending assignments to the controller. */
+  /** Stops sending log directory assignments to the controller. */
   close(): void {
     this.#isClosed = true
   }
@@ -67,7 +67,8 @@ export class DirectoryReports {
   }
 
   lost({ meta }: LogDirectory): void {
-    // A directory whose id could not be read was never registered.
+    // A log directory whose ID could not be read was never registered with the controller, so there is nothing to
+    // report.
     if (meta.directoryId === ZERO_UUID) return
     this.#lostNow.push(meta.directoryId)
     this.#sendSoon()
@@ -81,7 +82,7 @@ export class DirectoryReports {
     this.#enqueue({ topicId, partition }, directoryId)
   }
 
-  /** Called when a log is opened. Reports its directory unless the metadata already has it. */
+  /** Reports a newly opened log's directory to the controller, unless the metadata already has it. */
   placed(log: PartitionLog): void {
     const key = keyOf(log)
     if (this.#moves.has(key) || (this.#isKnown(log) && !this.#assignments.has(key))) return
@@ -146,7 +147,7 @@ export class DirectoryReports {
     this.#options.onLost()
   }
 
-  /** Sends the assignments. Returns false if they must be sent again. */
+  /** Sends the replicas' log directory assignments to the controller. Returns false if they must be sent again. */
   async #assign(assignments: readonly DirectoryAssignment[]): Promise<boolean> {
     const { brokerEpoch, channel, nodeId } = this.#options
     const request = requestOf(nodeId, brokerEpoch(), assignments)

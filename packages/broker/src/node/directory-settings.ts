@@ -18,7 +18,10 @@ export function metadataSettingsOf(config: StaticConfig): Required<MetadataSetti
 
 export const LOST_LOG_DIRS_KEY = 'samsa.lost.log.dirs'
 
-/** Directory ids declared permanently lost in `samsa.lost.log.dirs`. `*` means all of `absent`. */
+/**
+ * Returns the IDs of the log directories that `samsa.lost.log.dirs` declares permanently lost. `*` stands for all
+ * missing directories (`absent`).
+ */
 export function declaredLostDirectories(
   { parsed }: StaticConfig,
   absent: readonly string[] = [],

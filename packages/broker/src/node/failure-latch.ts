@@ -7,7 +7,8 @@ export class FailureLatch {
   constructor(onFailure: (error: Error) => void) {
     this.#onFailure = onFailure
     this.#failed = Promise.withResolvers<never>()
-    // Avoid an unhandled rejection: waiters get the error from their own promises, the node from the callback.
+    // Avoid an unhandled rejection. The error is not lost: callers of `race` get it from their own promises, and
+    // the node gets it through `onFailure`.
     this.#failed.promise.catch(() => undefined)
     this.#error = undefined
   }
@@ -19,7 +20,7 @@ export class FailureLatch {
     this.#onFailure(error)
   }
 
-  /** Rejects pending waits without reporting a failure to the node. */
+  /** Rejects all promises that are waiting in `race`, without calling the node's failure callback. */
   abort(reason: Error): void {
     this.#failed.reject(reason)
   }

@@ -75,7 +75,8 @@ export function namesOtherControllers(config: StaticConfig): boolean {
   if (quorumVoters.length > 0) return quorumVoters.some(({ id }) => id !== nodeId)
   const endpoints = quorumEndpoints(config, CONTROLLER_PORT)
   if (!isAlone(config, endpoints)) return true
-  // A listener bound to all interfaces could be reached under any host name.
+  // A bootstrap server may refer to this node under any host name if this node's listener is bound to all
+  // interfaces.
   const mayBeOwn = (server: Address): boolean =>
     isOwn(server, endpoints) ||
     listeners.some(

@@ -108,9 +108,9 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
   }
 
   /**
-   * Updates topic overrides and returns the topics whose listeners must be notified. Deleted topics are excluded:
-   * they keep their own settings until removed (`file.delete.delay.ms`), and a new topic with the same name has not
-   * read its config yet.
+   * Updates the topics' config overrides, and returns the topics whose change callbacks must run. Deleted topics
+   * are excluded: their logs keep the old settings, such as `file.delete.delay.ms`, until they are removed, and a
+   * new topic with the same name has not read its config yet.
    */
   #replaceOverrides({ configs, topics }: MetadataDelta, image: MetadataImage): Iterable<string> {
     const deleted = topics.deleted.map(({ name }) => name)
@@ -124,7 +124,10 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
     return new Set(touched).difference(new Set(deleted))
   }
 
-  /** Updates the broker layers. Returns the keys that may have changed, with their previous values. */
+  /**
+   * Applies the dynamic broker configs from a metadata image. Returns the keys that may have changed, with their
+   * previous values.
+   */
   #replaceLayers(image: MetadataImage): ReadonlyMap<string, string | null> {
     const before = this.layers
     const after = layersOf(this.startup, image.configs)

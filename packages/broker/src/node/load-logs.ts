@@ -171,7 +171,8 @@ async function recordDirectoryPaths(
   for (const { absolutePath, meta } of online) paths.set(meta.directoryId, absolutePath)
   const known = { metadataLogDir: metadataDirectory.absolutePath, paths }
   for (const { path } of online) {
-    // Best effort: a disk error here will be reported by the next write that matters.
+    // Only log a failure to save the directory paths: a broken disk will also fail a later write of records, which
+    // reports it.
     await writeKnownDirectories(disk, path, known).catch((error: unknown) =>
       logger.log('debug', 'failed to record log directory paths', { path, error }),
     )

@@ -220,7 +220,8 @@ export class NodeAssembly implements RunningNode {
     this.#leaving ??= (
       this.#metadata?.orFailed(this.#broker?.leave() ?? Promise.resolve()) ?? Promise.resolve()
     ).catch((error: Error) => {
-      // The log directory failure that stops the node has already been logged.
+      // Skip the warning if the node is stopping because a log directory failed: that failure has already been
+      // logged.
       if (this.#logs?.unusable !== undefined) return
       this.#loggers
         .get('kafka.server')

@@ -86,7 +86,10 @@ export class NodeMetadata {
     this.#failure.fail(error)
   }
 
-  /** Rejects all pending `orFailed` calls. They may be waiting for other nodes, which can take indefinitely long. */
+  /**
+   * Rejects everything that is waiting on the metadata log through `orFailed`. Those operations may depend on other
+   * nodes, so they could otherwise wait forever.
+   */
   abortWaits(reason: Error): void {
     this.#failure.abort(reason)
   }

@@ -20,7 +20,7 @@ const kinds: ReadonlyMap<number, string> = new Map([
   [constants.NODE_PERFORMANCE_GC_WEAKCB, 'weakcb'],
 ])
 
-/** A performance entry of type `gc`. */
+/** The performance entry that Node.js reports for one garbage collection. */
 interface CollectionEntry {
   readonly duration: number
   readonly detail: { readonly kind: number }

@@ -59,7 +59,7 @@ class NodeThread implements RunningNode {
     const abort = (): void => this.#send('abandon')
     if (signal?.aborted === true) abort()
     else signal?.addEventListener('abort', abort, { once: true })
-    // The signal aborts only the startup. A running node is stopped by the caller.
+    // The abort signal affects only the startup. A running node is stopped by the caller.
     const settled = (): void => signal?.removeEventListener('abort', abort)
     this.serving.then(settled, settled)
   }
@@ -126,7 +126,10 @@ class NodeThread implements RunningNode {
     }
   }
 
-  /** Handles the thread's crash or exit. Promises that its messages have already settled are unaffected. */
+  /**
+   * Settles the pending promises when the node's worker thread crashes or exits. Promises that are already settled
+   * are unaffected.
+   */
   #onThreadEnd(error: Error): void {
     this.#serving.reject(error)
     this.#failed.resolve(error)

@@ -49,7 +49,10 @@ export interface OpenMetadataOptions {
   readonly doors: Pick<Doors, 'clock' | 'random' | 'disk' | 'net'>
   readonly logger: Logger
   readonly tools: BatchTools
-  /** `__cluster_metadata-0`, already open: `LogManager.openMetadataLog(metadataLogConfig)`. */
+  /**
+   * The metadata log, `__cluster_metadata-0`. The caller opens it with
+   * `LogManager.openMetadataLog(metadataLogConfig)`.
+   */
   readonly log: PartitionLog
   /** The log directory that holds the metadata log and `bootstrap.checkpoint`. */
   readonly directory: string
@@ -226,8 +229,8 @@ async function checkedBootstrap(
     checkFeatures(isLoaded ? image.features : featuresOf(records), toleratesFeatures)
   } catch (error) {
     if (!(error instanceof FeatureLevelError)) throw error
-    // In a multi-node cluster, at most a snapshot has been loaded so far. Later records in the metadata log may
-    // have lowered the unsupported feature level.
+    // Check the feature levels again at the end of the metadata log. In a multi-node cluster, at most a snapshot
+    // has been loaded so far, and later records may have lowered the unsupported level.
     const latest = await levelsAtLogEnd(image, log, doors.clock, tools)
     if (latest.metadataVersion === 0) throw error
     checkFeatures(latest, toleratesFeatures)

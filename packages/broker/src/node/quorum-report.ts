@@ -11,7 +11,7 @@ import { latestVoters } from '@samsa/raft/core'
 import type { NodeMetadata } from './node-metadata.ts'
 import { PROGRESS_LOG_INTERVAL_MS } from './wait-with-progress.ts'
 
-/** Explains to the operator why this node cannot follow the metadata log. */
+/** Explains to an administrator why this node cannot replicate the metadata log. */
 export function explainQuorumWait(
   { liveLeaderId, raft }: NodeMetadata,
   { bootstrapServers }: StaticConfig,

@@ -10,7 +10,7 @@ import { startNode } from './start-node.ts'
 export interface RealNodeOptions {
   readonly config: StaticConfig
   readonly logger: Logger
-  /** See `StartNodeOptions`. */
+  /** The remaining options are passed on to `startNode`; see `StartNodeOptions`. */
   readonly loggerLevels?: ReadonlyMap<string, LogLevel> | undefined
   readonly mayLackHttp?: boolean
   readonly signal?: AbortSignal

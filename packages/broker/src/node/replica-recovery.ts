@@ -2,7 +2,10 @@ import type { LogManager } from '@samsa/log'
 import { IncompleteReplicas, TruncatedRecords, Truncator } from '@samsa/replica'
 import type { NodeParts } from './node-parts.ts'
 
-/** Tracks data loss on a broker: which replicas are incomplete, and which records truncations have removed. */
+/**
+ * Tracks data loss on a broker: which of its replicas may be missing committed records, and which records were
+ * removed by log truncations.
+ */
 export class ReplicaRecovery {
   readonly incomplete: IncompleteReplicas
   readonly truncated: TruncatedRecords
@@ -21,8 +24,8 @@ export class ReplicaRecovery {
   }
 
   /**
-   * Loads the lists of incomplete replicas and saved truncations. Call after the logs are loaded and before the
-   * broker registers.
+   * Reads from disk which replicas may be missing committed records, and which copies of truncated records exist.
+   * Call after the logs are loaded and before the broker registers.
    */
   async load(): Promise<void> {
     await this.incomplete.load(this.#parts.metadata.reader.image())

@@ -24,7 +24,7 @@ export interface StartNodeOptions {
   readonly mayLackHttp?: boolean
   /** Source of the process metrics. Without it, `/metrics` omits them. */
   readonly processStats?: ProcessStats
-  /** For client tests: replaces or modifies the handlers' responses. */
+  /** Lets tests of Kafka clients replace or modify this node's responses. */
   readonly intercept?: Interceptor | undefined
   /** Releases the resources behind the node's I/O interfaces (`Doors`), as the last step of shutdown. */
   readonly closeDoors?: () => Promise<void>

@@ -103,7 +103,7 @@ export async function clusterIdAmong(
 }
 
 export interface StorageDescription {
-  /** The formatted directories. */
+  /** The node's log directories that have been formatted. */
   readonly directories: readonly {
     readonly path: string
     readonly clusterId: string

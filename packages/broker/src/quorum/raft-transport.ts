@@ -19,7 +19,7 @@ export interface NetRaftTransportOptions {
   readonly logger: Logger
   readonly nodeId: NodeId
   readonly wireContext: WireContext
-  /** `controller.quorum.request.timeout.ms`, including the time to connect. */
+  /** Timeout for a Raft request, including the time to connect (`controller.quorum.request.timeout.ms`). */
   readonly requestTimeoutMs: number
 }
 
@@ -28,7 +28,6 @@ interface PooledConnection {
   readonly host: string
   readonly port: number
   readonly connection: ClientConnection
-  /** Whether a request is in flight on this connection. */
   isBusy: boolean
   /** Top-level error code of the last response; 0 if none. */
   lastErrorCode: number
@@ -124,8 +123,8 @@ export class NetRaftTransport implements RaftTransport {
   }
 
   /**
-   * Logs a top-level error once per connection. It needs an operator: the peer is in another cluster, or denies
-   * this node access.
+   * Logs a Raft response's top-level error once per connection. An administrator must fix it: the peer is in
+   * another cluster, or denies this node access.
    */
   #logError(
     pooled: PooledConnection,

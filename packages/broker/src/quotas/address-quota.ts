@@ -25,7 +25,7 @@ export class AddressQuota {
     this.#rates = new IdleLruMap(meterIdleMsMax(window))
   }
 
-  /** Replaces all limits. */
+  /** Replaces all per-IP connection rate limits. */
   configure(records: readonly ClientQuotaRecord[]): void {
     this.#limits.clear()
     for (const { entity, value } of records) {

@@ -37,13 +37,14 @@ export class ClientQuota {
     return this.#settings.size > 0
   }
 
-  /** Replaces all limits and keeps the recorded usage. */
+  /** Replaces all configured limits of this quota type, and keeps the clients' recorded usage. */
   configure(records: readonly ClientQuotaRecord[]): void {
     this.#settings.clear()
     for (const { entity, value } of records) {
       const user = entityNameOf(entity, 'user')
       const clientId = entityNameOf(entity, 'client-id')
-      // Infinity and NaN, which Apache Kafka accepts, would break the arithmetic.
+      // Apache Kafka accepts Infinity and NaN as quota values. Treat them as unlimited, because they would break
+      // the throttle time calculation.
       const limit = Number.isFinite(value) ? value : Number.MAX_SAFE_INTEGER
       const ofUser = this.#settings.get(user) ?? new Map<Name, Setting>()
       ofUser.set(clientId, {
@@ -78,7 +79,7 @@ export class ClientQuota {
     return meter
   }
 
-  /** All active meters, least recently used first. */
+  /** The quota usage meters of all active clients, least recently used first. */
   meters(nowMs: number): Meter[] {
     return this.#meters.values(nowMs)
   }

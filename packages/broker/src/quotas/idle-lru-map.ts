@@ -4,7 +4,7 @@
  */
 const ENTRIES_MAX = 20_000
 const KEY_CHARACTERS_MAX = 4 * 1024 * 1024
-/** An entry's position in the LRU order is updated at most this often. */
+/** Minimum interval between two updates of an entry's position in the LRU order. */
 const REORDER_MS = 1000
 
 interface Entry<Value> {
@@ -15,7 +15,7 @@ interface Entry<Value> {
 /** An LRU map that also evicts idle entries. */
 export class IdleLruMap<Value> {
   readonly #idleMsMax: number
-  /** Entries, least recently used first. */
+  /** The cached entries, ordered from least to most recently used. */
   readonly #entries: Map<string, Entry<Value>>
   #keyCharacters: number
 
@@ -35,7 +35,7 @@ export class IdleLruMap<Value> {
     return entry.value
   }
 
-  /** Adds an entry. The key must not be in the map. */
+  /** Adds an entry to the LRU map, which must not contain the key yet. */
   add(key: string, value: Value, nowMs: number): Value {
     this.#entries.set(key, { value, usedMs: nowMs })
     this.#keyCharacters += key.length
@@ -43,7 +43,7 @@ export class IdleLruMap<Value> {
     return value
   }
 
-  /** All values, least recently used first. */
+  /** Evicts idle entries and returns the remaining values, least recently used first. */
   values(nowMs: number): Value[] {
     this.#trim(nowMs)
     return Array.from(this.#entries.values(), ({ value }) => value)

@@ -6,17 +6,20 @@ export interface QuotaGroup {
   readonly clientId: string | undefined
 }
 
-/** As in Apache Kafka a meter expires after an idle hour, unless its window is longer. */
+/**
+ * As in Apache Kafka, a client's recorded quota usage expires after an idle hour, or after the quota window if that
+ * is longer.
+ */
 export const meterIdleMsMax = ({ sampleMs, samplesMax }: RateWindow): number =>
   Math.max(3_600_000, sampleMs * samplesMax)
 
-/** One client group's usage of one quota. */
+/** Measures how much of one quota is used by the clients that share it. */
 export class Meter {
   readonly group: QuotaGroup
   readonly rate: SampledRate
   /** Token bucket, used only by the controller mutation quota. */
   readonly bucket: TokenBucket
-  /** The limit per second, as of the latest request. */
+  /** The quota's limit per second at the time of the client's latest request. */
   limit: number
   readonly #throttleMs: SampledRate
   readonly #throttles: SampledRate

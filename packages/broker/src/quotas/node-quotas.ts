@@ -67,7 +67,7 @@ export class NodeQuotas
     const ofClients = [this.produce, this.fetch, this.request, this.mutation]
     for (const quota of [...ofClients, this.addresses]) quota.configure(byKey.get(quota.key) ?? [])
     this.isActive = ofClients.some(({ isSet }) => isSet)
-    // Resume connections only after the other metadata publishers have seen this image.
+    // Resume throttled connections only after all other subscribers have seen this metadata update.
     this.#clock.endOfTurn(() => this.throttled.resumeRelieved())
   }
 

@@ -28,13 +28,13 @@ const strictSince: ReadonlyMap<number, number> = new Map([
   [createPartitionsApi.key, 3],
 ])
 
-/** A millisecond of work in every second is a tenth of a percent. */
+/** Converts processing time to the unit of the `request_percentage` quota: 1 ms per second is 0.1%. */
 const PERCENT_PER_MS = 0.1
 /** Throttle times are an int32 in responses. */
 const THROTTLE_MS_MAX = 0x7fffffff
 /**
- * Minimum size of a fetch, in seconds' worth of quota. A fetch reads this much even if the quota is exhausted, and
- * is throttled accordingly.
+ * A fetch may always read this many seconds' worth of its byte rate quota, even if the quota is exhausted. The
+ * client is then throttled accordingly.
  */
 const FETCH_SECONDS_MIN = 0.1
 
@@ -51,7 +51,7 @@ export class RequestCharge implements Charge, Client {
   readonly #connection: ThrottledConnection | undefined
   /** Whether the request time quota applies. As in Apache Kafka, an acks=0 produce is charged only for its bytes. */
   readonly #countsTime: boolean
-  /** When the event loop started working on this request; −1 while it is not. */
+  /** The time at which the event loop started working on this request; −1 while the request is not being worked on. */
   #workingSinceMs: number
   #untilMs: number
   /**

@@ -11,7 +11,7 @@ const PAUSE_MS_MAX = 600_000
 interface Pause {
   readonly quota: ClientQuota
   readonly client: Client
-  /** The limit that the client exceeded. */
+  /** The quota limit that the client exceeded. */
   readonly limit: number
   readonly untilMs: number
   readonly timer: Timer
@@ -54,7 +54,7 @@ export class ThrottledConnections {
     pause.stopWatching = connection.onClose(() => this.#resume(connection))
   }
 
-  /** Ends the pauses whose quota has been raised or removed. */
+  /** Resumes the throttled connections whose quota has been raised or removed. */
   resumeRelieved(): void {
     for (const [connection, { client, limit, quota }] of [...this.#pauses]) {
       if (quota.limitOf(client) > limit) this.#resume(connection)

@@ -42,7 +42,10 @@ export interface BrokerDescription {
   lostDirectories(): readonly Uuid[]
   /** Ids of online log directories that get no new replicas (KIP-1066). */
   cordonedDirectories(): readonly Uuid[]
-  /** This broker's logs of leaderless partitions, reported for unclean recovery. */
+  /**
+   * Describes this broker's replicas of leaderless partitions, so that the controller can elect the one with the
+   * most complete log.
+   */
   leaderlessLogs(): readonly LeaderlessLog[]
 }
 
@@ -54,9 +57,9 @@ export interface BrokerLifecycleOptions {
   readonly reader: MetadataReader
   readonly conditions: ImageConditions
   readonly description: BrokerDescription
-  /** `broker.heartbeat.interval.ms`. */
+  /** Interval between heartbeats to the controller (`broker.heartbeat.interval.ms`). */
   readonly heartbeatMs: number
-  /** `initial.broker.registration.timeout.ms`. */
+  /** How long a starting broker tries to register with the controller (`initial.broker.registration.timeout.ms`). */
   readonly registrationMsMax: number
   /**
    * Called when another process has registered with this node id. This node must stop, or both would lead its
@@ -130,7 +133,7 @@ export class BrokerLifecycle {
     return this.#brokerEpoch
   }
 
-  /** Why the broker cannot join yet, if there is a cause that the operator can fix. */
+  /** Why the broker cannot join the cluster yet, if there is a cause that an administrator can fix. */
   get waitReason(): string | undefined {
     if (this.#registrationError !== ErrorCode.NONE) return this.#explain(this.#registrationError)
     return heartbeatErrorMessages[this.#heartbeatError]
@@ -229,7 +232,7 @@ export class BrokerLifecycle {
     clock.setTimer(POLL_MS, () => this.#leaveWhenAlone())
   }
 
-  /** Stops sending heartbeats. */
+  /** Stops sending broker heartbeats to the controller. */
   close(): void {
     this.#state = 'gone'
     this.#timer?.cancel()

@@ -17,7 +17,8 @@ export interface ReachCheck {
  */
 export async function checkReach(check: ReachCheck): Promise<void> {
   const { cluster, dial, endpoints, interBrokerListenerName, logger } = check
-  // A single broker gets no inter-broker connections, and its address may be reachable only by external clients.
+  // Skip the reachability check in a single-broker cluster: there are no inter-broker connections, and the
+  // advertised address may be reachable only by external clients.
   if (cluster.brokers.size < 2) return
   for (const { name } of endpoints) {
     const conflict = describeSharedAddress(cluster, name, endpoints)

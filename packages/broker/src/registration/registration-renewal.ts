@@ -6,7 +6,7 @@ import {
   type MetadataPublisher,
 } from '@samsa/metadata'
 
-/** Calls `renew` when a `metadata.version` upgrade allows this broker to register its log directories. */
+/** Makes the broker register again when a `metadata.version` upgrade allows it to register its log directories. */
 export class RegistrationRenewal implements MetadataPublisher {
   readonly name = 'registration'
   readonly #nodeId: NodeId
@@ -23,7 +23,8 @@ export class RegistrationRenewal implements MetadataPublisher {
 
   #isIncomplete({ cluster, features }: MetadataImage): boolean {
     const broker = cluster.brokers.get(this.#nodeId)
-    // An unregistered broker needs no renewal: it sends its log directories when it next registers.
+    // A broker that is not registered need not register again now: it sends its log directories when it next
+    // registers.
     if (broker === undefined) return false
     return hasDirectoryAssignment(features.metadataVersion) && broker.directories.length === 0
   }

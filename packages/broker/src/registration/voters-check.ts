@@ -12,7 +12,7 @@ const SETTLE_MS = 10_000
 export interface VotersCheckOptions {
   readonly clock: Clock
   readonly logger: Logger
-  /** `controller.quorum.voters`. */
+  /** The voters listed in `controller.quorum.voters`. */
   readonly listed: readonly QuorumVoter[]
   readonly quorum: Pick<RaftClient, 'kraftVersion' | 'voters'>
 }

@@ -42,13 +42,14 @@ function create({ cluster, config }: ConfigClient, step: CreateStep): CreateStep
   })
 }
 
-/** Adjusts Apache Kafka's response for Samsa's intentional differences. */
+/** Adjusts a config from Apache Kafka's recorded response wherever Samsa intentionally differs. */
 function adapted(config: DescribedConfig): DescribedConfig {
   const [name, value, source, isReadOnly, ...rest] = config
-  // Samsa's listeners cannot change at runtime.
+  // Unlike Apache Kafka, Samsa reports the listener configs as read-only, because its listeners cannot change at
+  // runtime.
   const isFixedHere = name === 'listeners' || name === 'listener.security.protocol.map'
-  // Apache Kafka loses a static value once a higher-precedence synonym is set dynamically, but still reports a
-  // static source.
+  // Once a higher-precedence synonym is set dynamically, Apache Kafka reports this config's default instead of its
+  // static value, but still reports the source as static.
   const isForgotten = name === 'log.retention.hours' && value === '168' && source === 4
   return [name, isForgotten ? '100' : value, source, isReadOnly || isFixedHere, ...rest]
 }
@@ -58,12 +59,16 @@ const fixed = (name: string): [number, string] => [
   `Cannot update these configs dynamically: [${name}]`,
 ]
 
-/** Samsa's result, by `changeId`, for changes that Apache Kafka rejects differently or that only Samsa accepts. */
+/**
+ * Samsa's expected result for each config change (by `changeId`) that Apache Kafka rejects with a different error,
+ * or that only Samsa accepts.
+ */
 const differingResults: ReadonlyMap<string, readonly [number, string | null]> = new Map<
   string,
   [number, string | null]
 >([
-  // With several unknown names, Apache Kafka reports the first in Java hash table order.
+  // If several config names are unknown, Apache Kafka reports the first in Java's hash table order, so Samsa may
+  // report a different one.
   ['2 t1 0:foo=10,0:bar=5', [40, 'Unknown topic config name: foo']],
   // Java class names are not logger names in Samsa.
   ['8 1 1:kafka.server.KafkaApis=null', [40, 'Logger kafka.server.KafkaApis does not exist!']],
@@ -94,7 +99,7 @@ function expectedResults(step: AlterStep): AlterStep['result'] {
   })
 }
 
-/** Resource types that Kafka does not have. */
+/** Config resource type codes that Kafka does not define. */
 const unknownTypes: readonly number[] = [0, 1, 3, 99]
 const describes = session.steps.filter((step) => 'describe' in step)
 

@@ -20,7 +20,7 @@ import { GroupConfig } from '@samsa/coordinator'
 import { fetchLimitsOf, fetchSettingsOf } from '@samsa/replica'
 import { startupWith } from '@samsa/config/test-support'
 
-/** All limits of a node's components, given these config changes. */
+/** Returns the limits that a node's components would use if these configs were set. */
 function boundsWith(changes: Readonly<Record<string, string>>): ReadonlyMap<string, unknown> {
   const config = new LayeredNodeConfig(startupWith(changes), silentLogger)
   const { retention, ...snapshots } = snapshotLimitsOf(config)
@@ -66,7 +66,10 @@ function boundsWith(changes: Readonly<Record<string, string>>): ReadonlyMap<stri
 
 const defaults = boundsWith({})
 
-/** Static keys that set a limit: a test value, and the one limit that it changes. */
+/**
+ * Test cases for the static configs that set a limit: the config, a test value, and the only limit that must
+ * change.
+ */
 const effects: readonly (readonly [
   key: string,
   value: number | boolean,
@@ -164,7 +167,7 @@ const saslConfig = 'packages/config/test/sasl-config.test.ts'
 const oauth = 'packages/security/test/oauth.test.ts'
 const made = 'packages/broker/test/handlers/metadata.test.ts'
 
-/** Keys that are not limits, each with the test file that covers it. */
+/** Configs that do not set a limit, each with the test file that covers it. */
 const seenElsewhere: Readonly<Record<string, string>> = {
   'allow.everyone.if.no.acl.found': 'test/sim/acls.test.ts',
   'authorizer.class.name': 'test/sim/acls.test.ts',

@@ -156,7 +156,8 @@ describe('a broker', () => {
     using node = controller()
     const another = registration({ incarnationId: testUuid(2) })
     const first = await node.ask(brokerRegistrationApi, 4, registration())
-    // The second registration is accepted: the first process has sent no heartbeat, so it may already have exited.
+    // The controller accepts a second registration with the same broker ID: the first process has sent no
+    // heartbeat, so it may already have exited.
     const { brokerEpoch } = await node.ask(brokerRegistrationApi, 4, another)
     expect(brokerEpoch).toBeGreaterThan(first.brokerEpoch)
     const heartbeat = brokerHeartbeatRequest({ brokerId: 7, brokerEpoch, wantFence: true })

@@ -303,8 +303,8 @@ test('a fetch beyond the end of its last fetched epoch returns the diverging epo
   }
   expect(await at(3 - 1, 0)).toEqual([0, -1, -1, true])
   expect(await at(3, 0)).toEqual([0, 0, 2, false])
-  // For a leader epoch between two that the log has, the earlier epoch is returned. It ends where the later one
-  // begins.
+  // If the requested leader epoch lies between two epochs in the log, the response has the earlier epoch, with the
+  // later one's start offset as its end offset.
   expect(await at(2, 1)).toEqual([0, 0, 2, false])
   // An unknown epoch has no end offset.
   expect(await at(2, 9)).toEqual([1, -1, -1, false])
@@ -325,7 +325,7 @@ test('an unknown topic does not end the wait of others, but alone it returns imm
   const pending = new Pending(client, parts, { maxWaitMs: 500 })
   expect(await pending.isParked()).toBe(true)
   await node.clock.advance(500 + WAIT_SLACK_MS_MAX)
-  // As in Apache Kafka, partitions rejected up front come last.
+  // As in Apache Kafka, partitions that were already invalid when the fetch arrived come last in the response.
   expect(summarizeFetch(await pending.completed())).toEqual([
     't-0:',
     'nope-0: error 3',

@@ -17,7 +17,7 @@ import { describeGroupsHandler } from '../../src/handlers/015-describe-groups.ts
 
 const { NONE, INVALID_REQUEST } = ErrorCode
 
-/** The context of a node on which every group exists. */
+/** A fake request context in which every consumer group exists. */
 const context = {
   services: {
     metadata: { image: () => ({ topics: { byName: () => undefined } }) },

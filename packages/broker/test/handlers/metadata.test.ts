@@ -327,7 +327,7 @@ describe('rights', () => {
 test('the cost per topic does not depend on the number of topics', async () => {
   using node = await Node.with({})
   let count = 0
-  /** Measures the time per topic, as the fastest of three runs. */
+  /** Measures the time that a Metadata request takes per topic, as the fastest of three runs. */
   const cost = async (topics: number): Promise<number> => {
     while (count < topics) {
       const request = createTopicsRequest({

@@ -43,7 +43,7 @@ test.each([2, 3, 4])(
     await put(client, 't', 'c')
     expect(await endOf(client, 't', 0, { version })).toEqual([0, 0, 2])
     expect(await endOf(client, 't', 3, { version })).toEqual([0, 3, 3])
-    // An epoch that is not in the log resolves to the largest one before it.
+    // For a leader epoch that is not in the log, the response has the log's closest earlier epoch.
     expect(await endOf(client, 't', 2, { version })).toEqual([0, 0, 2])
     expect(await endOf(client, 't', 4, { version })).toEqual([0, -1, -1])
     expect(await endOf(client, 't', -1, { version })).toEqual([0, -1, -1])

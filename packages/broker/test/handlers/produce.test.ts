@@ -179,7 +179,8 @@ test('anything but a single format 2 batch returns INVALID_RECORD without a log 
   }
   const moved = Uint8Array.from(whole)
   moved[7] = 1
-  // This batch is rejected by the log itself.
+  // A batch with a nonzero base offset is rejected only when it reaches the log, so this response includes the log
+  // start offset.
   const [answer] = await produceAll(client, [['t', 0, moved]])
   expect(answer).toMatchObject({ errorCode: 87, logStartOffset: 0 })
 })

@@ -88,7 +88,7 @@ class Node implements AsyncDisposable {
     await deleted
   }
 
-  /** Error and leader of each partition. */
+  /** Sends a Metadata request for a topic and returns each partition's error code and leader. */
   async metadata(name: string, version: number = 12): Promise<(readonly [number, number])[]> {
     const topics = [metadataRequestTopic({ name })]
     const request = metadataRequest({ topics, allowAutoTopicCreation: true })
@@ -98,7 +98,7 @@ class Node implements AsyncDisposable {
     return topic!.partitions.map(({ errorCode, leaderId }) => [errorCode, leaderId] as const)
   }
 
-  /** Leader of each partition, as DescribeTopicPartitions has it. */
+  /** Returns each partition's leader, as reported by DescribeTopicPartitions. */
   async leaders(name: string): Promise<readonly number[]> {
     const topics = [describeTopicPartitionsRequestTopic({ name })]
     const request = describeTopicPartitionsRequest({ topics })

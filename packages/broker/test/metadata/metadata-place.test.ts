@@ -58,8 +58,8 @@ function lay(
 }
 
 /**
- * Inspects the named log directories, and resolves with those that are unavailable or ignored. The first one holds
- * the metadata log unless `chosen` is set.
+ * Runs the startup inspection on the named log directories, and resolves with those that are unavailable or
+ * ignored. The metadata log directory is `chosen`, or else the first one.
  */
 async function survey(
   names: readonly string[],
@@ -103,7 +103,7 @@ test('a metadata directory that does not hold the existing metadata log is repor
   expect(chosen).toEqual([expect.stringMatching(elsewhere('is', 'metadata.log.dir'))])
   expect(await survey(['new', 'old'], 'old')).toEqual([])
   expect(await survey(['old', 'new'])).toEqual([])
-  // The directory was formatted by hand or by an earlier release, and no node has run on it.
+  // In this case, the new log directory was formatted by hand or by an earlier release, and no node has run on it.
   lay({ new: ['formatted metadata'] }, { ids: IDS.slice(1) })
   expect(await survey(['new', 'old'])).toEqual([expect.stringMatching(elsewhere('is', first))])
   expect(await survey(['old', 'new'])).toEqual([])

@@ -30,7 +30,10 @@ const partsOf = (entity: Entity): ClientQuotaRecord['entity'] =>
     unknownTaggedFields,
   }))
 
-/** Quota entities in Kafka's order of precedence. Each one's limit is its rank. */
+/**
+ * Quota entities in Kafka's order of precedence. The test uses each entity's rank as its quota value, to identify
+ * which entity matched.
+ */
 const levels = (
   [
     { user: 'alice', 'client-id': 'app' },

@@ -18,7 +18,7 @@ class HeldCompute implements Compute {
   }
 
   run<Input, Output>(task: ComputeTask<Input, Output>, input: Input): Promise<Output> {
-    // Copy the input now, as sending it to a thread would.
+    // Copy the task's input now, as sending it to a real worker thread would.
     const copy = structuredClone(input)
     return new Promise((resolve, reject) => {
       this.held.push(() => {
@@ -57,7 +57,7 @@ test('an expensive batch is validated in a worker, and no later batch overtakes 
   await turn()
   expect(compute.held).toHaveLength(1)
   expect(node.partition('t').log.logEndOffset).toBe(0)
-  // Other partitions do not wait.
+  // A produce request for another partition does not wait for the large batch to be validated.
   expect((await produceAll(third, [['u', 0, batch(['a'])]]))[0]?.errorCode).toBe(0)
   await compute.release()
   expect((await large)[0]).toMatchObject({ errorCode: 0, baseOffset: 0 })

@@ -18,8 +18,8 @@ type Step =
   | { kind: 'incremental'; asks: PartitionPlan[]; forget: [string, number][]; maxBytes: number }
 
 /**
- * One partition of a generated fetch: its position from before the log start to after the end, its limit, and its
- * leader epoch.
+ * One partition of a randomly generated fetch: the fetch position (which may be before the log start or after the
+ * log end), the byte limit and the leader epoch.
  */
 interface PartitionPlan {
   readonly topic: string
@@ -90,7 +90,7 @@ class Pair {
   #sessionId = 0
   #sessionEpoch = 0
   #written = 0
-  /** The actual and expected results of each poll. */
+  /** For each fetch, the real node's response and the one that the reference model expects. */
   readonly answers: { readonly actual: unknown; readonly expected: unknown }[] = []
 
   constructor(node: TestNode, client: TestClient) {

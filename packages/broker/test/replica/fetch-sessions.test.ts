@@ -238,7 +238,7 @@ test('an unknown session, a wrong epoch and a switch from names to ids each retu
   const { id: sessionId } = session
   expect(await code({ sessionId, sessionEpoch: 2 })).toEqual([71, 0, 0])
   expect(await code({ sessionId, sessionEpoch: 1, version: 13 })).toEqual([106, 0, 0])
-  // None of the failed requests has advanced the session epoch.
+  // None of the failed requests has advanced the fetch session's epoch.
   expect(await session.summarize()).toEqual([])
   expect(await code({ sessionId, sessionEpoch: 1 })).toEqual([71, 0, 0])
 })
@@ -296,7 +296,7 @@ test('a full cache evicts a session that is idle for two minutes, or older and s
   await first.fetch(parts(2))
   const second = new Session(client)
   await second.fetch(parts(1))
-  // Both fetch sessions are too new to evict.
+  // Both cached fetch sessions are too new to evict, so the client gets no session.
   expect(await open(3)).toBe(0)
   await node.clock.advance(TWO_MINUTES_MS)
   await first.fetch([])
@@ -304,13 +304,13 @@ test('a full cache evicts a session that is idle for two minutes, or older and s
   await node.clock.advance(1001)
   // The smaller cached session is now old enough to evict, but the new session is not larger than it.
   expect(await open(1)).toBe(0)
-  // The smaller session is evicted.
+  // A new session with more partitions than the smallest cached session evicts that session.
   const third = await open(2)
   expect(third).toBeGreaterThan(0)
   expect(node.sessions.get(second.id)).toBeUndefined()
   expect(node.sessions.get(first.id)).toBeDefined()
   await node.clock.advance(TWO_MINUTES_MS + 1)
-  // Both sessions are idle, so the least recently polled one is evicted, regardless of size.
+  // Both cached fetch sessions are now idle, so the least recently polled one is evicted, regardless of its size.
   expect(await open(1)).toBeGreaterThan(0)
   expect(node.sessions.get(first.id)).toBeUndefined()
   expect(node.sessions.get(third)).toBeDefined()
@@ -491,7 +491,7 @@ test("every poll counts as a fetch of all the session's partitions, even unchang
   expect(counted()).toBe(17)
   await session.fetch([['t', 1, 0]])
   expect(counted()).toBe(20)
-  // Removing the fetch session must not lose the fetches that it has counted.
+  // Removing a fetch session must not remove its fetches from the fetch request metric.
   await session.fetch([])
   node.sessions.remove(node.sessions.get(session.id)!)
   expect(counted()).toBe(23)

@@ -11,8 +11,8 @@ const VERSION = 12
 const QUEUE_BYTES_MAX = 100_000
 const RECORD_BYTES = 30_000
 /**
- * Number of requests accepted before reading pauses. The first batch stays in the append queue until it is written,
- * so the fourth exceeds the limit.
+ * Number of produce requests that the test expects to be accepted before the connection is paused. The first batch
+ * stays in the partition's append queue until it is written, so the fourth batch exceeds the queue's limit.
  */
 const ADMITTED = 4
 
@@ -80,7 +80,7 @@ for (const acks of [0, 1, -1]) {
     expect(client.socket.isPaused).toBe(true)
     expect(log.appendQueueBytes).toBeLessThan(QUEUE_BYTES_MAX + 2 * RECORD_BYTES)
 
-    // A second client of the same partition gets only one request in before it is paused. A client writing to
+    // A second client that produces to the same partition is paused after one request. A client that produces to
     // another partition is not affected.
     sendAll(other, 1, acks)
     expect([other.connection.inFlight, other.socket.isPaused]).toEqual([1, true])

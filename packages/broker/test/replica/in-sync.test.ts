@@ -143,7 +143,7 @@ test('a follower that keeps polling an idle partition stays in the ISR', async (
   await node.clock.advance(LAG_MS / 2)
   await turn()
   expect(controller.wanted).toEqual([])
-  // Now the follower stops fetching.
+  // From here on, the test sends no more follower fetches.
   await node.clock.advance(LAG_MS)
   await turn()
   expect(controller.wanted).toEqual(['0 after 0: 1/9'])

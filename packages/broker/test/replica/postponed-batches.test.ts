@@ -26,7 +26,7 @@ test('other requests complete while a large one is validated, and partition orde
   })
   const [small] = await produceAll(other, [['a', 0, batch(['small'])]])
   completed.push('small')
-  // Produce to a partition whose large batch has not been validated yet.
+  // Produce to a partition for which an earlier, large batch is still waiting to be validated.
   const [behind] = await produceAll(other, [['h', 0, batch(['behind'])]])
   expect(small).toMatchObject({ errorCode: 0, baseOffset: 2 })
   expect(behind).toMatchObject({ errorCode: 0, baseOffset: 2 })

@@ -125,7 +125,7 @@ test('a deleted topic is gone at once, its directory is renamed, and the name is
   node.deleteTopic('t')
   expect(node.replicas.topic('t')).toBeUndefined()
   expect(node.replicas.topicById(id)).toBeUndefined()
-  // Recreate the topic before the old directory has been removed.
+  // Recreate the topic before the deleted topic's directory has been removed.
   const recreated = node.createTopic('t')
   expect(await recreated).not.toBe(id)
   expect(summarizeFetch(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
@@ -183,7 +183,7 @@ test('with other replicas in the ISR, the high watermark is restored from its ch
   expect(node.partition('t').log.logEndOffset).toBe(2)
 })
 
-/** The stray directories of a partition. */
+/** Lists a partition's directories that were renamed with the `-stray` suffix. */
 function straysOf(node: TestNode, partition: string): string[] {
   const pattern = new RegExp(`^${partition}\\.[0-9a-f]{32}-stray$`)
   return readdirSync(node.directory).filter((name) => pattern.test(name))

@@ -201,7 +201,7 @@ test('a follower that becomes leader is opening until replication has released i
   expect(opened?.isSettled).toBe(false)
   followers.release()
   expect([opened?.isSettled, partition.isOpening, partition.errorCode]).toEqual([true, false, 0])
-  // The new leader starts from the high watermark that it had as a follower.
+  // The new partition leader starts from the high watermark that it had as a follower.
   expect([partition.highWatermark, partition.epochStartOffset]).toEqual([2, 3])
 })
 

@@ -12,7 +12,7 @@ const PLENTY_MS = 60_000
 /** A record size that is too large to be read synchronously. */
 const LARGE = 400_000
 const readNowBytesMax = 10_000
-/** Disables file spans, so the fetch must wait for its bytes to be read. */
+/** Disables sending records straight from the log file, so that a fetch must wait until they are read into memory. */
 const spanBytesMin = Number.POSITIVE_INFINITY
 
 /** A disk whose reads complete when the test releases them. */

@@ -20,7 +20,10 @@ const issued = (CN = 'node', issuer = authority): TlsIdentity =>
   issueCertificate(issuer, { subject: { CN }, hosts: [CN], nowMs, days: 200 })
 const pemOf = ({ chain, key }: TlsIdentity): string => [key, ...chain].join('\n')
 
-/** A node whose stores are symbolic links, as in a pod. */
+/**
+ * Sets up a node whose keystore and truststore are symbolic links, like the files of a Secret mounted in a
+ * Kubernetes pod.
+ */
 async function mounted(overrides: readonly string[] = [], dynamic: Record<string, string> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-certificates-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))

@@ -19,7 +19,7 @@ export interface KeyDescription {
   readonly scope: KeyScope
   readonly meaning: string
   readonly type: string
-  /** The default as text; null if there is none. */
+  /** The config's default value as text; null if it has none. */
   readonly defaultText: string | null
   readonly isRequired: boolean
   /** A description of the allowed values, for users. */
@@ -28,7 +28,7 @@ export interface KeyDescription {
   readonly update: UpdateMode
   /** Whether the key is allowed in `server.properties`. */
   readonly isStatic: boolean
-  /** Broker keys that provide the value if this key is not set, in order of precedence. */
+  /** The broker configs that provide this config's value if it is not set, in order of precedence. */
   readonly behind: readonly string[]
   readonly isUsed: boolean
 }

@@ -31,7 +31,10 @@ export type Constraint =
       readonly isCaseInsensitive: boolean
     }
   | { readonly kind: 'notBlank' }
-  /** A list with duplicates removed, in the given order. A null `values` allows any element. */
+  /**
+   * A list-valued config that keeps its order and drops duplicates. `values` lists the allowed elements; null
+   * allows any.
+   */
   | {
       readonly kind: 'set'
       readonly values: readonly string[] | null
@@ -52,12 +55,12 @@ export type Constraint =
 export interface ConfigKey {
   readonly name: string
   readonly type: ConfigType
-  /** The default as text; null if there is none. */
+  /** The config's default value as text; null if it has none. */
   readonly defaultText: string | null
   readonly isRequired: boolean
   readonly constraint: Constraint
   readonly importance: Importance
-  /** Omitted from DescribeConfigs unless it is set. */
+  /** Whether the config is internal: DescribeConfigs omits it unless it is set. */
   readonly isInternal: boolean
   /** The value is secret and is never returned or logged. */
   readonly isSensitive: boolean

@@ -27,7 +27,7 @@ export interface ConfigLayers {
 export interface SetValue {
   readonly name: string
   readonly text: string
-  /** A `configSource` code. */
+  /** Where the value was set, as a ConfigSource code of DescribeConfigs. */
   readonly source: number
   /** Factor that converts the value to the unit of the setting's primary key. */
   readonly times: number
@@ -66,7 +66,7 @@ export function valuesOf(layers: ConfigLayers, name: string): SetValue[] {
   ]
 }
 
-/** The default of a static key. Dynamic-only keys have none here. */
+/** Returns the default value of a config that is allowed in `server.properties`; null for a dynamic-only config. */
 function defaultTextOf(name: string): string | null {
   return staticKeys.get(name)?.defaultText ?? null
 }
@@ -82,7 +82,7 @@ export function readAs(name: string, text: string): ConfigValue | null {
 /** The effective value of a broker config, in the unit of its primary key; null if it has none. */
 export function brokerValue(layers: ConfigLayers, name: string): ConfigValue | null {
   const values = valuesOf(layers, name)
-  // A listener-prefixed value overrides the unprefixed key in every layer.
+  // A listener-prefixed config overrides the unprefixed one, whether either is set statically or dynamically.
   const best = (isOfListener(name) && values.find((value) => value.name === name)) || values[0]
   if (best === undefined) return dynamicOnlyDefault(name)
   const value = readAs(best.name, best.text)

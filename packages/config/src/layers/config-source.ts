@@ -19,7 +19,7 @@ export const configSource: {
   group: 8,
 }
 
-/** ConfigResource codes. */
+/** Kafka's codes for the types of resource that have configs (`ConfigResource.Type`). */
 export const resourceType: {
   readonly topic: 2
   readonly broker: 4

@@ -6,9 +6,9 @@ const CLASS_KEY = 'authorizer.class.name'
 const EARLY_KEY = 'early.start.listeners'
 
 export interface AuthorizerSettings {
-  /** `super.users`, each as `User:name`. */
+  /** The principals that bypass ACLs (`super.users`), each as `User:name`. */
   readonly superUsers: readonly string[]
-  /** `allow.everyone.if.no.acl.found` */
+  /** Whether all clients may access a resource that has no ACLs (`allow.everyone.if.no.acl.found`). */
   readonly allowsWithoutAcl: boolean
   /** `early.start.listeners`: the listeners that serve super users before the ACLs are loaded. */
   readonly earlyListeners: readonly string[]

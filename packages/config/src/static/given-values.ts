@@ -127,7 +127,7 @@ export function gatherValues(sources: ConfigSources): GivenValues {
     if (equals > 0 && /^[^\s:]+$/.test(key))
       values.set(key, { value: override.slice(equals + 1), source: '-o' })
     else {
-      // Show only the key, because a password may follow a mistyped separator.
+      // Show only the config key in the error, because a password may follow a mistyped separator.
       const shown = override.replace(/[^\w.-].*/s, '…')
       const message = `-o ${shown}: expected key=value, for example -o num.partitions=3.`
       errors.push(new ConfigError('CONFIG_SYNTAX', '', message))

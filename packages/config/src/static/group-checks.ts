@@ -16,7 +16,7 @@ const atMost = (key: string, other: string): Comparison => ({
   other,
 })
 
-/** Requires min ≤ value ≤ max for a setting with `min.` and `max.` keys. */
+/** Builds the checks that a group setting lies between the values of its `min.` and `max.` configs. */
 function bounded(type: string, setting: string): Comparison[] {
   const [value, min, max] = ['', 'min.', 'max.'].map((part) => `group.${type}.${part}${setting}`)
   if (value === undefined || min === undefined || max === undefined) return []
@@ -33,7 +33,10 @@ function membership(type: string): Comparison[] {
   ]
 }
 
-/** Bounds of a share group setting. Kafka checks the upper bound first for these. */
+/**
+ * Builds the checks that a share group setting lies between its minimum and maximum. For these settings, Kafka
+ * checks the maximum first.
+ */
 const shareSetting = (setting: string): Comparison[] => [
   atLeast(`group.share.max.${setting}`, `group.share.${setting}`),
   atLeast(`group.share.${setting}`, `group.share.min.${setting}`),

@@ -18,7 +18,7 @@ export function imageSecret(variable: string, fileName: string, sources: SecretS
   try {
     return readSecretFile(sources, path, variable).trimEnd()
   } catch {
-    // Omit the file name from the message, because users often put the password itself there.
+    // Omit the file name from the error message, because users often put the password itself there.
     throw new SecurityConfigError(
       variable,
       `it must name a readable file in ${SECRETS_DIRECTORY} that holds the password`,

@@ -66,7 +66,7 @@ export function parseProtocolMap(
 /** Suggests a protocol map entry. It suggests PLAINTEXT only if nothing indicates that the node should be secured. */
 function mappingAdvice(name: string, entries: readonly string[], map: ProtocolMap): string {
   const promised = protocolInName(name)
-  // A listener name such as SASL or OAUTH does not rule out TLS.
+  // A listener named SASL or OAUTH may use TLS too, so suggest SASL_SSL unless the name contains PLAINTEXT.
   const isCertain = promised !== 'SASL_PLAINTEXT' || name.includes('PLAINTEXT')
   if (promised !== undefined) return `add ${name}:${isCertain ? promised : 'SASL_SSL'} to ${MAP}`
   const hasSecured = entries

@@ -70,8 +70,8 @@ export function loadStaticConfig(
   const loaded = check(gathered, sources)
   const { unresolved, values } = gathered
   if (!loaded.ok) {
-    // Report values with a trailing `#` comment as errors here: they are a likely cause of the failure, and
-    // warnings are not shown after one.
+    // Loading has failed, so turn the warnings about values with a trailing `#` comment into errors. Such a value
+    // is a likely cause, and warnings are not shown after a failure.
     const hints = gathered.warnings
       .filter(({ isTrailingComment }) => isTrailingComment === true)
       .map(({ key, message }) => new ConfigError('CONFIG_SYNTAX', key, message))
@@ -79,8 +79,8 @@ export function loadStaticConfig(
   }
   if (unresolved.length === 0) return loaded
   if (isSecured(loaded.value)) return failure(unresolved)
-  // On a node without TLS or SASL, an unresolved placeholder cannot end up as a password, so only warn. The file
-  // may come from a secured cluster, with its listeners overridden.
+  // On a node without TLS or SASL, an unresolved config provider placeholder cannot end up as a password, so only
+  // warn. The properties file may come from a secured cluster and be used with its listeners overridden.
   const warnings = unresolved.map(({ key, message }) => ({
     key,
     message,

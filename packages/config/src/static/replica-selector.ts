@@ -12,8 +12,8 @@ export function selectsByRack(parsed: ReadonlyMap<string, ConfigValue>): boolean
 }
 
 /**
- * An unknown selector class is only a warning, unlike other classes: earlier releases started with it, and leaders
- * serve the same records.
+ * An unknown `replica.selector.class` causes only a warning, unlike other unknown Java classes: earlier releases
+ * started with it, and consumers get the same records from the partition leaders.
  */
 export function selectorWarnings(given: ReadonlyMap<string, GivenValue>): ConfigWarning[] {
   const { value = '', source = '' } = given.get(KEY) ?? {}

@@ -9,7 +9,7 @@ import type { ConfigWarning } from './static-config.ts'
 
 export interface ReportedValue {
   readonly key: string
-  /** The value; null if it is secret. */
+  /** The config's value; null if it is secret. */
   readonly value: string | null
   /**
    * Where the value came from: `server.properties`, `environment variable KAFKA_X` or `-o`; null for the key's

@@ -47,7 +47,10 @@ export interface StaticConfig {
   readonly logDirs: readonly string[]
   readonly metadataLogDir: string
   readonly rack: string | null
-  /** `samsa.http.address`; null if HTTP is disabled. An empty host means all interfaces. */
+  /**
+   * The address for metrics and health probes (`samsa.http.address`); null if HTTP is disabled. An empty host means
+   * all interfaces.
+   */
   readonly httpAddress: Address | null
 
   /** Warnings to log at startup, such as for unknown keys. */

@@ -10,7 +10,7 @@ import type { TopicConfig, TopicConfigs } from './topic-config.ts'
 
 interface Overridden {
   overrides: ReadonlyMap<string, string>
-  /** The effective config, computed on first use. */
+  /** The topic's effective config, computed on first use. */
   config: TopicConfig | null
 }
 
@@ -50,7 +50,10 @@ export class LayeredTopicConfigs implements TopicConfigs {
     }
   }
 
-  /** Switches to new broker layers. Returns whether any topic's config may have changed. */
+  /**
+   * Switches to new broker configs, from which topics inherit their defaults. Returns whether any topic's config
+   * may have changed.
+   */
   replaceLayers(layers: ConfigLayers, changed: ReadonlySet<string>): boolean {
     this.#layers = layers
     if (inheritedKeys.isDisjointFrom(changed)) return false

@@ -13,7 +13,7 @@ export function throttledReplicasOf(list: readonly string[]): ThrottledReplicas 
   return byBroker.size === 0 ? null : byBroker
 }
 
-/** Whether the list names the replica of `partition` on `broker`. */
+/** Whether a list of throttled replicas includes the replica of `partition` on `broker`. */
 export function isThrottled(
   replicas: ThrottledReplicas | null,
   partition: number,

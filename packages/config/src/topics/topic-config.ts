@@ -19,14 +19,20 @@ export interface TopicConfig extends ElectionConfig {
   /** The codec's compression level; null if it has no levels or uses its default. */
   readonly compressionLevel: number | null
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
-  /** `message.timestamp.before.max.ms`; 2^53−1 is no limit. */
+  /**
+   * How far a record's timestamp may be behind the broker's clock (`message.timestamp.before.max.ms`); 2^53−1 means
+   * no limit.
+   */
   readonly timestampBeforeMaxMs: number
-  /** `message.timestamp.after.max.ms`; 2^53−1 is no limit. */
+  /**
+   * How far a record's timestamp may be ahead of the broker's clock (`message.timestamp.after.max.ms`); 2^53−1
+   * means no limit.
+   */
   readonly timestampAfterMaxMs: number
   readonly isCompacted: boolean
-  /** `leader.replication.throttled.replicas`; null for none. */
+  /** The replicas that are throttled as leaders (`leader.replication.throttled.replicas`); null for none. */
   readonly leaderThrottled: ThrottledReplicas | null
-  /** `follower.replication.throttled.replicas`; null for none. */
+  /** The replicas that are throttled as followers (`follower.replication.throttled.replicas`); null for none. */
   readonly followerThrottled: ThrottledReplicas | null
 }
 

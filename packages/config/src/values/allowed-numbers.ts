@@ -4,9 +4,9 @@ import { javaDouble, javaInteger, javaTrim } from './java-text.ts'
 const typeBits = { short: 16, int: 32, long: 64 } as const
 
 /**
- * Returns a suffix such as `; expected an integer from 1 to 2147483647` if `text` is not a number of the key's
- * type, otherwise ''. It is added to Kafka's message, which names only the type, in errors that are not sent to
- * clients.
+ * Returns a hint such as `; expected an integer from 1 to 2147483647` if `text` is not a number of the config's
+ * type, otherwise ''. Kafka's error message names only the type, so the hint is appended to it, except in responses
+ * to clients.
  */
 export function allowedNumbers(key: ConfigKey, text: string): string {
   if (key.type === 'double') {

@@ -4,11 +4,11 @@ import type { ConfigKey } from '../keys/config-key.ts'
 export interface ConfigValue {
   /** The value as Kafka prints it: `1.0`, `true`, `delete,compact`, or a long with all its digits. */
   readonly text: string
-  /** The numeric value, clamped to ±(2^53−1); NaN for other types. */
+  /** The value of a numeric config, clamped to ±(2^53−1); NaN for configs of other types. */
   readonly number: number
-  /** The boolean value; false for other types. */
+  /** The value of a boolean config; false for configs of other types. */
   readonly flag: boolean
-  /** The list elements; empty for other types. */
+  /** The elements of a list config; empty for configs of other types. */
   readonly list: readonly string[]
 }
 

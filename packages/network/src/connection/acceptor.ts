@@ -9,7 +9,10 @@ export interface AcceptorOptions {
   readonly listenerName: string
   /** Limit on queued connections: `socket.listen.backlog.size`. */
   readonly waitingMax: number
-  /** Takes over an accepted socket. It counts against the quotas until `leave` is called for it. */
+  /**
+   * Starts serving an accepted socket. The socket counts against the connection limits until
+   * `ConnectionQuotas.leave` is called for it.
+   */
   readonly serve: (socket: Socket) => void
 }
 
@@ -94,7 +97,10 @@ export class Acceptor {
     logger.log('info', 'connection refused: max.connections.per.ip reached', { address: host })
   }
 
-  /** Logs that the queue is full, once until a connection is accepted again. */
+  /**
+   * Logs that the queue of waiting connections is full. It is not logged again until a connection has been
+   * accepted.
+   */
   #logFull(): void {
     if (this.#isFull) return
     this.#isFull = true

@@ -9,11 +9,14 @@ export interface Authenticator {
    * `apiKey`.
    */
   claims(apiKey: number): boolean
-  /** Takes ownership of a frame for which `claims` returned true. Its response goes into `slot`. */
+  /**
+   * Processes a frame that belongs to the SASL exchange (see `claims`), taking ownership of it. The response goes
+   * into `slot`, its place in the response queue.
+   */
   take(frame: Lease, slot: ResponseSlot): void
-  /** Cleans up when the connection closes. */
+  /** Releases the authenticator's resources when the connection closes. */
   close(): void
 }
 
-/** A login step starts only after the requests before it have taken effect. */
+/** The ordering rule for SASL requests: each starts only after the connection's earlier requests have taken effect. */
 export const LOGIN_ORDER: OrderRule = { keepsOwnOrder: false, isOneAtATime: false }

@@ -2,7 +2,7 @@ import type { RateWindow } from '../throttling/sampled-rate.ts'
 
 /** Connection limits for one listener, or for all broker or all controller listeners together. */
 export interface ConnectionBounds {
-  /** `max.connections`. */
+  /** Maximum number of open connections (`max.connections`). */
   readonly connectionsMax: number
   /** `max.connection.creation.rate`: new connections per second. */
   readonly newPerSecondMax: number
@@ -10,11 +10,11 @@ export interface ConnectionBounds {
 
 /** A node's connection limits. They can change at runtime. */
 export interface ConnectionLimits extends ConnectionBounds {
-  /** `max.connections.per.ip`. */
+  /** Maximum number of connections from one IP address (`max.connections.per.ip`). */
   readonly perAddressMax: number
-  /** `max.connections.per.ip.overrides`, by IP address. */
+  /** Connection limits for individual IP addresses (`max.connections.per.ip.overrides`). */
   readonly perAddressOverrides: ReadonlyMap<string, number>
-  /** Per-listener limits by upper-case name. They default to the node-wide limits. */
+  /** Connection limits by upper-case listener name. A listener without its own uses the node-wide limits. */
   readonly listeners: ReadonlyMap<string, ConnectionBounds>
   readonly rateWindow: RateWindow
 }

@@ -63,7 +63,7 @@ export class ConnectionQuotas {
     return Math.max(0, this.#count - this.#limits.connectionsMax)
   }
 
-  /** Replaces the limits. The rate measurement windows stay the same. */
+  /** Replaces the connection limits. The time windows over which connection rates are measured do not change. */
   limit(limits: ConnectionLimits): void {
     this.#limits = limits
   }

@@ -98,7 +98,10 @@ export class Connection implements ConnectionInfo, TurnJob {
    */
   #awaitsTurn: boolean
   #isPaused: boolean
-  /** Whether a Kafka request has arrived, which rules out a foreign protocol. */
+  /**
+   * Whether a Kafka request has arrived on the connection, which rules out a client that speaks another protocol,
+   * such as HTTP.
+   */
   #hasKafkaRequest: boolean
   /** Bytes received in consecutive socket reads that were large enough to suggest that more data is waiting. */
   #fullReadBytes: number
@@ -176,7 +179,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#arrivedMs
   }
 
-  /** Whether the request that is being started had to wait after it arrived. */
+  /** Whether the request that is starting now was queued after it arrived. */
   get wasHeld(): boolean {
     return this.#wasHeld
   }
@@ -257,7 +260,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#pump(true)
   }
 
-  /** Stops admitting requests until each call is matched by `releaseReading`. */
+  /**
+   * Stops reading requests from the connection, until `releaseReading` has been called as many times as this
+   * method.
+   */
   holdReading(): void {
     this.#holdsCount++
   }
@@ -562,7 +568,8 @@ export class Connection implements ConnectionInfo, TurnJob {
 
   #end(): void {
     if (this.#state === 'gone') return
-    // In the closing state the peer has not sent FIN and might never do so, so destroy the socket.
+    // A connection in the `closing` state has received no FIN from the peer and might never get one, so destroy the
+    // socket.
     if (this.#state === 'closing') this.#socket.destroy()
     else this.#socket.end()
     this.#gone()

@@ -17,8 +17,8 @@ export interface OrderRule {
 export class EffectGate {
   #pendingEffects: number
   /**
-   * API key of the requests that have not taken effect yet, if that API orders its own requests (as Produce does);
-   * otherwise −1.
+   * If the connection's pending requests all belong to an API that keeps its own requests in order (as Produce
+   * does), that API's key; otherwise −1. A request is pending until it has taken effect.
    */
   #pendingApiKey: number
   /**

@@ -4,7 +4,10 @@ import { assert, type Lease, type MemoryPool } from '@samsa/base'
 export interface FrameMemory {
   /** Allocates the start of a frame of `sizeBytes`, at most 1 MiB. Returns undefined if no memory is available. */
   first(sizeBytes: number): Lease | undefined
-  /** Grows a frame's buffer, allocated by `first`, once it is full. Returns false if no memory is available. */
+  /**
+   * Grows the buffer of a partly received request once it is full. The buffer must come from `first`. Returns false
+   * if no memory is available.
+   */
   grow(lease: Lease, sizeBytes: number): boolean
   /** Calls back when memory for a frame of `sizeBytes` may be available again. */
   whenAvailable(sizeBytes: number, callback: () => void): void
@@ -15,11 +18,14 @@ interface Lane {
   readonly bytesMax: number
   usedBytes: number
   waiting: (() => void)[]
-  /** The one frame that is allowed to exceed the budget. */
+  /**
+   * The one partly received request that may exceed the memory budget, so that such requests cannot all block each
+   * other.
+   */
   ahead: Lease | undefined
 }
 
-/** Small requests (heartbeats, ApiVersions) have their own budget, so large ones cannot starve them. */
+/** Small requests (heartbeats, ApiVersions) have their own memory budget, so large ones cannot starve them. */
 const SMALL_FRAME_BYTES_MAX = 16 * 1024
 const STEP_BYTES = 1024 * 1024
 /** Frames of at least this size get a full-size buffer when they first grow, to avoid copies that take milliseconds. */
@@ -110,7 +116,7 @@ class BudgetedLease implements Lease {
     this.#owners = 1
   }
 
-  /** The part of the buffer that counts against the budget. The capacity may be larger. */
+  /** The part of the request's buffer that counts against the memory budget. The whole buffer may be larger. */
   get bytes(): Uint8Array {
     return this.#bytes
   }

@@ -17,7 +17,7 @@ const PREFIX_BYTES = 4
  * again with the rest when some is available.
  */
 export class FrameReader {
-  /** Size limit for frames whose size has not been read yet. */
+  /** Maximum size of a request frame. A change affects only frames whose size prefix has not been read yet. */
   frameBytesMax: number
   /** Allocates memory for request frames. It may be replaced between frames. */
   memory: FrameMemory
@@ -97,7 +97,7 @@ export class FrameReader {
     return lease
   }
 
-  /** Releases the memory when the connection closes. */
+  /** Releases the buffer of a partly received request when the connection closes. */
   discard(): void {
     if (this.#lease !== undefined) this.#lease.release()
     this.#lease = undefined

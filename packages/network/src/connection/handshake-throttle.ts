@@ -5,26 +5,32 @@ import type { Clock, Timer } from '@samsa/base'
  * are slower during the burst.
  */
 const BURST_MS = 250
-/** The burst allowance of a newly opened listener, because all clients of a restarted broker reconnect at once. */
+/**
+ * Time that a burst of TLS handshakes may use on a newly opened listener before it is throttled. It is higher than
+ * usual, because all clients of a restarted broker reconnect at once.
+ */
 const OPENING_BURST_MS = 3000
 const OPENING_MS = 20_000
 /** Target time for responding to a ClientHello. If it takes longer, the client may have timed out. */
 const WAIT_MS = 2000
-/** Estimated cost of the rest of a handshake. Only the response to the ClientHello can be timed. */
+/**
+ * Estimated CPU time for the part of a TLS handshake that cannot be measured. Only the response to the ClientHello
+ * can be timed.
+ */
 const UNTIMED_MS = 0.5
 /**
- * Handshakes may lengthen an event loop turn by this fraction of its duration, so that a long turn is not limited
- * to a single handshake.
+ * TLS handshakes may lengthen an event loop turn by this fraction of the turn's duration. Otherwise a busy node
+ * with long turns would do only one handshake per turn.
  */
 const TURN_SHARE = 0.25
-/** The node counts as busy with requests for this long after its latest request. */
+/** For throttling TLS handshakes, the node counts as busy for this long after its latest Kafka request. */
 const SERVING_MS = 1000
 
 export interface HandshakeThrottleOptions {
   readonly clock: Clock
   /** Fraction of event loop time that handshakes may use, above 0 and up to 1. */
   readonly share: number
-  /** Monotonic time of the latest request. */
+  /** Returns the monotonic time at which the node last received a Kafka request. */
   readonly lastRequestMs: () => number
   /** Responds to one queued ClientHello. Returns false if there is none. */
   readonly respondToNext: () => boolean
@@ -55,7 +61,7 @@ export class HandshakeThrottle {
     this.#timer = undefined
   }
 
-  /** How many queued ClientHellos can be handled within `WAIT_MS`. */
+  /** How many queued TLS ClientHellos can get a response within the target time, `WAIT_MS`. */
   capacity(): number {
     const share = this.#isServing(this.#earn()) ? this.#options.share : 1
     return (Math.max(0, this.#creditMs) + share * WAIT_MS) / this.#costMs

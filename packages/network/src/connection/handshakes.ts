@@ -42,11 +42,11 @@ export interface HandshakesOptions {
   readonly foreignProtocols: ForeignProtocolLog
   readonly listenerName: string
   readonly tls: ListenerTls
-  /** Monotonic time of the node's latest request. */
+  /** Returns the monotonic time at which the node last received a Kafka request. */
   readonly lastRequestMs: () => number
   /**
-   * Receives a connection whose handshake has succeeded. Every handshake ends with exactly one call of this or
-   * `onClosed`.
+   * Receives a connection whose TLS handshake has succeeded. Every handshake ends with exactly one call to either
+   * `onSecured` or `onClosed`.
    */
   readonly onSecured: (socket: Socket, principal: Principal) => void
   readonly onClosed: (remote: Address, hasFailed: boolean) => void

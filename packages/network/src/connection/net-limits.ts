@@ -1,6 +1,6 @@
 /** The limits of a node's network layer, each from a broker config. */
 export interface NetLimits {
-  /** `socket.request.max.bytes`. */
+  /** Maximum request size (`socket.request.max.bytes`). */
   readonly frameBytesMax: number
   /** Limit on a connection's requests that are admitted and still await their response. */
   readonly connectionInFlightMax: number
@@ -8,13 +8,13 @@ export interface NetLimits {
   readonly connectionUnsentBytesMax: number
   /** Time per event loop turn that may be spent on pipelined requests before other connections are served. */
   readonly turnMsMax: number
-  /** `connections.max.idle.ms`. */
+  /** Time after which an idle connection is closed (`connections.max.idle.ms`). */
   readonly connectionIdleMsMax: number
-  /** A started frame must be complete within this time. */
+  /** Time limit for receiving a whole request once its first bytes have arrived. */
   readonly frameMsMax: number
-  /** `socket.listen.backlog.size`. */
+  /** Maximum number of connections waiting to be accepted (`socket.listen.backlog.size`). */
   readonly backlogMax: number
-  /** `socket.send.buffer.bytes`; −1 uses the system default. */
+  /** Socket send buffer size (`socket.send.buffer.bytes`); −1 uses the system default. */
   readonly sendBufferBytes: number
 }
 

@@ -27,7 +27,7 @@ export class ChunkBuffers {
   }
 }
 
-/** Callbacks from the sender to its connection. */
+/** The callbacks through which the component that sends responses (`PieceSender`) notifies its connection. */
 export interface PieceSenderHost {
   /** Reports that a file span could not be read, so the partly sent response cannot be completed. */
   onSpanLost(reason: string): void
@@ -49,7 +49,10 @@ export class PieceSender implements TurnJob {
   readonly #onRead: (error: DiskError | null, count: number) => void
   readonly #sendFile: FileSend
   #pieces: readonly Piece[]
-  /** Index of the next piece, and the position within it if it is a file span. */
+  /**
+   * Index of the next response piece to send and, if that piece is a range of a file, the position within the
+   * range.
+   */
   #index: number
   #at: number
   #chunk: Uint8Array | undefined
@@ -59,7 +62,7 @@ export class PieceSender implements TurnJob {
   #usesSendFile: boolean
   /** Whether the last sendfile call found the socket full, as opposed to being unavailable. */
   #isFull: boolean
-  /** Bytes collected for the next write. */
+  /** Response bytes collected for the next socket write. */
   #group: Uint8Array[]
   #unsentBytes: number
   #done: (() => void) | undefined
@@ -108,7 +111,10 @@ export class PieceSender implements TurnJob {
     this.#next()
   }
 
-  /** Collects in-memory pieces up to the next file span, then sends or reads that span. */
+  /**
+   * Collects the response pieces that are in memory, up to the next piece that is a range of a file. Then sends
+   * that range with sendfile, or reads it.
+   */
   #next(): void {
     while (this.#index < this.#pieces.length) {
       const piece = this.#pieces[this.#index]!
@@ -131,7 +137,7 @@ export class PieceSender implements TurnJob {
       this.#usesSendFile = true
       this.#unsentBytes -= count
       this.#advance(piece, count)
-      // Alternate with other connections, so that each peer reads while the next one is being sent to.
+      // Let other connections send before continuing, so that this peer can read its data in the meantime.
       if (this.#at > 0) return this.#host.yieldTurn(this)
     }
     if (this.#group.length === 0) this.#finish()

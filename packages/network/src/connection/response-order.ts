@@ -3,8 +3,8 @@ import type { Piece } from '@samsa/base'
 /** A request's position in its connection's response queue. */
 export interface ResponseSlot {
   /**
-   * `waiting`: no response yet. `ready`: the response is in `pieces`. `silent`: no response is sent. `dropped`: the
-   * connection closes before this request.
+   * The state of the request's response. `waiting`: not built yet. `ready`: stored in `pieces`. `silent`: the
+   * request gets no response. `dropped`: the connection closes before the response would be sent.
    */
   state: 'waiting' | 'ready' | 'silent' | 'dropped'
   pieces: readonly Piece[]

@@ -30,7 +30,7 @@ export interface ServerOptions {
 export interface ServedListener {
   readonly definition: ListenerDefinition
   readonly dispatcher: Pick<ConnectionHost, 'orderRule' | 'admit'>
-  /** Connection limits, shared by the listeners that are counted together. */
+  /** Connection limits. All broker listeners share one instance, and all controller listeners another. */
   readonly quotas: ConnectionQuotas
   /** Request memory budget, which several listeners may share. */
   readonly memory: FrameMemory

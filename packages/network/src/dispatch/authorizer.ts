@@ -27,7 +27,7 @@ export interface Authorizer {
   readonly isEnabled: boolean
   /** False until the ACLs are loaded. Until then only super users are allowed. */
   readonly isReady: boolean
-  /** An opaque token that stays identical while the connection's permissions are unchanged. */
+  /** Returns an opaque value that stays the same as long as the connection's permissions do not change. */
   rightsOf(connection: ConnectionInfo): unknown
   allows(
     request: AuthorizedRequest,

@@ -18,7 +18,7 @@ export class RequestContext<out Services> {
   readonly clientId: string | null
   /** Size of the request frame, excluding the size prefix. */
   readonly requestBytes: number
-  /** Set by the dispatcher if quotas may apply to the request. */
+  /** Records the request's usage against the client's quotas. The dispatcher sets it only if a quota may apply. */
   charge: Charge | undefined
   #onSent: (() => void)[] | undefined
 

@@ -154,7 +154,8 @@ export class Dispatcher<Services extends DispatcherServices> {
   #route(active: ActiveRequest<Services>, request: unknown): void {
     const { handler } = active.served
     if (handler.isForController?.(request, active.context) === true) {
-      // If a test interceptor is installed, it sees the request before the request is forwarded.
+      // If a test has installed a request interceptor, let it see the request before the request is forwarded to
+      // the controller.
       if (this.#intercept !== undefined) return this.#run(active, request)
       if (this.#forward(active, request)) return
     }

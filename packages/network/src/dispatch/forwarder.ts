@@ -7,8 +7,9 @@ import { readResponse } from './response-codec.ts'
 /** Forwards client requests to the active controller. */
 export interface Forwarder {
   /**
-   * Returns undefined if this node must handle the request. Otherwise it resolves with the response (header and
-   * body), or with undefined on timeout. The frame is copied before the call returns.
+   * Forwards a request to the active controller and resolves with the response (header and body), or with undefined
+   * on timeout. Returns undefined immediately if this node must process the request itself. The frame is copied
+   * before the call returns.
    */
   forward(
     frame: Uint8Array,

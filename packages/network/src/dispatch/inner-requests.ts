@@ -110,7 +110,8 @@ export class InnerRequests<Services> {
         )
       } catch (error) {
         if (!(error instanceof EncodeError)) throw error
-        // Throwing would close the broker's connection, which also carries the requests of its other clients.
+        // Return an error code instead of throwing. An exception would close the forwarding broker's connection,
+        // which also carries the requests of its other clients.
         context.sent()
         return failure(ErrorCode.UNKNOWN_SERVER_ERROR)
       }

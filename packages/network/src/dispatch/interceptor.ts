@@ -12,8 +12,8 @@ export interface InterceptedRequest {
 }
 
 /**
- * Wraps the handlers so that tests can inject errors, delays and disconnects. It can respond itself, or call
- * `admit` and modify the result.
+ * A hook around the request handlers, with which tests inject errors, delays and disconnects. The hook can build
+ * its own response, or call the real handler through `admit` and modify the result.
  */
 export type Interceptor = (
   request: InterceptedRequest,

@@ -17,7 +17,7 @@ export class ApiMetrics {
   readonly errors: ErrorCounts
   /** Total time from the request's last byte to the response's last byte. */
   readonly total: LogLinearHistogram
-  /** Time until the request has taken effect locally. */
+  /** Time until a request has taken effect on this node, like Kafka's LocalTimeMs. */
   readonly local: LogLinearHistogram
   readonly send: LogLinearHistogram
   readonly waits: Readonly<Record<RequestWait, LogLinearHistogram>>
@@ -43,7 +43,7 @@ export class ApiMetrics {
     return times.quantile(q, this.total.recentCount - times.recentCount)
   }
 
-  /** Rotates the histograms, so that quantiles reflect recent requests. */
+  /** Starts a new interval in each latency histogram, so that quantiles reflect only recent requests. */
   turn(): void {
     for (const times of [this.total, this.local, this.send]) times.rotate()
     for (const times of Object.values(this.waits)) times.rotate()

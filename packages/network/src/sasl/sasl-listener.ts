@@ -3,7 +3,7 @@ import type { FrameMemory } from '../connection/frame-memory.ts'
 
 /** A SASL mechanism enabled on a listener. */
 export interface SaslOffer {
-  /** `connections.max.reauth.ms`; 0 or less for no limit. */
+  /** Time after which a SASL client must re-authenticate (`connections.max.reauth.ms`); 0 or less for no limit. */
   readonly sessionMsMax: number
   readonly begin: () => SaslServer
 }
@@ -24,13 +24,13 @@ export interface LoginObserver {
 export interface SaslListener {
   /** The enabled mechanisms by name. Called for each handshake. */
   offers(): ReadonlyMap<string, SaslOffer>
-  /** `sasl.server.max.receive.size`. */
+  /** Largest SASL message accepted before a client has authenticated (`sasl.server.max.receive.size`). */
   readonly frameBytesMax: number
   /** Separate memory for frames before the first login, so that unauthenticated clients cannot starve others. */
   readonly memory: FrameMemory
-  /** `connection.failed.authentication.delay.ms`. */
+  /** Delay before a connection that failed to authenticate is closed (`connection.failed.authentication.delay.ms`). */
   readonly failureDelayMs: number
-  /** A login must be complete within this time. */
+  /** Time limit for completing a SASL login. */
   readonly loginMsMax: number
   readonly observer: LoginObserver
 }

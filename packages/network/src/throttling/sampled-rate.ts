@@ -23,7 +23,7 @@ export class SampledRate {
     this.#samples = []
   }
 
-  /** Records an amount. A negative amount undoes the previous record. */
+  /** Adds an amount, such as a byte count, to the measured rate. A negative amount undoes the previous call. */
   record(amount: number, nowMs: number): void {
     const last = this.#samples.at(-1)
     if (last !== undefined && nowMs - last.startMs < this.#window.sampleMs) {
@@ -35,7 +35,7 @@ export class SampledRate {
     this.#samples.push({ startMs: nowMs, lastMs: nowMs, sum: amount })
   }
 
-  /** The total of all samples in the window. */
+  /** Returns the total amount recorded within the rate's measurement window. */
   sum(nowMs: number): number {
     this.#expire(nowMs)
     let sum = 0

@@ -79,7 +79,7 @@ describe('connection count limits', () => {
   })
 })
 
-/** A manual clock with a single timer. */
+/** A test clock that is advanced manually and supports one timer at a time. */
 class HandClock implements Clock {
   nowMs = 0
   #timer: { readonly atMs: number; readonly callback: () => void } | undefined

@@ -268,7 +268,7 @@ test('pipelined requests yield to other connections when the time slice ends', a
   const atEnd: (() => void)[] = []
   const slowClock: Clock = {
     ...clock,
-    // Every clock read advances the time.
+    // This test clock advances by 1 ms each time it is read.
     monotonicMs: () => nowMs++,
     endOfTurn: (callback) => void atEnd.push(callback),
     afterIo: (callback) => void atEnd.push(callback),

@@ -37,7 +37,7 @@ const door: TlsServing = {
   },
 }
 
-/** Two listeners, on ports 0 and 1. No request is ever sent. */
+/** Starts a test server with two listeners, on ports 0 and 1. The tests send it no Kafka requests. */
 async function listening(connectionsMax = unlimitedConnections.connectionsMax) {
   const clock = new ManualClock()
   const accept: ((socket: Socket) => void)[] = []

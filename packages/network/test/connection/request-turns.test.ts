@@ -38,7 +38,7 @@ test('queued connections resume in order, at least one request every other turn,
           if (!isFirst && !turns.hasTime()) return turns.add(job)
           left--
           log.push(name)
-          // Each request takes longer than the time allowed per event loop turn.
+          // In this test, each request takes longer than the time allowed per event loop turn.
           loop.nowMs += 2
         }
       },

@@ -1,4 +1,4 @@
-/** Certificate fields from RFC 5280 that Node's `X509Certificate` does not expose. */
+/** Certificate fields from RFC 5280 that `X509Certificate` in Node.js does not expose. */
 import { Der } from './read.ts'
 import { tags } from './tags.ts'
 

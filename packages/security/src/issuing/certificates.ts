@@ -28,7 +28,10 @@ export interface Validity {
 
 export interface IssuingOptions extends Validity {
   readonly subject: Subject
-  /** Defaults to EC (P-256). RSA keys have 2048 bits, and generating one blocks the thread for 100 ms or more. */
+  /**
+   * The type of key to generate; EC (P-256) by default. RSA keys have 2048 bits, and generating one blocks the
+   * thread for 100 ms or more.
+   */
   readonly keyType?: 'ec' | 'rsa' | undefined
 }
 

@@ -8,7 +8,10 @@ import { pkcs12Ids as ids } from '../tls/stores/pkcs12.ts'
 
 const SHA_256 = '2.16.840.1.101.3.4.2.1'
 const ANY_USAGE = '2.5.29.37.0'
-/** A low count suffices, because generated passwords need no key stretching. */
+/**
+ * Number of password hashing iterations. A low count suffices, because the keystore passwords are generated and
+ * need no key stretching.
+ */
 const ITERATIONS = 100
 
 export function buildKeystore(

@@ -18,7 +18,10 @@ export interface MechanismConfig {
   readonly jaas: JaasEntry
 }
 
-/** `section` comes from a JAAS file and is used if `sasl.jaas.config` is not set. Throws `SecurityConfigError`. */
+/**
+ * Reads a SASL mechanism's configuration. The JAAS file's `section` is used if `sasl.jaas.config` is not set.
+ * Throws `SecurityConfigError`.
+ */
 export function readMechanismConfig(
   mechanism: MechanismName,
   properties: SecurityProperties,

@@ -7,7 +7,7 @@ import { textOf } from './sasl-text.ts'
 /** Digests all have the same length, so comparing them does not leak the password's length. */
 const digestOf = (password: string): Uint8Array => createHash('sha256').update(password).digest()
 
-/** The PLAIN server is stateless, so one instance serves all exchanges. */
+/** The SASL PLAIN server is stateless, so one instance serves all logins. */
 export function plainServer(passwords: ReadonlyMap<string, string>): SaslServer {
   const digests = new Map([...passwords].map(([name, password]) => [name, digestOf(password)]))
   const decoy = digestOf('')

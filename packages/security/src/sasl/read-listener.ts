@@ -26,7 +26,7 @@ export interface SaslServerEnvironment extends SaslEnvironment {
 /** A listener's SASL mechanism with a validated configuration. */
 export interface EnabledMechanism {
   readonly name: MechanismName
-  /** `connections.max.reauth.ms`; 0 or less for no limit. */
+  /** Time after which a SASL client must re-authenticate (`connections.max.reauth.ms`); 0 or less for no limit. */
   readonly sessionMsMax: number
   /** Returns a factory that creates the server side of each exchange. */
   readonly serve: (environment: SaslServerEnvironment) => () => SaslServer

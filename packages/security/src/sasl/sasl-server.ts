@@ -17,7 +17,10 @@ export type SaslStep =
 export interface SaslServer {
   /** The mechanism's own error text, if it has one. Sent to the client for every kind of failure. */
   readonly failureText?: string
-  /** Returns the failure reason if the last challenge was an error. Some clients ignore that challenge and continue. */
+  /**
+   * Returns why the login failed if the server's last SASL challenge was an error. Some clients ignore such a
+   * challenge and continue.
+   */
   pendingFailure?(): string | undefined
   /**
    * Processes one client message, which is valid only during the call. It is not called again after it has returned

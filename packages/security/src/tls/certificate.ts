@@ -8,7 +8,7 @@ export function quotedName(certificate: X509Certificate): string {
   return `"${subjectName(certificate.raw) ?? certificate.serialNumber}"`
 }
 
-/** Compares issuer names only, without verifying the signature. */
+/** Whether a certificate names `issuer` as its issuer. The signature is not verified. */
 export function isNamedIssuer(certificate: X509Certificate, issuer: X509Certificate): boolean {
   return certificate.issuer === issuer.subject || certificate.checkIssued(issuer)
 }

@@ -10,7 +10,7 @@ import { tags } from '../der/tags.ts'
 import { extensionOids, type TlsRole } from '../der/x509.ts'
 import { isNamedIssuer, servesAs, whyOutOfDate } from './certificate.ts'
 
-/** Bounds the search time, because the peer controls the chain. */
+/** Bounds the time spent searching for a certification path, because the peer controls the certificate chain. */
 const SIGNATURE_CHECKS_MAX = 24
 const RSA_BITS_MIN = 2048
 const CURVES: ReadonlySet<string | undefined> = new Set(['prime256v1', 'secp384r1', 'secp521r1'])
@@ -34,7 +34,7 @@ const uncheckedRestrictions: ReadonlySet<string> = new Set([
 ])
 
 export interface PathSearch {
-  /** The chain as the peer sent it: its own certificate first, the others in any order. */
+  /** The certificate chain as the TLS peer sent it: the peer's own certificate first, the others in any order. */
   readonly chain: readonly X509Certificate[]
   readonly trusted: readonly X509Certificate[]
   readonly role: TlsRole
@@ -78,7 +78,7 @@ export function pathLengthOf(certificate: X509Certificate, isTrusted: boolean): 
 function isUsable(certificate: X509Certificate, role: TlsRole, nowMs: number): boolean {
   const { all, critical } = new Extensions(certificate.raw)
   return (
-    // An unreadable date is NaN, which no comparison would reject.
+    // An unreadable certificate date is NaN, which no comparison would reject.
     certificate.validFromDate <= certificate.validToDate &&
     whyOutOfDate(certificate, nowMs) === undefined &&
     servesAs(certificate, role) &&

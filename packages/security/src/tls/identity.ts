@@ -8,7 +8,10 @@ const CHAIN_LENGTH_MAX = 16
 const KEYS_MAX = 64
 const RSA_BITS_MIN = 2048
 
-/** Picks the first usable key that is valid for the role, or else the first key. Throws `StoreError`. */
+/**
+ * Picks the keystore's first usable key whose certificate allows the TLS role (client or server), or else its first
+ * key. Throws `StoreError`.
+ */
 export function chooseIdentity(
   { keys }: Store,
   password: string | undefined,
@@ -33,8 +36,8 @@ export function chooseIdentity(
       firstError ??= error
     }
   }
-  // Fall back to a key meant for the other TLS role (client or server) only if no key was unusable, for example
-  // expired.
+  // Fall back to a key meant for the other TLS role (client or server) only if every key could be loaded. If one
+  // could not, for example because it has expired, report that error instead.
   if (fallback !== undefined && firstError === undefined) return fallback
   throw (
     firstError ??
@@ -44,7 +47,7 @@ export function chooseIdentity(
 
 /** A CA certificate in a keystore's chain that is expired or not yet valid. */
 export interface OutOfDateIssuer {
-  /** Position in the chain. 1 is the issuer of the key's own certificate. */
+  /** The CA certificate's index in the chain. Index 1 is the direct issuer of the keystore's own certificate. */
   readonly index: number
   /** Text for error messages: the certificate's name, and when it expired or becomes valid. */
   readonly description: string
@@ -89,7 +92,7 @@ function chainOf(
   nowMs: number,
 ): X509Certificate[] {
   const chainError = (message: string): StoreError => new StoreError('certificates', message)
-  // Prefer a valid certificate, because the store may have both a renewed one and the old one.
+  // Prefer a currently valid certificate, because the keystore may have both a renewed one and the old one.
   const best = (fits: (certificate: X509Certificate) => boolean): X509Certificate | undefined => {
     const found = certificates.filter(fits)
     return found.find((each) => whyOutOfDate(each, nowMs) === undefined) ?? found[0]
@@ -101,7 +104,8 @@ function chainOf(
     const last: X509Certificate = next
     if (chain.push(last) > CHAIN_LENGTH_MAX)
       throw chainError(`contains a chain of more than ${CHAIN_LENGTH_MAX} certificates`)
-    // Check only the key's own certificate. Peers may not need the issuers: see `outOfDateIssuers`.
+    // Check the validity period of the key's own certificate only. Peers may not need the issuers' certificates:
+    // see `outOfDateIssuers`.
     const outOfDate = chain.length > 1 ? undefined : whyOutOfDate(last, nowMs)
     if (outOfDate !== undefined)
       throw chainError(

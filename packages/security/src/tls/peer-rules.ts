@@ -5,10 +5,13 @@ import { attributeOids, subjectOf, type TlsRole } from '../der/x509.ts'
 import { isNamedIssuer } from './certificate.ts'
 import { hasCertificationPath, pathLengthOf } from './certification-path.ts'
 
-/** Java's `jdk.tls.maxCertificateChainLength`. */
+/** Maximum length of a peer's certificate chain: the default of Java's `jdk.tls.maxCertificateChainLength`. */
 const CHAIN_LENGTH_MAX = 10
 
-/** Applies Java's rules for the certificates of peers in `role`, if they differ from OpenSSL's and are safe. */
+/**
+ * Verifies the certificates of TLS clients or servers (`role`) by Java's rules, wherever those differ from
+ * OpenSSL's and are safe.
+ */
 export class JavaPeerRules implements TlsPeerRules {
   /** The trusted certificates; undefined to use the public CAs. */
   readonly #trusted: readonly X509Certificate[] | undefined
@@ -30,7 +33,8 @@ export class JavaPeerRules implements TlsPeerRules {
     nowMs: number,
   ): Error | undefined {
     const [trusted, role] = [this.#trusted, this.#role]
-    // With RSA key exchange, a server's key decrypts instead of signing.
+    // Also accept keyEncipherment for a server certificate: with RSA key exchange, the server's key decrypts
+    // instead of signing.
     const usages =
       keyUsageBits.digitalSignature | (role === 'server' ? keyUsageBits.keyEncipherment : 0)
     if (!orFalse(() => new Extensions(encoded[0]!).allowsKeyUsage(usages))) {
@@ -50,8 +54,8 @@ export class JavaPeerRules implements TlsPeerRules {
   }
 
   namesHost(certificate: Uint8Array, host: string): boolean | undefined {
-    // Java's host name rules are applied only with a truststore. Java is also stricter about wildcards in
-    // certificates from public CAs.
+    // Without a truststore, leave host name verification to Node.js. The rules implemented here would be too lax,
+    // because Java is stricter about wildcards in certificates from public CAs.
     return this.#trusted && orFalse(() => namesHost(certificate, host))
   }
 }
@@ -92,7 +96,7 @@ function matchesLabel(pattern: string, label: string): boolean {
   )
 }
 
-/** `code` is OpenSSL's error code for the same problem. */
+/** Builds the error that rejects a peer's certificate, with the code that OpenSSL uses for the same problem. */
 function rejection(code: string): Error {
   return Object.assign(new Error(code), { code })
 }

@@ -7,7 +7,7 @@ export interface DoorWorld {
   readonly doors: Doors
   /** The I/O interfaces of the node's network peer; the same as the node's if both run in one process. */
   readonly peer: Doors
-  /** Host name under which the peer reaches the node. */
+  /** The host name at which the test's network peer reaches the node under test. */
   readonly host: string
   /** An empty directory on the node's disk, for the test's files. */
   readonly root: string

@@ -9,9 +9,12 @@ export class SocketProbe {
   readonly ended: Promise<void>
   readonly closed: Promise<NetError | null>
   receivedBytes: number
-  /** Names of the called handlers, in order. Consecutive `data` calls appear once. */
+  /** Names of the socket's event handlers that were called, in order. Consecutive `data` calls appear once. */
   readonly calls: string[]
-  /** True during a socket method call, to detect handlers that are called synchronously. */
+  /**
+   * True while the test is calling a socket method. Used to detect a socket that calls its event handlers
+   * synchronously.
+   */
   isInsideMethod: boolean
   wasCalledInside: boolean
   readonly #chunks: Uint8Array[]

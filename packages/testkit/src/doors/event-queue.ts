@@ -1,6 +1,6 @@
 /**
- * Order of events with the same virtual time. As in Node's event loop, overdue timers run first, then I/O, then
- * end-of-turn callbacks.
+ * Order of simulation events with the same virtual time. As in the Node.js event loop, overdue timers run first,
+ * then I/O, then end-of-turn callbacks.
  */
 export const Phase = { timer: 0, io: 1, afterIo: 2 } as const
 export type Phase = (typeof Phase)[keyof typeof Phase]
@@ -22,7 +22,10 @@ export interface EventOwner {
   readonly frozenUntilUs: number
 }
 
-/** Binary heap by (time, phase, seq). */
+/**
+ * The simulation's pending events: a binary heap ordered by virtual time, then event loop phase, then scheduling
+ * order.
+ */
 export class EventQueue {
   readonly #heap: SimEvent[]
 

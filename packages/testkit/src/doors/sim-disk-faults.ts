@@ -21,7 +21,7 @@ export type DiskOperation =
 export interface DiskFault {
   readonly operation: DiskOperation
   readonly code: DiskFailure
-  /** Only fail paths that contain this text. */
+  /** If set, the injected disk failure affects only paths that contain this text. */
   readonly path?: string
   /** Number of matching disk operations that succeed before the fault takes effect. Default 0. */
   readonly skip?: number

@@ -37,7 +37,10 @@ export class SimFile {
     return this.#unsynced.length
   }
 
-  /** The number of changes made to the file so far. A sync passes it to `syncTo` or `dropTo`. */
+  /**
+   * The number of changes made to the simulated file so far. A sync records it when it starts, and passes it to
+   * `syncTo` if it succeeds or to `dropTo` if it fails.
+   */
   get mark(): number {
     return this.#syncedCount + this.#unsynced.length
   }
@@ -79,7 +82,7 @@ export class SimFile {
     this.#durable.replace(bytes)
   }
 
-  /** Makes the file's first `mark` changes durable. */
+  /** Makes the simulated file's changes durable, from the first one up to change number `mark`. */
   syncTo(mark: number): void {
     for (const change of this.#takeTo(mark)) apply(this.#durable, change)
   }

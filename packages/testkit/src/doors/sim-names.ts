@@ -28,8 +28,8 @@ interface NameChange {
 export type TwinOf = <Node extends SimFile | SimDirectory>(node: Node) => Node
 
 /**
- * Creates the mapping for one volume copy. Each file and directory is copied once, however many entries refer to
- * it.
+ * Creates a function that maps each file or directory to its copy when a simulated volume is cloned. Each is copied
+ * once, however many directory entries refer to it.
  */
 export function twins(): TwinOf {
   const known = new Map<SimFile | SimDirectory, SimFile | SimDirectory>()

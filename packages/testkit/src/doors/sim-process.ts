@@ -12,7 +12,7 @@ export interface SimMachine {
   readonly name: string
   readonly address: string
   readonly state: HostState
-  /** Offset added to the wall clock. */
+  /** Milliseconds added to the simulated host's wall clock, to simulate a clock that is wrong. */
   readonly wallOffsetMs: number
 }
 

@@ -2,7 +2,7 @@ import { anomalies } from './findings.ts'
 import type { HistoryReport } from './history-checker.ts'
 import { lineOf, type Operation } from './operation.ts'
 
-/** Returns the positions of the recorded operations that prove the report's anomalies. */
+/** Returns the indexes of the client operations that prove the consistency violations in a report. */
 export function anomalyIndexes({ anomalies: reported }: HistoryReport): ReadonlySet<number> {
   return new Set(reported.flatMap(({ operations }) => operations))
 }

@@ -1,4 +1,4 @@
-/** Descriptions of the anomalies that the checker detects, by name. */
+/** Descriptions of the consistency violations that the checker detects, by name. */
 export const anomalies = {
   'lost-write': 'a record acknowledged with acks=all is not at its acknowledged offset',
   unseen:
@@ -30,14 +30,17 @@ export type AnomalyName = keyof typeof anomalies
 export interface Anomaly {
   readonly name: AnomalyName
   readonly what: string
-  /** Zero-based positions, in the list of recorded operations, of the operations that prove the anomaly. */
+  /** Zero-based indexes of the client operations that prove the consistency violation. */
   readonly operations: readonly number[]
 }
 
-/** Maximum number of anomalies of each kind that are reported in full. */
+/** Maximum number of consistency violations of each kind that are reported in full. */
 const REPORTED_MAX = 20
 
-/** Collects anomalies: counts all of them, but keeps only the first few of each kind. */
+/**
+ * Collects the consistency violations found in a test: counts all of them, but keeps only the first few of each
+ * kind.
+ */
 export class Findings {
   readonly reported: Anomaly[]
   readonly counts: Map<AnomalyName, number>
@@ -48,8 +51,8 @@ export class Findings {
   }
 
   /**
-   * Records an anomaly with the positions of the operations that prove it. Negative positions mean that the
-   * operation was not recorded, and are dropped.
+   * Records a consistency violation with the indexes of the client operations that prove it. A negative index means
+   * that the operation was not recorded, and is dropped.
    */
   add(name: AnomalyName, what: string, ...operations: readonly number[]): void {
     const count = (this.counts.get(name) ?? 0) + 1

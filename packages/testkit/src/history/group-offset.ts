@@ -6,13 +6,13 @@ interface Commit {
   readonly client: string
   readonly sentAt: number
   /**
-   * Position of the commit's response in the list of recorded operations; −1 while the outcome is unknown and the
-   * commit may still take effect (at most once).
+   * Index of the offset commit's response in the history of client operations; −1 while the outcome is unknown and
+   * the commit may still take effect (at most once).
    */
   doneAt: number
   /**
-   * Position, in the list of recorded operations, from which a later commit has certainly overwritten this one; −1
-   * until then.
+   * Index of the client operation from which this offset commit has certainly been overwritten by a later commit;
+   * −1 until then.
    */
   replacedAt: number
 }
@@ -27,7 +27,10 @@ interface SuspectFetch {
   readonly at: number
 }
 
-/** The most commits that the checker retains. Beyond that, it stops tracking pending offset fetches. */
+/**
+ * The most offset commits that the consistency checker retains. Beyond that, it stops tracking pending offset
+ * fetches.
+ */
 const HELD_MAX = 1000
 
 /**
@@ -38,7 +41,7 @@ export class GroupOffset {
   readonly #name: string
   readonly #findings: Findings
   #commits: Commit[]
-  /** For each client with a pending offset fetch, the position of its request in the list of recorded operations. */
+  /** For each client with a pending offset fetch, the index of that request in the history of client operations. */
   readonly #pendingFetches: Map<string, number>
   #suspect: SuspectFetch | undefined
   #highest: number

@@ -13,7 +13,7 @@ export interface HistoryRules {
 }
 
 export interface HistoryReport {
-  /** The first few anomalies of each kind. */
+  /** The first few consistency violations of each kind. */
   readonly anomalies: readonly Anomaly[]
   readonly counts: ReadonlyMap<AnomalyName, number>
   /**
@@ -51,8 +51,8 @@ export class HistoryChecker {
   readonly #clients: Map<string, Client>
   readonly #offsets: Map<string, GroupOffset>
   /**
-   * For each group generation, the member that owns each partition, and the position of that assignment in the list
-   * of recorded operations.
+   * For each group generation, the member that owns each partition, and the index of that assignment in the history
+   * of client operations.
    */
   readonly #owners: Map<string, { readonly client: string; readonly at: number }>
   readonly #figures: HistoryFigures

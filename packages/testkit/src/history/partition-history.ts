@@ -12,7 +12,7 @@ interface Span {
   /** The first offset in the range; −1 until the first record is read. */
   from: number
   to: number
-  /** Position, in the list of recorded operations, at which the client began reading this offset range. */
+  /** Index of the client operation with which the consumer began reading this offset range. */
   readonly at: number
 }
 
@@ -21,7 +21,7 @@ interface Reader {
   span: Span
   /** Leader epoch of the last record read; −1 if unknown. */
   epoch: number
-  /** Position of the consumer's last read in the list of recorded operations. */
+  /** Index of the consumer's last read in the history of client operations. */
   at: number
   readonly group: string | undefined
 }
@@ -33,15 +33,15 @@ const GAP_OFFSETS_MAX = 10_000
 export class PartitionHistory {
   readonly name: string
   /**
-   * For each offset, the record that was read there. If a consumer found no record there, the position of that read
-   * in the list of recorded operations.
+   * For each offset, the record that a consumer read there. If a consumer skipped the offset, holds the index of
+   * that read in the history of client operations instead.
    */
   readonly found: Map<number, Write | number>
   readonly #gaps: GapRule
   readonly #findings: Findings
   readonly #readers: Map<string, Reader>
   readonly #spansByGroup: Map<string, Span[]>
-  /** The log end offset at the end of the run. */
+  /** The partition's log end offset, as a consumer observed it at the end of the test. */
   #end: { readonly offset: number; readonly from: number; readonly at: number } | undefined
 
   constructor(name: string, gaps: GapRule, findings: Findings) {
@@ -102,23 +102,20 @@ export class PartitionHistory {
     this.#end = { offset, from: reader?.span.from ?? -1, at }
   }
 
-  /** Position, in the list of recorded operations, at which a consumer reached the log end. */
+  /** Index of the client operation with which a consumer reached the log end. */
   get endedAt(): number | undefined {
     return this.#end?.at
   }
 
   /**
-   * If `offset` is at or past the final log end offset, returns the position of the recorded operation that
-   * observed the log end.
+   * If `offset` is at or past the partition's final log end offset, returns the index of the client operation that
+   * observed that log end.
    */
   endBefore(offset: number): number | undefined {
     return this.#end !== undefined && offset >= this.#end.offset ? this.#end.at : undefined
   }
 
-  /**
-   * Position, in the list of recorded operations, at which a consumer finished reading the partition from offset 0
-   * to its end.
-   */
+  /** Index of the client operation with which a consumer finished reading the partition from offset 0 to its end. */
   get readThroughAt(): number | undefined {
     return this.#end?.from === 0 ? this.#end.at : undefined
   }
@@ -141,7 +138,7 @@ export class PartitionHistory {
     }
   }
 
-  /** Advances the consumer's position to `offset`. It received no records for the offsets in between. */
+  /** Records that a consumer has moved on to `offset` without receiving records for the offsets in between. */
   #advance(reader: Reader, offset: number, at: number): void {
     const { span } = reader
     if (span.from < 0) span.from = span.to = offset

@@ -46,7 +46,8 @@ export class TopicHistory {
     if (write.sentAt >= 0) {
       this.#findings.add('sent-twice', `${this.#name}: ${value}`, write.sentAt, at)
     }
-    // The history may list a record's read before its send. Reinsert the entry to keep the map in send order.
+    // The test clients' history may list a record as read before it lists it as sent. Remove and reinsert the
+    // record, so that the map stays in send order.
     if (known !== undefined) this.#writes.delete(value)
     this.#writes.set(value, write)
     write.client = client
@@ -146,7 +147,8 @@ export class TopicHistory {
     const partition = this.partition(index)
     const there = partition.found.get(offset)
     if (there === write) return
-    // Some consumer read the record at its acknowledged offset. A conflicting read is reported separately.
+    // The record is not lost if any consumer read it at its acknowledged offset. If another consumer read a
+    // different record there, that is reported separately.
     if (write.readPartition === index && write.readOffset === offset) return
     const what = `${partition.name}: ${textAt(offset, write)}`
     if (readAt >= 0) {
@@ -177,8 +179,8 @@ export class TopicHistory {
   }
 
   /**
-   * Finds a recorded read that should have returned the acknowledged record, and returns its position in the list
-   * of operations.
+   * Finds a consumer's read that should have returned an acknowledged record but did not, and returns that read's
+   * index in the history of client operations.
    */
   #missedAt(
     partition: PartitionHistory,

@@ -10,7 +10,10 @@ export class Write {
   outcome: 'unknown' | 'acknowledged' | 'failed'
   /** The offset at which the record was acknowledged; −1 if unknown. */
   offset: number
-  /** Positions of the record's send, outcome and first read in the list of recorded operations; −1 for none. */
+  /**
+   * Indexes, in the history of client operations, of the record's send, its outcome and its first read; −1 for
+   * none.
+   */
   sentAt: number
   settledAt: number
   readAt: number

@@ -200,7 +200,10 @@ export class MemoryDisk implements Disk {
     })
   }
 
-  /** Reads from a file, even if it is closing, or was closed while a `HeldFile` keeps it readable. */
+  /**
+   * Reads from an in-memory file. This also works while the file is closing, and after it was closed if a reader
+   * still holds it (`HeldFile`).
+   */
   #read(file: FileDescriptor, into: Uint8Array, position: number): number {
     return this.#descriptorOf(file).file.read(position, into)
   }

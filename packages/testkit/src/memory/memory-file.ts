@@ -12,11 +12,13 @@ export interface MemoryUse {
 export class MemoryFile {
   readonly inode: number
   modifiedMs: number
-  /** Number of open descriptors. */
   openCount: number
   isUnlinked: boolean
   readonly #use: MemoryUse
-  /** Chunks by position; undefined for an all-zero chunk. The first may be short. */
+  /**
+   * The file's content in chunks, in order; undefined for a chunk that is all zeros. The first chunk may be shorter
+   * than the others.
+   */
   #chunks: (Uint8Array | undefined)[]
   #sizeBytes: number
 

@@ -23,7 +23,7 @@ import {
 } from './steps.ts'
 
 interface AnomalyCase {
-  /** The anomalies that the checker must report, and no others. */
+  /** The anomalies that the consistency checker must report for this test case. It must report no others. */
   readonly name: AnomalyName | readonly AnomalyName[]
   readonly history: readonly Operation[]
   /** Positions in `history` of the operations that prove the first anomaly. */

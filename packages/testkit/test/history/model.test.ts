@@ -22,8 +22,8 @@ type Edit = (
 const isAudit = ({ client }: Operation): boolean => client === 'auditor'
 
 /**
- * Corruptions of a valid history. Each returns what replaces the given operation, or undefined if it does not apply
- * to that operation.
+ * Ways to corrupt a valid history of client operations, so that the consistency checker must report it. Each
+ * returns replacements for one operation, or undefined if it does not apply to that operation.
  */
 const edits: Readonly<Record<string, Edit>> = {
   'a record is not given to the last reader': (operation) =>

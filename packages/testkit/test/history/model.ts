@@ -7,8 +7,8 @@ export interface Step {
   readonly what: 'write' | 'lose' | 'refuse' | 'read' | 'rebalance' | 'commit' | 'ask'
   readonly partition: number
   /**
-   * `isOne` selects which of two clients acts; `isDone` decides whether an operation with an unknown outcome takes
-   * effect.
+   * Random choices for one step of the model: `isOne` selects which of two clients acts, and `isDone` whether an
+   * operation with an unknown outcome takes effect.
    */
   readonly isOne: boolean
   readonly isDone: boolean
@@ -21,7 +21,7 @@ export interface Step {
 export class Model {
   readonly history: Operation[]
   readonly #logs: readonly string[][]
-  /** The group's current positions and committed offsets. */
+  /** The modeled consumer group's current positions and committed offsets, by partition. */
   readonly #positions: number[]
   readonly #committed: number[]
   #member: number

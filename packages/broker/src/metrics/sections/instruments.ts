@@ -102,7 +102,7 @@ const byDirectory: readonly ExposedInstrument[] = [
 const FLUSH = 'samsa_log_flush_ms'
 const FLUSH_NAME = 'kafka_log_logflushstats_logflushrateandtimems'
 
-/** Internal names of all instruments that `/metrics` exposes. */
+/** Internal names of all counters, gauges and histograms of the storage layer that `/metrics` exposes. */
 export const exposedInstruments: readonly string[] = [
   ...[...exposed, ...byDirectory].map(({ source }) => source),
   FLUSH,

@@ -47,7 +47,7 @@ const tokens = gauge<Row>(
 
 function rowsOf(quotas: NodeQuotas, kind: Kind): Iterable<Row> {
   const nowMs = quotas.nowMs()
-  // Shortened labels can collide, and Prometheus rejects duplicate series.
+  // Shortened label values can collide, and Prometheus rejects duplicate series.
   const rows = new Map<string, Row>()
   for (const meter of quotas[kind.quota].meters(nowMs).slice(-GROUPS_MAX)) {
     const { clientId = '', user = '' } = meter.group

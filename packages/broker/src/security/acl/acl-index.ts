@@ -31,7 +31,10 @@ export class AclIndex {
     return true
   }
 
-  /** The ACL groups that apply to a client, at most four. Valid until the ACLs change. */
+  /**
+   * Returns the sets of ACLs that apply to a client: at most four, because principal and host each match exactly or
+   * by wildcard. The result is valid until the ACLs change.
+   */
   ofClient(resourceType: number, principal: string, host: string): AclPatterns[] {
     return [
       clientKey(resourceType, principal, host),
@@ -70,8 +73,8 @@ const clientKey = (resourceType: number, principal: string, host: string): strin
   `${resourceType} ${host.length} ${host}${principal}`
 
 /**
- * The keys of the two index entries that hold an ACL. The entry for all clients comes first, because the per-client
- * entry refers to it.
+ * Returns the two keys under which an ACL is indexed: one for the ACLs of all clients, then one for its principal
+ * and host. The order matters, because the second index entry refers to the first.
  */
 const keysOf = ({ host, principal, resourceType }: Acl): (string | number)[] => [
   resourceType,

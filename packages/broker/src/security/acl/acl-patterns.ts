@@ -2,7 +2,7 @@ import { aclOperations } from '@samsa/protocol'
 import { type Acl, coversOperation, prefixOf, stronger } from './acl.ts'
 import { PrefixTable } from './prefix-table.ts'
 
-/** The deciding ACL for each operation code. */
+/** For each ACL operation code, the ACL that determines whether the operation is allowed. */
 type ByOperation = readonly (Acl | undefined)[]
 
 const NO_ACLS: ByOperation = Array.from(
@@ -20,13 +20,16 @@ const FEW_PREFIXES = 3
 export class AclPatterns {
   readonly #literal: Map<string, Set<Acl>> = new Map()
   readonly #prefixed: Map<string, Set<Acl>> = new Map()
-  /** Lookup table for `#prefixed`, rebuilt lazily after a change. */
+  /** Lookup table for the prefixed ACLs, rebuilt lazily after they change. */
   #table: PrefixTable<Set<Acl>, ByOperation> | undefined = undefined
-  /** Lookup table that records only which names have a prefixed ACL. Rebuilt lazily after a change. */
+  /**
+   * Lookup table that only says whether any prefixed ACL matches a resource name. Rebuilt lazily after the ACLs
+   * change.
+   */
   #ranges: PrefixTable<Set<Acl>, true> | undefined = undefined
   readonly #whole: AclPatterns
 
-  /** Creates an empty set of ACLs. `whole`, if given, must always contain all of this set's ACLs. */
+  /** Creates an empty set of ACLs. If a larger set (`whole`) is given, it must always contain all ACLs of this set. */
   constructor(whole?: AclPatterns) {
     this.#whole = whole ?? this
   }
@@ -52,7 +55,7 @@ export class AclPatterns {
     for (const acls of this.#literal.values()) yield* acls
   }
 
-  /** Whether any ACL applies to the name. */
+  /** Whether any ACL applies to the resource with this name. */
   has(name: string): boolean {
     return this.#literal.has(name) || this.#currentRanges().get(name) === true
   }

@@ -5,7 +5,7 @@ import { type Acl, isAllow, namesOperation, prefixOf, stronger } from './acl.ts'
 import type { AclIndex } from './acl-index.ts'
 import type { AclPatterns } from './acl-patterns.ts'
 
-/** The ACLs of one principal at one address; valid until the ACLs change. */
+/** The ACLs that apply to one principal connecting from one IP address. Valid until the cluster's ACLs change. */
 export class ClientRights {
   readonly principal: Principal
   /** The principal in ACL form, such as `User:alice`. */

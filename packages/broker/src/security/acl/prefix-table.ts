@@ -3,15 +3,18 @@
  * order, and these ranges nest, so one binary search suffices at any nesting depth.
  */
 export class PrefixTable<Given, Merged> {
-  /** Sorted range starts. `#values[i]` applies from `#starts[i]` up to the next start. */
+  /**
+   * The first name of each range of resource names, sorted. `#values[i]` applies from `#starts[i]` up to the next
+   * range.
+   */
   readonly #starts: string[]
   readonly #values: (Merged | undefined)[]
   /**
-   * Cache for `getThrough`: maps each table that has a subset of this table's prefixes to the positions at which
-   * its ranges start in this table.
+   * Caches where each smaller table's name ranges start in this table. A smaller table has a subset of this table's
+   * prefixes; see `getThrough`.
    */
   readonly #positions: WeakMap<object, readonly number[]> = new WeakMap()
-  /** The most recently searched name and its position, cached for the next lookup. */
+  /** The resource name from the most recent search and the index of its range, cached for the next lookup. */
   #name = ''
   #position = 0
 
@@ -40,8 +43,9 @@ export class PrefixTable<Given, Merged> {
   }
 
   /**
-   * Looks up a name like `get`, but does the string search in `whole`, a table with a superset of this table's
-   * prefixes. Several tables can then share one string search, and each adds only a much cheaper numeric search.
+   * Looks up a resource name like `get`, but does the string search in a larger table (`whole`) that has all of
+   * this table's prefixes. Several tables can then share one string search, and each adds only a much cheaper
+   * numeric search.
    */
   getThrough(whole: PrefixTable<Given, unknown>, name: string): Merged | undefined {
     let positions = whole.#positions.get(this)

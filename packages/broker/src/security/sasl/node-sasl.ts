@@ -33,7 +33,10 @@ interface Mechanisms {
   readonly logins: ReadonlyMap<string, SaslLogin>
 }
 
-/** Session lifetime of a login made before the controller joined its quorum, when the credentials may be stale. */
+/**
+ * How long a SASL session lasts if the peer logged in before this controller joined its quorum. The controller's
+ * stored credentials may be stale until then.
+ */
 const EARLY_SESSION_MS = 30_000
 
 /**

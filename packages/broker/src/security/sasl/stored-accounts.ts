@@ -80,8 +80,8 @@ export class StoredAccounts implements ScramAccounts {
   }
 
   /**
-   * Builds a fake account for an unknown name. Its salt is stable per name, and its iterations and salt format
-   * match `model`.
+   * Builds a fake SCRAM account for an unknown user name. The same name always gets the same salt, and the
+   * iteration count and salt format match those of a real credential (`model`).
    */
   #decoy(
     mechanism: ScramMechanism,

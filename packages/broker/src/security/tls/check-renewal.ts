@@ -37,8 +37,8 @@ function namesError(
 }
 
 /**
- * Rejects a chain whose direct issuer is expired or not yet valid, unless the old chain had the same problem. Most
- * peers need that certificate.
+ * Rejects a renewed certificate chain if the direct issuer's certificate is expired or not yet valid, unless the
+ * old chain had the same problem. Most peers need the issuer's certificate.
  */
 function issuerError(old: TlsEnds, next: TlsEnds): string | undefined {
   const [before, after] = [old, next].map(({ outOfDateIssuers }) =>
@@ -54,7 +54,8 @@ async function trustError(
   door: TlsServing,
   nowMs: number,
 ): Promise<string | undefined> {
-  // If the old settings are already broken, for example expired, they must not block the new ones.
+  // If TLS handshakes already fail with the old settings, for example because a certificate has expired, do not
+  // require the new settings to be compatible with them.
   if ((await handshakeError(door, old.server, old.client, nowMs)) !== undefined) return undefined
   const reason =
     (await handshakeError(door, next.server, old.client, nowMs)) ??

@@ -99,7 +99,10 @@ export class ListenerCertificates {
     if (inputs !== undefined) await this.#readRenewed(inputs)
   }
 
-  /** Applies changed properties and files, or logs why it cannot. Calls must not overlap. */
+  /**
+   * Reloads the listener's TLS settings if their properties or files have changed, or logs why the new ones cannot
+   * be used. Calls must not overlap.
+   */
   async renew(layers: ConfigLayers): Promise<void> {
     const inputs = await this.#changedInputs(layers)
     if (inputs !== undefined && !(await this.#wasJustRejected(layers)))

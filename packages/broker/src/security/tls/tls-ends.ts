@@ -45,8 +45,8 @@ export async function readTlsEnds(
   const identity = (server ?? client)?.identity
   const chain = identity?.chain.map((pem) => new X509Certificate(pem)) ?? []
   const outOfDate = identity === undefined ? [] : outOfDateIssuers(identity, nowMs)
-  // Cut the chain at an expired cross-signed certificate, so that it does not hide the expiry of the certificates
-  // below it.
+  // Ignore the chain from the first out-of-date CA certificate above the direct issuer, typically a cross-signed
+  // root. Its expiry time would hide that of the certificates that peers really need.
   const needed = chain.slice(0, outOfDate.find(({ index }) => index > 1)?.index)
   // Skip root certificates, because peers use their own copy.
   const checked = needed.filter(({ issuer, subject }, index) => index === 0 || issuer !== subject)
@@ -54,7 +54,10 @@ export async function readTlsEnds(
   return { server, client, certificate: chain[0], expiresMs, outOfDateIssuers: outOfDate, inputs }
 }
 
-/** Returns why a handshake between these settings fails, or undefined if it succeeds or one side is absent. */
+/**
+ * Returns why a TLS handshake between the given server and client settings fails; undefined if it succeeds or
+ * either side has no settings.
+ */
 export async function handshakeError(
   door: TlsServing,
   server: TlsSettings | undefined,
@@ -64,8 +67,8 @@ export async function handshakeError(
   if (server?.identity === undefined || client === undefined) return undefined
   const reason = await checkWithOpenSsl(door, server, client)
   if (reason === undefined || client.trusted === undefined) return reason
-  // Prefer the explanation of why the certificate is untrusted to OpenSSL's error, because it names the
-  // certificate.
+  // Samsa's own explanation of why the certificate is untrusted names the certificate, so prefer it to OpenSSL's
+  // error.
   return whyUntrusted(server.identity, client.trusted, 'server', nowMs) ?? reason
 }
 

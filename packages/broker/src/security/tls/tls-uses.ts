@@ -34,7 +34,7 @@ export function tlsPropertiesOf(layers: ConfigLayers, use: TlsUse): SecurityProp
   return { ...properties, get: (key) => (key === CLIENT_AUTH ? 'none' : properties.get(key)) }
 }
 
-/** Config layers with some dynamic store settings removed, so that the static ones apply. */
+/** The node's configs without some of the dynamic keystore or truststore settings, so that the static ones apply. */
 export interface StoreFallback {
   readonly stores: string
   readonly layers: ConfigLayers

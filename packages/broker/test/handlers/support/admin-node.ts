@@ -27,7 +27,7 @@ export interface AdminNodeOptions {
   readonly authorizer?: Authorizer
   /** The listener's handlers. Defaults to the broker handlers. */
   readonly handlers?: readonly AnyHandler<AnyServices>[]
-  /** Provides this node's partitions and clock. Without it there are no logs. */
+  /** A test node that provides the partitions and the clock. If absent, the admin node has no partition logs. */
   readonly data?: TestNode
 }
 
@@ -46,7 +46,7 @@ export class AdminNode implements Disposable {
     const config = new LayeredNodeConfig(startupWith(options.properties), silentLogger)
     this.bench.loader.subscribe(config)
     const { data } = options
-    // Use a separate clock, because the controller test bench's clock runs every pending timer.
+    // Do not share the test controller's clock, because that clock runs every pending timer.
     const clock = data?.clock ?? new FrozenClock()
     if (data !== undefined) this.bench.loader.subscribe(data.replicas)
     const self = new InnerConnection('CONTROLLER', THIS_NODE)
@@ -68,7 +68,7 @@ export class AdminNode implements Disposable {
       replicas: data?.replicas ?? (nothingHosted as ReplicaManager),
       topicCreationFailures: new TopicCreationFailureLog(clock, silentLogger),
     }
-    // Admin handlers use no other services.
+    // The admin request handlers use no other services.
     this.services = services as AnyServices
     const inner = new InnerRequests(new HandlerTable(controllerHandlers), services as AnyServices)
     this.client = new TestClient(this.services, options.handlers ?? brokerHandlers)

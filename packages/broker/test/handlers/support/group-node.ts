@@ -59,7 +59,7 @@ export class GroupNode implements SessionWorld, Disposable {
     })
   }
 
-  /** A client whose metadata changes commit immediately. */
+  /** Creates a test client. Any metadata change that its requests cause is committed immediately. */
   client(clientId: string = 'probe'): SessionClient {
     const services = { ...this.admin.services, groups: this.groups }
     const client = new TestClient(services, brokerHandlers, clientId)
@@ -76,7 +76,7 @@ export class GroupNode implements SessionWorld, Disposable {
   async wait(ms: number): Promise<void> {
     await until(() => this.groups.listGroups(listGroupsRequest()).errorCode === 0, 'loaded')
     for (let leftMs = ms; leftMs > 0; leftMs -= STEP_MS) {
-      // Let clients react to the responses so far.
+      // Let the test's clients react to the responses that they have received before the clock advances.
       for (let turns = 0; turns < STEP_TURNS; turns++) await turn()
       await this.clock.advance(Math.min(leftMs, STEP_MS))
     }

@@ -29,7 +29,7 @@ export const tools: BatchTools = {
   compression: createCompression(),
 }
 
-/** Snapshot limits that tests do not reach by accident. */
+/** Metadata snapshot thresholds so high that a test does not trigger a snapshot by accident. */
 export const quietSnapshots: OpenMetadataOptions['snapshots'] = {
   recordBytesMax: 20_971_520,
   intervalMsMax: 0,
@@ -44,7 +44,10 @@ export interface Opened {
   readonly failures: Error[]
 }
 
-/** A temporary log directory on the real disk. `dispose` checks leases and removes it. */
+/**
+ * A temporary log directory on the real disk, for tests. `dispose` checks for leaked buffers and removes the
+ * directory.
+ */
 export class MetadataFixture implements AsyncDisposable {
   readonly directory: string
   readonly doors: NodeDoors
@@ -151,7 +154,7 @@ export class MetadataFixture implements AsyncDisposable {
     return broker.brokerEpoch
   }
 
-  /** Opens the metadata, then registers and unfences the broker. */
+  /** Opens the metadata log, then registers and unfences the test's broker. */
   async start(options: Partial<OpenMetadataOptions> = {}): Promise<Opened> {
     const opened = await this.open(options)
     await this.register(opened)

@@ -59,7 +59,7 @@ export function samples(): Sample[] {
   return found
 }
 
-/** Makes a writable copy of a sample. */
+/** Makes a writable copy of a sample log directory written by Apache Kafka. */
 export function copySample({ directory }: Sample, to: string): void {
   cpSync(directory, to, { recursive: true })
   const names = readdirSync(to, { recursive: true, encoding: 'utf8' })

@@ -9,7 +9,10 @@ import {
   Writer,
 } from '@samsa/protocol'
 
-/** A replica that responds only to ApiVersions, with these version ranges by API key or with an error. */
+/**
+ * Starts a fake Raft replica that responds only to ApiVersions, either with the given version ranges (by API key)
+ * or with an error.
+ */
 export async function listenAsOldReplica(
   net: Net,
   port: number,

@@ -86,7 +86,7 @@ export class Scene {
     this.transport = transportOn(this.asker.doors)
   }
 
-  /** Starts the responding replica on port 9093. */
+  /** Starts the simulated Raft replica that receives the test's requests, on port 9093. */
   listen(raft: RaftService): Promise<QuorumListener> {
     return this.simulation.complete(() => listenOn(this.asked.doors, raft))
   }

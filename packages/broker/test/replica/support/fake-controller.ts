@@ -35,7 +35,7 @@ export class FakeController implements BrokersController {
     return this.epoch
   }
 
-  /** The ISR, with broker epochs, that the pending request proposes for each partition. */
+  /** The ISR, with broker epochs, that the pending AlterPartition request proposes for each partition. */
   get wanted(): string[] {
     const last = this.requests.at(-1)
     if (last === undefined || last.completion.isSettled) return []
@@ -69,7 +69,10 @@ export class FakeController implements BrokersController {
     completion.resolve(alterPartitionResponse({ topics }))
   }
 
-  /** Fails the whole pending request with an error code, or with a timeout if undefined. */
+  /**
+   * Fails the whole pending AlterPartition request with an error code. Without an error code, the request times
+   * out.
+   */
   reject(errorCode: number | undefined): void {
     const { completion } = this.#last()
     completion.resolve(errorCode === undefined ? undefined : alterPartitionResponse({ errorCode }))

@@ -2,7 +2,10 @@ import type { FollowedPartition, Followers } from '@samsa/replica'
 
 /** A fake of the follower side of replication. It records its calls, and releases logs only when the test allows it. */
 export class HeldFollowers implements Followers {
-  /** The recorded calls, such as `follow t-0 of 2 in 5` and `unfollow t-0`. */
+  /**
+   * The calls that this fake has received, as text. `follow t-0 of 2 in 5` means: follow partition t-0 from leader
+   * 2 in leader epoch 5.
+   */
   readonly calls: string[] = []
   isHolding = false
   readonly #held: (() => void)[] = []

@@ -84,7 +84,7 @@ export class NaiveBroker {
     return this.#session !== undefined
   }
 
-  /** A full fetch, in a new session. */
+  /** Models a full fetch, which starts a new fetch session. */
   full(asks: readonly NaiveRequest[], maxBytes: number): NaiveResult[] {
     const partitions: NaivePartition[] = []
     for (const ask of asks) update(partitions, ask)

@@ -143,7 +143,7 @@ export function summarizeFetch(response: FetchResponse): string[] {
   )
 }
 
-/** Values of all records, in order. */
+/** Returns the values of all records in a Fetch response, in order. */
 export const seen = (response: FetchResponse): string[] =>
   partitionsOf(response).flatMap(({ records }) => values(records))
 

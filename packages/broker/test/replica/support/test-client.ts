@@ -104,7 +104,8 @@ export class TestClient implements Disposable {
   }
 
   send(bytes: Uint8Array): void {
-    // Overwrite the bytes afterwards, because a real socket's bytes are valid only during the call.
+    // Pass a copy and overwrite it afterwards, as a real socket reuses its read buffer once the data callback
+    // returns.
     const copy = Uint8Array.from(bytes)
     this.socket.receive(copy)
     copy.fill(0xdb)

@@ -61,7 +61,7 @@ import { TestClient } from './test-client.ts'
 export const NODE_ID: NodeId = nodeId(1)
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
 
-/** The data path handlers, with their message types erased. */
+/** The handlers for Produce, Fetch and related APIs, cast to one common type. */
 const dataHandlers: readonly AnyHandler<NodeServices>[] = [
   produceHandler,
   fetchHandler,
@@ -82,7 +82,7 @@ export interface TestNodeOptions {
   readonly followers?: Followers
   /** The controller for ISR changes. If absent, the ISR changes only through the metadata. */
   readonly controller?: BrokersController
-  /** The directory of an earlier node to restart on. */
+  /** The log directory of an earlier test node, to simulate a restart. */
   readonly directory?: string
   /** The partitions' directory assignments in the metadata at startup. */
   readonly places?: PartitionAssignments
@@ -92,7 +92,7 @@ export interface TestNodeOptions {
 export interface TopicPlan {
   readonly partitions?: number
   readonly configs?: Readonly<Record<string, string>>
-  /** In-sync replicas; this node alone by default. */
+  /** The test topic's in-sync replicas. Defaults to the node under test alone. */
   readonly isr?: readonly number[]
   /** The partition's replicas. Defaults to the ISR. */
   readonly replicas?: readonly number[]
@@ -215,7 +215,7 @@ export class TestNode implements AsyncDisposable {
       fetchSessions: this.sessions,
       producerIds,
     }
-    // The data path handlers use no other services.
+    // The cast is safe, because the handlers for Produce, Fetch and related APIs use no other services.
     this.services = data as unknown as NodeServices
   }
 

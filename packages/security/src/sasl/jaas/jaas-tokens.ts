@@ -51,7 +51,7 @@ export class JaasTokens {
     if (!this.takes(sign)) throw this.#expected(`'${sign}'`)
   }
 
-  /** Reads a bare word or a quoted string. */
+  /** Reads the next JAAS token, which must be a bare word or a quoted string. */
   word(what: string, form: RegExp = /[^\s"'=;{}/]+/y): string {
     const quoted = this.#match(/"(?:[^"\\\r\n]|\\.)*"|'(?:[^'\\\r\n]|\\.)*'/sy)
     const word = quoted === undefined ? this.#match(form) : unescaped(quoted.slice(1, -1))

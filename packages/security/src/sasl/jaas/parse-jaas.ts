@@ -5,7 +5,7 @@ export interface JaasEntry {
   /** The login module's Java class name, which is only compared and never loaded. */
   readonly module: string
   readonly options: ReadonlyMap<string, string>
-  /** The property that the entry came from, for error messages. */
+  /** The config property that this JAAS entry came from, for error messages. */
   readonly key: string
 }
 

@@ -17,7 +17,7 @@ export function jwtPart(token: string, part: 'header' | 'claims'): JsonObject {
   return jsonObjectOf(Buffer.from(encoded, 'base64url').toString())
 }
 
-/** Returns a time claim in milliseconds. */
+/** Returns a JWT claim that holds a time, in milliseconds. */
 export function timeClaim(claims: JsonObject, name: 'exp' | 'iat' | 'nbf'): number | undefined {
   const seconds = claims.get(name)
   return typeof seconds === 'number' ? seconds * 1000 : undefined

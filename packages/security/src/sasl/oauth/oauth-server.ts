@@ -5,7 +5,7 @@ import type { OAuthTokenResult } from './token-claims.ts'
 
 export type TokenValidator = (token: string) => OAuthTokenResult | Promise<OAuthTokenResult>
 
-/** Separates the parts of a client message. Sent alone, it acknowledges an error. */
+/** The character that separates the parts of an OAUTHBEARER client message. Sent alone, it acknowledges an error. */
 export const SEPARATOR = '\u0001'
 const PARTS_MAX = 100
 const INVALID_TOKEN = '{"status":"invalid_token"}'

@@ -7,7 +7,7 @@ export interface ProviderKeysOptions {
   readonly callProvider: CallProvider
   readonly clock: Clock
   readonly logger: Pick<Logger, 'log'>
-  /** Aborts all fetching of keys. */
+  /** Aborts all fetching of the OAuth provider's keys. */
   readonly signal: AbortSignal | undefined
   /** Maximum age of the cached signing keys before they are fetched again. */
   readonly ageMsMax: number
@@ -32,7 +32,7 @@ const UNKNOWN_KEY_WAIT_MS = 1000
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
   #keys: readonly SigningKey[]
-  /** The key set as JSON, to detect changes. */
+  /** The OAuth provider's key set as JSON, to detect changes. */
   #published: string
   #refreshing: Promise<void> | undefined
   #hasFailed: boolean
@@ -54,7 +54,7 @@ export class ProviderKeys {
     void this.#refreshWithRetries()
   }
 
-  /** Whether the token is signed by one of the provider's keys. */
+  /** Whether the token is signed by one of the OAuth provider's keys. */
   async haveSigned(token: string): Promise<boolean> {
     const { ageMsMax, clock } = this.#options
     const header = jwtPart(token, 'header')
@@ -125,7 +125,7 @@ export class ProviderKeys {
   }
 
   #update(keys: readonly unknown[]): void {
-    // Some providers list their keys in a different order each time.
+    // Some OAuth providers list their keys in a different order each time.
     const published = keys
       .map((each) => JSON.stringify(each))
       .sort()

@@ -65,7 +65,7 @@ function signedTokens(config: MechanismConfig): CreateValidator {
   )
   return (environment, logger) => {
     const { clock, signal } = environment
-    // Warn, because some providers sign the tokens of all their tenants with the same keys.
+    // Warn, because some OAuth providers sign the tokens of all their tenants with the same keys.
     if (rules.issuer === undefined) {
       const key = properties.nameOf(ISSUER_KEY)
       logger.log(

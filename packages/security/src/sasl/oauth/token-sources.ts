@@ -30,7 +30,7 @@ export function readTokenSource(
   if (!url) return unsecured(config, environment.clock)
   if (url.startsWith('file:')) {
     const { readFile } = oauthAccess(environment, TOKEN_URL_KEY)
-    // Read the file on every login, because Kubernetes replaces such files.
+    // Read the token file on every login, because Kubernetes replaces such files.
     return async () => textOf(await readFile(decodeURI(url.replace(/^file:(\/\/)?/, '')))).trim()
   }
   const share = numberOf(config.properties, 'sasl.login.refresh.window.factor', 0.8)
@@ -48,7 +48,7 @@ function unsecured({ jaas, properties }: MechanismConfig, clock: Clock): TokenSo
   for (const [name, value] of optionsBelow(jaas, 'unsecuredLoginNumberClaim_'))
     claims.set(name, Number(value))
   for (const [name, value] of optionsBelow(jaas, 'unsecuredLoginListClaim_')) {
-    // The first character of a list claim is its delimiter.
+    // In a JAAS option that defines a list-valued token claim, the value's first character is the list delimiter.
     claims.set(name, value.slice(1).split(value.charAt(0)))
   }
   const lifetimeSeconds = numberOf(optionProperties(jaas), 'unsecuredLoginLifetimeSeconds', 3600)

@@ -25,7 +25,10 @@ export interface ScramCredential {
   readonly serverKey: Uint8Array
 }
 
-/** Deliberately takes milliseconds. Like Kafka, uses the password's UTF-8 bytes without SASLprep. */
+/**
+ * Derives SCRAM's salted password, which by design takes milliseconds. Like Kafka, uses the password's UTF-8 bytes
+ * without SASLprep.
+ */
 export function saltPassword(
   { hash, hashBytes }: ScramMechanism,
   password: string,

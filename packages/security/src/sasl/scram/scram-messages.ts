@@ -6,7 +6,7 @@ import type { ScramMechanism } from './scram-credential.ts'
 
 export interface ClientFirst {
   readonly header: string
-  /** The message without its header. */
+  /** The client's first SCRAM message without its GS2 header (`client-first-message-bare`). */
   readonly bare: string
   readonly name: string
   readonly nonce: string
@@ -28,7 +28,10 @@ export interface ServerFirst {
 }
 
 const NONCE_BYTES = 18
-/** Limits the first message, which the server stores and echoes before the client has authenticated. */
+/**
+ * Limits the size of the client's first SCRAM message, which the server stores and echoes before the client has
+ * authenticated.
+ */
 const CLIENT_FIRST_LENGTH_MAX = 8192
 const EXTENSIONS = '(?:,[A-Za-z]+=[^,]+){0,32}'
 const NONCE = '[!-+\\--~]+'
@@ -37,7 +40,10 @@ const clientFirst = new RegExp(`^(n,(?:a=([^,]+))?,)(n=([^,]+),r=(${NONCE})(${EX
 const clientFinal = new RegExp(`^(c=(${BASE64}),r=(${NONCE})${EXTENSIONS}),p=(${BASE64})$`)
 const serverFirst = new RegExp(`^r=(${NONCE}),s=(${BASE64}),i=(\\d+)${EXTENSIONS}$`)
 
-/** Returns undefined for a malformed message, or if the client tries to act as another user. */
+/**
+ * Parses a client's first SCRAM message. Returns undefined if it is malformed, or if the client tries to act as
+ * another user.
+ */
 export function parseClientFirst(text: string): ClientFirst | undefined {
   if (text.length > CLIENT_FIRST_LENGTH_MAX) return undefined
   const match = clientFirst.exec(text)
@@ -68,7 +74,7 @@ export function newNonce(random: Random): string {
 }
 
 export function hmac({ hash }: ScramMechanism, key: Uint8Array, text: string): Uint8Array {
-  // Pass a key object. With raw bytes, Node 24 is three times slower, because it detects the key type through
+  // Pass a key object. With raw bytes, Node.js 24 is three times slower, because it detects the key type through
   // exceptions.
   return createHmac(hash, createSecretKey(key)).update(text).digest()
 }

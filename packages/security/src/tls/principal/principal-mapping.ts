@@ -49,7 +49,7 @@ function readRules(properties: SecurityProperties): Rule[] {
       )
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error
-      // Strip the translated pattern, which V8 quotes before the reason.
+      // Strip the translated regular expression, which V8 quotes in its error message before the reason.
       const reason = error.message.replace(/^Invalid regular expression: [^]*: /, '')
       throw invalid(properties, KEY, `RULE:${pattern}/${replacement}/ is invalid: ${reason}`)
     }
@@ -65,8 +65,8 @@ function compile(pattern: string, replacement: string, letterCase: string | unde
   const template = translateReplacement(replacement, source)
   return (subject) => {
     if (!whole.test(subject)) return undefined
-    // Like Kafka, search again instead of using the whole match. The result differs for unanchored patterns, and
-    // ACLs depend on it.
+    // Like Kafka, apply the replacement with a new search of the subject instead of reusing the whole-subject
+    // match. The two give different user names for unanchored patterns, and ACLs depend on the name.
     const name = subject.replace(anywhere, template)
     if (letterCase === 'L') return name.toLowerCase()
     return letterCase === 'U' ? name.toUpperCase() : name

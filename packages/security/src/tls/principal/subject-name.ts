@@ -38,7 +38,10 @@ function attributeText(attribute: Der): string {
   return `${keyword ?? id}=${text === undefined ? `#${value.encoded.toString('hex')}` : escape(text)}`
 }
 
-/** Throws for invalid text, because replacement characters could give two subjects the same name. */
+/**
+ * Decodes an ASN.1 string in a certificate subject. Throws for invalid text, because replacement characters could
+ * give two subjects the same name.
+ */
 function decode({ tag, content }: Der): string | undefined {
   if (oneByteStrings.includes(tag)) return content.toString('latin1')
   if (tag !== tags.utf8String && tag !== tags.bmpString) return undefined

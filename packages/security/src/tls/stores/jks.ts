@@ -9,10 +9,10 @@ import { type KeyEntry, pkcs8Key, type Store, utf16BigEndian, wrongPassword } fr
 const SHA1_BYTES = 20
 const KEY_ENTRY = 1
 const TRUSTED_ENTRY = 2
-/** A fixed string defined by the JKS format. */
+/** A fixed string that the JKS format includes in a keystore's integrity hash. */
 const INTEGRITY_SALT = 'Mighty Aphrodite'
 
-/** As in Java, integrity is not checked if no password is given. */
+/** As in Java, the keystore's integrity is not checked if no password is given. */
 export function readJks(bytes: Buffer, password: string | undefined): Store {
   let at = 4
   const take = (count: number): Buffer => {
@@ -44,7 +44,8 @@ export function readJks(bytes: Buffer, password: string | undefined): Store {
         certificates,
         sharesCertificates: false,
       })
-      // Java also trusts a key's own certificate, but not the rest of its chain.
+      // When a keystore is used as a truststore, Java also trusts each private key's own certificate, but not the
+      // rest of its chain.
       trusted.push(...certificates.slice(0, 1))
     } else throw new RangeError('unknown JKS entry type')
   }

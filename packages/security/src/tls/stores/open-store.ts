@@ -12,7 +12,10 @@ import { readPem } from './pem.ts'
 import { readPkcs12 } from './pkcs12.ts'
 import { type Store, StoreError } from './store.ts'
 
-/** Maximum store size, twenty times that of all public CAs together. `readFile` should enforce it too. */
+/**
+ * Maximum size of a keystore or truststore file, twenty times that of all public CA certificates together.
+ * `readFile` should enforce it too.
+ */
 export const STORE_BYTES_MAX: number = 4 * 1024 * 1024
 
 export interface TlsSources {
@@ -31,8 +34,8 @@ const inlineKeys = {
 } as const
 
 /**
- * Opens a store and returns the result of `use`; undefined if none is configured. All failures become
- * `SecurityConfigError`.
+ * Opens a keystore or truststore and returns the result of calling `use` on it; undefined if none is configured.
+ * All failures become `SecurityConfigError`.
  */
 export async function withStore<Value>(
   properties: SecurityProperties,
@@ -71,7 +74,7 @@ export async function withStore<Value>(
   }
 }
 
-/** Validates the combination of store properties. Returns whether the store type is PEM. */
+/** Validates the combination of keystore or truststore properties. Returns whether the store type is PEM. */
 function checkCombination(properties: SecurityProperties, kind: StoreKind): boolean {
   const [type, location, password] = [
     `ssl.${kind}.type`,

@@ -6,8 +6,8 @@ import { decryptRc2 } from './rc2.ts'
 import { pkcs8Key, StoreError, utf16BigEndian } from './store.ts'
 
 /**
- * Limit on hash iterations per store, because they block the thread. keytool's stores need 30,000, and its old ones
- * 200,000.
+ * Limit on password hashing iterations per keystore or truststore, because they block the thread. Stores written by
+ * keytool need 30,000, or 200,000 for its old versions.
  */
 const ITERATIONS_MAX = 2_500_000
 const SALT_BYTES_MAX = 1024
@@ -122,7 +122,7 @@ export class PasswordCrypto {
         Buffer.concat([Buffer.from(password), from.salt]),
         from.iterations,
       )
-      // Node has no single DES. Triple DES with the same key three times is equivalent.
+      // Node.js does not support single DES. Triple DES with the same key three times is equivalent.
       return ['des-ede3-cbc', Buffer.alloc(24, derived.subarray(0, 8)), derived.subarray(8, 16)]
     }
     const [cipher, keyBytes] = known(pkcs12Ciphers, algorithm)

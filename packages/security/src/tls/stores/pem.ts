@@ -6,7 +6,7 @@ import { type Store, StoreError } from './store.ts'
 
 interface Block {
   readonly label: string
-  /** The block's content without whitespace. */
+  /** The PEM block's content without whitespace. */
   readonly body: string
 }
 

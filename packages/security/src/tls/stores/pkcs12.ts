@@ -1,4 +1,7 @@
-/** Reads PKCS12 (RFC 7292). Node itself can only pass such a file to a TLS context, with one password and one key. */
+/**
+ * Reads PKCS12 (RFC 7292). Node.js itself can only pass such a file to a TLS context, with one password and one
+ * key.
+ */
 import { X509Certificate } from 'node:crypto'
 import { Der } from '../../der/read.ts'
 import { PasswordCrypto } from './password-crypto.ts'
@@ -15,7 +18,7 @@ export const pkcs12Ids = {
   trustedByJava: '2.16.840.1.113894.746875.1.1',
 } as const
 
-/** As in Java, integrity is not checked if no password is given. */
+/** As in Java, the keystore's integrity is not checked if no password is given. */
 export function readPkcs12(bytes: Buffer, password: string | undefined): Store {
   const file = new Der(bytes)
   const content = file.child(1).child(1).child(0).octets()
@@ -39,7 +42,8 @@ export function readPkcs12(bytes: Buffer, password: string | undefined): Store {
     const certificate = new X509Certificate(value.child(1).child(0).octets())
     certificates.push(certificate)
     const attributes = (bag.children()[2]?.children() ?? []).map((each) => each.child(0).oid())
-    // Java also trusts a key's own certificate, but not the rest of its chain.
+    // When a keystore is used as a truststore, Java also trusts each private key's own certificate, but not the
+    // rest of its chain.
     if (attributes.includes(pkcs12Ids.trustedByJava) || attributes.includes(pkcs12Ids.localKeyId))
       trusted.push(certificate)
   }

@@ -1,6 +1,6 @@
 /**
  * Decrypts RC2 (RFC 2268). Older keytool versions and OpenSSL 1 use it for the certificates in PKCS12 files, and
- * Node supports it only with a command-line flag.
+ * Node.js supports it only with a command-line flag.
  */
 
 const PITABLE =

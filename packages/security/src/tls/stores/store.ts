@@ -3,22 +3,28 @@ import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:cry
 /** The content of a keystore or truststore, in any format. */
 export interface Store {
   readonly keys: readonly KeyEntry[]
-  /** The certificates that are trusted if this is used as a truststore. */
+  /** The certificates to trust when the file is used as a truststore. */
   readonly trusted: readonly X509Certificate[]
 }
 
 export interface KeyEntry {
   /** Decrypts the key. Returns undefined if the password is wrong. */
   unlock(password: string): KeyObject | undefined
-  /** Certificates in any order, among which is the key's chain. */
+  /** Certificates that include this private key's chain, in any order. */
   readonly certificates: readonly X509Certificate[]
   /** Whether `certificates` also includes the certificates of other keystore entries. */
   readonly sharesCertificates: boolean
 }
 
-/** An unusable store. The message follows the store's name: "… contains no private key". */
+/**
+ * The error for an unusable keystore or truststore. Its message is printed after the store's name: "… contains no
+ * private key".
+ */
 export class StoreError extends Error {
-  /** The part of the store's configuration that is at fault. It determines which property the error message names. */
+  /**
+   * Which part of the keystore or truststore configuration is wrong. It determines which property the error message
+   * names.
+   */
   readonly part: 'store' | 'certificates' | 'password' | 'keyPassword' | 'type'
 
   constructor(part: StoreError['part'], message: string) {
