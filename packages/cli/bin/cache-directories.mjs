@@ -2,7 +2,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The package directory may be shared and read-only. Compiled code is then cached per user. */
+/** The user's own cache directory. It holds the V8 code cache if the package directory is read-only. */
 function userCacheDirectory() {
   const { XDG_CACHE_HOME, LOCALAPPDATA } = process.env
   if (process.platform === 'win32') return LOCALAPPDATA ?? join(homedir(), 'AppData/Local')
@@ -19,7 +19,7 @@ export function cacheDirectories(url) {
   try {
     return [beside, join(userCacheDirectory(), 'samsa/code')]
   } catch {
-    // A container's user may have no home directory.
+    // The user that a container runs as may have no home directory.
     return [beside]
   }
 }

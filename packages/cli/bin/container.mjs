@@ -29,8 +29,8 @@ const isOperator = ['run', 'topics', 'users', 'init-node'].includes(word)
 
 prepare()
 if (isOperator) {
-  // Operators are mostly idle. The optimising compilers and a growing young generation would cost 12 MB for no
-  // gain.
+  // Kubernetes operator processes are mostly idle. V8's optimising compilers and a growing young generation would
+  // cost 12 MB for no gain.
   for (const flag of ['--no-turbofan', '--no-maglev', '--semi-space-growth-factor=1']) {
     v8.setFlagsFromString(flag)
   }

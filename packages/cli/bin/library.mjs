@@ -6,7 +6,7 @@ import { cacheDirectories } from './cache-directories.mjs'
 import { checkNodeVersion, forPackage } from './prepare.mjs'
 import { runBundle } from './run-bundle.mjs'
 
-// Package managers install the package even on an unsupported Node version.
+// Check the Node.js version here, because package managers install the package even on an unsupported one.
 const versionError = checkNodeVersion(forPackage)
 if (versionError !== undefined) throw new Error(versionError)
 

@@ -1,7 +1,8 @@
-// Written in plain JavaScript that any Node version can parse, so that an old version gets a clear error message.
+// Written in plain JavaScript that any Node.js version can parse, so that an old version gets a clear error
+// message.
 import v8 from 'node:v8'
 
-/** The Node version needed to run the TypeScript sources directly. */
+/** The Node.js version needed to run the TypeScript sources directly. */
 const forSources = {
   oldest: ['24.0'],
   needed: '24 or later',
@@ -15,7 +16,7 @@ export const forPackage = {
   remedy: 'Install a newer version from nodejs.org.',
 }
 
-/** Returns an error message if the running Node version is unsupported, otherwise undefined. */
+/** Returns an error message if the running Node.js version is unsupported, otherwise undefined. */
 export function checkNodeVersion({ oldest, needed, remedy }) {
   const [major, minor] = process.versions.node.split('.').map(Number)
   const lines = oldest.map((version) => version.split('.').map(Number))
@@ -26,7 +27,7 @@ export function checkNodeVersion({ oldest, needed, remedy }) {
   return `samsa needs Node ${needed}, but this is ${process.version}. ${remedy}`
 }
 
-/** Exits the process if the running Node version is unsupported. */
+/** Exits the process if the running Node.js version is unsupported. */
 function exitIfNodeTooOld(needs) {
   const versionError = checkNodeVersion(needs)
   if (versionError === undefined) return
@@ -49,8 +50,9 @@ function disableParallelScavenge() {
 }
 
 /**
- * A busy node's young generation grows to 64 MB. If many objects survive, for example when thousands of partitions
- * change leaders, a collection blocks the event loop for 30 ms or more. So collect when it is 20% full.
+ * In a busy broker, V8's young generation grows to 64 MB. If many objects survive, for example when thousands of
+ * partitions change leaders, a garbage collection blocks the event loop for 30 ms or more. So start one when the
+ * young generation is 20% full.
  */
 function collectYoungGenerationEarly() {
   const [command, word] = process.argv.slice(2)

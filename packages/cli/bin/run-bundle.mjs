@@ -14,7 +14,7 @@ import v8 from 'node:v8'
 import { Script } from 'node:vm'
 import zlib from 'node:zlib'
 
-/** The code cache is saved after this delay, which is long enough for a node to finish starting. */
+/** The V8 code cache is saved after this delay, which is long enough for a broker to finish starting. */
 const saveAfterMs = 2000
 const checksumBytes = 4
 
@@ -28,7 +28,7 @@ const checksumBytes = 4
  */
 export function runBundle(path, cacheDirectories, command = commandOfProcess()) {
   const load = createRequire(path)
-  // Node applies source maps only to code that it loads as a module.
+  // Node.js applies source maps only to code that it loads as a module.
   if (process.sourceMapsEnabled && existsSync(`${path}.map`)) return load(path)
   const source = readFileSync(path)
   const codeFile = join(`${v8.cachedDataVersionTag()}`, codeName(path, command))
@@ -51,8 +51,9 @@ export function runBundle(path, cacheDirectories, command = commandOfProcess()) 
 }
 
 /**
- * Calls `save` once a node has started, so that a killed node still leaves a cache, or when a command succeeds. A
- * failed command saves nothing: it has not compiled the code that later runs need, and they would keep its cache.
+ * Saves the V8 code cache when a command succeeds, or after a delay so that a broker that is killed later still
+ * leaves one. A failed command saves nothing: its cache would lack the code that later runs need, and would never
+ * be replaced.
  */
 function saveLater(save) {
   const onExit = (exitCode) => {
@@ -70,7 +71,10 @@ function commandOfProcess() {
   return /^[a-z-]+$/.exec(process.argv[2] ?? '')?.[0] ?? 'samsa'
 }
 
-/** The cache file's name: the command, plus the bundle's name unless that is the full bundle. */
+/**
+ * The name of a V8 code cache file: the command's name, followed by the bundle's name for any bundle other than
+ * `samsa.cjs`.
+ */
 function codeName(path, command) {
   const bundle = basename(path, '.cjs')
   return bundle === 'samsa' ? command : `${command}.${bundle}`
@@ -115,7 +119,8 @@ function saveCode(codePath, source, script) {
     writeSync(file, code)
     renameSync(temporaryPath, codePath)
   } catch {
-    // Writing failed, for example because the disk is full. The code cache is optional, so continue without it.
+    // Writing the V8 code cache failed, for example because the disk is full. The cache is optional, so continue
+    // without it.
     rmSync(temporaryPath, { force: true })
   } finally {
     closeSync(file)

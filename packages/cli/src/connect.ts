@@ -104,7 +104,8 @@ function isHangUp(error: unknown): boolean {
 
 /** Builds the error for an unreachable broker, with advice. */
 function unreachableError(given: ConnectionArgs, where: string, cause: unknown): CommandError {
-  const remedy = 'Start one with samsa dev, or specify another with --bootstrap-server.'
+  const remedy =
+    'Start a broker with "samsa dev", or specify another address with --bootstrap-server.'
   const reason = describeConnectFailure(cause, given.timeout)
   const why = reason === undefined ? '' : `: ${reason}`
   return new CommandError(`cannot connect to a broker at ${where}${why}. ${remedy}`, { cause })

@@ -24,7 +24,7 @@ export async function createDataDirectory(path: string, option: string): Promise
   }
 }
 
-/** Rejects if `createDataDirectory` would, as far as that can be determined without writing. */
+/** Checks, without writing anything, whether the data directory could be created and used. Rejects if not. */
 export async function checkDataDirectory(path: string, option: string): Promise<void> {
   let existing = resolve(path)
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)
@@ -60,8 +60,8 @@ async function createDirectories(path: string): Promise<void> {
 }
 
 /**
- * Whether all log directories are formatted. If so, the node validates them itself and can start without some of
- * them.
+ * Whether all log directories are formatted. If so, the broker checks them itself at startup, and can start even if
+ * some have failed.
  */
 export function areFormatted({ logDirs, metadataLogDir }: StaticConfig): boolean {
   return [...logDirs, metadataLogDir].every((path) => existsSync(join(path, 'meta.properties')))

@@ -111,7 +111,10 @@ export class DevCluster implements RunningService {
   }
 }
 
-/** Formats new directories with the cluster ID of the existing ones. Creates none if a port is in use. */
+/**
+ * Formats new log directories with the cluster ID of the existing ones. Creates no directory if a node's port is in
+ * use.
+ */
 async function formatAll(
   configs: readonly StaticConfig[],
   { port }: DevClusterOptions,
@@ -131,7 +134,7 @@ async function formatAll(
 
 async function buildNodeConfigs(options: DevClusterOptions): Promise<readonly StaticConfig[]> {
   const { brokers, directory, httpPort, logger, overrides, port } = options
-  // The voters' addresses must be known before any of them starts.
+  // Choose the controller ports first, because every node's configuration lists the addresses of all KRaft voters.
   const controllerPorts = await freePorts(HOST, brokers)
   const nodes = controllerPorts.map((controllerPort, index): ClusterNode => ({
     id: index + 1,

@@ -3,7 +3,10 @@ import { describedKeys, type KeyDescription } from '@samsa/broker'
 import { CommandError } from './command-error.ts'
 import { keyText } from './key-text.ts'
 
-/** A config key in each scope that has it or, without an exact match, all keys that contain the search term. */
+/**
+ * The result of a config key search: the exact match in each scope (topic, broker and so on) or, if there is none,
+ * all keys that contain the search term.
+ */
 export interface FoundKeys {
   readonly keys: readonly KeyDescription[]
   readonly isExact: boolean
@@ -24,7 +27,8 @@ export function findKeys(word: string): FoundKeys {
     name,
     keys.map((key) => key.name),
   )
-  const hint = near === undefined ? 'samsa config explain lists all keys.' : `did you mean ${near}?`
+  const hint =
+    near === undefined ? 'run "samsa config explain" to list all keys.' : `did you mean ${near}?`
   throw new CommandError(`unknown config key ${word}: ${hint}`)
 }
 

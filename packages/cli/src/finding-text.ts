@@ -9,7 +9,7 @@ const remedies: Readonly<Record<Remedy, string>> = {
   fetch: 'the lost data can only come from another replica',
 }
 
-/** The JSON shape of a finding. */
+/** The JSON output for one problem found in log files. */
 export const findingShape: JsonShape<Finding> = object('', {
   path: string('the file or directory', '/var/lib/samsa/orders-0/00000000000000000000.log'),
   position: nullable(number('byte position in the file; null if the whole file is affected', 71)),
@@ -20,7 +20,7 @@ export const findingShape: JsonShape<Finding> = object('', {
   ),
 }) as JsonShape<Finding>
 
-/** Formats a finding as one line: location, problem and fix. */
+/** Formats a problem found in log files as one line: location, problem and fix. */
 export function findingText({ path, position, what, remedy }: Finding, directory: string): string {
   const at = position === null ? '' : `, byte ${position}`
   return `${relative(directory, path)}${at}: ${what}; ${remedies[remedy]}.\n`

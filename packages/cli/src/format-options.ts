@@ -80,7 +80,7 @@ export async function ensureClusterIdOptional(
   if (!(await needsClusterId(config, initialQuorum))) return
   throw new CommandError(
     `node ${config.nodeId} is not formatted, and a multi-node cluster needs --cluster-id, the same on all ` +
-      'nodes. Generate one with samsa storage random-uuid.',
+      'nodes. Generate an ID with "samsa storage random-uuid".',
   )
 }
 

@@ -16,7 +16,7 @@ export function detectInvocation(
   program: string = fileURLToPath(import.meta.url),
   environment: NodeJS.ProcessEnv = process.env,
 ): string {
-  // In a checkout `samsa` is not on the PATH, so it is run through pnpm.
+  // In a git checkout of Samsa, `samsa` is not on the PATH, so it is run through pnpm.
   if (!/[\\/]node_modules[\\/]/.test(program)) {
     return environment['npm_lifecycle_event'] === undefined ? 'samsa' : 'npx -y pnpm@12 samsa'
   }

@@ -19,7 +19,7 @@ export function loadConfigOrThrow(sources: ConfigSources, file: string | undefin
 }
 
 export function formatCannotStart(file: string): string {
-  return `a node cannot start with ${file}; samsa broker start --help shows a minimal working file.`
+  return `a node cannot start with ${file}. See "samsa broker start --help" for a minimal working file.`
 }
 
 const KEYS_LISTED_MAX = 12

@@ -1,6 +1,6 @@
 import type { CommandEntry } from './frame/command.ts'
 
-/** The commands that run in Kubernetes containers without a node. */
+/** The commands that run in Kubernetes containers that do not host a Kafka node. */
 export const operatorProcesses: readonly CommandEntry[] = [
   {
     words: ['operator', 'run'],

@@ -67,12 +67,15 @@ function reportUnknownCommand(argv: readonly string[], terminal: Terminal): numb
   return ExitCode.usage
 }
 
-/** Finds the command that other tools call `name`, such as `consume` for `topic consume`. */
+/** Finds the Samsa command that has this name in other Kafka tools, such as `consume` for `topic consume`. */
 function findByForeignName(name: string): string | undefined {
   return commands.find(({ elsewhere }) => elsewhere?.includes(name))?.words.join(' ')
 }
 
-/** Finds the closest match among full commands, their first words, and the names that other tools use. */
+/**
+ * Finds the command that is closest to a mistyped name. Compares with full command names, their first words, and
+ * the names that other Kafka tools use.
+ */
 function nearestCommand(name: string, entries: readonly CommandEntry[]): string | undefined {
   const commandsByName = new Map<string, string>()
   for (const { words, elsewhere = [] } of entries) {

@@ -18,9 +18,9 @@ export interface RunNodeOptions {
   readonly mayLackHttp?: boolean
   /** Extra setup to run before the node counts as ready. */
   readonly prepare?: (node: RunningNode) => Promise<void> | undefined
-  /** Called once the node has responded to an ApiVersions request. */
+  /** Callback that runs when the node is ready, meaning that it has responded to an ApiVersions request. */
   onReady(node: RunningNode, startupMs: number): void
-  /** Called after the node has shut down cleanly. */
+  /** Callback that runs after the node has shut down cleanly. */
   readonly onStopped?: () => void
 }
 

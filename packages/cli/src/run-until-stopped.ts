@@ -3,37 +3,37 @@ import type { Logger } from '@samsa/base'
 import { ExitCode } from './frame/command.ts'
 import { stopSignals } from './signals.ts'
 
-/** A stop that takes longer than this logs a warning. */
+/** A warning is logged if shutdown takes longer than this. */
 const STOP_MS_MAX = 10_000
 /** After the nodes have stopped, the process exits within this time even if other handles are still open. */
 const EXIT_MS_MAX = 2000
 
 /** A running node, cluster or operator. */
 export interface RunningService {
-  /** Resolves with the error if the service fails and cannot continue. */
+  /** Resolves with the error if the node, cluster or operator fails and cannot continue. */
   readonly failed: Promise<Error>
   stop(): Promise<void>
 }
 
 export interface RunUntilStoppedOptions<Nodes extends RunningService> {
   readonly logger: Logger
-  /** What log messages call the service. Defaults to `node`. */
+  /** The name for what is being run, in log messages. Defaults to `node`. */
   readonly subject?: string
   /**
-   * Starts the service. Must reject when `signal` is aborted, because a node may wait a long time for the rest of
-   * its cluster.
+   * Starts the node, cluster or operator. Must reject when `signal` is aborted, because a node may wait a long time
+   * for the rest of its cluster.
    */
   readonly start: (signal: AbortSignal) => Promise<Nodes>
   onReady(nodes: Nodes): Promise<void>
-  /** Called after the service has stopped, whether cleanly or not. */
+  /** Callback that runs after any shutdown, clean or not. */
   onEnded?(): Promise<void>
-  /** Called after the service has shut down cleanly. */
+  /** Callback that runs only after a clean shutdown. */
   onStopped?(): void
 }
 
 /**
- * Runs a service until it fails or one of `stopSignals` arrives, and resolves with the exit code. The first signal
- * stops it cleanly; a second one exits immediately.
+ * Runs a node, cluster or operator until it fails or a stop signal arrives, and resolves with the exit code. The
+ * first signal stops it cleanly; a second one exits immediately.
  */
 export async function runUntilStopped<Nodes extends RunningService>(
   options: RunUntilStoppedOptions<Nodes>,
@@ -67,7 +67,7 @@ export async function runUntilStopped<Nodes extends RunningService>(
   return ExitCode.done
 }
 
-/** Starts the service. Returns undefined if a stop signal arrives before it has started. */
+/** Starts the node, cluster or operator. Returns undefined if a stop signal arrives before it has started. */
 async function startUnlessSignalled<Nodes extends RunningService>(
   signal: Promise<NodeJS.Signals>,
   { start }: RunUntilStoppedOptions<Nodes>,
@@ -83,8 +83,8 @@ async function startUnlessSignalled<Nodes extends RunningService>(
 }
 
 /**
- * Stops the service and warns if that is slow. Then forces an exit, in case a tool loaded through `NODE_OPTIONS`
- * keeps the process alive.
+ * Stops the node, cluster or operator, and warns if that is slow. Then forces an exit, in case a tool loaded
+ * through `NODE_OPTIONS` keeps the process alive.
  */
 async function stopWithWarning(nodes: RunningService, logger: Logger): Promise<void> {
   const warn = (): void => {

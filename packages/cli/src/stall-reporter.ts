@@ -1,8 +1,11 @@
 import type { Stall } from '@samsa/client'
 
-/** Shorter stalls, such as a busy broker or a leader election, are normal and not reported. */
+/**
+ * An operation is reported as stalled only after this long. Shorter delays, such as from a busy broker or a leader
+ * election, are normal.
+ */
 const REPORT_AFTER_MS = 3000
-/** An unchanged stall is reported again after this long. */
+/** While an operation remains stalled for the same reason, the message is repeated at this interval. */
 const REPEAT_MS = 10_000
 const ADVERTISED_LISTENERS_HINT =
   ' The cluster advertises this address (advertised.listeners), but it is unreachable from this machine.'

@@ -37,7 +37,7 @@ async function acquireLock(
     return await disk.lockDirectory(directory)
   } catch (error) {
     if (!(error instanceof DiskError)) throw error
-    // A user without write permission cannot take the lock, but can still read.
+    // A user without write permission cannot lock the log directory, but may still read it.
     if (!isToBeWritten && error.code === 'DISK_PERMISSION') return undefined
     if (error.code !== 'DISK_LOCKED') throw error
     const message = error.message.replace(/ Stop it, or .*$/, ' Stop it first.')

@@ -163,7 +163,7 @@ test('a group is shown with its lag, and its offsets can be reset and deleted on
   expect(stdout).toMatch(/^read +1 +- +0 +- /m)
   expect((await samsa('group reset readers --to-latest --execute')).stderr).toBe(
     'samsa group reset: Offset reset for group readers: The group still has members (NON_EMPTY_GROUP). ' +
-      "Stop the group's members first; samsa group describe GROUP shows them.\n",
+      'Stop the group\'s members first. Run "samsa group describe GROUP" to list them.\n',
   )
 
   await consumer.close()
@@ -298,7 +298,7 @@ test('ACLs are created, listed and deleted with the same arguments', async () =>
   )
   expect(await json('acl list carol')).toMatchObject([{ operation: 'describeConfigs' }])
   expect((await samsa(`acl delete carol read ${on}`)).stderr).toContain(
-    'does not exist. samsa acl list',
+    'does not exist. Run "samsa acl list"',
   )
 })
 

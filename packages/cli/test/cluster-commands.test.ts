@@ -162,7 +162,7 @@ test.for([
   ['broker empty 9', 1, 'broker 9 does not exist. Online brokers: 1, 2, 3.'],
   ['broker fill 9', 1, 'broker 9 is offline.'],
   ['broker fill four', 2, '"four" is not a valid node ID'],
-  ['broker unregister 1', 1, 'run samsa broker empty 1 first.'],
+  ['broker unregister 1', 1, 'run "samsa broker empty 1" first.'],
   ['controller add 4 localhost:9093', 2, 'is not a valid listener'],
   ['controller remove 3', 1, 'samsa cluster upgrade --feature kraft.version=1'],
   ['cluster downgrade', 2, 'specify what to downgrade'],

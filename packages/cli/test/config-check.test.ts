@@ -64,7 +64,7 @@ test('errors refer to --override, because -o means --output in this command', as
   const argv = ['config', 'check', file, '--override', 'num.partitions=x']
   const { stderr } = await run(argv)
   expect(stderr).toContain('(--override)\n')
-  expect(stderr).toMatch(/ samsa broker start --help shows a minimal working file\.\n$/)
+  expect(stderr).toMatch(/ See "samsa broker start --help" for a minimal working file\.\n$/)
   expect((await run([...argv.slice(0, 4), 'typo'])).stderr).toContain(
     'samsa config check: --override typo: expected key=value, for example --override num.partitions=3.\n',
   )

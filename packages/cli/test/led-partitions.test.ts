@@ -31,7 +31,7 @@ async function readOf(now: readonly number[], later: readonly number[]) {
 test('an offline partition is reported and does not block reading the others', async () => {
   expect(await readOf([1, -1, 1], [1, -1, 1])).toEqual([[0, 2], ['t-1']])
   expect(() => ensureAllRead(['t-1', 't-3'])).toThrow(
-    't-1 and 1 more were not read (no leader): see samsa status.',
+    't-1 and 1 more were not read (no leader): see "samsa status".',
   )
 })
 

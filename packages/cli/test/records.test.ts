@@ -24,7 +24,7 @@ const bytes = (text: string): Buffer => Buffer.from(text)
 const textOf = (value: ProducerRecord['value'] | undefined): string | null =>
   value === null || value === undefined ? null : Buffer.from(value as Uint8Array).toString('latin1')
 
-/** Parses an input that arrives in these chunks. */
+/** Parses records from an input that is split into the given chunks. */
 function read(reader: RecordReader, chunks: readonly Uint8Array[]): readonly ProducerRecord[] {
   const records: ProducerRecord[] = []
   for (const chunk of chunks) reader.push(chunk, records)

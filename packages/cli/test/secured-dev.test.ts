@@ -49,7 +49,7 @@ test('the startup message names a private properties file that works for command
   expect(
     await run(['consume', 'greetings', '-c', '1'], { SAMSA_COMMAND_CONFIG: alice }),
   ).toMatchObject({ code: 0, stdout: 'hello\n' })
-  // Completion has a short timeout, which a busy machine may exceed.
+  // Retry, because shell completion has a short timeout that a busy machine may exceed.
   await expect
     .poll(() => run(['__complete', 'zsh', 'consume', '--command-config', alice, 'gr']))
     .toMatchObject({ stdout: 'greetings\t\n' })

@@ -93,7 +93,7 @@ test.each<[string, number, string]>([
     'broker start -c two.properties',
     1,
     `samsa broker start: Missing required configuration "controller.listener.names" which has no default value.
-samsa broker start: a node cannot start with two.properties; samsa broker start --help shows a minimal working file.`,
+samsa broker start: a node cannot start with two.properties. See "samsa broker start --help" for a minimal working file.`,
   ],
   [
     'broker start -c one.properties --log-level warn',
@@ -113,7 +113,7 @@ samsa broker start: a node cannot start with two.properties; samsa broker start 
   [
     'broker start -c one.properties --log-level warn --format -o controller.quorum.voters=1@localhost:19093,2@localhost:29093',
     1,
-    'samsa broker start: node 1 is not formatted, and a multi-node cluster needs --cluster-id, the same on all nodes. Generate one with samsa storage random-uuid.',
+    'samsa broker start: node 1 is not formatted, and a multi-node cluster needs --cluster-id, the same on all nodes. Generate an ID with "samsa storage random-uuid".',
   ],
   [
     'dev -o num.partitions=x',
@@ -133,7 +133,7 @@ samsa broker start: a node cannot start with two.properties; samsa broker start 
   [
     'config explain no-such-key',
     1,
-    'samsa config explain: unknown config key no-such-key: samsa config explain lists all keys.',
+    'samsa config explain: unknown config key no-such-key: run "samsa config explain" to list all keys.',
   ],
   ['consume', 2, 'samsa consume: TOPIC is missing. See samsa consume --help.'],
   [
@@ -149,7 +149,7 @@ samsa broker start: a node cannot start with two.properties; samsa broker start 
   [
     'consume a -b localhost:1',
     1,
-    'samsa consume: cannot connect to a broker at localhost:1. Start one with samsa dev, or specify another with --bootstrap-server.',
+    'samsa consume: cannot connect to a broker at localhost:1. Start a broker with "samsa dev", or specify another address with --bootstrap-server.',
   ],
   [
     'consume a -b a:1,9',
@@ -188,7 +188,7 @@ samsa broker start: a node cannot start with two.properties; samsa broker start 
   [
     'dump .',
     1,
-    'samsa dump: . is a directory: specify files in it, or check all of them with samsa log verify.',
+    'samsa dump: . is a directory: specify files in it, or check all of them with "samsa log verify".',
   ],
   [
     'log verify folder',

@@ -17,7 +17,7 @@ const SAMSA_TAG = 10_000
 
 type TaggedFields = UnknownTaggedField[] | null
 
-/** Converts a value to and from the `unknownTaggedFields` of a message. */
+/** One of Samsa's own tagged fields. Converts its value to and from the `unknownTaggedFields` of a message. */
 export interface SamsaTag<Value> {
   encode(value: Value): UnknownTaggedField[]
   /**

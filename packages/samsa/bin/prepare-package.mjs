@@ -11,7 +11,7 @@ if (process.env.npm_lifecycle_event === 'prepare' && isPnpm) process.exit()
 
 const { build } = await import('esbuild')
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-// The installing Node version may not run TypeScript, so the build script is bundled first.
+// The Node.js version that installs the package may be unable to run TypeScript, so bundle the build script first.
 const script = `${root}scripts/package/.build.${process.pid}.mjs`
 try {
   await build({
@@ -30,7 +30,8 @@ try {
   rmSync(script, { force: true })
 }
 
-// npm packs its temporary clone and then deletes it. Remove the scripts there, or npm would warn users about them.
+// To install from git, npm packs a temporary clone and then deletes it. Remove `scripts` from the clone's
+// package.json, or npm would warn users about them.
 const clones = join(process.env.npm_config_cache ?? root, '_cacache/tmp/')
 if (process.exitCode === 0 && root.startsWith(clones)) {
   const path = `${root}package.json`

@@ -35,10 +35,7 @@ export function checkInteger(
   )
 }
 
-/**
- * Throws a `TypeError` unless the value is a non-empty string. Environment variables are a common source of empty
- * ones.
- */
+/** Throws a `TypeError` unless the value is a non-empty string. Empty strings often come from environment variables. */
 export function checkText(called: string, name: string, value: unknown): void {
   if (typeof value === 'string' && value !== '') return
   throw new TypeError(`${called}: ${name} must be a non-empty string, not ${describeValue(value)}.`)

@@ -1,6 +1,6 @@
 import { NetError } from '@samsa/base'
 
-/** Waits for a start, and rewrites a port conflict into advice for the programmer. */
+/** Waits for a node to start. If its port is in use, throws an error that says how to fix that. */
 export async function withStartAdvice<Value>(start: Promise<Value>): Promise<Value> {
   try {
     return await start

@@ -62,7 +62,7 @@ test('cluster nodes run in one process, each from its server.properties, and re-
   await nodes[0]!.stop()
   expect(await endOffsetOf(brokers, 'again')).toBe('2')
   await Promise.all(nodes.map((node) => node.stop()))
-  // A formatted node that gets another directory does not need clusterId again.
+  // A formatted node does not need `clusterId` again when a log directory is added.
   appendFileSync(files[0]!, `,${join(folder, 'another')}`)
   const later = await startAll()
   expect(await endOffsetOf(brokers)).toBe('2')

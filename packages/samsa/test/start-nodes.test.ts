@@ -7,7 +7,7 @@ import { resolveSettings } from '../src/testing/settings.ts'
 import { startNodes } from '../src/testing/start-nodes.ts'
 import { MemoryStorage } from '../src/testing/storage.ts'
 
-/** Simulates another process that takes one of the first chosen controller ports. */
+/** Simulates another process that binds one of the controller ports after it was chosen, on the first attempt only. */
 class ContestedAddresses extends NodeAddresses {
   times = 0
   readonly rival: Server = createServer()

@@ -25,8 +25,8 @@ beforeAll(async () => {
   kafka = await startKafka({ brokers: 3, topics: { orders: 3 }, timeoutMs: 60_000 })
   const client = clientOf(kafka)
   producer = client.producer()
-  // Shorter than the test timeout: kafkajs rejoins with a new member ID and then waits for its old session to
-  // expire.
+  // The session timeout must be shorter than the test timeout, because kafkajs rejoins with a new member ID and
+  // then waits for its old session to expire.
   consumer = client.consumer({ groupId: 'app', sessionTimeout: 6000, maxWaitTimeInMs: 100 })
   await Promise.all([producer.connect(), consumer.connect()])
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })

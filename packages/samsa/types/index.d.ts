@@ -45,7 +45,7 @@ export interface NodeOptions {
   readonly logger?: Logger | LogLevel | undefined
 }
 
-/** A running node. */
+/** A Kafka node that is running in this process. */
 export interface KafkaNode {
   /** The `host:port` addresses to give to clients: `new Kafka({ brokers: node.brokers })`. */
   readonly brokers: string[]
@@ -58,7 +58,7 @@ export interface KafkaNode {
    * once all its resources are freed. Safe to call more than once.
    */
   stop(): Promise<void>
-  /** Calls `stop`, for `await using`. */
+  /** Calls `stop` automatically at the end of an `await using` scope. */
   [Symbol.asyncDispose](): Promise<void>
 }
 

@@ -131,17 +131,17 @@ export interface GroupMember {
 }
 
 /**
- * Selects the requests that a fault affects. Requests from `TestKafka`'s own methods and between nodes are not
- * affected.
+ * Selects the requests that an injected fault affects. Requests from `TestKafka`'s own methods and between nodes
+ * are not affected.
  */
 export interface FaultOptions {
-  /** How many requests the fault affects. By default, all until it is cleared. */
+  /** How many requests the injected fault affects. By default it affects all matching requests until it is cleared. */
   readonly times?: number | undefined
-  /** Limits the fault to requests for this topic. */
+  /** Limits the injected fault to requests for this topic. */
   readonly topic?: string | undefined
-  /** Limits the fault to requests with this client ID. */
+  /** Limits the injected fault to requests with this client ID. */
   readonly clientId?: string | undefined
-  /** Limits the fault to requests sent to the node with this ID. */
+  /** Limits the injected fault to requests sent to the node with this ID. */
   readonly node?: number | undefined
 }
 
@@ -155,11 +155,11 @@ export interface DisconnectOptions extends FaultOptions {
 
 /** An injected fault. */
 export interface Fault {
-  /** The number of requests that the fault has affected so far. */
+  /** The number of requests that the injected fault has affected so far. */
   readonly hits: number
-  /** Removes the fault. */
+  /** Removes the injected fault. */
   clear(): void
-  /** Calls `clear`, for `using`. */
+  /** Removes the injected fault automatically at the end of a `using` scope. */
   [Symbol.dispose](): void
 }
 
@@ -265,7 +265,7 @@ export interface TestKafka {
   delay(api: string, delayMs: number, options?: FaultOptions): Fault
   /** Closes the connection instead of responding to matching requests. */
   disconnect(api: string, options?: DisconnectOptions): Fault
-  /** Removes all faults. */
+  /** Removes all injected faults. */
   clearFaults(): void
 
   /** Stops all nodes cleanly and frees their ports and temporary directories. `start` restarts them with their data. */
@@ -274,7 +274,7 @@ export interface TestKafka {
   kill(): Promise<void>
   /** Restarts all stopped or killed nodes on the same ports, with their topics and groups. */
   start(): Promise<void>
-  /** Calls `stop`, for `await using`. */
+  /** Calls `stop` automatically at the end of an `await using` scope. */
   [Symbol.asyncDispose](): Promise<void>
 }
 

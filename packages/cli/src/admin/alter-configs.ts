@@ -38,7 +38,7 @@ async function findUnknownKeyErrors(
     const key = change.remove?.find((it) => !known.includes(it))
     if (key === undefined) continue
     const near = nearestName(key, known)
-    const hint = near === undefined ? `See samsa config explain ${key}.` : `Did you mean ${near}?`
+    const hint = near === undefined ? `See "samsa config explain ${key}".` : `Did you mean ${near}?`
     errors.set(
       change,
       new NewError('CLIENT_REFUSED', `unknown config key ${key}. ${hint}`, INVALID_CONFIG),

@@ -7,22 +7,23 @@ const MISSING_ACL_ADVICE =
 
 /** Advice for broker errors whose name and message do not say what to do. */
 const remedies: Readonly<Record<string, string>> = {
-  UNKNOWN_TOPIC_OR_PARTITION: 'samsa topic list shows all topics.',
+  UNKNOWN_TOPIC_OR_PARTITION: 'Run "samsa topic list" to see all topics.',
   TOPIC_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
   GROUP_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
   CLUSTER_AUTHORIZATION_FAILED: MISSING_ACL_ADVICE,
   TOPIC_ALREADY_EXISTS: 'Use --if-not-exists to skip existing topics.',
-  INVALID_CONFIG: 'samsa config explain KEY shows the valid values.',
-  INVALID_REPLICATION_FACTOR: 'samsa cluster info shows the available brokers.',
-  INVALID_REPLICA_ASSIGNMENT: 'samsa cluster info shows the available brokers.',
-  BROKER_NOT_AVAILABLE: 'samsa cluster info shows the available brokers.',
+  INVALID_CONFIG: 'Run "samsa config explain KEY" to see the valid values.',
+  INVALID_REPLICATION_FACTOR: 'Run "samsa cluster info" to see the available brokers.',
+  INVALID_REPLICA_ASSIGNMENT: 'Run "samsa cluster info" to see the available brokers.',
+  BROKER_NOT_AVAILABLE: 'Run "samsa cluster info" to see the available brokers.',
   PREFERRED_LEADER_NOT_AVAILABLE: "The partition's first replica must be online and in the ISR.",
   ELIGIBLE_LEADERS_NOT_AVAILABLE:
     "No replica is online: start a broker that has one, or check the broker's log for a missing log directory.",
-  GROUP_ID_NOT_FOUND: 'samsa group list shows all groups.',
-  NON_EMPTY_GROUP: "Stop the group's members first; samsa group describe GROUP shows them.",
+  GROUP_ID_NOT_FOUND: 'Run "samsa group list" to see all groups.',
+  NON_EMPTY_GROUP:
+    'Stop the group\'s members first. Run "samsa group describe GROUP" to list them.',
   GROUP_SUBSCRIBED_TO_TOPIC:
-    "Stop the group's members first; samsa group describe GROUP shows them.",
+    'Stop the group\'s members first. Run "samsa group describe GROUP" to list them.',
 }
 
 /** Replacements for broker messages that describe the broker's view rather than the user's problem. */
@@ -51,7 +52,7 @@ function isClientError(error: unknown): error is ClientError {
   return error instanceof Error && error.name === 'ClientError'
 }
 
-/** Checks a field instead of using `instanceof`, because the client package is loaded lazily. */
+/** Tests for a property instead of using `instanceof`, because the client package is loaded lazily. */
 function isErrorResponse(error: ClientError): error is RejectedError {
   return 'reason' in error
 }
@@ -76,7 +77,7 @@ export class Failures {
     this.#lines.push(escapeUnprintable(line))
   }
 
-  /** Unwraps a successful outcome. For a failed one, records the failure and returns undefined. */
+  /** Returns the value of a successful result. For a failed one, records an error message and returns undefined. */
   take<Value>(what: string, outcome: Outcome<Value>): { readonly value: Value } | undefined {
     if (outcome.ok) return outcome
     this.add(formatFailure(what, outcome.failure))

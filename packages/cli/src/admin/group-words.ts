@@ -12,7 +12,7 @@ export function formatMissingGroup(groupId: string, known: Iterable<string>): st
   const near = nearestName(groupId, known)
   const hint =
     near === undefined
-      ? 'samsa group list shows all groups'
+      ? 'run "samsa group list" to see all groups'
       : `did you mean ${escapeUnprintable(near)}?`
   return `group ${groupId} does not exist (GROUP_ID_NOT_FOUND): ${hint}`
 }

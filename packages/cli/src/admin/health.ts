@@ -226,8 +226,8 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
         : ''
     const advice =
       path === ''
-        ? 'No copy could be saved; restarting the broker clears this problem'
-        : `On that broker, read them with "samsa dump --records ${path}"; deleting the file clears this problem`
+        ? 'The broker could not save a copy of the removed records; restarting it clears this problem'
+        : `To read the removed records, run "samsa dump --records ${path}" on that broker; deleting the file clears this problem`
     return (
       `broker ${nodeId} truncated offsets ${firstOffset} to ${endOffset - 1} of ${partition} at ` +
       `${new Date(timeMs).toISOString()}, which may have been acknowledged${others}. ${advice}`

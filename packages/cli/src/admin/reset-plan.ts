@@ -21,7 +21,10 @@ function parseTopicSelection(text: string): TopicSelection {
   return { name, partitions: partitions?.split(',').map(Number) }
 }
 
-/** Plans resets to `to` for the partitions of `topics` or, without topics, for all that have a committed offset. */
+/**
+ * Plans a group's offset resets for the partitions of `topics` or, if no topic is given, for all partitions that
+ * have a committed offset.
+ */
 export async function planResets(
   admin: Admin,
   groupId: string,

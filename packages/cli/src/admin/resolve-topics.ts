@@ -44,7 +44,8 @@ export async function resolveTopics(
     }
     known ??= (await admin.listTopics()).map((topic) => topic.name)
     const near = nearestName(name, known)
-    const hint = near === undefined ? 'samsa topic list shows all topics' : `did you mean ${near}?`
+    const hint =
+      near === undefined ? 'run "samsa topic list" to see all topics' : `did you mean ${near}?`
     failures.add(`topic ${name} does not exist (UNKNOWN_TOPIC_OR_PARTITION): ${hint}`)
   }
   return topics

@@ -4,7 +4,10 @@ import type { Terminal } from '../frame/terminal.ts'
 import { createStallReporter } from '../stall-reporter.ts'
 import { withRemedy } from './failures.ts'
 
-/** A request for hundreds of topics can be slow. A broker that has not responded is reported only after this long. */
+/**
+ * A broker that has not responded is reported only after this long, because a request for hundreds of topics can be
+ * slow.
+ */
 const SLOW_MS = 10_000
 
 /** Runs `task` with an admin client for the cluster that the options specify. */

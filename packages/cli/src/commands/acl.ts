@@ -88,7 +88,7 @@ export const aclDeleteCommand: Command = command({
     const deleted = acls.flatMap((acl, at) => {
       const found = failures.take(`cannot delete "${aclText(acl)}"`, outcomes[at]!)?.value
       if (found?.length === 0)
-        failures.add(`ACL "${aclText(acl)}" does not exist. samsa acl list shows all ACLs.`)
+        failures.add(`ACL "${aclText(acl)}" does not exist. Run "samsa acl list" to see all ACLs.`)
       return found ?? []
     })
     await show(terminal, given.output, json, deleted, () => linesOf('Deleted', deleted))

@@ -44,7 +44,7 @@ async function checkUnregister(admin: Admin, brokerId: number): Promise<string |
     ...inProgress.filter(({ from }) => from.includes(brokerId)).map(partitionNameOf),
   ])
   if (held.size > 0) {
-    return `broker ${brokerId} still has ${formatCount(held.size, 'replica')}: run samsa broker empty ${brokerId} first.`
+    return `broker ${brokerId} still has ${formatCount(held.size, 'replica')}: run "samsa broker empty ${brokerId}" first.`
   }
   const isRunning = brokers.some(({ nodeId, isFenced }) => nodeId === brokerId && !isFenced)
   return isRunning ? `broker ${brokerId} is still running: stop it first.` : undefined

@@ -80,7 +80,7 @@ export const configDescribeCommand: Command = command({
       }))
       for (const key of words.keys) {
         if (configs.some((config) => config.name === key)) continue
-        failures.add(`${what}: unknown config key ${key}. See samsa config explain ${key}.`)
+        failures.add(`${what}: unknown config key ${key}. See "samsa config explain ${key}".`)
       }
       return [{ type, name, configs }]
     })

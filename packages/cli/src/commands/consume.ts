@@ -181,7 +181,7 @@ function parseBounds(given: ConsumeArgs): ReadBounds {
     )
   }
   if (group !== undefined && begin.kind !== 'beginning' && begin.kind !== 'end') {
-    const remedy = "Use samsa group reset to change a group's offsets."
+    const remedy = 'Use "samsa group reset" to change a group\'s offsets.'
     throw new UsageError(
       `With --group, --from must be beginning or end, and applies to partitions without a committed offset. ${remedy}`,
     )
@@ -276,7 +276,10 @@ function joinGroup(
   return () => isSettled
 }
 
-/** Treats all partitions as having a leader. A consumer that waits for new records also waits for leaders. */
+/**
+ * Treats all partitions as having a leader. Used when the command waits for new records, because it can then wait
+ * for leaders too.
+ */
 function assumeAllLed(partitions: readonly TopicPartition[]): LedPartitions {
   return { led: partitions, leaderless: [] }
 }

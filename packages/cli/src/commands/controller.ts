@@ -34,7 +34,7 @@ up. The cluster must be at kraft.version 1.`,
       if (quorum.voters.includes(replica)) return voterIds(quorum)
       if (voterIds(quorum).includes(replicaId)) {
         throw new CommandError(
-          `controller ${replicaId} is already a voter with a previous directory ID: run samsa controller remove ${replicaId} first.`,
+          `controller ${replicaId} is already a voter with a previous directory ID: run "samsa controller remove ${replicaId}" first.`,
         )
       }
       const add = (): Promise<void> => admin.addRaftVoter({ ...replica, listeners })
@@ -88,7 +88,7 @@ async function describeDynamicQuorum(admin: Admin): Promise<QuorumDescription> {
   const quorum = await admin.describeQuorum()
   if (quorum.voters.every(({ directoryId }) => directoryId !== ZERO_UUID)) return quorum
   throw new CommandError(
-    'the quorum is static (controller.quorum.voters). To change voters, run samsa cluster upgrade --feature kraft.version=1.',
+    'the quorum is static (controller.quorum.voters). To change voters, run "samsa cluster upgrade --feature kraft.version=1".',
   )
 }
 

@@ -82,7 +82,8 @@ This is for testing clients and does not protect data: the nodes connect to each
 without TLS or authentication.`,
 
   async run({ options }) {
-    // An unset shell variable gives an empty value, which would fill the current directory with data files.
+    // Reject an empty `--data`, as from an unset shell variable: it would fill the current directory with data
+    // files.
     if (options.data === '') throw new UsageError('--data is empty: specify a directory.')
     const logger = createLogger(options['log-level'])
     const logDir = resolve(options.data)
@@ -194,7 +195,7 @@ function clusterGreeting(
   ].join('\n')
 }
 
-/** The connection option for the suggested commands, quoted for the shell. */
+/** The `-b` or `--command-config` option for the commands that the startup message suggests, quoted for the shell. */
 function connectionOption(
   bootstrap: string | undefined,
   security: DevSecurity | undefined,

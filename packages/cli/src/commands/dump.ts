@@ -96,7 +96,7 @@ async function dumpOne(
   const tools = createBatchTools(loadNodeAccelerators())
   try {
     if ((await disk.status(path))?.isDirectory === true) {
-      return `${path} is a directory: specify files in it, or check all of them with samsa log verify.`
+      return `${path} is a directory: specify files in it, or check all of them with "samsa log verify".`
     }
     const dump = await openDump(disk, tools, path, kind ?? kindOf(path), hasRecords)
     try {

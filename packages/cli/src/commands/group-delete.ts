@@ -90,8 +90,8 @@ async function deleteGroups(
     if (state === undefined) failures.add(formatMissingGroup(groupId, listed.keys()))
     else if (!withoutMembers.includes(state)) {
       failures.add(
-        `cannot delete group ${groupId}: it has active members (NON_EMPTY_GROUP). Stop them first; samsa ` +
-          `group describe ${groupId} shows them.`,
+        `cannot delete group ${groupId}: it has active members (NON_EMPTY_GROUP). Stop them first. ` +
+          `Run "samsa group describe ${groupId}" to list them.`,
       )
     } else return true
     return false

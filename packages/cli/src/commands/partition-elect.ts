@@ -222,7 +222,7 @@ async function elect(
     const late = elected.map(partitionNameOf).find((name) => !leaders.has(name))
     return (
       late &&
-      `the controller elected a leader for ${late}, but the metadata does not show it: see samsa status.`
+      `the controller elected a leader for ${late}, but the metadata does not show it: see "samsa status".`
     )
   })
   return leaders

@@ -28,7 +28,10 @@ import { RecordSender } from '../records/record-sender.ts'
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 /** How long to wait for a broker to auto-create a missing topic. */
 const TOPIC_MS_MAX = 3000
-/** Large batches save requests when records are small. Batches are split for a topic with a lower limit. */
+/**
+ * The batch size is large to save requests when records are small. The producer splits batches that exceed a
+ * topic's limit.
+ */
 const BATCH_BYTES_MAX = 200_000
 const INTERRUPTED = 130
 

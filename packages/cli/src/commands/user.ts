@@ -98,7 +98,7 @@ export const userDeleteCommand: Command = command({
       const credentials = (await admin.describeScramCredentials()).filter((it) => it.user === user)
       if (credentials.length === 0) {
         throw new CommandError(
-          `user ${escapeUnprintable(user)} does not exist. samsa user list shows all SCRAM users.`,
+          `user ${escapeUnprintable(user)} does not exist. Run "samsa user list" to see all SCRAM users.`,
         )
       }
       if (isDryRun) return credentials
@@ -143,7 +143,7 @@ async function readPassword(terminal: Terminal): Promise<string> {
     if (bytes.length + chunk.length > PASSWORD_BYTES_MAX) throw new UsageError(usage)
     bytes = Buffer.concat([bytes, chunk])
   }
-  // The decoder drops a byte order mark.
+  // `TextDecoder` removes a leading byte order mark.
   const password = new TextDecoder().decode(bytes).replace(/\r?\n$/, '')
   if (password === '' || /[\p{Cc}\ufffd]/u.test(password)) throw new UsageError(usage)
   return password

@@ -53,7 +53,7 @@ function matching(
   return candidates.filter(({ value }) => value.startsWith(typed))
 }
 
-/** The command or subcommand words that can follow `before`. */
+/** Lists the command or subcommand names that can follow the words typed so far. */
 function commandWords(before: readonly string[]): readonly CompletionCandidate[] {
   const next = new Map<string, string[]>()
   for (const { words, summary } of commands) {
@@ -101,7 +101,7 @@ function optionOf(options: OptionMap, text: string): Option<unknown> | undefined
     : Object.values(options).find(({ short }) => short === letter)
 }
 
-/** The options that are repeatable or not on the command line yet. */
+/** Lists the options to offer as completions: those that are repeatable or not on the command line yet. */
 function optionNames(
   options: OptionMap,
   before: readonly string[],
@@ -114,7 +114,7 @@ function optionNames(
   return [...names, { value: '--help', about: 'show help' }]
 }
 
-/** The completion source for the positional argument at the cursor, based on how many precede it. */
+/** Determines how to complete the positional argument at the cursor, based on how many arguments precede it. */
 function wordAt(
   { words }: Command,
   options: OptionMap,

@@ -34,8 +34,8 @@ export interface Command {
   /** The shape of the single document that `-o json` prints. */
   readonly json?: JsonShape<unknown>
   /**
-   * The shape of each line for a command that prints one JSON object per line, because its output may not fit in
-   * memory. Used instead of `json`.
+   * The shape of each output line, for a command that streams one JSON object per line because its output may not
+   * fit in memory. Such a command sets this instead of `json`.
    */
   readonly jsonLines?: JsonShape<unknown>
   /** Resolves with the exit code. Data goes to stdout, everything else to stderr. */

@@ -30,7 +30,7 @@ export interface Option<Value> extends OptionSpec {
   readonly kind: 'flag' | 'one' | 'many'
   /** The valid values, if they are a fixed list. */
   readonly choices?: readonly string[]
-  /** Parses the values as typed. `label` names the option in a `UsageError`. */
+  /** Parses the option's values from the command line. `label` is the option's name for error messages. */
   read(texts: readonly string[], label: string): Value
 }
 

@@ -72,7 +72,10 @@ function tokenize(known: OptionMap, argv: readonly string[]): readonly Token[] {
   }).tokens
 }
 
-/** Suggests an option for an unknown name: the one that other tools call so, or the closest spelling. */
+/**
+ * Suggests a replacement for an unknown option: the option that has this name in other Kafka tools, or else the one
+ * with the closest spelling.
+ */
 function suggestOption(name: string, known: OptionMap): string | undefined {
   const [same] = Object.entries(known).find(([, it]) => it.elsewhere?.includes(name)) ?? []
   return same ?? (name.length > 1 ? nearestName(name, Object.keys(known)) : undefined)

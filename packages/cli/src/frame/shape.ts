@@ -7,10 +7,10 @@ export interface JsonShape<Value> {
   readonly about: string
   readonly example: Value
   readonly isNullable?: boolean
-  /** For an object: whether it may have fields besides `fields`. */
+  /** For a JSON object: whether it may have fields other than the documented ones. */
   readonly isOpen?: boolean
   readonly fields?: Readonly<Record<string, JsonShape<unknown>>>
-  /** The shape of a list's items or a map's values. */
+  /** The JSON shape of an array's elements or a map's values. */
   readonly item?: JsonShape<unknown>
 }
 
@@ -26,7 +26,7 @@ export function boolean(about: string, example: boolean): JsonShape<boolean> {
   return { type: 'boolean', about, example }
 }
 
-/** Allows `null`. The shape's `about` should say when it occurs. */
+/** Makes a JSON shape nullable. Its description should say when the value is null. */
 export function nullable<Value>(shape: JsonShape<Value>): JsonShape<Value | null> {
   return { ...shape, isNullable: true }
 }

@@ -42,7 +42,7 @@ const signals = ['SIGINT', 'SIGTERM'] as const
 export function processTerminal(): Terminal {
   const { stderr, stdin } = process
   const output = new Output()
-  // An error on stderr cannot be reported anywhere.
+  // Ignore a failed write to stderr, because there is nowhere to report it.
   stderr.on('error', () => {})
   return {
     environment: process.env,

@@ -10,7 +10,7 @@ export function formatSize(bytes: number): string {
 /** Formats a count with its noun: `1 topic`, `3 topics`, `12,345 records`, `2 batches`. */
 export function formatCount(count: number, what: string): string {
   const plural = what.endsWith('ch') ? `${what}es` : `${what}s`
-  // Avoids Intl, which takes 10 ms to initialise.
+  // Adds thousands separators without `Intl`, which takes 10 ms to initialise.
   const digits = String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',')
   return `${digits} ${count === 1 ? what : plural}`
 }

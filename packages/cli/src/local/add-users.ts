@@ -27,8 +27,8 @@ export async function addUsers(
       .filter(({ user }) => clients.has(user))
       .map(({ iterations }) => iterations)
   try {
-    // Nodes report only a SCRAM credential's iteration count. Use a count that no earlier run used, so that the new
-    // credentials can be recognised.
+    // Brokers reveal only a SCRAM credential's iteration count. Choose a count that differs from the existing ones,
+    // to detect when a broker has the new credentials.
     const earlier = await iterationsAt(writer)
     let iterations = SCRAM_ITERATIONS_MIN
     while (earlier.includes(iterations)) iterations++

@@ -32,8 +32,8 @@ export interface SecurityArgs {
 }
 
 /**
- * The security setup of `samsa dev`. Its files go directly in the data directory, where a subdirectory would be
- * taken for a partition.
+ * The TLS and SASL setup of `samsa dev`. Its files go directly in the data directory, because the broker would
+ * mistake a subdirectory for a partition.
  */
 export class DevSecurity {
   readonly local: LocalSecurity
@@ -76,7 +76,7 @@ export class DevSecurity {
     return join(this.#directory, 'client.properties')
   }
 
-  /** Adds the users and writes the client files. Call it once the nodes are running. */
+  /** Creates the SCRAM users and writes the client config files. Call it once the nodes are running. */
   async finish(nodes: readonly RunningNode[]): Promise<void> {
     const { clients, protocol } = this.local
     const { chain, key } = this.#caIdentity
@@ -94,7 +94,7 @@ export class DevSecurity {
       await this.#writeClient(this.#stemOf(user), credentials, bootstrap)
   }
 
-  /** Lines about the client files, for the startup message. */
+  /** Returns the lines of the startup message that list the generated client config files. */
   describe(): string[] {
     const { clients, protocol } = this.local
     const rows = [...clients].flatMap(([user, { identity, login }]) => {

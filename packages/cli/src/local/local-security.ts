@@ -15,8 +15,8 @@ const HOSTS = ['localhost', '127.0.0.1', '::1']
 export interface LocalSecurityOptions {
   readonly tls: boolean | 'mutual'
   /**
-   * The mechanism in the client settings; the listener offers all three. SASL is always on for users without
-   * certificates.
+   * The SASL mechanism to put in the generated client settings; the listener offers all three. SASL is always
+   * enabled if a user has no client certificate.
    */
   readonly sasl: boolean | PasswordMechanism
   /** Passwords by user name; a missing password is generated. If the map is empty, the only user is `admin`. */
@@ -117,7 +117,7 @@ export class LocalSecurity {
     }
   }
 
-  /** Returns why these overrides conflict with the generated properties, or undefined if they do not. */
+  /** Returns why these config overrides conflict with the generated security settings, or undefined if they do not. */
   conflictWith(overrides: readonly string[]): string | undefined {
     const valueOf = (key: string): string | undefined =>
       overrides.findLast((each) => each.split('=')[0]?.trim() === key)

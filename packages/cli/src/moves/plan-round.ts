@@ -24,8 +24,9 @@ export interface ReassignmentRound {
 }
 
 /**
- * Plans the remaining reassignments. Skips the partitions in `moved`, for which a lagging broker may still report
- * the old replicas. Throws `CommandError` if the change cannot be completed.
+ * Plans the reassignments that are still needed to empty or fill brokers. Skips partitions that were already moved,
+ * because a lagging broker may still report their old replicas. Throws `CommandError` if the goal cannot be
+ * reached.
  */
 export async function planRound(
   admin: Admin,
@@ -61,7 +62,7 @@ export async function planRound(
     ([name, move]) => {
       if (moved.has(name)) return []
       if (!placement.leaderless.has(name)) return [move]
-      failures.add(`cannot reassign ${name}: it has no leader to copy from; see samsa status.`)
+      failures.add(`cannot reassign ${name}: it has no leader to copy from; see "samsa status".`)
       return []
     },
   )

@@ -13,7 +13,7 @@ const POLL_MS = 100
 const PROGRESS_MS = 5000
 
 export interface SizedReassignment extends PlannedReassignment {
-  /** Size of one replica at planning time. */
+  /** Size of one replica when the reassignment was planned. */
   readonly sizeBytes: number
 }
 
@@ -89,8 +89,8 @@ export class Reassigner {
 
   async #reassign(moves: readonly SizedReassignment[]): Promise<void> {
     const { admin, failures } = this.#options
-    // Guards against stale metadata: a lagging broker may list the old and new replicas of a finished reassignment
-    // together.
+    // Forbid replication factor changes. The plan may be based on stale metadata, in which a finished reassignment
+    // still lists its old and new replicas together.
     const options = { allowsReplicationFactorChange: false }
     const outcomes = await admin.alterPartitionReassignments(moves, options)
     const begun = moves.filter((move, index) => {

@@ -116,8 +116,8 @@ export class FormatReader implements RecordReader {
   }
 
   /**
-   * Consumes the input up to and including `text`, and returns the bytes before it. The last field also ends at the
-   * end of the input.
+   * Consumes the input up to and including the delimiter `text`, and returns the bytes before it. The format
+   * string's last field may also be ended by the end of the input.
    */
   *#until(text: Uint8Array | undefined, isLast: boolean): Generator<void, Uint8Array> {
     const input = this.#input
@@ -178,7 +178,10 @@ export class FormatReader implements RecordReader {
   }
 }
 
-/** Checks that every field has an end: literal text after it, a length before it, or the end of the input. */
+/**
+ * Checks that the end of every field in a format string can be found: by literal text after it, a length field
+ * before it, or the end of the input.
+ */
 function ensureReadable(parts: readonly FormatPart[], label: string): void {
   const sized = new Set<FormatField>()
   for (const [index, part] of parts.entries()) {

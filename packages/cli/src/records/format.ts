@@ -15,13 +15,16 @@ export type FormatField =
   | 'headers'
   | 'headersCount'
 
-/** A field's encoding, selected by braces after its token: `%k{hex}`. */
+/** How a record field is encoded, as selected by braces in a format string: `%k{hex}`. */
 export type FieldEncoding = 'plain' | 'hex' | 'base64' | 'iso'
 
 export type FormatPart =
   | { readonly kind: 'literal'; readonly bytes: Uint8Array }
   | { readonly kind: 'field'; readonly field: FormatField; readonly encoding: FieldEncoding }
-  /** A format that is repeated for each header. Its `key` and `value` fields refer to the header. */
+  /**
+   * A part of a format string that is repeated for each record header. Its key and value tokens refer to the
+   * header.
+   */
   | { readonly kind: 'eachHeader'; readonly parts: readonly FormatPart[] }
 
 /** Format tokens, as in kcat. `%v`, `%V`, `%H` and `%d` come from rpk. */

@@ -12,7 +12,7 @@ export interface InputBatch {
   readonly records: readonly ProducerRecord[]
   /** A label for the record at this index in error messages, such as `line 3`. */
   nameOf(index: number): string
-  /** Set if invalid input follows these records. No more batches come after it. */
+  /** The parse error, if invalid input follows these records. Parsing stops there. */
   readonly error?: CommandError
 }
 

@@ -13,8 +13,8 @@ export interface LedPartitions {
 }
 
 /**
- * Separates partitions with a leader from offline ones. If none has a leader, all are treated as readable, because
- * a node may be about to start.
+ * Separates partitions that have a leader from offline ones. If none has a leader, all are treated as readable,
+ * because their broker may be about to start.
  */
 export async function findLedPartitions(
   admin: Admin,
@@ -44,5 +44,5 @@ export function ensureAllRead(leaderless: readonly string[]): void {
   if (leaderless.length === 0) return
   const [first = ''] = leaderless
   const others = leaderless.length === 1 ? 'was' : `and ${leaderless.length - 1} more were`
-  throw new CommandError(`${first} ${others} not read (no leader): see samsa status.`)
+  throw new CommandError(`${first} ${others} not read (no leader): see "samsa status".`)
 }

@@ -1,5 +1,5 @@
 const FIRST_BYTES = 65_536
-/** Above this length a native copy is faster than a loop. */
+/** Byte arrays longer than this are copied with a native call, which is then faster than a loop. */
 const SHORT_BYTES = 24
 
 /** Buffers output, to avoid one system call per record. */

@@ -40,7 +40,7 @@ export function openInput(
   terminal: Terminal,
 ): AsyncGenerator<InputBatch, void> {
   const { partition, timestamp, key } = given
-  // Node decodes arguments as UTF-8, so invalid bytes have already been replaced with U+FFFD.
+  // Node.js decodes arguments as UTF-8, so invalid bytes have already been replaced with U+FFFD.
   if ([key, ...given.header].some((text) => text?.includes('\uFFFD') === true)) {
     const remedy = 'For binary data, use stdin with --key-delimiter or --format.'
     throw new UsageError(`--key and --header must be valid UTF-8. ${remedy}`)

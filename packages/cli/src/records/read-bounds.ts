@@ -35,8 +35,8 @@ export class EndOffsets {
   readonly #bounds: ReadBounds
   readonly #offsets: Map<string, number>
   /**
-   * The earliest time at which the end offsets can be looked up. If reading stops at a timestamp, its offsets are
-   * not known before that time.
+   * The earliest time at which the offsets to stop at can be looked up. If reading stops at a future timestamp,
+   * they are unknown until then.
    */
   readonly #knownAtMs: number | bigint
 
@@ -52,8 +52,9 @@ export class EndOffsets {
     const { until, endsAtEnd } = this.#bounds
     const unknown = partitions.filter((partition) => !this.#offsets.has(partitionNameOf(partition)))
     if (unknown.length === 0 || (until === undefined && !endsAtEnd)) return
-    // A future stop time is normally looked up once it has passed. When stopping at the current end, look it up
-    // now: record timestamps can be ahead of the clock, by years if they are in nanoseconds.
+    // The offsets for a future `--until` time are normally looked up once that time has passed. If the command also
+    // stops at the current log end, look them up now: record timestamps can be ahead of the clock, by years if they
+    // are in nanoseconds.
     const isKnown = until !== undefined && (endsAtEnd || Date.now() >= this.#knownAtMs)
     if (!isKnown && !endsAtEnd) return
     const [ends, wanted] = await Promise.all([

@@ -14,14 +14,17 @@ export interface RecordReader {
   nameOf(number: number): string
   /** Appends the records that end in this chunk to `records`. Throws `RecordInputError` at the first invalid one. */
   push(chunk: Uint8Array, records: ProducerRecord[]): void
-  /** Appends the record that the end of the input terminates, if there is one. */
+  /** Ends the input. Appends the last record to `records` if it had no trailing delimiter. */
   end(records: ProducerRecord[]): void
 }
 
-/** Returns null if the bytes represent null, otherwise the bytes. */
+/**
+ * Maps an input key or value to null if it stands for null, such as the `--null-marker` text. Returns other bytes
+ * unchanged.
+ */
 export type ReadNull = (bytes: Uint8Array) => Uint8Array | null
 
-/** Parses the bytes between two delimiters. Returns undefined to skip them. */
+/** Parses the input between two delimiters into a record. Returns undefined to skip that input. */
 export type ParsePiece = (piece: Uint8Array) => ProducerRecord | undefined
 
 /** Reads one record per delimiter, plus one for any bytes after the last delimiter. */
@@ -49,7 +52,7 @@ export class DelimitedReader implements RecordReader {
   push(chunk: Uint8Array, records: ProducerRecord[]): void {
     const input = this.#input
     const { length } = this.#delimiter
-    // The buffered bytes were already searched, except for a delimiter that spans the chunk boundary.
+    // Search only the new bytes for a delimiter, but start early enough to find one that spans two chunks.
     let from = Math.max(0, input.length - length + 1)
     input.append(chunk)
     for (;;) {
@@ -102,7 +105,10 @@ export function lineParser(
   }
 }
 
-/** Creates a `ReadNull` that maps the marker, and with `isEmptyNull` also empty bytes, to null. */
+/**
+ * Creates a function that maps a key or value to null if it equals the null marker or, with `isEmptyNull`, if it is
+ * empty.
+ */
 export function nullReader(isEmptyNull: boolean, marker: Uint8Array | undefined): ReadNull {
   if (!isEmptyNull && marker === undefined) return (bytes) => bytes
   return (bytes) => {

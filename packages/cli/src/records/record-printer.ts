@@ -52,8 +52,8 @@ export class RecordPrinter {
   }
 
   /**
-   * Prints until the count or the end offsets are reached, or the command is stopped. `isSettled` reports whether
-   * the assignment is known.
+   * Prints records until the record limit or the end offsets are reached, or the command is stopped. `isSettled`
+   * reports whether the consumer has received its partition assignment.
    */
   async run(isSettled: () => boolean): Promise<void> {
     const { consumer, ends, countMax, stop, isGroup, terminal } = this.#options
@@ -80,7 +80,10 @@ export class RecordPrinter {
     }
   }
 
-  /** Commits the printed records, unless stdout was closed and they may not have been read. */
+  /**
+   * Commits the offsets of the printed records. Commits nothing if stdout was closed, because its reader may not
+   * have seen them.
+   */
   async commit(): Promise<void> {
     const done = this.#uncommitted
     this.#uncommitted = []

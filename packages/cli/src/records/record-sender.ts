@@ -3,7 +3,7 @@ import type { CommandError } from '../command-error.ts'
 import type { InputBatch } from './inputs.ts'
 import type { StopSignal } from './stop-signal.ts'
 
-/** Reading pauses while this many input batches are in flight. */
+/** `samsa produce` stops reading input while the records of this many input chunks are unacknowledged. */
 const IN_FLIGHT_MAX = 8
 
 /** An input record that the broker did not acknowledge. */
@@ -12,7 +12,7 @@ export interface UnwrittenRecord {
   readonly name: string
   readonly topic: string
   readonly sizeBytes: number
-  /** Whether all records in the same input batch have keys. */
+  /** Whether all records that were read from the same input chunk have keys. */
   readonly hasKeys: boolean
   readonly error: ClientError
 }
@@ -36,7 +36,7 @@ export class RecordSender {
   #readCount: number
   writtenCount: number
   readonly unwritten: FailedRecords
-  /** Failed records that the leader may have appended before the failure. */
+  /** Failed records that the partition leader may nevertheless have appended. */
   readonly unconfirmed: FailedRecords
   /** The parse error that ended the input, if any. */
   inputError: CommandError | undefined
@@ -106,7 +106,7 @@ function unwrittenOf(batch: InputBatch, failed: DeliveryError['failed'][number])
   return { name: batch.nameOf(index), topic, sizeBytes, hasKeys, error }
 }
 
-/** Checks the name instead of using `instanceof`, because the client package is loaded lazily. */
+/** Tests the error's name instead of using `instanceof`, because the client package is loaded lazily. */
 function isDeliveryError(error: unknown): error is DeliveryError {
   return error instanceof Error && error.name === 'DeliveryError'
 }

@@ -19,11 +19,11 @@ export class StopSignal {
   }
 
   /**
-   * Resolves with the promise's value, or with undefined as soon as a stop is requested. Supports one wait at a
-   * time.
+   * Resolves with the promise's value, or with undefined as soon as the command is asked to stop. Only one call may
+   * be pending at a time.
    */
   race<Value>(promise: Promise<Value>): Promise<Value | undefined> {
-    // Avoids `Promise.race` with a long-lived promise, which would retain every wait.
+    // `Promise.race` with a long-lived stop promise would leak memory on every call.
     return new Promise((resolve, reject) => {
       this.#endWait = () => resolve(undefined)
       promise.then(resolve, reject)

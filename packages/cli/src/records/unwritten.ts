@@ -24,7 +24,7 @@ export async function throwUnwritten(
   for (const [{ count, first }, outcome] of outcomes) {
     if (first === undefined) continue
     const reason = isTopicMissing
-      ? `${await missingTopicText(admin, first.topic)} Create it with samsa topic create.`
+      ? `${await missingTopicText(admin, first.topic)} Create it with "samsa topic create".`
       : await explainFailure(first, admin)
     lines.push(`${first.name}${count === 1 ? '' : ` and ${count - 1} more`} ${outcome}: ${reason}`)
   }

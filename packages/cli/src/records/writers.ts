@@ -7,11 +7,11 @@ import type { OutputBuffer } from './output-buffer.ts'
 export type RecordWriter = (record: ConsumedRecord, output: OutputBuffer) => void
 
 export interface LineStyle {
-  /** Printed after each record. */
+  /** The bytes to print after each record. */
   readonly delimiter: Uint8Array
-  /** Printed between key and value. If undefined, keys are not printed. */
+  /** The bytes to print between key and value. If undefined, keys are not printed. */
   readonly keyDelimiter: Uint8Array | undefined
-  /** Printed for a null value. */
+  /** The bytes to print for a null value. */
   readonly nullValue: Uint8Array
   readonly nullKey: Uint8Array
   /** On a terminal, control characters in records are escaped. Output to a pipe or a file is byte-exact. */

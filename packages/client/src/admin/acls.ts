@@ -40,7 +40,10 @@ export interface Acl {
 
 /** An ACL filter, in which an omitted field matches everything. An `Acl` is a filter that matches itself. */
 export interface AclFilter extends Partial<Omit<Acl, 'patternType'>> {
-  /** `match` finds all ACLs that apply to `resourceName`: literal, wildcard and prefixed. */
+  /**
+   * The ACL pattern type to filter by. `match` finds all ACLs that apply to `resourceName`: literal, wildcard and
+   * prefixed.
+   */
   readonly patternType?: Acl['patternType'] | 'match'
 }
 

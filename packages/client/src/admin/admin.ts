@@ -102,7 +102,7 @@ export class Admin {
     this.#cluster = new Cluster({ ...options, allowsTopicCreation: false })
   }
 
-  /** Connects to any broker. Unlike requests, this rejects without retrying if no broker responds. */
+  /** Connects to any broker. Unlike the other methods, this rejects without retrying if no broker responds. */
   async connect(): Promise<void> {
     await this.#cluster.anyBroker()
   }

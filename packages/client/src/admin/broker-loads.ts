@@ -1,6 +1,6 @@
 export interface PlacedBroker {
   readonly nodeId: number
-  /** A broker without a rack is treated as being alone in its rack. */
+  /** The broker's rack. A broker without one is treated as being alone in its rack. */
   readonly rack?: string
 }
 
@@ -50,9 +50,9 @@ export class BrokerLoads {
   }
 
   /**
-   * Whether broker `id` has at least as many replicas as each broker of `others` in its rack (brokers without a
-   * rack count as one group). Racks are not compared with each other, because they may hold unequal shares
-   * permanently.
+   * Whether this broker has at least as many replicas as each of the given brokers in the same rack (brokers
+   * without a rack count as one group). Brokers in different racks are not compared, because racks may permanently
+   * hold unequal numbers of replicas.
    */
   isFullest(id: number, others: readonly number[]): boolean {
     const rack = this.#racks.get(id)

@@ -18,7 +18,7 @@ export interface FeatureUpdate {
   /** The feature's name, such as `metadata.version`. */
   readonly name: string
   readonly level: number
-  /** Must be set to lower the level. A downgrade that would lose metadata is still rejected. */
+  /** Must be true to lower the feature level. A downgrade that would lose metadata is still rejected. */
   readonly isDowngrade?: boolean
 }
 

@@ -161,7 +161,10 @@ function operationsOf(
   ]
 }
 
-/** Routes broker and broker-logger resources to that broker, and all other resources with `others`. */
+/**
+ * Routes each broker or broker-logger config resource to the broker that it names. `others` routes all other
+ * resources.
+ */
 function atOwners<Item extends ConfigResource>(
   cluster: Cluster,
   others: Locate<Item>,

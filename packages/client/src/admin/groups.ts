@@ -42,7 +42,8 @@ export async function listGroups(
     const hasGone = outcomes.some(
       (it) => !it.ok && it.failure.errorCode === ErrorCode.BROKER_NOT_AVAILABLE,
     )
-    // A broker has left. Its groups may have moved to a broker that already responded, so list all of them again.
+    // A broker has left the cluster. Its groups may have moved to a broker that already responded, so query all
+    // brokers again.
     if (hasGone && round < ROUNDS_MAX) continue
     const listings = outcomes.flatMap((outcome) => valueOf(outcome))
     return listings.sort((one, other) => (one.groupId < other.groupId ? -1 : 1))

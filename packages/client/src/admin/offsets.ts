@@ -90,8 +90,8 @@ export interface Replica extends TopicPartition {
 const DEBUGGING_REPLICA_ID = -2
 
 /**
- * Fetches where each replica's log ends. Apache Kafka returns only the offset, so its replicas have last epoch -1
- * and count as intact.
+ * Fetches each replica's log end offset and last leader epoch. An Apache Kafka broker returns only the offset, so
+ * its replicas are reported with epoch -1 and no lost records.
  */
 export function describeReplicaLogs(
   cluster: Cluster,

@@ -1,18 +1,21 @@
 import type { Result } from '@samsa/base'
 import type { ClientError } from '../errors.ts'
 
-/** The result of one item in a batch operation. The caller must check each item. */
+/**
+ * The result for one item (such as a topic) of an admin request. Items succeed or fail independently, so the caller
+ * must check each.
+ */
 export type Outcome<Value> = Result<Value, ClientError>
 
-/** Outcomes keyed by item name. */
+/** The per-item results of an admin request, keyed by name (such as the topic name). */
 export type Outcomes<Value> = ReadonlyMap<string, Outcome<Value>>
 
-/** Unwraps all outcomes. Throws the first failure, if there is one. */
+/** Returns the values of all per-item results. Throws the first failure, if there is one. */
 export function allOf<Value>(outcomes: Outcomes<Value>): ReadonlyMap<string, Value> {
   return new Map([...outcomes].map(([name, outcome]) => [name, valueOf(outcome)]))
 }
 
-/** Unwraps an outcome. Throws if it is a failure. */
+/** Returns the value of a per-item result, or throws its failure. */
 export function valueOf<Value>(outcome: Outcome<Value>): Value {
   if (outcome.ok) return outcome.value
   throw outcome.failure

@@ -160,7 +160,10 @@ function pickStep(
   return steps.toSorted((one, other) => other.gap - one.gap)[0]
 }
 
-/** Balances preferred leaders by putting first the replica whose broker leads the fewest. Reordering copies no data. */
+/**
+ * Balances preferred leaders: moves to the front the replica whose broker leads the fewest partitions. Reordering
+ * replicas copies no data.
+ */
 function balanceLeader(move: Draft, staying: readonly number[], loads: BrokerLoads): void {
   const [first, ...others] = move.replicas as [number, ...number[]]
   const [least] = others

@@ -33,7 +33,7 @@ export async function requiredMechanisms(cluster: Cluster): Promise<readonly str
     )
     return errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM ? mechanisms : []
   } catch (error) {
-    // Ignore other failures: later requests either report them or succeed on retry.
+    // Ignore any other failure of this probe: later requests will either report the problem or succeed on retry.
     if (error instanceof ClientError) return []
     throw error
   } finally {

@@ -5,13 +5,13 @@ import type { ClientConnection } from '../connection/client-connection.ts'
 import type { Locate, Route } from './send-to-brokers.ts'
 import { fetchMetadata } from './metadata.ts'
 
-/** Routes all items to any broker. */
+/** Routes all items of an admin request to any one broker. */
 export function atAnyBroker<Item>(cluster: Cluster): Locate<Item> {
   return (items) => Promise.resolve([{ items, connect: () => cluster.anyBroker() }])
 }
 
 /**
- * Routes items to the controller if clients can reach it, otherwise to any broker, which forwards the request.
+ * Routes an admin request to the controller if clients can reach it, otherwise to any broker, which forwards it.
  * Metadata is refreshed to find the controller only on a retry.
  */
 export function atController<Item>(cluster: Cluster): Locate<Item> {
@@ -25,7 +25,7 @@ export function atController<Item>(cluster: Cluster): Locate<Item> {
   }
 }
 
-/** Routes each item to the broker that `brokerOf` returns. */
+/** Routes each item of an admin request to the broker that `brokerOf` returns. */
 export function atBrokers<Item>(cluster: Cluster, brokerOf: (item: Item) => number): Locate<Item> {
   return async (items, isRetry) => {
     const isKnown = items.every((item) => cluster.metadata.brokers.has(brokerOf(item)))
@@ -38,7 +38,7 @@ export function atBrokers<Item>(cluster: Cluster, brokerOf: (item: Item) => numb
   }
 }
 
-/** Routes each item to its partition's leader. */
+/** Routes each item of an admin request to its partition's leader. */
 export function atLeaders<Item extends TopicPartition>(cluster: Cluster): Locate<Item> {
   const leaderOf = ({ topic, partition }: Item): number =>
     cluster.metadata.leaderOf(topic, partition)
@@ -65,7 +65,7 @@ export function atLeaders<Item extends TopicPartition>(cluster: Cluster): Locate
 
 const KEY_TYPE_GROUP = 0
 
-/** Routes each item to its group's coordinator. */
+/** Routes each item of an admin request to its group's coordinator. */
 export function atCoordinators<Item>(
   cluster: Cluster,
   groupOf: (item: Item) => string,
@@ -125,7 +125,7 @@ async function findCoordinators(
   return found
 }
 
-/** Groups items by key and creates one route per group. */
+/** Groups the items of an admin request by destination, and creates one route per destination. */
 function groupIntoRoutes<Item, Key>(
   items: readonly Item[],
   keyOf: (item: Item) => Key,

@@ -8,8 +8,8 @@ import type { Outcome } from './outcome.ts'
 import { RejectedError } from './rejected-error.ts'
 
 /**
- * Request items (such as partitions) to send to one broker, or items for which no broker is available, with the
- * error code that says why.
+ * Where to send some of a request's items (such as partitions): either a connection to their broker, or an error
+ * code that says why no broker is available.
  */
 export type Route<Item> =
   | { readonly items: readonly Item[]; readonly connect: () => Promise<ClientConnection> }

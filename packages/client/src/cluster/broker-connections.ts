@@ -5,15 +5,15 @@ import { backOffMs } from './back-off.ts'
 import type { ClusterSettings } from './options.ts'
 
 /**
- * What a connection is used for. A broker responds in order, so requests that wait at the broker get their own
- * connections: Fetch, and JoinGroup and SyncGroup (`group`).
+ * What a connection is used for. A broker responds in order, so a request that waits at the broker would block the
+ * others. Fetch therefore has its own connection, and JoinGroup and SyncGroup share another (`group`).
  */
 export type ConnectionPurpose = 'requests' | 'produce' | 'fetch' | 'group'
 
 /** The backoff state of a broker whose last connection attempt failed. */
 interface Failing {
   failures: number
-  /** The earliest time for the next attempt, on the monotonic clock. */
+  /** The earliest time for the next connection attempt, on the monotonic clock. */
   retryAtMs: number
 }
 

@@ -1,8 +1,9 @@
 import type { ClientTimers } from './client-timers.ts'
 
 /**
- * Starts the attempts in order. The next one starts when the previous one fails or has run for `staggerMs`.
- * Resolves with the first success; if all fail, rejects with their errors in order.
+ * Runs alternative attempts, such as connections to different brokers, in order. The next one starts when the
+ * previous one fails or has run for `staggerMs`. Resolves with the first success; if all fail, rejects with their
+ * errors in order.
  */
 export function firstToSucceed<Value>(
   attempts: readonly (() => Promise<Value>)[],

@@ -17,11 +17,11 @@ export interface Stall {
 /** Tracks one operation's progress, from `StallMonitor.begin` to `end`. */
 export interface ProgressTracker {
   /**
-   * Notes the start of an attempt. For an operation that is expected to wait at the broker, this also clears the
-   * previous attempt's error.
+   * Notes that a new attempt at the operation has started. If the request is expected to wait at the broker, as a
+   * Fetch does, this also clears the previous attempt's error.
    */
   begun(): void
-  /** Notes that an attempt has failed. */
+  /** Notes that an attempt at the operation has failed. */
   failed(error: ClientError): void
   /** Notes that the operation has made progress, which restarts the stall timer. */
   succeeded(): void
@@ -58,8 +58,8 @@ export class StallMonitor {
   }
 
   /**
-   * Starts tracking an operation. `brokers` is called only to report a stall. `expectedWaitMs` is how long a
-   * response may normally take.
+   * Starts tracking an operation's progress. `brokers` is called only if the operation stalls, to name them in the
+   * report. `expectedWaitMs` is how long a response may normally take.
    */
   begin(
     operation: string,

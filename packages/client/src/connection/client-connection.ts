@@ -310,7 +310,7 @@ export class ClientConnection {
     }
     this.#unwritten.add(request)
     this.#writes.write(frame, (error) => {
-      // After an error the socket closes, which fails the request.
+      // A write error needs no handling here: the socket then closes, which fails the request.
       if (error !== null) return
       this.#unwritten.delete(request)
       request.written()

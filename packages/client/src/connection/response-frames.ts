@@ -1,9 +1,12 @@
 import { ClientError } from '../errors.ts'
 
 const PREFIX_BYTES = 4
-/** A frame's initial buffer size. A declared size alone never allocates more than this. */
+/** The maximum initial buffer size for a response, so that a bogus size prefix cannot cause a large allocation. */
 const STEP_BYTES = 1024 * 1024
-/** The recycled buffer is dropped after this many consecutive frames that needed less than a quarter of it. */
+/**
+ * The reusable response buffer is freed after this many consecutive responses that needed less than a quarter of
+ * it.
+ */
 const SMALL_FRAMES_MAX = 64
 /**
  * The minimum size of a response buffer that is reused. Smaller responses usually hold no records, so the consumer
@@ -23,7 +26,7 @@ export class ResponseFrames {
   #frame: Buffer | undefined
   #sizeBytes: number
   #filledBytes: number
-  /** A recycled buffer for the next frame. */
+  /** The buffer of an earlier response, kept for reuse by the next one. */
   #spare: Buffer | undefined
   #smallFrames: number
 
@@ -80,7 +83,10 @@ export class ResponseFrames {
       this.#takeSpare(sizeBytes) ?? Buffer.allocUnsafeSlow(Math.min(sizeBytes, STEP_BYTES))
   }
 
-  /** Takes the recycled buffer if it fits. A small frame leaves it for the next large one. */
+  /**
+   * Returns the reusable response buffer if the response fits in it. A very small response does not use it, so that
+   * it stays available for the next large one.
+   */
   #takeSpare(sizeBytes: number): Buffer | undefined {
     const spare = this.#spare
     if (spare === undefined) return undefined

@@ -10,7 +10,10 @@ export class ThrottleTime {
   readonly #clock: Clock
   /** When the latest throttle period ends, on the monotonic clock. */
   #untilMs: number
-  /** Total length of all throttle periods, including the current one. Overlaps count once. */
+  /**
+   * Total time for which brokers have throttled the client, including the current throttle period. Overlapping
+   * periods count once.
+   */
   #totalMs: number
 
   constructor(clock: Clock) {

@@ -48,9 +48,12 @@ export class Consumer {
   #topics: readonly string[]
   #listener: RebalanceListener
   #states: readonly PartitionState[]
-  /** The known partition counts of the topics from `assignTopics`. */
+  /** The last known partition count of each topic that was passed to `assignTopics`. */
   #assignedTopics: PartitionCounts | undefined
-  /** A join that is in progress, or finished but not applied yet: a rebalance may outlast one `poll`. */
+  /**
+   * The pending group join, kept until its assignment is applied, because a rebalance may take longer than one
+   * `poll`.
+   */
   #joining: Promise<readonly TopicPartition[]> | undefined
   #wake: (() => void) | undefined
   #isClosed: boolean
@@ -247,12 +250,11 @@ export class Consumer {
     this.#wake?.()
   }
 
-  /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
 
-  /** Stops immediately, like a crash: the group notices when the session times out. */
+  /** Stops the consumer immediately, like a crash. The group coordinator notices only when the session times out. */
   abort(): void {
     this.#isClosed = true
     this.#fetcher.close()
@@ -388,7 +390,7 @@ export class Consumer {
     return records
   }
 
-  /** Waits until the state changes, the time is up, or the metadata expires. */
+  /** Waits until the consumer's state changes, `waitMsMax` has passed, or the cached metadata expires. */
   #waitForChange(waitMsMax: number): Promise<void> {
     const { clock } = this.#cluster.settings
     const freshForMs = this.#cluster.freshForMs || WAIT_MS_MAX

@@ -11,8 +11,8 @@ import {
 export interface FetchPosition extends TopicPartition {
   readonly fetchOffset: number
   /**
-   * The current leader epoch as far as the client knows. A deposed leader that has not noticed yet rejects the
-   * fetch.
+   * The partition's current leader epoch, as far as the client knows. It makes a former leader reject the fetch
+   * even if that broker has not noticed the change yet.
    */
   readonly leaderEpoch: number
 }
@@ -61,8 +61,8 @@ export class FetchSession {
   }
 
   /**
-   * Builds the session fields of the next request, so that exactly `wanted` is fetched. Allows one request at a
-   * time.
+   * Builds the fetch session fields of the next Fetch request, so that exactly the `wanted` partitions are fetched.
+   * Only one request may be in flight at a time.
    */
   next(wanted: readonly FetchPosition[]): SessionRequest {
     const isFull = this.#epoch === FIRST_EPOCH

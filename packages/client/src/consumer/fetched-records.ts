@@ -32,7 +32,10 @@ export interface ConsumedRecord {
 
 const NO_HEADERS: readonly RecordHeader[] = []
 
-/** The offset after the last complete batch, or `from` if there is none. Reads only batch headers. */
+/**
+ * Returns the offset after the last complete batch in fetched data, or `from` if there is none. Reads only batch
+ * headers.
+ */
 export function nextFetchOffset(bytes: Uint8Array, from: number): number {
   const walker = new BatchWalker(bytes)
   let next = from

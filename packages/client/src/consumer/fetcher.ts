@@ -37,7 +37,10 @@ interface BrokerFetch {
   /** The number of consecutive failed Fetch requests to this broker. */
   failures: number
   retryAtMs: number
-  /** Tracks fetches from this broker for stall reports. Set when a request is sent, and cleared when one succeeds. */
+  /**
+   * Tracks fetches from this broker, so that a lack of progress can be reported. Set when a request is sent, and
+   * cleared when one succeeds.
+   */
   progress: ProgressTracker | undefined
 }
 
@@ -103,7 +106,8 @@ export class Fetcher {
     const nowMs = this.#cluster.settings.clock.monotonicMs()
     const byLeader = this.#wantedByLeader(nowMs)
     for (const [nodeId, broker] of this.#brokers) {
-      // A broker that no longer leads any assigned partition cannot be stalling the consumer.
+      // Stop tracking fetch progress for a broker that no longer leads any assigned partition, so that it is not
+      // reported as unresponsive.
       if (!broker.isInFlight && !byLeader.has(nodeId)) endProgress(broker)
     }
     for (const [nodeId, states] of byLeader) this.#fetchFrom(nodeId, states, nowMs)
@@ -327,8 +331,8 @@ export class Fetcher {
       .catch((error: unknown) => {
         if (state.seeks !== seeks || !state.isAssigned || this.#isClosed) return
         state.resetTo = at
-        // The topic was just deleted or created. Back off as after a failed Fetch, without blocking the other
-        // partitions.
+        // The offset lookup failed because the topic was just deleted or created. Back off as after a failed Fetch,
+        // without blocking the other partitions.
         if (isRetriable(error) && error.code === 'CLIENT_REFUSED')
           return this.#backOff(state, error)
         state.failures++

@@ -38,7 +38,10 @@ export class PartitionState implements TopicPartition {
   failures: number
   /** The earliest time for the next attempt after a failure, on the monotonic clock. */
   retryAtMs: number
-  /** Tracks this partition for stall reports. Set while its fetches keep failing. */
+  /**
+   * Tracks the partition's fetch attempts, so that a lack of progress can be reported. Set while its fetches keep
+   * failing.
+   */
   progress: ProgressTracker | undefined
 
   constructor(topic: string, partition: number) {

@@ -22,7 +22,7 @@ interface Part {
  * split, and each part gets its own base offset.
  */
 export class Delivery {
-  /** The delivery deadline, on the monotonic clock without throttle times. */
+  /** The delivery deadline, on a monotonic clock that pauses while the client is throttled. */
   readonly expiresAtMs: number
   /** Resolves when every record has succeeded or failed. Never rejects. */
   readonly settled: Promise<void>

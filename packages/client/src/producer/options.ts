@@ -18,9 +18,12 @@ export interface ProducerOptions extends ClusterOptions {
   readonly requestBytesMax?: number
   /** The maximum number of in-flight requests per broker. */
   readonly inFlightMax?: number
-  /** The delivery timeout, measured from `send` and excluding throttle times. */
+  /**
+   * The delivery timeout, measured from the `send` call. Time during which brokers throttle the client does not
+   * count.
+   */
   readonly deliveryMsMax?: number
-  /** `send` waits while this many bytes are undelivered. */
+  /** The producer's buffer size: `send` waits while this many bytes are still undelivered. */
   readonly bufferedBytesMax?: number
 }
 

@@ -8,7 +8,7 @@ import { ProducerBatch, type ProducerIdentity } from './producer-batch.ts'
 import { splitBatch } from './split-batch.ts'
 
 const SEQUENCES = 2 ** 31
-/** An upper bound for a record's length, attributes, deltas and counts. */
+/** An upper bound for the bytes that a record needs besides its key, value and headers. */
 const RECORD_OVERHEAD_BYTES_MAX = 40
 const HEADER_OVERHEAD_BYTES_MAX = 10
 
@@ -26,16 +26,19 @@ export class PartitionQueue {
   #open: Delivery | undefined
   #identity: ProducerIdentity | undefined
   #nextSequence: number
-  /** Whether the open batch can be sent without waiting for more records. */
+  /** Whether the batch that is being filled should be sent without waiting for more records. */
   isDue: boolean
   inFlight: ProducerBatch | undefined
   /** The number of consecutive failed attempts to send to this partition. */
   failures: number
-  /** The error of the last failed attempt. */
+  /** The error of the last failed attempt to send to this partition. */
   lastError: ClientError | undefined
   /** The earliest time for the next attempt after a failure, on the monotonic clock. */
   retryAtMs: number
-  /** Tracks this partition's sends for stall reports. Set while the queue is not empty. */
+  /**
+   * Tracks the partition's Produce attempts, so that a lack of progress can be reported. Set while the queue is not
+   * empty.
+   */
   progress: ProgressTracker | undefined
 
   constructor(topic: string, partition: number, settings: ProducerSettings) {
@@ -68,7 +71,7 @@ export class PartitionQueue {
     return this.#open !== undefined
   }
 
-  /** Whether a batch can be sent now. */
+  /** Whether one of this partition's batches can be sent now. */
   isReady(nowMs: number): boolean {
     if (this.inFlight !== undefined || nowMs < this.retryAtMs) return false
     return this.hasWork

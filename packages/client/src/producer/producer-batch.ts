@@ -15,7 +15,7 @@ export interface ProducerIdentity {
   readonly producerEpoch: number
 }
 
-/** A built batch, kept until it is delivered or has failed. */
+/** An encoded record batch, which the producer keeps until it is delivered or has failed. */
 export class ProducerBatch {
   readonly bytes: Uint8Array
   readonly recordsCount: number
@@ -23,7 +23,7 @@ export class ProducerBatch {
   readonly delivery: Delivery
   /** The index of this batch's first record in the original batch. Not 0 only if that batch was split. */
   readonly firstIndex: number
-  /** Whether an earlier attempt may have been appended. */
+  /** Whether an earlier attempt to send this batch may have appended it to the log. */
   isUncertain: boolean
   identity: ProducerIdentity | undefined
 

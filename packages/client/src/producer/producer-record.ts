@@ -1,6 +1,6 @@
 import type { Int64, NewRecord, RecordHeader } from '@samsa/protocol'
 
-/** A string is encoded as UTF-8. */
+/** A record's key, value or header. A string is encoded as UTF-8. */
 export type RecordBytes = Uint8Array | string
 
 export interface ProducerHeader {

@@ -19,7 +19,7 @@ interface Receipt {
   readonly index: number
 }
 
-/** The wall clock time and the monotonic time without throttle periods, read together. */
+/** One reading of two clocks: the wall clock, and a monotonic clock that pauses while brokers throttle the client. */
 interface Now {
   readonly wallMs: number
   readonly unthrottledMs: number
@@ -41,7 +41,7 @@ export class Producer {
   readonly #lanes: Map<string, TopicLane>
   #roomWaiters: (() => void)[]
   #bufferedBytes: number
-  /** Whether new records are rejected. Earlier records are still delivered. */
+  /** Whether the producer is closing: it rejects new records, but still delivers earlier ones. */
   #isClosing: boolean
   #isClosed: boolean
 
@@ -115,7 +115,6 @@ export class Producer {
     this.#end()
   }
 
-  /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
@@ -258,8 +257,8 @@ export class Producer {
   }
 
   async #flushLane(lane: TopicLane): Promise<void> {
-    // Wait for the topic's lock. Once that succeeds or fails, all earlier records have been appended to a batch or
-    // have failed.
+    // Wait for the topic's FIFO lock. When the wait ends, every record sent earlier has been appended to a batch or
+    // has failed.
     await lane.enter().then(
       () => lane.leave(),
       () => {},

@@ -315,8 +315,8 @@ export class Sender {
   }
 
   /**
-   * Fails the batches that are past their deadline. One that is in flight may still be appended, so it counts as
-   * uncertain.
+   * Fails the batches that are past their delivery deadline. The error for an in-flight batch says that it may
+   * still have been written.
    */
   #expire(): void {
     const { throttle, timers } = this.#cluster.settings

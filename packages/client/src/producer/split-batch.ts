@@ -10,7 +10,7 @@ import { ProducerBatch } from './producer-batch.ts'
 
 export interface SplitBatch {
   readonly parts: readonly ProducerBatch[]
-  /** The maximum uncompressed size of each resulting batch, unless it holds a single record. */
+  /** The maximum uncompressed size of each batch after the split. A batch with a single record may be larger. */
   readonly partBytesMax: number
 }
 

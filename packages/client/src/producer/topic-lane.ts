@@ -27,12 +27,15 @@ export class TopicLane {
     this.#isTaken = false
   }
 
-  /** Whether the lock is free, so that a record can be appended without waiting. */
+  /** Whether the topic's lock is free, so that a record can be appended without waiting. */
   get isFree(): boolean {
     return !this.#isTaken
   }
 
-  /** Acquires the lock once all earlier callers have released it. Rejects with the error passed to `dismiss`. */
+  /**
+   * Acquires the topic's lock once all earlier callers have released it. Rejects if a topic-level error occurs
+   * while waiting.
+   */
   enter(): Promise<void> {
     if (this.#isTaken) {
       return new Promise((resolve, reject) => this.#waiters.push({ enter: resolve, fail: reject }))

@@ -11,7 +11,7 @@ export interface HashedTopic {
 
 const FORMAT = 0
 
-/** Collects bytes the way Kafka's hasher does: numbers little endian, strings as UTF-16 code units. */
+/** Collects bytes the way Kafka's topic metadata hash does: numbers little endian, strings as UTF-16 code units. */
 class HashInput {
   readonly #bytes: number[] = []
 

@@ -17,7 +17,10 @@ export interface ServedVersions {
   readonly max: number
 }
 
-/** How to handle a request frame, decided before any handler runs. */
+/**
+ * What the server does with a request, decided from its header: dispatch it, respond directly or close the
+ * connection.
+ */
 export type Negotiation =
   /** Dispatch the request. `reader` is positioned at the request body. */
   | {

@@ -40,7 +40,10 @@ export interface ReaderOptions {
   readonly position?: number
   /** End of the bytes to read (exclusive); default the end of `bytes`. */
   readonly end?: number
-  /** Limit on the total of structures, byte arrays and unknown tagged fields; default `elementsMaxOf`. */
+  /**
+   * Limit on the total number of structures, byte arrays and unknown tagged fields to decode. Defaults to a limit
+   * based on the message size.
+   */
   readonly elementsMax?: number
   /** How to handle an int64 outside ±(2^53−1); default `refused`. */
   readonly largeNumbers?: LargeNumbers
@@ -79,7 +82,7 @@ export class Reader {
     this.#largeNumbers = options?.largeNumbers ?? 'refused'
   }
 
-  /** Index of the next byte. */
+  /** Position of the next byte to read. */
   get position(): number {
     return this.#position
   }
@@ -260,7 +263,7 @@ export class Reader {
     return length < 0 ? null : this.recordsView(length)
   }
 
-  /** Returns the next `length` bytes as a view of the frame, without copying. */
+  /** Returns the next `length` bytes as a view of the message buffer, without copying. */
   recordsView(length: number): Records {
     this.structs(1)
     const at = this.#take(length)
@@ -286,15 +289,18 @@ export class Reader {
     return this.#count(this.uvarint() - 1, bytesMin)
   }
 
-  /** Charges `count` elements against the element limit before they are allocated; −1 is a null array. */
+  /**
+   * Counts `count` structures toward the limit on decoded elements per message, before they are allocated. −1 is a
+   * null array.
+   */
   structs(count: number): void {
     if (count > this.#elementsLeft) this.#throwTooMany(count)
     if (count > 0) this.#elementsLeft -= count
   }
 
   /**
-   * Charges `count` numbers against the element limit at half rate: two numbers take less memory than a structure,
-   * and more bytes on the wire.
+   * Counts an array of numbers toward the limit on decoded elements per message. Two numbers count as one element,
+   * because they take less memory than one structure and more bytes on the wire.
    */
   numbers(count: number): void {
     this.structs(count >>> 1)
@@ -445,7 +451,7 @@ export class Reader {
   }
 }
 
-/** Creates a reader that returns any int64 outside ±(2^53−1) as a bigint. For golden vectors only. */
+/** Creates a reader that returns any int64 outside ±(2^53−1) as a bigint. Used only to check test vectors. */
 export function exactReader(bytes: Uint8Array, options?: ReaderOptions): Reader {
   return new Reader(bytes, { ...options, largeNumbers: 'exact' })
 }

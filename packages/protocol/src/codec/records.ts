@@ -7,9 +7,9 @@ import type { FileSpan } from '@samsa/base'
  */
 export interface Records {
   readonly pieces: readonly Uint8Array[]
-  /** Total size of the in-memory buffers and the file range. */
+  /** Total size of the record data, in memory and in a file. */
   readonly sizeBytes: number
-  /** File range to send after the pieces. Never set by decoding. */
+  /** A file range to send after the in-memory buffers. Never set by decoding. */
   readonly span?: FileSpan | undefined
 }
 

@@ -18,7 +18,7 @@ import type { AnyRecordSchema } from '../api.ts'
 // version as unsigned varints, then the body.
 
 const FRAME_VERSION = 1
-/** Chunk size for a writer that encodes a single record. */
+/** Buffer allocation size for a writer that encodes a single record. */
 export const RECORD_CHUNK_BYTES = 512
 
 export const recordWriter = (): Writer => new Writer({ chunkBytes: RECORD_CHUNK_BYTES })

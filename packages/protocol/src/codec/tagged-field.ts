@@ -4,6 +4,6 @@
  */
 export interface UnknownTaggedField {
   readonly tag: number
-  /** The raw value from the wire, without tag and size. */
+  /** The tagged field's raw value, without its tag and size. */
   readonly bytes: Uint8Array
 }

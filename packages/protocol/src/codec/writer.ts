@@ -5,7 +5,7 @@ import type { Records } from './records.ts'
 import type { UnknownTaggedField } from './tagged-field.ts'
 import { UuidCache } from './uuid.ts'
 
-/** Record buffers smaller than this are copied into the chunk, which saves a write call. */
+/** Record data smaller than this is copied into the writer's own buffer, which saves a separate socket write. */
 export const RECORDS_COPY_BYTES_MAX = 8_192
 
 const CHUNK_BYTES = 65_536
@@ -13,9 +13,9 @@ const SHORT_TEXT_MAX = 48
 const TWO_32 = 4_294_967_296
 
 export interface WriterOptions {
-  /** Size of a new chunk; default 64 KiB. Use a small size if the writer encodes only one small message. */
+  /** Size of each write buffer; default 64 KiB. Use a small size if the writer encodes only one small message. */
   readonly chunkBytes?: number
-  /** Accept a bigint in any int64 field. For golden vectors only. */
+  /** Accept a bigint in any int64 field. Used only to check test vectors. */
   readonly isExact?: boolean
 }
 
@@ -30,16 +30,16 @@ export interface WriterOptions {
 export class Writer {
   #chunk: Buffer
   #view: DataView
-  /** Cached length of the chunk, which is cheaper to read than the buffer's `length`. */
+  /** Cached length of the write buffer, which is cheaper to read than its `length` property. */
   #limit: number
   #position: number
-  /** Where the unfinished output piece starts in the current memory chunk. */
+  /** Position in the current write buffer of the first byte that is not yet in the output list. */
   #start: number
   #pieces: Piece[]
-  /** Whether any piece is a file span. */
+  /** Whether the message includes a file range. */
   #hasSpan: boolean
   #piecesBytes: number
-  /** Chunk and position of the frame's size prefix; null if no frame is open. */
+  /** The buffer and position of the current message's 4-byte size prefix; null unless `beginFrame` has reserved one. */
   #frameChunk: Buffer | null
   #frameAt: number
   /** Created on first use, because many writers never write a UUID. */
@@ -76,13 +76,16 @@ export class Writer {
     this.#position += 4
   }
 
-  /** Like `finishPieces`, for messages that contain no file span. */
+  /**
+   * Ends a message that is entirely in memory, and returns its buffers. Use `finishPieces` if it includes a file
+   * range.
+   */
   finish(): Uint8Array[] {
     assert(!this.#hasSpan, 'a message with a file span must be finished with finishPieces')
     return this.finishPieces() as Uint8Array[]
   }
 
-  /** Ends the message and returns its pieces, which the caller then owns. */
+  /** Ends the message and returns its buffers and file ranges, which the caller then owns. */
   finishPieces(): Piece[] {
     if (this.#frameChunk !== null) {
       this.#frameChunk.writeInt32BE(this.sizeBytes - 4, this.#frameAt)
@@ -97,7 +100,7 @@ export class Writer {
     return pieces
   }
 
-  /** Like `finish`, but concatenates the pieces into one buffer. */
+  /** Ends the message and returns it as one buffer. */
   finishBytes(): Uint8Array {
     const pieces = this.finish()
     const [first] = pieces
@@ -295,7 +298,7 @@ export class Writer {
     this.uvarint(count + 1)
   }
 
-  /** Opens a tagged field and returns the mark to pass to `endTag`. */
+  /** Starts writing a tagged field. Returns the position to pass to `endTag`. */
   beginTag(tag: number): number {
     this.uvarint(tag)
     this.#ensure(1)
@@ -365,7 +368,10 @@ export class Writer {
     this.#position += 4
   }
 
-  /** Writes `value` at `at` and advances past it. Returns false without advancing if it is not ASCII. */
+  /**
+   * Writes an ASCII string at `at` and advances the write position. Returns false without advancing if the string
+   * is not ASCII.
+   */
   #ascii(value: string, at: number): boolean {
     const chunk = this.#chunk
     for (let index = 0; index < value.length; index++) {
@@ -408,7 +414,10 @@ export class Writer {
     this.#hasSpan = true
   }
 
-  /** Adds the bytes written since the last output piece as a new piece. Writing continues in the same memory chunk. */
+  /**
+   * Adds the recently written bytes to the output list, as a slice of the write buffer. Writing continues in the
+   * same buffer.
+   */
   #endPiece(): void {
     const size = this.#position - this.#start
     if (size === 0) return
@@ -422,8 +431,8 @@ export class Writer {
   }
 
   /**
-   * Allocates a new memory chunk and moves the unfinished output piece to it. Finished pieces stay in the old
-   * chunk.
+   * Allocates a new write buffer and moves the bytes that are not yet in the output list to it. Earlier output
+   * still points into the old buffer.
    */
   #grow(size: number): void {
     const written = this.#position - this.#start
@@ -446,7 +455,7 @@ export class Writer {
   }
 }
 
-/** Creates a writer that accepts a bigint in any int64 field. For golden vectors only. */
+/** Creates a writer that accepts a bigint in any int64 field. Used only to check test vectors. */
 export function exactWriter(): Writer {
   return new Writer({ isExact: true })
 }

@@ -13,8 +13,8 @@ import { type ChunkSource, collect } from './source.ts'
 import { compressZstd, ZstdSource } from './zstd.ts'
 
 /**
- * One interface for all compression codecs of record batches. Not shared between threads. The caller owns a
- * `ChunkSource`'s chunks and decoder until `close`.
+ * One interface for all compression codecs of record batches. Each thread needs its own instance. When streaming,
+ * the caller owns the decompressed chunks and the decoder until it calls `close`.
  */
 export interface Compression {
   /**
@@ -68,7 +68,10 @@ class Codecs implements Compression {
   readonly #scratch: ScratchBufferPool
   readonly #snappy: SnappyCompressor
   readonly #lz4WasmBytes: Uint8Array | undefined
-  /** Created for the first lz4 batch, because compiling the module would slow down startup. */
+  /**
+   * The lz4 compressor. It is created on first use, because compiling its WebAssembly module would slow down
+   * startup.
+   */
   #lz4: Lz4BlockCompressor | undefined
   readonly #lz4Decoders: Lz4BlockDecoders
 

@@ -33,7 +33,7 @@ export class DecoderPool {
     this.#idle[format] = decoder
   }
 
-  /** Whether contexts of this format are reused. For metrics and tests. */
+  /** Whether native decompression contexts are reused for this format. For metrics and tests. */
   isReusing(format: ZlibFormat): boolean {
     return (this.#reuses[format] ??= canReuseContext(format))
   }

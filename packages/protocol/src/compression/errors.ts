@@ -31,7 +31,7 @@ export class DecompressedTooLargeError extends CompressionError {
   }
 }
 
-/** The codec id is 5 to 7, or is none although a codec is required. */
+/** The compression codec ID is unknown (5 to 7), or is 0 (uncompressed) where a codec is required. */
 export class UnknownCodecError extends CompressionError {
   override readonly name = 'UnknownCodecError'
   readonly code = 'COMPRESSION_CODEC_UNKNOWN'

@@ -116,7 +116,7 @@ const readLittle16 = (bytes: Uint8Array, at: number): number => bytes[at]! | (by
 const readLittle32 = (bytes: Uint8Array, at: number): number =>
   readLittle16(bytes, at) | (readLittle16(bytes, at + 2) << 16)
 
-/** Returns the start of the next member's deflate data, or undefined if no valid header follows. */
+/** Returns the start of the next gzip member's deflate data, or undefined if no valid gzip header follows. */
 function nextMember(input: Uint8Array, start: number): number | undefined {
   try {
     return readHeader(input, start)

@@ -28,7 +28,10 @@ export class Lz4Source extends ChunkSource {
   #isEnded: boolean
   readonly #decoders: Lz4BlockDecoders
   #decoder: Lz4BlockDecoder | undefined
-  /** End of the previous linked block in the decoder's output. */
+  /**
+   * Where the previous lz4 block ends in the decoder's output. With linked blocks, the next block may refer back
+   * into it.
+   */
   #historyEnd: number
 
   constructor(

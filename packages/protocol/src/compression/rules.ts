@@ -18,7 +18,7 @@ export const FORMAT_RULES: DecodingRules = Object.freeze({
   endsAtTruncatedZstdFrame: false,
 })
 
-/** Rules for data that Apache Kafka accepts from producers and that its consumers can read. */
+/** Decompression rules that accept the same data as Apache Kafka's brokers and consumers. */
 export const KAFKA_RULES: DecodingRules = Object.freeze({
   checksLz4Header: true,
   checksLz4Content: false,
@@ -26,13 +26,16 @@ export const KAFKA_RULES: DecodingRules = Object.freeze({
   endsAtTruncatedZstdFrame: true,
 })
 
-/** Rules for stored batches: everything Apache Kafka reads, plus linked lz4 blocks. */
+/**
+ * Decompression rules for stored batches: accept everything that Apache Kafka reads, plus lz4 frames with linked
+ * blocks.
+ */
 export const STORED_RULES: DecodingRules = Object.freeze({
   ...KAFKA_RULES,
   acceptsLz4LinkedBlocks: true,
 })
 
-/** Rules for message sets with magic 0. */
+/** Decompression rules for message format 0. */
 export const MAGIC_0_RULES: DecodingRules = Object.freeze({
   ...STORED_RULES,
   checksLz4Header: false,

@@ -1,6 +1,9 @@
-/** Buffers larger than this are not pooled. */
+/** Buffers larger than this are not kept for reuse. */
 const KEPT_BYTES_MAX = 262_144
-/** Large enough for the usual blocks: 32 KiB of snappy, or 64 KiB of lz4 plus its history. */
+/**
+ * The minimum buffer size. It fits the usual blocks: 32 KiB of snappy, or 64 KiB of lz4 plus the previous 64 KiB
+ * for back-references.
+ */
 const BYTES_MIN = 131_072
 
 /** Buffer pool that keeps one idle buffer, so that most batches need no allocation. */

@@ -101,7 +101,7 @@ function readLittle(bytes: Uint8Array, at: number, count: number): number {
   return value
 }
 
-/** A block is compressed in fragments of 64 KiB, so that offsets fit in two bytes. */
+/** A snappy block is compressed in fragments of 64 KiB, so that back-reference offsets fit in two bytes. */
 const FRAGMENT_BYTES_MAX = 65_536
 const TABLE_BITS = 14
 /** The compressor does not search for matches within this many bytes of the end. */
@@ -189,7 +189,8 @@ function emitLiteral(
 function emitCopy(output: Uint8Array, at: number, offset: number, length: number): number {
   let to = at
   let left = length
-  // Copy 60 bytes instead of 64 if the remainder would be shorter than the minimum copy length.
+  // A snappy copy element covers at most 64 bytes. Emit one of 60 instead if the remainder would otherwise be below
+  // the 4-byte minimum.
   while (left >= 68) {
     to = emitLongCopy(output, to, offset, 64)
     left -= 64

@@ -79,7 +79,10 @@ export class SnappySource extends ChunkSource {
     return true
   }
 
-  /** Decompresses the next block after the `length` buffered bytes and returns the new length. */
+  /**
+   * Decompresses the next snappy block, appends it to the `length` bytes already buffered, and returns the new
+   * total.
+   */
   #next(length: number): number {
     const input = this.#input
     if (input.length - this.#position < 4) {

@@ -22,7 +22,7 @@ export abstract class ChunkSource {
     this.outputBytesMax = outputBytesMax
   }
 
-  /** Moves to the next chunk, which is never empty. Returns false at the end of the data. */
+  /** Moves to the next decompressed chunk, which is never empty. Returns false at the end of the data. */
   abstract advance(): boolean
 
   /** Returns decoders to their pools. Must be called once, also after an error. */
@@ -36,7 +36,7 @@ export abstract class ChunkSource {
     this.length = length
   }
 
-  /** Throws if `bytes` more would exceed the output limit. Call it before allocating. */
+  /** Throws if decompressing this many more bytes would exceed the output limit. Call it before allocating. */
   protected reserve(bytes: number): void {
     if (bytes > this.outputBytesMax - this.producedBytes) {
       throw new DecompressedTooLargeError(this.codec, this.outputBytesMax)
@@ -49,12 +49,12 @@ const NO_BYTES = new Uint8Array(0)
 /** Output chunk size for gzip and zstd, equal to zstd's maximum block size. */
 export const CHUNK_BYTES = 131_072
 
-/** Maximum output that is buffered while the total size is still unknown. */
+/** Maximum decompressed output that is buffered while the total size is still unknown. */
 const COLLECTED_BYTES_MAX = 4_194_304
 
 /**
- * Collects all output into one array. Output above 4 MiB is first measured and then decompressed again into an
- * array of the exact size, so data that exceeds the limit never costs more than 4 MiB.
+ * Decompresses all data into one array. Output above 4 MiB is first measured and then decompressed again into an
+ * array of the exact size, so data that exceeds the size limit never takes more than 4 MiB of memory.
  */
 export function collect(open: () => ChunkSource): Uint8Array {
   const source = open()

@@ -22,7 +22,7 @@ import { CHUNK_BYTES } from './source.ts'
 export interface ZlibDecoder {
   chunk: Uint8Array
   length: number
-  /** After the stream has ended, the position of the first unconsumed input byte. */
+  /** After the compressed stream has ended, the position of the first unconsumed input byte. */
   inputPosition: number
   /**
    * Set by the caller when a zstd frame has ended cleanly. The context then decodes the next frame without a reset,
@@ -144,7 +144,7 @@ interface Handle {
   ): void
 }
 
-/** A decoder on Node's documented API: decompresses everything at once in a new context. */
+/** A decoder that uses only the documented zlib API of Node.js: it decompresses everything at once in a new context. */
 export class PlainDecoder implements ZlibDecoder {
   chunk: Uint8Array
   length: number

@@ -7,7 +7,7 @@ import { ChunkSource } from './source.ts'
 import { decoderFailure, type ZlibDecoder } from './zlib-decoder.ts'
 import { readZstdFrame, type ZstdFrame } from './zstd-frame.ts'
 
-/** Levels are zstd's own, −131072 (fastest) to 22 (smallest). */
+/** Compresses with zstd. Levels range from −131072 (fastest) to 22 (smallest output). */
 export function compressZstd(bytes: Uint8Array, level: number = 3): Uint8Array {
   return zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: level } })
 }
@@ -98,8 +98,8 @@ export class ZstdSource extends ChunkSource {
   }
 
   /**
-   * Handles a truncated frame. Throws, unless Java would treat it as the end of the data because the previous frame
-   * ends in the same input buffer.
+   * Throws for a truncated zstd frame, except where Java's zstd library silently stops: when the previous frame
+   * ends within the same input buffer as the truncated one.
    */
   #handleTruncatedFrame(): void {
     const bufferAt = Math.floor((this.#input.length - 1) / JAVA_BUFFER_BYTES) * JAVA_BUFFER_BYTES

@@ -20,12 +20,12 @@ export interface FieldOptions {
 
 /** `FieldOptions` for arrays and structures. */
 export interface StructOptions extends FieldOptions {
-  /** Name of one element in the generated types; default the singular of the field name. */
+  /** The generated type name for one element. Defaults to the singular of the field name. */
   readonly item?: string
 }
 
 export interface BytesOptions extends FieldOptions {
-  /** Decode the field as a view of the frame instead of a copy. */
+  /** Decode the field as a view of the message buffer instead of a copy. */
   readonly view?: true
 }
 

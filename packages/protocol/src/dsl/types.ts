@@ -45,7 +45,7 @@ export interface Field {
   readonly type: FieldType
   /** Description of the field, for readers who do not know Kafka's sources. */
   readonly about: string
-  /** Versions that have the field. */
+  /** The message versions that have the field. */
   readonly versions: VersionRange
   /** Versions in which the field may be null; null if it is never nullable. */
   readonly nullable: VersionRange | null
@@ -58,7 +58,7 @@ export interface Field {
    * structure of defaults.
    */
   readonly default: FieldDefault | undefined
-  /** A `bytes` field that is read as a view of the frame. */
+  /** Whether a `bytes` field is decoded as a view of the message buffer instead of a copy. */
   readonly view: boolean
   /**
    * Whether the field never uses the compact encoding, even in flexible versions (like the client ID in the request

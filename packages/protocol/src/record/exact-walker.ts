@@ -28,7 +28,7 @@ export class ExactWalker {
   hasKey: boolean
   readonly #reader: ByteReader
   readonly #mode: WalkMode
-  /** Bytes left in the current record; not enforced in `skipping` mode. */
+  /** Bytes left in the current record. Not enforced when keys and values are only skipped (`skipping` mode). */
   #bodyLeft: number
 
   constructor(reader: ByteReader, mode: WalkMode) {

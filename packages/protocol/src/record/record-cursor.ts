@@ -41,7 +41,7 @@ export class RecordCursor {
   #end: number
   #baseOffset: number
   #baseTimestamp: number
-  /** With LogAppendTime, the timestamp of every record. */
+  /** The timestamp of every record if the batch uses LogAppendTime; otherwise undefined. */
   #fixedTimestamp: number | undefined
   #baseSequence: number
   #recordsCount: number

@@ -3,7 +3,7 @@ import type { RecordHeader } from './record-cursor.ts'
 import { varintBytes, varlongBytes, writeVarint, writeVarlong } from './varint.ts'
 
 const INITIAL_BYTES = 4096
-/** Shorter fields are copied byte by byte, which is faster than calling `set`. */
+/** Fields shorter than this are copied in a loop, which is faster than calling `Uint8Array.set`. */
 const LONG_FIELD_BYTES = 48
 const LENGTH_NULL = -1
 

@@ -125,7 +125,7 @@ export function walkRecords(bytes: Uint8Array, end: number, count: number, walk:
   walk.maxTimestampDelta = maxDelta
 }
 
-/** The result of `readPacked` for a one-byte header count of 0. */
+/** What `readPacked` returns for the header count of a record without headers: value 0, size 1 byte. */
 const NO_HEADERS = 1
 
 /**

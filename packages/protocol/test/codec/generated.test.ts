@@ -81,7 +81,8 @@ describe('the generated files', () => {
         versionMaxStable: schema.versionMaxStable,
         flexibleSince: schema.flexible?.min ?? null,
         listeners: schema.listeners,
-        // The records of Produce, and the request that an Envelope carries.
+        // Only Produce (its records) and Envelope (its embedded request) are decoded as views of the request
+        // buffer.
         requestHasViews: schema.key === 0 || schema.key === 58,
       })
       for (let version = api.versionMin; version <= api.versionMax; version++) {

@@ -121,7 +121,10 @@ function growthBytes(run: () => unknown): number {
   return after - before
 }
 
-/** Takes the minimum of several attempts, because JIT compilation and GC add noise to some of them. */
+/**
+ * Measures memory growth several times and returns the minimum, because JIT compilation and GC inflate some
+ * measurements.
+ */
 function leastGrowthBytes(run: () => unknown): number {
   return Math.min(...Array.from({ length: 4 }, () => growthBytes(run)))
 }
@@ -130,7 +133,7 @@ interface Blowup {
   readonly name: string
   readonly codec: MessageCodec<unknown>
   readonly version: number
-  /** How much each repeated item counts toward the reader's element limit. */
+  /** How many elements each repeated item adds toward the decoder's limit on elements per message. */
   readonly elements: number
   /** Builds a message body that repeats one item `count` times. */
   readonly bodyOf: (count: number) => Uint8Array
@@ -203,7 +206,7 @@ const blowups: readonly Blowup[] = [
 describe('memory', () => {
   const frameBytes = 1_048_576
 
-  /** A frame of `frameBytes` with the maximum allowed number of elements, padded after the body. */
+  /** Builds a request with as many elements as the decoder allows, padded to `frameBytes`. */
   function largestAllowed({ bodyOf, elements }: Blowup): Uint8Array {
     const body = bodyOf(Math.floor(elementsMaxOf(frameBytes) / elements))
     const frame = new Uint8Array(frameBytes)
@@ -288,8 +291,8 @@ describe('time', () => {
   }
 
   /**
-   * Best time of each function, measured alternately. Machine load slows some samples, so sampling continues until
-   * `isEnough`.
+   * Times two functions alternately and returns the best time of each. Machine load slows some runs, so this keeps
+   * measuring until `isEnough` returns true.
    */
   function bestMs(
     small: () => unknown,

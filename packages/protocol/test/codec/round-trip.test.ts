@@ -27,7 +27,7 @@ function roundTrip(codec: MessageCodec<unknown>, message: object, version: numbe
   return decoded
 }
 
-/** Describes the first version whose round trip loses data; null if there is none. */
+/** Describes the first message version in which encoding and decoding loses data; null if there is none. */
 function firstLoss(schema: MessageSchema, codec: MessageCodec<unknown>): string | null {
   for (let version = schema.versions.min; version <= schema.versions.max; version++) {
     const lossless = fc.property(

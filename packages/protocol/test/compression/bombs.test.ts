@@ -16,8 +16,8 @@ async function explode(bomb: string, way: BombWay): Promise<BombResult> {
 }
 
 /**
- * The expected error for a decompression bomb. Linked lz4 blocks are rejected before the size limit applies, as in
- * Apache Kafka.
+ * The expected error for a decompression bomb. An lz4 frame with linked blocks is rejected before the size limit is
+ * reached, as in Apache Kafka.
  */
 function expectedResult(bomb: string, way: BombWay): string {
   if (way === 'decompressed') return 'COMPRESSION_OUTPUT_TOO_LARGE'

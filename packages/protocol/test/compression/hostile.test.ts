@@ -25,7 +25,7 @@ const fast = createCompression({ lz4WasmBytes: lz4WasmBytes(), reuseContexts: tr
 const plain = createCompression()
 const OUTPUT_BYTES_MAX = 100_000
 
-/** Returns the output or the error code. Any error but a `CompressionError` fails the test. */
+/** Returns the decompressed bytes or the error code. Any error other than a `CompressionError` fails the test. */
 function outcomeOf(
   compression: Compression,
   codec: number,

@@ -11,7 +11,7 @@ test.each([64 * KIB, 256 * KIB, 1024 * KIB, 4096 * KIB])(
     const second = decoders.take(blockBytesMax)
     decoders.giveBack(first)
     const [third, fourth] = [decoders.take(blockBytesMax), decoders.take(blockBytesMax)]
-    // Avoid `toBe`, which would deep-compare the memories of two different decoders.
+    // Avoid `toBe`: on a mismatch it would deep-compare the WebAssembly memories of the two decoders.
     expect([second === first, third === first, fourth === first]).toEqual([false, true, false])
   },
 )

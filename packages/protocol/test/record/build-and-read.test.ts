@@ -24,7 +24,7 @@ import { newPlainTools, newTools } from '../support/tools.ts'
 const tools = newTools()
 const codec = fc.constantFrom(0, 1, 2, 3, 4)
 
-/** The records that a reader must return. */
+/** The records that the test expects to read back from the built batch. */
 function expectedOf(
   fields: BatchFields,
   written: readonly NewRecord[],

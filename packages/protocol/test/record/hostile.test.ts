@@ -205,7 +205,7 @@ describe('a batch crafted to be slow', () => {
         NOW_MS,
       )
       expect(outcome.kind).toMatch(/accepted|rejected/)
-      // The input is a megabyte; quadratic work would take minutes.
+      // The time limit detects quadratic work, which would take minutes on this 1 MB input.
       expect(Number(process.hrtime.bigint() - started) / 1e6).toBeLessThan(5000)
     }
   })

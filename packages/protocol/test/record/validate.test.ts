@@ -67,7 +67,7 @@ function reject(bytes: Uint8Array, rules: Partial<AppendRules> = {}): RejectedBa
   return outcome
 }
 
-/** Overwrites one field and recomputes the CRC. */
+/** Overwrites one int32 field of a batch and recomputes the CRC. */
 function withInt32(batch: Uint8Array, at: number, value: number): Uint8Array {
   const changed = Buffer.from(batch)
   changed.writeInt32BE(value, at)

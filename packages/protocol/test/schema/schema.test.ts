@@ -72,7 +72,10 @@ interface OfficialMessage {
   readonly commonStructs?: readonly OfficialField[]
 }
 
-/** Lists the versions within `valid`, so that "0+" and "3+" are equal if 3 is the oldest. */
+/**
+ * Expands a version range, limited to the message's valid versions. "0+" and "3+" are then equal if 3 is the oldest
+ * version.
+ */
 function versionsIn(text: string | undefined, valid: VersionRange): readonly number[] {
   const match = /^(\d+)(?:-(\d+)|(\+))?$/.exec(text ?? '')
   if (match === null) return []
@@ -140,7 +143,7 @@ function compare(
   }
 }
 
-/** The ways in which a schema can write a type's implicit default value. */
+/** The ways in which Kafka's message definitions can specify a default of zero, false or empty. */
 const zero: ReadonlySet<string | undefined> = new Set([undefined, '0', 'false', ''])
 
 function defaultText({ default: value }: Field): string {

@@ -10,7 +10,7 @@ import { compressible } from './arbitrary-bytes.ts'
 
 const int64 = (): fc.Arbitrary<bigint> => fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
 
-/** Mostly realistic timestamps, sometimes arbitrary ones. */
+/** Generates timestamps: mostly realistic ones, sometimes any int64. */
 function timestamp(): fc.Arbitrary<number | bigint> {
   return fc.oneof(
     {
@@ -38,7 +38,7 @@ function header(): fc.Arbitrary<RecordHeader> {
   })
 }
 
-/** Records with offset deltas 0, 1, 2 … */
+/** Generates random records with consecutive offsets. */
 export function newRecords(options: { readonly min?: number } = {}): fc.Arbitrary<NewRecord[]> {
   const one = fc.record({
     key: field(),
@@ -49,7 +49,7 @@ export function newRecords(options: { readonly min?: number } = {}): fc.Arbitrar
   return fc.array(one, { minLength: options.min ?? 0, maxLength: 12 })
 }
 
-/** Fields of a batch in any combination, without codec. */
+/** Generates batch header fields in any combination, except for the compression codec. */
 export function batchFields(): fc.Arbitrary<BatchFields> {
   return fc.record(
     {

@@ -12,7 +12,7 @@ import {
 import { type Bomb, bombs } from './bombs.ts'
 import { newTools } from './tools.ts'
 
-/** The result of opening a bomb, and the peak memory growth of the process. */
+/** The result of processing a decompression bomb, and the peak memory growth of the process. */
 export interface BombResult {
   readonly result: string
   readonly growthBytes: number
@@ -51,7 +51,10 @@ function batchOf(codec: number, payload: Uint8Array, tools: BatchTools): Uint8Ar
   return batch
 }
 
-/** Returns a function that decompresses or validates the decompression bomb. That must fail for a large bomb. */
+/**
+ * Returns a function that decompresses or validates a decompression bomb. The test expects this to fail for a large
+ * bomb.
+ */
 function open(bomb: Bomb, way: BombWay, mib: number, tools: BatchTools): () => string {
   const { codec } = bomb
   const payload = bomb.make(mib)

@@ -25,13 +25,13 @@ export interface Sample {
 
 const packed = fileURLToPath(new URL('../golden/vectors.json.zst', import.meta.url))
 
-/** The repository's golden vectors, path to text. */
+/** The contents of the repository's test vector files, keyed by path. */
 export function goldenVectors(): Readonly<Record<string, string>> {
   const text = zstdDecompressSync(readFileSync(packed)).toString()
   return JSON.parse(text) as Record<string, string>
 }
 
-/** Every non-empty message body in the golden vectors. */
+/** Every non-empty message body in the test vectors. */
 export function goldenSamples(): readonly Sample[] {
   return Object.entries(goldenVectors()).flatMap(([path, text]) => {
     const codec = codecOf(path)

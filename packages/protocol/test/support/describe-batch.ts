@@ -31,7 +31,7 @@ const controlNames: Readonly<Record<number, string>> = {
   6: 'KRAFT_VOTERS',
 }
 
-/** Values longer than this are shown as length and CRC. */
+/** In test vectors, values longer than this appear only as their length and CRC. */
 const SHOWN_BYTES_MAX = 10_000
 
 /** Converts to a number if that is exact, as `parseVector` does. */

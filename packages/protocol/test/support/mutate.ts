@@ -1,4 +1,4 @@
-/** One mutation of a byte array. `at` and `value` are taken modulo their valid ranges. */
+/** One corruption that the test applies to a byte array. `at` and `value` are taken modulo their valid ranges. */
 export interface Mutation {
   readonly kind: 'set' | 'flip' | 'cut' | 'drop' | 'insert' | 'repeat' | 'count'
   readonly at: number
@@ -15,7 +15,7 @@ export const mutationKinds: readonly Mutation['kind'][] = [
   'count',
 ]
 
-/** Boundary values for lengths and counts. */
+/** Boundary values with which the test overwrites length and count fields. */
 const hostileCounts: readonly number[] = [
   0x7fffffff, 0xffffffff, 0x80000000, 0x7fff, 0xffff, 0x8000, 0xfffffffe, 0x01000000,
 ]

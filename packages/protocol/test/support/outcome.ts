@@ -1,4 +1,4 @@
-/** The result of checking one vector. */
+/** The result of checking one test vector. */
 export type VectorResult = 'passed' | 'failed' | 'not built'
 
 export interface Failure {
@@ -7,7 +7,7 @@ export interface Failure {
   readonly why: string
 }
 
-/** Counts and failures of a verification run. */
+/** The result counts and failures from checking the test vectors. */
 export interface Outcome {
   passed: number
   notBuilt: number

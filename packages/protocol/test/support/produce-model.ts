@@ -97,7 +97,7 @@ function beginsTransactional(records: Uint8Array): boolean {
   return batch.magic === MAGIC_V2 && isTransactional(batch.attributes)
 }
 
-/** Converts topic configs to append rules. Throws on an unknown config. */
+/** Converts topic configs to the settings for validating a produced batch. Throws on an unknown config. */
 export function rulesOf(topicConfig: Readonly<Record<string, string>>): AppendRules {
   let rules: AppendRules = { ...DEFAULT_APPEND_RULES, partitionName: 'topic-0' }
   const levels = new Map<number, number>()

@@ -24,9 +24,9 @@ interface KnownBatch {
 }
 
 /**
- * A minimal model of idempotent producer sequences (KIP-98): the same epoch continues its sequence, a newer one
- * starts at 0, and the last five batches are detected as duplicates. It lets this package check complete vector
- * steps without a log. The log has its own implementation and tests.
+ * A minimal model of idempotent producer sequences (KIP-98): the same epoch continues its sequence, a newer epoch
+ * starts at 0, and repeats of the last five batches are detected as duplicates. It lets this package check the
+ * append test vectors without a log. The log package has its own implementation and tests.
  */
 export class ProducerModel {
   readonly #producers = new Map<number, { epoch: number; batches: KnownBatch[] }>()

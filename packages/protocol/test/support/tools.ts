@@ -6,7 +6,7 @@ import { createCompression } from '../../src/compression/index.ts'
 
 const load = createRequire(import.meta.url)
 
-/** Bytes of the lz4 module, as a server passes them in. */
+/** The bytes of the lz4 WebAssembly module, as the broker loads them. */
 export function lz4WasmBytes(): Uint8Array {
   return readFileSync(load.resolve('lz4-wasm/lz4_wasm_bg.wasm'))
 }
@@ -20,7 +20,7 @@ export function nativeCrc32c(): NativeCrc32c | undefined {
   }
 }
 
-/** Batch tools as a node uses them, with all available accelerators. */
+/** The checksum and compression implementations that a broker uses, with all available accelerators. */
 export function newTools(): BatchTools {
   return {
     checksum: createChecksum({ native: nativeCrc32c() }),
@@ -28,7 +28,7 @@ export function newTools(): BatchTools {
   }
 }
 
-/** Batch tools without optional modules or undocumented Node APIs. */
+/** Checksum and compression implementations that use no optional modules or undocumented Node.js APIs. */
 export function newPlainTools(): BatchTools {
   return { checksum: createChecksum(), compression: createCompression() }
 }

@@ -28,7 +28,7 @@ export function textOf(value: unknown): string {
   )
 }
 
-/** Returns a required property. */
+/** Returns a property of a test vector. Throws if it is missing. */
 export function member(object: JsonObject, name: string): Json {
   const value = object[name]
   if (value === undefined) throw new Error(`the line has no "${name}"`)

@@ -68,7 +68,7 @@ interface AppendLine {
   }[]
 }
 
-/** Default time and leader epoch for vectors that specify none. */
+/** The default time and leader epoch for test vectors that specify none. */
 const NOW_MS = 1_750_000_000_000
 const LEADER_EPOCH = 7
 
@@ -113,13 +113,16 @@ function verifyValid(line: ValidLine, tools: BatchTools): string | null {
   )
 }
 
-/** Removes the fields that depend on the compressor implementation. */
+/** Removes a compressed batch's size and CRC, which depend on the compressor implementation. */
 function withoutCompressed(batch: Described): Described {
   const { sizeInBytes: _size, batchLength: _length, crc: _crc, ...rest } = batch
   return batch['compression'] === 'none' ? batch : rest
 }
 
-/** Rebuilds a batch from its fields. Old formats cannot be written, so their original bytes are returned. */
+/**
+ * Rebuilds a batch from its decoded fields. Message formats 0 and 1 cannot be written, so their original bytes are
+ * returned.
+ */
 function encode(
   described: Described,
   at: number,
@@ -232,7 +235,7 @@ function readAll(bytes: Uint8Array, tools: BatchTools): ReadFailure | null {
   }
 }
 
-/** Yields once per record. Apache Kafka reads compressed records to the end before it returns the first. */
+/** Yields once per record. Like Apache Kafka, reads all records of a compressed batch before it yields the first. */
 function* recordsIn(batch: BatchView, tools: BatchTools): Generator<undefined, void> {
   if (batch.magic !== MAGIC_V2) {
     const legacy = new LegacyBatchView(batch.bytes, batch.position)
@@ -272,7 +275,7 @@ function verifyProduceResult(expected: Expected, result: ProduceResult): string 
 }
 
 /**
- * Checks the stored batch against the vector's fields. Sizes are compared only if they do not depend on the
+ * Checks the stored batch against the test vector's fields. Sizes are compared only if they do not depend on the
  * compressor.
  */
 function verifyStored(

@@ -8,7 +8,7 @@ import {
 import { type Described, describeAll, missing } from './describe-batch.ts'
 import { bytesOfHex, hexOf } from './vector-json.ts'
 
-/** A line of kind `compact`: the input batches, the records to retain, and what Apache Kafka wrote. */
+/** A compaction test vector: the input batches, the records to retain, and what Apache Kafka wrote. */
 export interface CompactLine {
   readonly input: string
   readonly keepOffsets: readonly number[]
@@ -21,7 +21,10 @@ export interface CompactLine {
   readonly batches: readonly Described[]
 }
 
-/** Returns null if the output matches; byte for byte unless it depends on the compressor. */
+/**
+ * Returns null if compaction gives the test vector's output. The comparison is byte for byte unless the output
+ * depends on the compressor.
+ */
 export function verifyCompact(line: CompactLine, tools: BatchTools): string | null {
   const selector: RecordSelector = {
     select: ({ count, offsets, isRetained }) => {
@@ -47,7 +50,7 @@ export function verifyCompact(line: CompactLine, tools: BatchTools): string | nu
   return missing(line.batches.map(withoutSizes), batches, 'batches')
 }
 
-/** Removes the fields that depend on the compressor implementation. */
+/** Removes a batch's size and CRC, which depend on the compressor implementation. */
 function withoutSizes(batch: Described): Described {
   const { sizeInBytes: _size, batchLength: _length, crc: _crc, ...rest } = batch
   return rest

@@ -5,7 +5,7 @@ import { bytesOfHex, hexOf, numberMember, textMember } from './vector-json.ts'
 import type { MessageCodec } from '../../src/index.ts'
 import type { Json, JsonObject, MessageSchema } from '../../src/dsl/index.ts'
 
-/** Unknown tagged fields as a vector lists them. */
+/** An unknown tagged field, as listed in a test vector. */
 interface Unknown {
   readonly path: string
   readonly tag: number
@@ -14,7 +14,7 @@ interface Unknown {
 
 type Struct = Record<string, unknown>
 
-/** Builds a vector's message from its JSON and its unknown tagged fields. */
+/** Builds a test vector's message from its JSON and its unknown tagged fields. */
 export function messageOf(
   schema: MessageSchema,
   json: JsonObject,

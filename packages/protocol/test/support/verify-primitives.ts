@@ -24,7 +24,7 @@ function written(write: (writer: Writer) => void): string {
   return hexOf(writer.finishBytes())
 }
 
-/** Checks a `[value, hex]` pair in both directions. */
+/** Checks that a test vector's value encodes to its hex bytes, and that those decode to the value. */
 function pair<Value>(
   valueOf: (json: Json) => Value,
   write: (writer: Writer, value: Value) => void,
@@ -45,7 +45,7 @@ function pair<Value>(
 const numberOf = (json: Json): number => Number(json)
 const bigintOf = (json: Json): bigint => BigInt(json as string)
 
-/** Reads a number from hex; null if the reader rejects the bytes. */
+/** Decodes a number from hex-encoded bytes; null if the reader rejects them. */
 function valueIn(hex: string, read: (reader: Reader) => number): number | null {
   try {
     return read(new Reader(bytesOfHex(hex)))

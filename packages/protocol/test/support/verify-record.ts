@@ -18,7 +18,10 @@ export interface RecordVerifier {
   verify(line: JsonObject): string | null
 }
 
-/** Returns the verifier for a stored record type, or null if the component `origin` has no type with that name. */
+/**
+ * Returns the test vector verifier for a stored record type, or null if that component (such as the group
+ * coordinator) has no such type.
+ */
 export function recordVerifier(origin: string, name: string): RecordVerifier | null {
   const stored = storedSchemas.find(
     (schema) => schema.origin === origin && schema.message.name === name,
@@ -67,8 +70,8 @@ function verifyFramed(
   try {
     return difference(withoutCrc(framing.decode(bytesOfHex(framed))), withoutCrc(message))
   } catch (error) {
-    // The production reader rejects int64 values that no real record contains. Accept that here, because encoding
-    // has already been checked against these bytes.
+    // The production decoder rejects huge int64 values, which no real record contains. Tolerate that rejection
+    // here, because the encoder has already been checked against the same bytes.
     const isBeyond =
       error instanceof protocol.DecodeError && error.code === 'PROTOCOL_NUMBER_TOO_LARGE'
     if (isBeyond && holdsBigint(json)) return null
@@ -76,7 +79,10 @@ function verifyFramed(
   }
 }
 
-/** Ignores the `crc` field, because a snapshot's stored CRC is always computed. */
+/**
+ * Zeroes the `crc` field before a comparison, because a producer snapshot's CRC is always recomputed when it is
+ * encoded.
+ */
 function withoutCrc(message: object): object {
   return 'crc' in message ? { ...message, crc: 0 } : message
 }

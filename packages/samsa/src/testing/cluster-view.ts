@@ -15,7 +15,7 @@ export async function createTopicsAndWait(
 ): Promise<void> {
   if (topics.length === 0) return
   const created = allOf(await client.admin.createTopics(topics))
-  // A single node needs no wait: the controller responds only after its own node has the topics.
+  // With a single node there is no need to wait: CreateTopics returns only after that node knows the topics.
   if (nodes.length === 1) return
   const ids = new Map([...created].map(([name, { topicId }]) => [name, topicId]))
   const what = `all nodes to know ${[...ids.keys()].join(', ')}`
@@ -32,7 +32,7 @@ export async function createTopicsAndWait(
   )
 }
 
-/** Describes the first topic for which the node cannot direct a client to a leader, if there is one. */
+/** Returns a message naming the first topic whose partition leaders this node does not know yet, if there is one. */
 async function findUnknownTopic(
   { address, id }: RestartableNode,
   client: InternalClient,

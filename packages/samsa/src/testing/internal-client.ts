@@ -5,10 +5,13 @@ import type { BatchTools } from '@samsa/protocol'
 import { OWN_CLIENT_ID } from './faults/client-ids.ts'
 import type { TestSettings } from './settings.ts'
 
-/** The retry backoff. It is short because the nodes run in this process and become ready almost immediately. */
+/**
+ * The retry backoff of the test cluster's internal client. It is short because the nodes run in this process and
+ * become ready almost immediately.
+ */
 const BACKOFF_MS = 5
 
-/** The fraction of a call's timeout that the client may use. */
+/** The fraction of a test helper's timeout that its internal Kafka client may use. */
 const CLIENT_SHARE = 0.9
 
 /** The internal client of `samsa/testing`. Its admin, producer and consumers connect on first use. */
@@ -28,7 +31,8 @@ export class InternalClient {
       clientId: OWN_CLIENT_ID,
       retryBackoffMs: BACKOFF_MS,
       reconnectBackoffMs: BACKOFF_MS,
-      // Make the client time out before the test's call does, because the client's error has the actual cause.
+      // Make the internal client time out before the test helper does, because the client's error names the actual
+      // cause.
       operationMsMax: timeoutMs * CLIENT_SHARE,
     }
     this.#admin = undefined

@@ -11,8 +11,8 @@ import type { LocalSecurity } from '@samsa/cli/local'
 const HOST = '127.0.0.1'
 
 /**
- * Short timeouts for a cluster in one thread. With no network or other process to wait for, longer ones only cost
- * time.
+ * Short timeouts for a test cluster that runs in one thread. There is no network or other process to wait for, so
+ * longer timeouts would only slow tests down.
  */
 const singleThreadProperties: readonly string[] = [
   // Heartbeat often, because a stopping node waits until the others have acknowledged the new partition leaders in
@@ -46,8 +46,8 @@ export class NodeAddresses {
   }
 
   /**
-   * The voters' addresses must be known before any of them starts. Another process may take these ports in the
-   * meantime.
+   * Chooses the controller ports up front, because every node's configuration lists the addresses of all KRaft
+   * voters. Another process may take a port before the node binds it.
    */
   async chooseControllerPorts(): Promise<void> {
     if (this.#ids.length === 1) return
@@ -88,7 +88,7 @@ export class NodeAddresses {
         plainPort: this.plainAddressOf(id).port,
       }) ?? '',
       WAIT_FOR_AUTO_CREATED_TOPICS,
-      // One partition is enough for a test's groups, and is created faster.
+      // One partition of `__consumer_offsets` is enough for a test's groups, and is created faster.
       'offsets.topic.num.partitions=1',
       ...(this.#ids.length === 1 ? [] : singleThreadProperties),
     ].join('\n')

@@ -1,6 +1,6 @@
 import { clearInterval, setInterval } from '@samsa/base/node'
 
-/** Longer than any test; the timer exists only to keep the process alive. */
+/** The interval of a timer that exists only to keep the process alive. It is longer than any test. */
 const PERIOD_MS = 2_000_000_000
 
 /**

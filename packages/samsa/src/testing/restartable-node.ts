@@ -8,7 +8,10 @@ import type { NodeAddresses } from './node-addresses.ts'
 import { createRandom, type TestSettings } from './settings.ts'
 import type { NodeStorage } from './storage.ts'
 
-/** Caps the fetch wait, because closing a consumer waits for its last fetch: 5 s with kafkajs's default. */
+/**
+ * The longest that a test node delays a Fetch response. It is short because closing a consumer waits for its last
+ * fetch, which takes 5 s with kafkajs's default.
+ */
 const FETCH_WAIT_MS_MAX = 100
 
 export interface RestartableNodeOptions {
@@ -40,7 +43,7 @@ export class RestartableNode {
     this.#changing = Promise.resolve()
   }
 
-  /** The address for the internal client, which needs no authentication. */
+  /** The address that `samsa/testing` itself connects to. It needs no authentication. */
   get address(): Address {
     return this.#options.nodeAddresses.plainAddressOf(this.id)
   }
@@ -87,7 +90,10 @@ export class RestartableNode {
     })
   }
 
-  /** Stops the node, if it is running, by calling the given function. A start in progress finishes first. */
+  /**
+   * Stops the node, if it is running, by calling the given function. Waits for any start in progress to finish
+   * first.
+   */
   end(end: (running: RunningNode) => Promise<void>): Promise<void> {
     return this.#next(async () => {
       const running = this.#running
@@ -113,7 +119,7 @@ export class RestartableNode {
       random: this.#random,
       disk: storage.open(),
       net: new NodeNet({ holdsProcess: false }),
-      // No worker threads: compute tasks run on the event loop.
+      // A test node has no worker threads: CPU-heavy tasks run on the event loop.
       compute: new NodeCompute(),
     }
     try {

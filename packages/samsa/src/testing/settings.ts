@@ -12,7 +12,10 @@ import { createSecurity } from './security.ts'
 import { validateTimeout } from './wait.ts'
 
 const TIMEOUT_MS = 4000
-/** The distance between the seeds of two components, so that adjacent test seeds share no random streams. */
+/**
+ * The distance between the random seeds of two components of a test cluster. It is large so that tests with
+ * consecutive seeds share no random sequences.
+ */
 const PART_OFFSET = 0x10_00_00_01
 /** The maximum number of nodes in a test cluster. It is low because all nodes share one thread. */
 const BROKERS_MAX = 9
@@ -83,7 +86,10 @@ function checkOptions(options: api.KafkaOptions): void {
   }
 }
 
-/** Creates a separate random source per component, so that one component's draws do not affect the others. */
+/**
+ * Creates a separate random source for each component of a test cluster, so that one component's use does not
+ * change the numbers that the others get.
+ */
 export function createRandom(seed: number | undefined, part: number): Random {
   return seed === undefined ? new NodeRandom() : new SeededRandom(seed + part * PART_OFFSET)
 }

@@ -3,7 +3,10 @@ import { clusterIdAmong } from '@samsa/broker/server'
 import type { RestartableNode } from './restartable-node.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 
-/** How many times to try starting with new controller ports if another process takes one first. */
+/**
+ * How many times to try starting the nodes. Each retry picks new controller ports, after another process has taken
+ * one.
+ */
 const TRIES_MAX = 5
 
 /** Starts all nodes of a cluster, or none. */
@@ -22,7 +25,8 @@ export async function startNodes(
 }
 
 async function startOnce(nodes: readonly RestartableNode[]): Promise<void> {
-  // A node whose directory was deleted joins the cluster of the others.
+  // Reuse the cluster ID found in any node's directory, so that a node whose directory was deleted rejoins the same
+  // cluster.
   const kept = nodes.flatMap(({ persistentDirectory }) => persistentDirectory ?? [])
   const clusterId = (await clusterIdAmong(kept)) ?? nodes[0]!.drawClusterId()
   // If one node cannot start, abort the others, which would otherwise wait for it.

@@ -12,7 +12,7 @@ import { UnsyncedDisk } from './unsynced-disk.ts'
 export interface NodeStorage {
   /** The log directory. It exists while the node runs. */
   readonly directory: string
-  /** Prepares the storage for a start of the node. */
+  /** Prepares the storage before the node starts. */
   open(): Disk
   /** Releases the storage after the node has stopped or was killed. */
   close(): void
@@ -107,7 +107,7 @@ export class TemporaryStorage implements NodeStorage {
   open(): Disk {
     const files = this.#files
     if (files !== undefined) {
-      // Reuse the path across restarts, because the directory was formatted under it.
+      // Use the same directory path after a restart, because the node was formatted with that path.
       if (this.#directory === '') this.#directory = this.#temporaryDirectories.create()
       mkdirSync(this.#directory, { recursive: true })
       for (const [path, bytes] of files) {
@@ -123,7 +123,7 @@ export class TemporaryStorage implements NodeStorage {
   close(): void {
     this.#files = readAllFiles(this.#directory)
     if (this.#files === undefined) return
-    // On Windows a virus scanner may still have a file open.
+    // Retry the deletion, because on Windows a virus scanner may still have a file open.
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 })
     this.#temporaryDirectories.delete(this.#directory)
   }

@@ -71,8 +71,8 @@ async function sweepOrphans(below: string): Promise<void> {
 
 async function removeIfUnused(path: string): Promise<void> {
   if (Date.now() - (await stat(path)).mtimeMs < AGE_MS_MIN) return
-  // The process that created the directory may be running in another container. If so, its node holds the lock and
-  // this throws.
+  // The process that created the directory may be running in another container. If so, it holds the directory's
+  // lock and this call throws.
   const lock = await new NodeDisk().lockDirectory(path)
   await lock.release()
   await rm(path, { recursive: true, force: true })

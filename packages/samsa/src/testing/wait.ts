@@ -14,10 +14,16 @@ export function validateTimeout(called: string, timeoutMs: number): number {
   )
 }
 
-/** The result of one check: the awaited value, or a description of the current state for the timeout error. */
+/**
+ * The result of polling a condition once: the awaited value, or a description of the current state for the timeout
+ * error.
+ */
 export type CheckResult<Value> = { readonly found: Value } | { readonly seen: string }
 
-/** Repeats `check` until it finds the value. Rejects with TESTING_TIMED_OUT, which describes the last state seen. */
+/**
+ * Repeats `check` until it returns the awaited value. On timeout, rejects with a TESTING_TIMED_OUT error that
+ * describes the last state seen.
+ */
 export async function waitFor<Value>(
   clock: Clock,
   what: string,

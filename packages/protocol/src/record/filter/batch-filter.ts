@@ -79,7 +79,10 @@ export class BatchFilter {
     return scan.count
   }
 
-  /** Shows all records of a valid batch to `selector` without writing anything. Throws the same errors as `filter`. */
+  /**
+   * Passes all records of a valid batch to `selector`, without writing a compacted batch. Throws the same errors as
+   * `filter`.
+   */
   visit(batch: BatchView, selector: RecordSelector): void {
     const scan = this.#scan
     if (batch.magic !== MAGIC_V2) {
@@ -102,7 +105,10 @@ export class BatchFilter {
     return batch.isCompressed ? decompressPayload(batch, this.#tools.compression) : batch.bytes
   }
 
-  /** Locates all records with the fast scanner. Returns false if they must be decoded one by one instead. */
+  /**
+   * Finds the position of every record in the batch without decoding it. Returns false if the records must be
+   * decoded one by one instead.
+   */
   #scanAll(batch: BatchView, payload: Uint8Array): boolean {
     const { isCompressed, recordsCount, baseOffset } = batch
     if (!Number.isSafeInteger(batch.baseTimestamp)) return false

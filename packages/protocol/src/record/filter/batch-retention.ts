@@ -10,6 +10,9 @@ export interface BatchRetention {
    * marker gets a delete horizon.
    */
   readonly isObsoleteMarker: boolean
-  /** Delete horizon for batches with tombstones or obsolete markers that have none yet (KIP-534). */
+  /**
+   * The delete horizon to set on a batch that has none yet and holds tombstones or an obsolete transaction marker
+   * (KIP-534).
+   */
   readonly deleteHorizonMs: number
 }

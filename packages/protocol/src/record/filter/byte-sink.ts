@@ -1,5 +1,5 @@
 const INITIAL_BYTES = 4096
-/** Shorter ranges are copied byte by byte, which is faster than calling `set`. */
+/** Byte ranges shorter than this are copied in a loop, which is faster than calling `Uint8Array.set`. */
 const LONG_RUN_BYTES = 48
 
 /** A growable, reusable output buffer. */

@@ -57,7 +57,10 @@ export function selectRecords(
   return records.filter((_, index) => scan.isRetained[index] === 1)
 }
 
-/** Slow path of `BatchFilter.filter`. Appends nothing if no record is retained. */
+/**
+ * Compacts a batch by decoding each record; the slow path of `BatchFilter.filter`. Appends nothing if no record is
+ * retained.
+ */
 export function filterSlowPath(
   batch: BatchView,
   payload: Uint8Array,

@@ -3,8 +3,8 @@ import { exactVarlongBytes, readExactVarlong, readPacked, unzigzag } from '../va
 /** Receives all records of a batch at once and selects those that compaction retains. */
 export interface RecordSelector {
   /**
-   * Sets `scan.isRetained` for every record. Taking a whole batch at once lets the memory look-up for one key
-   * overlap with hashing the next keys.
+   * Marks each record of the batch as retained or not. It takes a whole batch at once so that the memory access for
+   * one key can overlap with hashing the next keys.
    */
   select(scan: RecordScan): void
 }
@@ -22,7 +22,7 @@ export class RecordScan {
   bytes: Uint8Array
   /** Three byte positions per record: the record's start, the end of its timestamp field, and the record's end. */
   positions: Int32Array
-  /** Timestamp delta of each record, as stored. */
+  /** The timestamp delta of each record, as stored in the batch. */
   timestampDeltas: Float64Array
   offsets: Float64Array
   keyAt: Int32Array
@@ -61,7 +61,7 @@ export class RecordScan {
     this.isRetained = new Uint8Array(size)
   }
 
-  /** Removes the entries of records that are not retained. */
+  /** Removes the entries of records that compaction does not retain. */
   dropUnretained(): void {
     const { count, positions, timestampDeltas, isRetained } = this
     let kept = 0

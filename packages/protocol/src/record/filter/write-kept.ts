@@ -5,7 +5,7 @@ import type { RecordScan } from './record-scan.ts'
 /** Maximum growth of a record when its timestamp is rebased: 10 bytes for the delta, plus a longer length prefix. */
 const GROWTH_BYTES_MAX = 14
 
-/** Appends the retained records unchanged, copying adjacent ones together. */
+/** Appends the records that compaction retains, unchanged. Adjacent records are copied in one operation. */
 export function copyKept(bytes: Uint8Array, scan: RecordScan, into: ByteSink): void {
   const { positions, count } = scan
   let index = 0

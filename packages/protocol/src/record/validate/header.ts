@@ -19,8 +19,8 @@ import type { AppendRules } from './rules.ts'
 /** First Produce version that allows zstd (KIP-110). */
 const ZSTD_API_VERSION = 7
 /**
- * End of the last offset delta field. Kafka reads that field before checking the CRC, so a shorter batch gets a
- * different error.
+ * The position where the batch header's lastOffsetDelta field ends. Kafka reads that field before checking the CRC,
+ * so a batch that ends earlier gets a different error.
  */
 const LAST_OFFSET_END = 27
 

@@ -13,7 +13,10 @@ import type { AppendRules } from './rules.ts'
 const STEP_BYTES = 262_144
 const STEP_RECORDS = 4_096
 
-/** A `Checksum` that returns a CRC computed separately, in steps. The first call only notes that the CRC is needed. */
+/**
+ * Lets batch header validation use a CRC that is computed incrementally elsewhere. The first call only notes that
+ * the CRC is needed; a later call returns it.
+ */
 class SummedChecksum implements Checksum {
   isWanted = false
   /** The batch's CRC. Until it is computed this is −1, which matches no real CRC. */

@@ -42,14 +42,17 @@ export function checkWalkStatistics(
   } else if (batch.isLogAppendTime) {
     return undefined
   }
-  // Apache Kafka starts its search for the maximum at −1, so smaller timestamps are ignored.
+  // Apache Kafka's search for a batch's largest timestamp starts at −1, so it ignores smaller timestamps.
   if (largest <= NO_TIMESTAMP) return { timestamp: NO_TIMESTAMP, index: -1 }
   return { timestamp: largest, index: batch.isLogAppendTime ? 0 : walk.maxTimestampIndex }
 }
 
 const LARGEST_INT64 = 2n ** 63n - 1n
 
-/** Converts a timestamp limit to a bigint. A value above 2^53 was clamped when it was parsed, and means no limit. */
+/**
+ * Converts `message.timestamp.before.max.ms` or `message.timestamp.after.max.ms` to a bigint. A value above 2^53
+ * was clamped when it was parsed, and means no limit.
+ */
 function exactLimit(ms: number): bigint {
   return ms < Number.MAX_SAFE_INTEGER ? BigInt(ms) : LARGEST_INT64
 }

@@ -35,13 +35,13 @@ export function targetCodecOf(batch: BatchView, rules: AppendRules): number {
   return rules.targetCodec === CODEC_OF_PRODUCER ? batch.codec : rules.targetCodec
 }
 
-/** Limits on the work of one validation attempt. */
+/** Limits on the work spent on one attempt to validate a batch's records. */
 export interface ValidationLimits {
   /** Maximum decompressed size of the records. */
   readonly outputBytesMax: number
   /**
-   * Maximum number of records to check on the slow path, which takes ten times as long per record. Valid batches
-   * rarely need it.
+   * Maximum number of records to check on the slow path, which takes ten times as long per record as the fast scan.
+   * Valid batches rarely need the slow path.
    */
   readonly oneByOneMax: number
   /** Whether an earlier scan has already found all records to be well formed. */
@@ -50,8 +50,8 @@ export interface ValidationLimits {
 
 /**
  * Validates the records of a batch with a valid header, like Apache Kafka's `LogValidator`. Returns undefined if
- * `oneByOneMax` is exceeded. Throws only `DecompressedTooLargeError`, if `outputBytesMax` is exceeded, so that the
- * caller can defer or reject the batch.
+ * too many records need the slow path. Throws only `DecompressedTooLargeError`, when the decompressed size exceeds
+ * its limit, so that the caller can defer or reject the batch.
  */
 export function validateRecords(
   batch: BatchView,

@@ -24,8 +24,8 @@ import {
  */
 export const INLINE_COMPRESSED_BYTES_MAX = 65_536
 /**
- * A reduced size limit for validating compressed batches on the event loop, used while it is so busy that work is
- * offloaded to worker threads (docs/adr/0015-busy-event-loop.md).
+ * A lower size limit for validating compressed batches on the event loop. It applies while the event loop is so
+ * busy that work is offloaded to worker threads (docs/adr/0015-busy-event-loop.md).
  */
 export const INLINE_RELIEVED_BYTES_MAX = 8_192
 /**
@@ -111,7 +111,7 @@ export class BatchValidator {
     return this.#finishOrDefer(bytes, rules, nowMs, this.#validateInline(rules, nowMs))
   }
 
-  /** Like `begin`, for a large batch, in steps of about 0.1 ms. Other batches may be validated between steps. */
+  /** Validates a large batch like `begin`, but yields about every 0.1 ms. Other batches may be validated in between. */
   *beginInSteps(
     bytes: Uint8Array,
     rules: AppendRules,
@@ -173,7 +173,10 @@ export class BatchValidator {
     }
   }
 
-  /** lz4 stays on the event loop, because decompressing it costs hardly more than the handoff to a worker. */
+  /**
+   * lz4 batches are validated on the event loop, because decompressing one costs hardly more than handing it to a
+   * worker thread.
+   */
   #prefersWorker(codec: number): boolean {
     return codec !== CODEC_LZ4 && this.#compute.shouldOffload()
   }
@@ -220,7 +223,10 @@ export function validateForAppend(
   return new BatchValidator(tools).validate(bytes, rules, nowMs)
 }
 
-/** Creates the task that validates records in a `Compute` worker, using that thread's own `tools`. */
+/**
+ * Creates the worker thread task that validates a batch's records. `tools` must be that thread's own checksum and
+ * compression instances.
+ */
 export function createValidationTask(
   tools: BatchTools,
 ): ComputeTask<ValidationInput, RecordsValidationResult> {

@@ -1,4 +1,4 @@
-/** The client ID of `samsa/testing` itself. Faults never apply to it. */
+/** The client ID that `samsa/testing` itself uses. Injected faults never apply to it. */
 export const OWN_CLIENT_ID = 'samsa-testing'
 
 /** The client IDs that nodes use for requests to each other. */

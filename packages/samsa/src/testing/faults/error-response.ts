@@ -29,7 +29,8 @@ export function buildErrorResponse(
   error: { readonly name: string; readonly code: number },
 ): unknown {
   const isInPartitions = api.name === 'Fetch' && !sessionErrors.test(error.name)
-  // Use v6 for partition errors: from v7 on Fetch has a top-level error, which clients treat as a session error.
+  // Build the error response as for Fetch v6, so that the error is per partition. From v7 on it would be top-level,
+  // which clients treat as a fetch session error.
   const template = api.errorResponse(error.code, isInPartitions ? Math.min(version, 6) : version)
   return withItems(template as Struct, request)
 }

@@ -14,7 +14,7 @@ import { isNodeClientId, OWN_CLIENT_ID } from './client-ids.ts'
 import { buildErrorResponse } from './error-response.ts'
 import { TopicNames } from './topics.ts'
 
-/** What a fault does to a request. */
+/** What an injected fault does to a request. */
 type Effect =
   | { readonly kind: 'fail'; readonly error: { readonly name: string; readonly code: number } }
   | { readonly kind: 'delay'; readonly delayMs: number }
@@ -86,7 +86,7 @@ export class Faults {
     }
   }
 
-  /** The interceptor that applies faults to one node's requests. */
+  /** The interceptor that applies a test's injected faults to one node's requests. */
   interceptorOf(nodeId: number): Interceptor {
     return (request, admit) => this.#intercept(nodeId, request, admit)
   }

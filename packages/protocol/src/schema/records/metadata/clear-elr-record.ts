@@ -1,7 +1,7 @@
 import { defineRecord, string } from '../../../dsl/index.ts'
 import type { StoredSchema } from '../../../dsl/index.ts'
 
-/** Empties the eligible leader replicas of a topic, or of all (KIP-966). */
+/** Clears the eligible leader replicas (ELR) of one topic or of all topics (KIP-966). */
 export const clearElrRecord: StoredSchema = defineRecord({
   origin: 'metadata',
   name: 'ClearElrRecord',
