@@ -39,7 +39,7 @@ describe('data written by Apache Kafka 4.3.1', () => {
       const expected = JSON.parse(
         readFileSync(join(root, 'expect', 'groups.json'), 'utf8'),
       ) as Record<string, ExpectedGroup>
-      // Share group offsets are stored in another topic.
+      // Skip share groups, because Kafka does not store their offsets in `__consumer_offsets`.
       for (const [groupId, { type }] of Object.entries(expected)) {
         if (type === 'Share') delete expected[groupId]
       }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { GroupBench } from './support/group-bench.ts'
 import type { MemoryPartition } from './support/memory-partition.ts'
 
-/** Fails over to a coordinator on another node. */
+/** Simulates a failover: the test's coordinator resigns, and a new one loads the given partition. */
 async function successorOf(bench: GroupBench, partition: MemoryPartition): Promise<GroupBench> {
   bench.coordinator.onResigned(bench.partition)
   return GroupBench.start({}, { partition })
@@ -170,7 +170,7 @@ test('an acknowledged offset does not go back if the new leader has an older hig
   expect(fetches.map(({ now }) => now)).toEqual([{ 't-0': 2 }, { 't-0': 3 }])
 })
 
-/** Starts a new leader whose first log read has failed. */
+/** Starts a coordinator whose first attempt to load its `__consumer_offsets` partition fails. */
 async function afterFailedLoad(): Promise<GroupBench> {
   const bench = await GroupBench.start()
   bench.commit('g', { values: [1] })

@@ -5,10 +5,10 @@ import { GroupBench, subscribed, topicIdOf } from './support/group-bench.ts'
 const DAY_MS = 86_400_000
 const CHECK_MS = 600_000
 
-/** One day of retention, checked every ten minutes. */
+/** Config that expires committed offsets after one day. Expiry is checked every ten minutes. */
 const dailyExpiry = { 'offsets.retention.minutes': 1440 }
 
-/** Advances time by `ms` plus one retention check interval. */
+/** Advances the test clock by `ms`, plus enough time for the next offset expiry check to run. */
 async function pass(bench: GroupBench, ms: number): Promise<void> {
   await bench.clock.advance(ms + CHECK_MS)
 }

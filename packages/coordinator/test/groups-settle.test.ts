@@ -6,7 +6,7 @@ import { GroupClient } from './support/group-client.ts'
 import type { MemoryPartition } from './support/memory-partition.ts'
 
 const CLIENTS = 4
-/** The first two clients are static members. */
+/** The number of simulated consumers that are static members. */
 const STATIC_CLIENTS = 2
 
 type Step =
@@ -14,7 +14,7 @@ type Step =
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'fault'; readonly errorCode: number }
   | { readonly kind: 'hold' | 'release' | 'lag' | 'catchUp' | 'crash' }
-  /** `uncommitted` is the number of uncommitted batches that the new leader has. */
+  /** The coordinator fails over to a partition leader that has this many of the uncommitted batches. */
   | { readonly kind: 'failOver'; readonly uncommitted: number }
 
 const client = fc.nat(CLIENTS - 1)
@@ -103,7 +103,7 @@ class World {
     }
   }
 
-  /** Starts the next coordinator. Injected faults stay in place. */
+  /** Restarts the test's group coordinator on the given partition. An injected append error stays in effect. */
   async #begin(next: () => MemoryPartition): Promise<void> {
     const { bench } = this
     for (const each of this.clients) each.disconnect()

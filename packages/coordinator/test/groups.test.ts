@@ -101,7 +101,7 @@ test('a new member that has died does not block a rebalance forever', async () =
   expect(bench.state('g')).toBe('Empty')
 })
 
-/** Sends generation 1 heartbeats every 5 s on the bench's timer wheel. */
+/** Keeps a group member alive by sending a heartbeat for generation 1 every 5 s of test time. */
 function setAlive(bench: GroupBench, memberId: string): { stop(): void } {
   let isOver = false
   const beat = (): void => {

@@ -4,7 +4,7 @@ import { type Call, GroupBench } from './support/group-bench.ts'
 
 type Step =
   | { readonly kind: 'commit' | 'fetch' | 'fetchStable' | 'hold' | 'release' | 'lag' }
-  /** Followers replicate this many more batches. */
+  /** The simulated followers replicate this many more batches of the offsets partition. */
   | { readonly kind: 'replicate'; readonly batches: number }
   | { readonly kind: 'failOver'; readonly uncommitted: number; readonly behind: number }
   | { readonly kind: 'wait'; readonly ms: number }
@@ -63,7 +63,7 @@ class History {
   readonly #bench: GroupBench
   #commits: Commit[] = []
   #fetches: Fetch[] = []
-  /** Responses that contradict an earlier response. */
+  /** Descriptions of the OffsetFetch responses that contradict an earlier request or response. */
   readonly contradictions: string[] = []
   #value = 0
   /** The highest offset that a client has seen. No later fetch may return a lower one. */
@@ -119,7 +119,7 @@ class History {
     this.#fetches.push({ call, atLeast: this.#known, atMost: this.#value })
   }
 
-  /** Processes completed responses. Their offsets become the lower bound for later fetches. */
+  /** Checks the completed offset commits and fetches. Later fetches must not return an offset below theirs. */
   #collectResponses(): void {
     for (const { call, value } of this.#commits) {
       if (call.value?.[0] === 0) this.#known = Math.max(this.#known, value)

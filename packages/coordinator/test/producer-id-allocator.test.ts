@@ -13,7 +13,7 @@ import {
   ProducerIdAllocator,
 } from '../src/transaction/producer-id-allocator.ts'
 
-/** A fake controller that responds when the test calls `give`. */
+/** A fake controller for producer id allocation. Each request for a block waits until the test supplies one. */
 class Blocks {
   readonly asked: Completion<ProducerIdsBlock>[] = []
   readonly allocator: ProducerIdAllocator = new ProducerIdAllocator({

@@ -11,7 +11,7 @@ import {
   type TextState,
 } from './support/text-shard.ts'
 
-/** A batch holds three of the test records, so that writes are split. */
+/** The test log fits only three records in a batch, so that larger writes have to be split. */
 const BATCH_RECORDS_MAX = 3
 const BATCH_BYTES_MAX = 61 + BATCH_RECORDS_MAX * 24
 
@@ -23,10 +23,10 @@ type Operation =
   | { readonly kind: 'read' }
 
 type Event =
-  /** The append in flight completes. */
+  /** The simulated log finishes the append that is in flight. */
   | { readonly kind: 'written' }
   | { readonly kind: 'refused'; readonly errorCode: number }
-  /** Followers replicate this many more batches. */
+  /** The simulated followers replicate this many more batches of the coordinator's log. */
   | { readonly kind: 'replicated'; readonly batches: number }
   /** Leadership moves to another node. */
   | { readonly kind: 'lost' | 'closed' }
@@ -126,7 +126,7 @@ class Model {
     return this.committedCount
   }
 
-  /** Drops the records after the first `count` and fails the operations waiting for them. */
+  /** Rolls the model's log back to its first `count` records, and fails the operations that wrote later ones. */
   undone(count: number, errorCode: number): void {
     const failed = this.pending.filter(({ end }) => end > count)
     this.pending = this.pending.filter(({ end }) => end <= count)
@@ -208,7 +208,7 @@ class World {
   readonly #log = new ScriptedLog(BATCH_BYTES_MAX)
   readonly #shard = textShard(this.#log).shard
   readonly #model = new Model()
-  /** Operation names in response order. */
+  /** The names of the submitted operations, in the order in which they got their responses. */
   readonly answered: string[] = []
 
   ask(given: Operation, name: string): void {
@@ -246,13 +246,14 @@ class World {
     const batch = this.#log.batches.at(-1)!
     const transaction = this.#log.transactions.at(-1)
     const { writtenCount, records } = this.#model
-    // A transaction marker's batch has no records, so use the model's placeholder record.
+    // A transaction marker's batch has no records, but the test's reference model stores one placeholder record for
+    // it.
     this.#model.written(transaction?.end === undefined ? batch : [records[writtenCount]!])
   }
 
   /**
-   * Ends the shard's leadership. The partition's error reaches only operations that are waiting for a commit; the
-   * shard is closed either way.
+   * Simulates the end of partition leadership and closes the shard. If the log reports an error, only operations
+   * that are waiting for a commit get that error.
    */
   #end(kind: 'lost' | 'closed'): void {
     const model = this.#model
@@ -274,7 +275,7 @@ class World {
     for (const { answer } of pending)
       same([answer.value, answer.hasTakenEffect], [undefined, false])
     same(state.latest(), apply(records))
-    // A non-atomic operation commits one batch at a time.
+    // The committed state may include part of a non-atomic operation, because its batches commit one at a time.
     same(state.committed(), apply(records.slice(0, committedCount)))
   }
 }

@@ -18,7 +18,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant('revert' as const), behind: fc.nat(3) }),
 )
 
-/** A naive model with a copy of the whole map for each epoch. */
+/** A naive reference model of `TimelineMap`, which keeps a full copy of the map for each epoch. */
 class Model {
   committed = 0
   writing = 0

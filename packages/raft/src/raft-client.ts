@@ -28,7 +28,10 @@ export interface CommittedBatch {
 /** A replica's progress as seen by the leader. */
 export interface ReplicaState {
   readonly id: NodeId
-  /** The zero id for static voters, which are identified by node id alone. */
+  /**
+   * The id of the replica's metadata log directory; all zeros for static voters, which are identified by node id
+   * alone.
+   */
   readonly directoryId: Uuid
   /** The replica has all records below this offset on disk; −1 if unknown. */
   readonly logEndOffset: Offset

@@ -13,7 +13,7 @@ import { tools } from './support/workshop.ts'
 
 /** Files that Apache Kafka 4.3.1 wrote, in hex. */
 const files = {
-  /** `00000000000000000000-0000000000.checkpoint` of kafka-storage format --standalone. */
+  /** The `00000000000000000000-0000000000.checkpoint` that `kafka-storage format --standalone` writes. */
   standalone:
     '00000000000000000000009a00000000023e60be05002000000002000001a2066ad0c8000001a2066ad0c8ffffff' +
     'ffffffffffffffffffffff000000032a0000000800000003160000000001a2066ad08100001e0000020800000005' +
@@ -21,7 +21,10 @@ const files = {
     '54524f4c4c45520a3132372e302e302e3171a500000000010000000000000000000000030000003f00000000020a' +
     'c0978b002000000000000001a2066ad0d6000001a2066ad0d6ffffffffffffffffffffffffffff000000011a0000' +
     '0008000000040600000000',
-  /** `bootstrap.checkpoint` of kafka-storage format with all features but metadata.version at 0. */
+  /**
+   * The `bootstrap.checkpoint` that `kafka-storage format` writes when all features except `metadata.version` are
+   * at level 0.
+   */
   bootstrap:
     '000000000000000000000047000000000243044ba4002000000000000001a2122dcdee000001a2122dcdeeffffff' +
     'ffffffffffffffffffffff000000012a00000008000000031600000000000000000000000000000000000000010000' +

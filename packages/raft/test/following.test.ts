@@ -45,7 +45,7 @@ function leading(
   }
 }
 
-/** A clock whose I/O turns the test advances one at a time. */
+/** A clock that can hold back `afterIo` callbacks, so that the test releases them one event loop turn at a time. */
 class SlowTurns {
   readonly clock: Clock
   isSlow: boolean
@@ -84,7 +84,7 @@ test('if a snapshot replaces the log during delivery, listeners continue from th
   await using workshop = new Workshop()
   const before = await workshop.lead()
   const { epoch: own } = before.raft.leaderAndEpoch()
-  // Write many times more than is read and delivered in one slice.
+  // Write far more records than the listeners receive in one event loop turn.
   for (let index = 0; index < 100; index++) {
     before.raft.append(
       own,
@@ -125,7 +125,7 @@ test('if a snapshot replaces the log during delivery, listeners continue from th
   await vi.waitFor(expectNotified, { timeout: 60_000, interval: 20 })
   expect(started.failures).toEqual([])
   expect(started.listener.snapshots[0]!.records).toEqual([topic('kept')])
-  // Make sure that delivery really was in progress.
+  // Make sure that the listener had received some but not all records when the snapshot arrived.
   expect(started.listener.records.length).toBeGreaterThan(0)
   expect(started.listener.records.length).toBeLessThan(10_000)
 })
@@ -326,7 +326,7 @@ test('a node with records that the others lost does not restart until an operato
 test('a snapshot is fetched and loaded without holding all of it in memory', async () => {
   await using workshop = new Workshop()
   const id = { offset: offset(90_000), epoch }
-  // Batches of several sizes, the first one larger than a single read.
+  // Use records that make snapshot batches of several sizes, the first one larger than a single file read.
   const records = Array.from({ length: 8000 }, (_, index) => {
     const salt = new Uint8Array(index < 1024 ? 300 : 100).fill(index)
     return metadataRecord(userScramCredentialRecordSchema, userScramCredentialRecord({ salt }))

@@ -45,7 +45,7 @@ class LoneLeader {
   }
 }
 
-/** Returns the state of one of three replicas after it receives the request. */
+/** Sends the request to a fresh replica in a quorum of three, and returns that replica's resulting state. */
 function stateAfter(request: RaftRequest): RaftState {
   const { kraftVersion, voters } = formattedFor([1, 2, 3], 0)
   const history = initialVoters(voters, kraftVersion)
@@ -115,7 +115,7 @@ const place = (end: number, epoch: number): OffsetAndEpoch => ({
 })
 
 const snapshots = { oldestSnapshot: place(100, 3), newestSnapshot: place(100, 3) }
-/** A log with some records that the snapshot covers, and more after it. */
+/** A log whose snapshot covers its older records but not its newer ones. */
 const keptLog: LogView = {
   startOffset: offset(80),
   endOffset: offset(150),
@@ -123,7 +123,7 @@ const keptLog: LogView = {
   epochs: [{ epoch: leaderEpoch(3), startOffset: offset(80) }],
   ...snapshots,
 }
-/** A log with only the snapshot. */
+/** An empty log that starts where its snapshot ends. */
 const begunLog: LogView = {
   ...keptLog,
   startOffset: offset(100),
@@ -154,12 +154,12 @@ test.each([
   expect(afterResponse(keptLog, answer)).toEqual([])
 })
 
-/** No other replica has the records of epoch 4. */
+/** A log that ends with records of epoch 4, which no other replica has. */
 const withTail: LogView = {
   ...keptLog,
   epochs: [...keptLog.epochs, { epoch: leaderEpoch(4), startOffset: offset(140) }],
 }
-/** This replica was elected in epoch 4 but wrote nothing before the next leader took over. */
+/** The log of a replica that was elected in epoch 4 but wrote nothing before the next leader took over. */
 const withoutRecords: LogView = {
   ...keptLog,
   epochs: [...keptLog.epochs, { epoch: leaderEpoch(4), startOffset: offset(150) }],

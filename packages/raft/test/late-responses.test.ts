@@ -18,7 +18,7 @@ const { endpoints: leaderEndpoints } = configOf(2)
 const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2), leaderEndpoints }
 /** With this seed the replica contacts its bootstrap server first. */
 const SEED = 2
-/** The leader is also this replica's bootstrap server. */
+/** In this test, the leader is also the replica's bootstrap server. */
 const config = configOf(1, 0, [2])
 
 function fetched(diverging: OffsetAndEpoch | null, records: number): FetchResponse {
@@ -32,7 +32,10 @@ test('a late diverging response does not truncate an already truncated log again
   const found = { election: undefined, log, isNew: false, voters: initialVoters([], 1) }
   let state = initialState(config, found, 0, SEED)
   const sent: Extract<RaftEffect, { readonly kind: 'send' }>[] = []
-  /** The disk completes operations immediately, and each byte is one record. */
+  /**
+   * Passes an event to the replica. In this test, disk operations complete immediately and each fetched byte counts
+   * as one record.
+   */
   const happens = (event: RaftEvent, nowMs: number): void => {
     const taken = step(config, state, event, nowMs)
     state = taken.state
@@ -52,7 +55,8 @@ test('a late diverging response does not truncate an already truncated log again
   const begun = { api: 'BeginQuorumEpoch', ...leader, voter: null } as const
   happens({ kind: 'request', from: 1, request: begun }, 0)
   fails()
-  // The replica searches for a leader and reaches its current one as a bootstrap server.
+  // After its fetch timeout, the replica searches for a leader and contacts a bootstrap server, which is in fact
+  // its current leader.
   happens({ kind: 'tick' }, 2000)
   const first = sent.at(-1)!
   // After a process stall the fetch timeout is extended, so the replica fetches from its leader again.

@@ -29,7 +29,10 @@ async function requestVote(
   return response.api === 'Vote' && response.isGranted
 }
 
-/** A leader with three committed records that serves one per fetch, up to `end`. */
+/**
+ * A fake leader with three committed records. It returns one record per fetch, and stops responding at the offset
+ * `end`.
+ */
 function leadingUpTo({ doors: { clock } }: Workshop, end: number): RaftTransport {
   return {
     send(_to, request, done) {

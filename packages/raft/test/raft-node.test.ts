@@ -163,7 +163,7 @@ test('nothing is written after a batch that failed on a full disk', async () => 
   const syncs = failing.hold(['datasync'], /\.log$/)
   first.raft.append(epoch, [topic('before')])
   await expect.poll(() => syncs.paths.size).toBe(1)
-  // Both batches are queued, and together they exceed one write.
+  // Queue two batches that are too large to be written together.
   first.raft.append(
     epoch,
     Array.from({ length: 40 }, () => topic('x'.repeat(30_000))),
@@ -307,7 +307,7 @@ test('the newest snapshot is delivered first, then the log after it', async () =
 
   const { listener } = await workshop.load()
   expect(listener.snapshots).toEqual([snapshot])
-  // The snapshot ends inside the batch of c and d, so only d is delivered from it.
+  // The snapshot ends between the records c and d, which share a batch, so only d is delivered from that batch.
   expect(namesOf(listener.records)).toEqual(['d', 'e'])
   expect(listener.batches[0]).toMatchObject({ baseOffset: 4, lastOffset: 4 })
 })

@@ -8,7 +8,7 @@ import { endOf } from '../src/core/index.ts'
 import { MetadataLog } from '../src/log/metadata-log.ts'
 import { type Started, tools, Workshop } from './support/workshop.ts'
 
-/** About ten batches of `records`. */
+/** A segment size that holds about ten of the test's batches. */
 const SEGMENT_BYTES = 4096
 const NEVER: SnapshotRetention = { bytesMax: -1, msMax: -1 }
 
@@ -83,7 +83,7 @@ test('above the size limit, the oldest snapshots are deleted with the segments t
   const { log } = started
   await append(started, 40)
   await createSnapshot(started)
-  // The limit is already exceeded, but the newest snapshot is always kept.
+  // The retention size limit is already exceeded, but the newest snapshot is always kept.
   expect([snapshotsOf(workshop), log.logStartOffset]).toEqual([[41], 0])
   await append(started, 40)
   await createSnapshot(started)

@@ -15,7 +15,7 @@ export function mapCompletion<From, To>(
   return changed
 }
 
-/** Collects all values in input order, completing when the last one does. */
+/** Combines several asynchronous results into one array, in input order, that completes when all of them have. */
 export function allCompletions<Value>(
   inputs: readonly MaybeCompletion<Value>[],
 ): MaybeCompletion<Value[]> {
@@ -34,7 +34,7 @@ export function allCompletions<Value>(
   return all
 }
 
-/** Transforms the response of an admitted request. When the request takes effect is unchanged. */
+/** Transforms a request's eventual response, without changing when the request takes effect. */
 export function mapAdmission<From, To>(
   admission: Admission<From>,
   change: (value: From) => To,

@@ -51,15 +51,15 @@ export interface StoredMember {
 
 /** An offset that a client has committed for a partition. */
 export interface CommittedOffset {
-  /** Clients may commit any int64 value. */
+  /** The committed offset. A bigint, because clients may commit any int64 value. */
   readonly committedOffset: bigint
   /** −1 if the client sent no leader epoch. */
   readonly leaderEpoch: number
   readonly metadata: string
   readonly commitTimestampMs: number
-  /** −1 means that `offsets.retention.minutes` applies. */
+  /** When the committed offset expires; −1 means that `offsets.retention.minutes` applies. */
   readonly expireTimestampMs: number
-  /** The zero id in records written by old Kafka releases. */
+  /** The topic id; all zeros in records written by old Kafka releases. */
   readonly topicId: Uuid
 }
 
@@ -145,7 +145,7 @@ export function offsetTombstone(
   return { key, value: null }
 }
 
-/** Resets `writer` first, because a failed encode may have left a partial record in it. */
+/** Encodes a record key. Resets the writer first, because a failed encode may have left a partial record in it. */
 function encodeKey<Type extends 1 | 2>(
   writer: Writer,
   type: Type,

@@ -19,7 +19,7 @@ export interface CoordinatorRecordPosition {
 export interface BatchTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  /** Set if the batch is the transaction's end marker. The operation then has no records. */
+  /** Set if the batch is the transaction's commit or abort marker, in which case the operation writes no records. */
   readonly end?: TransactionEnd
 }
 
@@ -42,7 +42,10 @@ export interface WriteResult<Response> {
    * the first ones.
    */
   readonly isAtomic?: boolean
-  /** Set if the records belong to a transaction or end one. They then get their own batch. */
+  /**
+   * Set if the records belong to a producer transaction or end one. Such records are written in a batch of their
+   * own.
+   */
   readonly transaction?: BatchTransaction | undefined
   /**
    * Called right after the operation's records are applied in memory, before they commit. Also called if they are
@@ -52,8 +55,8 @@ export interface WriteResult<Response> {
   /** Runs when the records are committed. */
   onCommitted?(): void
   /**
-   * Runs with the log's error code if the write failed and was rolled back. With REQUEST_TIMED_OUT nothing is
-   * rolled back, and the records may still commit.
+   * Called with an error code if the write failed and was rolled back, or timed out. After REQUEST_TIMED_OUT
+   * nothing is rolled back, and the records may still commit.
    */
   onFailed?(errorCode: number): void
 }

@@ -3,7 +3,10 @@ import { ErrorCode } from '@samsa/protocol'
 import type { WriteResult, WriteOperation } from './operation.ts'
 
 interface PendingOperation {
-  /** Epoch of the operation's last record or, if it has no records, of the state it read. */
+  /**
+   * The log offset that must be committed before the operation completes: the end of its records or, if it wrote
+   * none, of the state that it read.
+   */
   readonly epoch: number
   readonly deadlineMs: number
   readonly effect: Completion<void>
@@ -35,8 +38,8 @@ export class PendingOperations {
   }
 
   /**
-   * Adds an operation that takes effect and responds once `epoch` is committed. A delayed response (a `Completion`)
-   * is left for the operation to complete.
+   * Adds a write operation that takes effect and responds once the log is committed up to the offset `epoch`. If
+   * its response is a `Completion`, the operation sends that response itself.
    */
   add<State, Response>(
     epoch: number,
@@ -73,7 +76,10 @@ export class PendingOperations {
     return { effect, response: completion }
   }
 
-  /** Completes all operations up to `epoch`. */
+  /**
+   * Completes the waiting operations whose records are committed, now that the log is committed up to the offset
+   * `epoch`.
+   */
   committed(epoch: number): void {
     let count = 0
     while (
@@ -86,7 +92,10 @@ export class PendingOperations {
     settleEffects(entries)
   }
 
-  /** Fails all operations after `epoch`, which have been rolled back. */
+  /**
+   * Fails the waiting operations whose records end after the log offset `epoch`, because those records were rolled
+   * back.
+   */
   failAfter(epoch: number, errorCode: number): void {
     let from = this.#entries.length
     while (from > 0 && (this.#entries[from - 1] as PendingOperation).epoch > epoch) from--
@@ -126,8 +135,8 @@ export class PendingOperations {
 }
 
 /**
- * Marks operations as having taken effect. Call this last: it lets each connection start its next request, which
- * must see the complete outcome of the write.
+ * Signals that these write operations have taken effect. Call this last: it lets each client connection start its
+ * next request, which must see the complete outcome of the write.
  */
 function settleEffects(entries: readonly PendingOperation[]): void {
   for (const { effect } of entries) effect.resolve()

@@ -76,7 +76,7 @@ export class Shard<State extends ShardState> {
   /** The log end offset when loading finished. */
   #loadedEpoch: number
   #isCommitting: boolean
-  /** True while `#commitWaiter` is registered with the log. */
+  /** True while the shard is waiting for the log to report that the high watermark has advanced. */
   #isAwaitingCommit: boolean
 
   constructor(
@@ -192,8 +192,8 @@ export class Shard<State extends ShardState> {
   }
 
   /**
-   * Runs a write operation now. The request takes effect and gets its response once the state it depends on is
-   * committed.
+   * Runs a write operation now. The client's request takes effect and gets its response once the records that it
+   * depends on are committed.
    */
   write<Response>(operation: WriteOperation<State, Response>): Admission<Response> {
     const { errorCode } = this
@@ -286,7 +286,7 @@ function rejectTooLarge<State, Response>(
   decided.onDecided?.()
   decided.onFailed?.(ErrorCode.MESSAGE_TOO_LARGE)
   const { response } = decided
-  // A delayed response (a `Completion`) is completed by the operation itself.
+  // If the response is a `Completion`, the operation sends it itself, so do not replace it with an error.
   const isParked = response instanceof Completion
   return {
     effect: undefined,

@@ -8,7 +8,10 @@ export interface Revertible {
   forgetKey(key: unknown, epoch: number): void
 }
 
-/** The keys changed in one epoch: `keys[i]` changed in the map `owners[i]`. Each pair appears once. */
+/**
+ * The keys that versioned maps changed in one epoch: `keys[i]` changed in the map `owners[i]`. Each pair appears
+ * once.
+ */
 interface Step {
   readonly epoch: number
   readonly owners: Revertible[]
@@ -16,11 +19,13 @@ interface Step {
 }
 
 /**
- * Versions a shard's durable state. Every change belongs to an epoch: the log offset after its last record. Readers
- * see the committed epoch while later epochs are pending, and a failed write can be rolled back.
+ * Versions a coordinator shard's durable state. Every change belongs to an epoch, which here means the log offset
+ * after the change's last record. Readers see the committed epoch while later epochs are pending, and a failed
+ * write can be rolled back.
  *
- * Invariant: `committedEpoch < epochs of the steps ≤ writingEpoch`, in ascending order. A change belongs to the
- * epoch set by `begin`. No step is recorded while that epoch is the committed one (during loading).
+ * A change belongs to the epoch set by `begin`. Undo history is kept in ascending order, for epochs above
+ * `committedEpoch` and up to `writingEpoch`. None is kept for changes made during loading, which are already
+ * committed.
  */
 export class SnapshotRegistry {
   #committedEpoch: number
@@ -51,7 +56,10 @@ export class SnapshotRegistry {
     this.#writingEpoch = epoch
   }
 
-  /** Records that a map is about to change `key` for the first time in the writing epoch. */
+  /**
+   * Records that a versioned map is about to change `key` for the first time in the current epoch, so that the
+   * change can be committed or undone later.
+   */
   touch(owner: Revertible, key: unknown): void {
     const last = this.#steps.at(-1)
     const step = last?.epoch === this.#writingEpoch ? last : this.#addStep()

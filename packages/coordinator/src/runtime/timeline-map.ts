@@ -92,7 +92,8 @@ export class TimelineMap<
   forgetKey(key: unknown, epoch: number): void {
     const past = this.#past.get(key as Key)
     if (past === undefined) return
-    // Fast path: epochs ascend, so if the last entry is committed, the whole history can be dropped.
+    // Fast path: a key's undo history is in epoch order, so if its last entry is committed, all of it can be
+    // dropped.
     if ((past.at(-1) as Past<Value>).epoch <= epoch) this.#past.delete(key as Key)
     else
       this.#keep(

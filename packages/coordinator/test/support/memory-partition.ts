@@ -30,12 +30,12 @@ export class MemoryPartition implements CoordinatorLog {
   leaderEpoch: LeaderEpoch = leaderEpoch(0)
   /** Error code for the next appends; 0 for none. */
   appendError = 0
-  /** If true, appends wait until `release`. */
+  /** If true, appends to this fake partition do not complete until the test calls `release`. */
   isHolding = false
-  /** If true, writes are not committed until `catchUp`. */
+  /** If true, the simulated followers lag: appended batches are not committed until the test calls `catchUp`. */
   isLagging = false
   readsCount = 0
-  /** Number of reads that have not been released. */
+  /** Number of log reads whose buffers the caller has not released yet. */
   openReads = 0
   readError = 0
   /** Offset of a corrupt batch; −1 for none. */
@@ -133,7 +133,10 @@ export class MemoryPartition implements CoordinatorLog {
     this.#watermark.add(waiter)
   }
 
-  /** Replicates this many more batches. Without an argument, replicates everything and stops lagging. */
+  /**
+   * Makes the simulated followers replicate this many more batches. Without an argument, they replicate everything
+   * and stop lagging.
+   */
   catchUp(batches?: number): void {
     this.isLagging = batches !== undefined
     const missing = this.#batches.filter(({ nextOffset }) => nextOffset > this.highWatermark)
@@ -170,7 +173,8 @@ export class MemoryPartition implements CoordinatorLog {
       }
       const isFirst = pieces.length === 0
       if (sizeBytes + batch.bytes.length > maxBytes && !(isFirst && minOneBatch)) break
-      // Return a copy that is overwritten on release, to catch code that keeps a view of it.
+      // Return a copy of the batch, which is overwritten when the read is released. This exposes code that keeps
+      // using the buffer.
       pieces.push(Uint8Array.from(batch.bytes))
       sizeBytes += batch.bytes.length
       nextOffset = batch.nextOffset

@@ -6,7 +6,7 @@ import { Watermark } from './watermark.ts'
 
 export interface TextRecord {
   readonly key: string
-  /** Null for a tombstone. */
+  /** The record's value; null for a tombstone. */
   readonly value: string | null
 }
 
@@ -31,7 +31,7 @@ export class ScriptedLog implements ShardLog {
   /** The appended batches, in order. A marker has no records. */
   readonly batches: (readonly TextRecord[])[] = []
   readonly transactions: (BatchTransaction | undefined)[] = []
-  /** If true, appends complete immediately. */
+  /** If true, appends to this fake log complete immediately instead of waiting for the test. */
   isImmediate = false
   /** Offset of the next batch. */
   endOffset = 0

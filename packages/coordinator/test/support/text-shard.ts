@@ -30,7 +30,10 @@ export class TextState implements ShardState {
     else this.texts.set(key, value)
   }
 
-  /** Stores a transaction's outcome as an ordinary entry, so that it is reverted and read like the others. */
+  /**
+   * Stores a transaction's outcome as an ordinary key and value, so that tests can read it and see it rolled back
+   * like any other.
+   */
   replayMarker(producerId: number, isCommitted: boolean): void {
     this.texts.set(`producer ${producerId}`, isCommitted ? 'committed' : 'aborted')
   }
@@ -55,7 +58,7 @@ export class TextState implements ShardState {
   }
 }
 
-/** Starts the shard without yielding. */
+/** Runs all of the shard's startup steps synchronously. */
 export function start(shard: Shard<TextState>, endOffset: number = 0): void {
   for (const _turn of shard.start(offset(endOffset))) continue
 }
@@ -98,7 +101,10 @@ export interface OperationOutcome {
   hasTakenEffect: boolean
 }
 
-/** Runs the operation and records its outcome. Its name is appended to `responded` when it responds. */
+/**
+ * Submits a write operation to the shard and tracks its outcome. Adds the operation's name to `responded` when its
+ * response arrives.
+ */
 export function submitOperation(
   shard: Shard<TextState>,
   operation: WriteOperation<TextState, string>,
@@ -121,7 +127,7 @@ export function submitOperation(
   return outcome
 }
 
-/** An operation that writes `records` and responds with `done`. */
+/** Builds a test operation that writes the given records and responds with "NAME done". */
 export function writing(
   name: string,
   records: readonly CoordinatorRecord[],

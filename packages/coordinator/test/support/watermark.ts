@@ -1,7 +1,7 @@
 import { offset, type Offset } from '@samsa/base'
 import type { CommitWaiter } from '../../src/runtime/coordinator-log.ts'
 
-/** A high watermark that the test advances, with its waiters. */
+/** A fake high watermark that the test advances, and the callbacks waiting for it to reach an offset. */
 export class Watermark {
   #value: number
   #waiters: CommitWaiter[] = []

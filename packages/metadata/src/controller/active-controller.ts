@@ -57,7 +57,10 @@ export interface ActiveControllerOptions {
    * controller.
    */
   readonly periodicTasks?: PeriodicTaskRules
-  /** Rules for unclean recovery; absent if no broker reports its logs. */
+  /**
+   * Settings for electing a leader by comparing replicas' logs (unclean recovery). Absent if no broker reports its
+   * logs.
+   */
   readonly recovery?: RecoveryRules
   /** Returns the records that a new active controller writes first. See `activationRecords`. */
   activation(image: MetadataImage, isInTransaction: boolean): readonly MetadataRecord[]

@@ -13,17 +13,20 @@ import { isActive } from './placement/new-partition.ts'
 
 /** A broker state change that partitions must react to. Fields that do not apply are undefined. */
 export interface LeaderEvent {
-  /** A broker that leaves every ISR and gives up all leaderships. */
+  /** The broker to remove from every ISR and from all of its partition leaderships. */
   readonly leaving?: NodeId
   /** A broker that is being unfenced. It counts as active although the metadata image still shows it as fenced. */
   readonly joining?: NodeId
   /** A broker that may have lost unsynced data. It leaves every ISR and ELR. */
   readonly uncleanlyStopped?: NodeId
-  /** Move leadership back to the preferred replica. */
+  /** If true, partition leadership moves back to the preferred replica. */
   readonly prefersFirstReplica?: boolean
 }
 
-/** An event and the partitions it affects. `concerns` returns false for a partition that has already been updated. */
+/**
+ * A broker state change, and a predicate for the partitions that it affects. The predicate is false for a partition
+ * that has already been updated.
+ */
 export interface PartitionsEvent {
   readonly event: LeaderEvent
   concerns(partition: PartitionImage): boolean
@@ -52,10 +55,10 @@ export function isServedBy(brokerId: NodeId): (partition: PartitionImage) => boo
 }
 
 /**
- * Removes a broker from its partitions, then writes the records that `last` returns. If the controller crashes in
- * between, the next one fences the broker when its session times out. Partitions are updated over several event
- * loop turns, during which the broker may gain new ones, so the scan repeats until it covers all partitions in one
- * turn.
+ * Removes a broker from its partitions' ISRs and leaderships, then writes the final records that `last` returns. If
+ * the controller crashes in between, the next controller fences the broker when its session times out. Partitions
+ * are updated over several event loop turns, during which the broker may gain new ones, so the scan repeats until
+ * it covers all partitions in one turn.
  */
 export function updatePartitionsThenWrite<Response>(
   name: string,
@@ -78,8 +81,9 @@ export function updatePartitionsThenWrite<Response>(
 }
 
 /**
- * Writes a broker's state change, then updates its partitions over several event loop turns. `eventIn` gets a
- * metadata image without that state change in the first turn, and with it in later turns.
+ * Writes a broker's state change, then updates the affected partitions over several event loop turns. The `eventIn`
+ * callback runs in each turn. The metadata image that it gets includes the state change only from the second turn
+ * on.
  */
 export function writeThenUpdatePartitions(
   name: string,
@@ -102,7 +106,10 @@ export function writeThenUpdatePartitions(
   return from(FIRST, announcement)
 }
 
-/** Computes the next group of partition change records for a broker state change; none if `concerned` is undefined. */
+/**
+ * Computes the next chunk of partition change records for a broker state change, resuming the partition scan at
+ * `from`. Returns none if no state change is given.
+ */
 function partitionChanges(
   image: MetadataImage,
   context: DecisionContext,

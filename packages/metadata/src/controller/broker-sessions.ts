@@ -105,8 +105,8 @@ export class BrokerSessions {
       this.#sessions.delete(brokerId)
       return
     }
-    // Partition leaderships move over several writes, and other brokers must have seen the last write before this
-    // broker stops.
+    // A controlled shutdown moves partition leaderships in several metadata writes. Track the offset of the last
+    // one, which other brokers must have seen before this broker stops.
     const before = this.get(brokerId, brokerEpoch)
     const shutdownOffset = writtenOffset ?? before?.shutdownOffset ?? endOffset
     this.#sessions.set(brokerId, {

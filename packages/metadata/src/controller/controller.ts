@@ -22,7 +22,7 @@ interface DecisionBase {
    * endpoints.
    */
   readonly finalizedVoter?: readonly VoterEndpoint[] | undefined
-  /** If set, the broker's session is renewed. */
+  /** Set if the operation counts as a heartbeat from a broker, which renews that broker's session. */
   readonly heartbeat?: BrokerHeartbeatInfo | undefined
 }
 
@@ -33,8 +33,8 @@ export interface Decision<Response> extends DecisionBase {
 }
 
 /**
- * The result of one event loop turn of a large controller operation. `rest` continues in a later turn, against a
- * metadata image that other operations may have changed.
+ * The partial result of a controller operation that is too large for one event loop turn. The remaining work
+ * (`rest`) runs in a later turn, by which time other operations may have changed the metadata image.
  */
 export interface PartialDecision<Response> extends DecisionBase {
   readonly rest: ControllerOperation<Response>

@@ -3,7 +3,10 @@ import type { ApiError } from './api-error.ts'
 
 /** The client's `controller_mutation_rate` (KIP-599). A request that only validates is charged too. */
 export interface MutationQuota {
-  /** Charges the partitions of one topic. Returns false if the quota is exceeded and the topic must be rejected. */
+  /**
+   * Counts one topic's partitions against the controller mutation quota. Returns false if the quota is exceeded and
+   * the topic must be rejected.
+   */
   takeMutations(partitionCount: number): boolean
 }
 

@@ -6,11 +6,11 @@ import type { ApiError } from './api-error.ts'
 
 /** Defaults and config validation for new topics. */
 export interface NewTopicRules {
-  /** `num.partitions` */
+  /** The default partition count of a new topic (`num.partitions`). */
   readonly partitionCount: number
-  /** `default.replication.factor` */
+  /** The default replication factor of a new topic (`default.replication.factor`). */
   readonly replicationFactor: number
-  /** Returns null if the topic configs are valid. */
+  /** Validates a new topic's configs. Returns the error, or null if they are valid. */
   validateConfigs(
     configs: ReadonlyMap<string, string | null>,
     image: MetadataImage,

@@ -34,7 +34,10 @@ export interface PartitionChange extends ElectionContext {
   readonly targetLeaderRecoveryState?: number
   /** Set to start or cancel a reassignment. By default the replicas are unchanged. */
   readonly targetAssignment?: ReplicaAssignment
-  /** Set if the replicas' log directories have changed or become known. `partition` already contains them. */
+  /**
+   * The replicas' new log directories, if they have changed or become known. The partition state in this object
+   * already includes them.
+   */
   readonly targetDirectories?: readonly Uuid[]
   /** A replica that may have lost unsynced records and must leave the ELR; undefined if there is none. */
   readonly uncleanReplica: NodeId | undefined

@@ -8,8 +8,8 @@ import { isActive } from './placement/new-partition.ts'
 import { uncleanRecoveryScope } from './unclean-recovery.ts'
 
 /**
- * Returns an empty `PartitionChange` with the election rules for a partition. Pass `partition` to start from a
- * state other than the one in `topic`.
+ * Returns a partition's leader election rules, as a `PartitionChange` that changes nothing yet. Pass `partition` to
+ * start from a state other than the one in the metadata image.
  */
 export type PartitionRulesLookup = (
   topic: TopicImage,
@@ -54,8 +54,8 @@ export function partitionRules(
 }
 
 /**
- * Caches the last topic's value. Partitions are processed topic by topic, and reading topic configs is the most
- * expensive step.
+ * Caches a function's result for the most recent topic. Partitions are processed topic by topic, and reading topic
+ * configs is the most expensive step.
  */
 function memoizeLast<Value>(valueOf: (topic: string) => Value): (topic: string) => Value {
   let last: { readonly topic: string; readonly value: Value } | undefined

@@ -14,7 +14,7 @@ export function mapDecision<From, To>(
     : { ...decision, rest: mapOperation(rest, responseOf) }
 }
 
-/** Maps the response of an operation. */
+/** Wraps a controller operation so that its response is transformed by the given function. */
 export function mapOperation<From, To>(
   operation: ControllerOperation<From>,
   responseOf: (response: From) => To,

@@ -3,7 +3,7 @@ import type { PartitionImage } from '../image/image.ts'
 
 /** A partition's replicas during a reassignment (KIP-455). */
 export interface ReplicaAssignment {
-  /** The target replicas in order, followed by the replicas being removed. */
+  /** The reassignment's target replicas in order, followed by the replicas being removed. */
   readonly replicas: readonly NodeId[]
   readonly adding: readonly NodeId[]
   readonly removing: readonly NodeId[]

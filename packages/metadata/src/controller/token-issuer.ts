@@ -5,9 +5,9 @@ import type { MetadataImage } from '../image/image.ts'
 
 /** The node's configured secret key and lifetimes for delegation tokens. */
 export class TokenIssuer {
-  /** `delegation.token.max.lifetime.ms` */
+  /** A token's maximum lifetime, including renewals (`delegation.token.max.lifetime.ms`). */
   readonly lifetimeMsMax: bigint
-  /** `delegation.token.expiry.time.ms` */
+  /** How long a token is valid before it must be renewed (`delegation.token.expiry.time.ms`). */
   readonly renewalMsMax: bigint
   readonly #secretKey: string
   /** Caches token fingerprints, which saves two HMACs per token on every search. */

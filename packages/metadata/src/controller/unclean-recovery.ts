@@ -26,7 +26,7 @@ export interface RecoveryReplica {
 }
 
 export interface RecoveryInput {
-  /** The replicas in assignment order, which breaks ties. */
+  /** The partition's replicas in assignment order. If two logs are equally complete, the earlier replica is elected. */
   readonly replicas: readonly RecoveryReplica[]
   /** The smallest number of replicas that can have acknowledged a committed write. */
   readonly minInsyncReplicas: number
@@ -39,8 +39,8 @@ export interface RecoveryPlan {
   /** The replica to elect; undefined while the partition has to wait. */
   readonly leader: NodeId | undefined
   /**
-   * The replicas that have not reported their logs. The partition is waiting for them, or elected a leader without
-   * them.
+   * The replicas whose logs are not available for comparison. Unclean recovery is either waiting for them or has
+   * elected a leader without them.
    */
   readonly absent: readonly NodeId[]
 }
@@ -51,8 +51,8 @@ export function planRecovery(input: RecoveryInput): RecoveryPlan {
   if (!hasWaitedEnough(input)) return { leader: undefined, absent }
   const best = mostCompleteReplicas(replicas)
   const leader = best.find(({ canLead }) => canLead)?.id
-  // If no leader was found, the most complete logs are in offline directories. Electing another replica would lose
-  // records.
+  // If none of the replicas with the most complete log can lead, their log directories are offline. Keep waiting
+  // for them, because electing another replica would lose records.
   return {
     leader,
     absent: leader === undefined ? [...absent, ...best.map(({ id }) => id)] : absent,

@@ -78,7 +78,10 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
     if (name !== KRAFT_VERSION) this.#setLevel(name, level)
   }
 
-  /** `offset` and `leaderEpoch` are those of the last replayed record or control record. */
+  /**
+   * Builds the new metadata image and its delta, at the offset and leader epoch of the last replayed record
+   * (metadata or control).
+   */
   build(offset: Offset, leaderEpoch: LeaderEpoch): { image: MetadataImage; delta: MetadataDelta } {
     const { before } = this
     const topics = this.topics.isEmpty ? undefined : this.topics.build(offset)

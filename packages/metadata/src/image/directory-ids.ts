@@ -1,7 +1,7 @@
 import { type Uuid, uuid, ZERO_UUID } from '@samsa/base'
 import type { BrokerRegistrationImage, PartitionImage } from './image.ts'
 
-/** Reserved directory id of replicas created before directory assignment (KIP-858). */
+/** Reserved directory id for replicas that were created before Kafka tracked their log directories (KIP-858). */
 export const MIGRATING_DIRECTORY: Uuid = ZERO_UUID
 /** Reserved directory id: the broker has not yet reported where it placed the replica. */
 export const UNASSIGNED_DIRECTORY: Uuid = uuid('AAAAAAAAAAAAAAAAAAAAAQ')

@@ -10,7 +10,7 @@ export const METADATA_VERSION = 'metadata.version'
 export const KRAFT_VERSION = 'kraft.version'
 export const ELIGIBLE_LEADER_REPLICAS_VERSION = 'eligible.leader.replicas.version'
 
-/** `metadata.version` 4.1-IV0. */
+/** The `metadata.version` level (4.1-IV0) from which new clusters have ELR enabled by default. */
 const NEW_CLUSTERS_HAVE_ELIGIBLE_LEADER_REPLICAS = 26
 
 export interface FeatureRange {
@@ -35,7 +35,7 @@ export const supportedFeatures: readonly FeatureRange[] = [
  */
 export const UNCLEAN_RECOVERY = 'samsa.unclean.recovery'
 
-/** The features that brokers and controllers register with. */
+/** The supported feature ranges that brokers and controllers send in their registration requests. */
 export const registeredFeatures: readonly FeatureRange[] = [
   ...supportedFeatures,
   { name: UNCLEAN_RECOVERY, min: 0, max: 1 },

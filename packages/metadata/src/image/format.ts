@@ -84,7 +84,10 @@ export interface FormatOptions {
   readonly initialVoters: readonly InitialVoter[] | null
   /** If true, directories already formatted for this cluster and node are skipped. */
   readonly ignoresFormatted: boolean
-  /** Ids of permanently lost directories, whose paths new directories may reuse. */
+  /**
+   * Ids of the log directories that the user has declared permanently lost. A new directory may be formatted at the
+   * same path.
+   */
   readonly givenUp?: readonly string[]
   /** Called with the paths to be formatted, before anything is written. May reject to abort. */
   readonly prepare?: (paths: readonly string[]) => Promise<void>
@@ -114,7 +117,8 @@ export async function formatDirectories(options: FormatOptions): Promise<FormatR
   checkOptions(options)
   const { disk, metadataDirectory, isMetadataChosen: isChosen = false, tools } = options
   const { givenUp = [] } = options
-  // If formatted as the only voter, the node would start an empty cluster instead of fetching the log.
+  // A node that is formatted as the only voter would start an empty cluster, so it cannot recover a lost metadata
+  // log from other voters.
   const staysAlone =
     options.initialVoters?.length === 1 &&
     (await inspectLogDirectory(disk, metadataDirectory)).meta === null
@@ -163,7 +167,7 @@ async function isUnmounted(
 ): Promise<boolean> {
   const id = unavailable.get(path)
   if (id === undefined || givenUp.includes(id) || givenUp.includes('*')) return false
-  // The status is that of a symlink's target, not of the link.
+  // The directory is a mount point if its device differs from its parent's. Symbolic links are followed.
   const [status, parent] = [await disk.status(path), await disk.status(`${path}/..`)]
   return status === undefined || status.device === parent?.device
 }

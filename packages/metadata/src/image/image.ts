@@ -95,7 +95,7 @@ export interface PartitionImage {
 export interface TopicImage {
   readonly name: string
   readonly id: Uuid
-  /** Indexed by partition number, without gaps. */
+  /** The topic's partitions, indexed by partition number, without gaps. */
   readonly partitions: readonly PartitionImage[]
 }
 

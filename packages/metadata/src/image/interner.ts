@@ -12,9 +12,10 @@ export class ListInterner {
     this.#lists = new Map()
   }
 
-  /** Returns the shared array that equals `list`. */
+  /** Returns a shared array with the same items as `list`, so that equal lists are stored only once. */
   intern<Item extends number | string>(list: readonly Item[]): readonly Item[] {
-    // Directory ids have 22 characters and broker ids fewer, so their keys never collide.
+    // One cache serves lists of directory ids and of broker ids. Their keys never collide, because a directory id
+    // has 22 characters and a broker id has fewer.
     const key = list.join(',')
     const known = this.#lists.get(key)
     if (known !== undefined) return known as readonly Item[]

@@ -2,7 +2,7 @@ import { type Disk, DiskError, parseProperties, propertyText, type Uuid } from '
 import { readTextFile, replaceFile } from '@samsa/log'
 import { parseUuid } from '@samsa/protocol'
 
-/** Written to each log directory of a node that has several. */
+/** The file that lists a node's log directories. It is written to each of them if the node has more than one. */
 const KNOWN_DIRECTORIES_FILE = 'directories.properties'
 const KNOWN_DIRECTORIES_BYTES_MAX = 1_048_576
 const METADATA_KEY = 'metadata.log.dir'
@@ -12,9 +12,12 @@ const METADATA_KEY = 'metadata.log.dir'
  * messages name a missing directory, and locate the metadata log after a config change.
  */
 export interface KnownDirectories {
-  /** Absolute, like all paths in `directories.properties`. */
+  /**
+   * The absolute path of the directory that held the metadata log. All paths in `directories.properties` are
+   * absolute.
+   */
   readonly metadataLogDir: string
-  /** Paths by `directory.id`. */
+  /** The path of each log directory, by its `directory.id`. */
   readonly paths: ReadonlyMap<Uuid, string>
 }
 
@@ -57,7 +60,7 @@ export async function readKnownDirectories(
   }
 }
 
-/** Writes the file unless its content is unchanged. Rejects with `DiskError`. */
+/** Writes `directories.properties` unless its content is unchanged. Rejects with `DiskError`. */
 export async function writeKnownDirectories(
   disk: Disk,
   directory: string,

@@ -21,7 +21,7 @@ const SLICE_MS_MAX = 5
  * publishers process a metadata delta in one turn.
  */
 const DELTA_RECORDS = 500
-/** The clock is read once per this many records. */
+/** Metadata replay checks its time budget once per this many records. */
 const CLOCK_EVERY_RECORDS = 128
 
 /** A queued item: a batch, a snapshot that replaces all state, or a leader change. */
@@ -36,7 +36,7 @@ type Work =
     }
   | { readonly kind: 'leader'; readonly leader: LeaderAndEpoch }
 
-/** This node's controller, which builds on the metadata that the loader has replayed. */
+/** The callbacks through which the metadata loader notifies this node's KRaft controller. */
 export interface LoadedController {
   /** Called after all publishers have received the new metadata image. */
   published(image: MetadataImage): void
@@ -54,7 +54,10 @@ export interface LoaderOptions {
    * permanently.
    */
   onFailure(error: Error): void
-  /** Receives each record and snapshot before the publishers do. */
+  /**
+   * Receives each replayed metadata record and loaded snapshot before the metadata publishers see the resulting
+   * image.
+   */
   readonly observer?: {
     replay(record: MetadataRecord): void
     loadSnapshot(image: MetadataImage): void

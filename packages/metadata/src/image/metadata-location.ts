@@ -2,7 +2,7 @@ import { BrokerError, type Disk, isoTime, ZERO_UUID } from '@samsa/base'
 import { partitionsIn } from '@samsa/log'
 import { METADATA_LOG_DIRECTORY, type MetadataLogInfo, type StorageInfo } from './storage-info.ts'
 
-/** With the configured directories, the node would not find its existing metadata log or data. */
+/** Thrown if the node's config does not point to its existing metadata log, so that starting would orphan its data. */
 export class MetadataPlaceError extends BrokerError {
   override readonly name = 'MetadataPlaceError'
   readonly code = 'METADATA_PLACE'
@@ -16,13 +16,16 @@ export class MetadataPlaceError extends BrokerError {
 }
 
 export interface MetadataSettings {
-  /** `metadata.log.dir`, or the first of `log.dirs`. */
+  /** The log directory that should hold the metadata log: `metadata.log.dir`, or else the first of `log.dirs`. */
   readonly metadataDirectory: string
   /** True if `metadata.log.dir` is set explicitly. */
   readonly isChosen: boolean
-  /** Other nodes have the metadata log, so this one can fetch it again. */
+  /** True if other voters exist, so that this node can fetch a lost metadata log from them. */
   readonly hasOtherVoters?: boolean
-  /** `samsa.lost.log.dirs`: directory ids, or `*` for all. */
+  /**
+   * The log directories that the user has declared permanently lost (`samsa.lost.log.dirs`): directory ids, or `*`
+   * for all.
+   */
   readonly givenUp?: readonly string[]
 }
 
@@ -61,8 +64,9 @@ export async function checkMetadataLocation(
 }
 
 /**
- * An unformatted directory may just be unmounted. If its disk came back later, a voter would return to an earlier
- * state and lose what it had acknowledged since.
+ * Rejects an unformatted metadata directory unless the user has declared its disk lost. The disk may just be
+ * unmounted. If it came back later, this voter would return to an earlier state and lose the records acknowledged
+ * in the meantime.
  */
 async function checkDiskGivenUp(
   disk: Disk,
@@ -116,7 +120,8 @@ export async function wasUsed(disk: Disk, { path, known }: StorageInfo): Promise
   if (known !== undefined) return true
   const partitions = await partitionsIn(disk, path)
   if (partitions?.names.some((name) => name !== METADATA_LOG_DIRECTORY) === true) return true
-  // A running node writes offset checkpoints, starting after five seconds.
+  // Offset checkpoint files also show that a node has run here, because it writes them from five seconds after
+  // startup.
   return (await disk.list(path)).some((name) => name.endsWith('-offset-checkpoint'))
 }
 

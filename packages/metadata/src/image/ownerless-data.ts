@@ -61,8 +61,8 @@ async function reconstructMetaProperties(
   const last = [...survey.lastPaths].find(([, at]) => at === disk.absolutePath(path))?.[0]
   const nodeId = sibling?.nodeId ?? voter?.voterId
   if (nodeId === undefined) return undefined
-  // Prefer the directory's old ID. With a new one, its partitions are used only if it is the metadata directory or
-  // the old ID is declared lost.
+  // Prefer the directory's old ID. With a new ID, the node would serve the directory's partitions only if it is the
+  // metadata directory or the user declares the old ID lost.
   const id = [voter?.voterDirectoryId, last].find(isFree) ?? newDirectoryId(random)
   const cluster = sibling === undefined ? UNKNOWN_CLUSTER : `cluster.id=${sibling?.clusterId}`
   return ['version=1', cluster, `node.id=${nodeId}`, `directory.id=${id}`]
@@ -80,7 +80,7 @@ async function loneVoterIn(disk: Disk, path: string, tools: BatchTools) {
     const voters = snapshot?.voters?.voters ?? []
     return voters.length === 1 ? voters[0] : undefined
   } catch {
-    // The result is only a hint for the error message, so an unreadable snapshot is ignored.
+    // The voter is needed only for a hint in an error message, so ignore an unreadable snapshot.
     return undefined
   }
 }

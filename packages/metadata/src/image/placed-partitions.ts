@@ -29,7 +29,7 @@ export class PlacedPartitions implements PartitionAssignments {
   readonly #nodeId: NodeId
   readonly #known: ReadonlySet<Uuid>
 
-  /** `known` lists the directories that contain partitions. */
+  /** `known` has the ids of this node's log directories that contain partitions. */
   constructor(
     image: MetadataImage,
     nodeId: NodeId,
@@ -62,8 +62,8 @@ export class PlacedPartitions implements PartitionAssignments {
 }
 
 /**
- * Whether other replicas are in the ISR while this node is in neither the ISR nor the ELR, so it must fetch from
- * them before it can lead.
+ * Whether this node must fetch the partition from other replicas before it can lead. That is so if the ISR is not
+ * empty and this node is in neither the ISR nor the ELR.
  */
 export function isHeldByOthers(partition: PartitionImage, nodeId: NodeId): boolean {
   const { eligibleLeaderReplicas, isr } = partition

@@ -1,6 +1,6 @@
 /** Maximum entries per tree node. A larger node is split. */
 const NODE_ENTRIES_MAX = 32
-/** A node with fewer entries is merged with a neighbor. */
+/** A B+ tree node with fewer entries than this is merged with a neighbor. */
 const NODE_ENTRIES_MIN = 8
 
 interface Leaf<Value> {

@@ -13,7 +13,10 @@ export interface StorageInfo {
   readonly exists: boolean
   /** Null if the directory is not formatted. */
   readonly meta: MetaProperties | null
-  /** Undefined if there is no metadata log, or only the initial files written by formatting. */
+  /**
+   * The metadata log in this directory; undefined if there is none, or only the initial files written by
+   * formatting.
+   */
   readonly metadataLog: MetadataLogInfo | undefined
   readonly known: KnownDirectories | undefined
   /** The I/O error that prevented further inspection. */

@@ -4,14 +4,17 @@ import { partitionsWithData } from './partitions-with-data.ts'
 import { inspectLogDirectory, type StorageInfo } from './storage-info.ts'
 
 export interface StorageSurvey {
-  /** One entry per configured directory. */
+  /** The result of inspecting each configured log directory. */
   readonly found: readonly StorageInfo[]
   /**
    * The `directory.id` by path of directories that were formatted at the node's last run but are not now. Their
    * disks may be lost or just unmounted.
    */
   readonly unavailable: ReadonlyMap<string, Uuid>
-  /** Metadata logs that the config deliberately ignores. */
+  /**
+   * Other log directories that also hold a metadata log. They are ignored because `metadata.log.dir` explicitly
+   * selects a different one.
+   */
   readonly ignoredLogs: readonly StorageInfo[]
   /** Log directory paths at the node's last run, by `directory.id`. */
   readonly lastPaths: ReadonlyMap<Uuid, string>

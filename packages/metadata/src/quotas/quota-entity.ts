@@ -6,7 +6,10 @@ export type QuotaEntity = ClientQuotaRecord['entity']
 
 export const quotaEntityTypes: readonly string[] = ['user', 'client-id', 'ip']
 
-/** Returns the entity's name of this type: null for the default, undefined if it has no such part. */
+/**
+ * Returns a quota entity's name for one entity type, such as `user`. Returns null for that type's default, and
+ * undefined if the entity does not have the type.
+ */
 export function entityNameOf(entity: QuotaEntity, type: string): string | null | undefined {
   return entity.find(({ entityType }) => entityType === type)?.entityName
 }

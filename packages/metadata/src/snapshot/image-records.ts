@@ -145,7 +145,7 @@ function partitionRecordOf(
   if (hasDirectoryAssignment(level)) record.directories = [...partition.directories]
   if (hasEligibleLeaderReplicas(level)) {
     const { eligibleLeaderReplicas: eligible, lastKnownLeaderReplicas: lastKnown } = partition
-    // These are tagged fields, so leaving them unset saves space.
+    // Leave empty ELR lists unset: they are tagged fields, so that saves space.
     if (eligible.length > 0) record.eligibleLeaderReplicas = [...eligible]
     if (lastKnown.length > 0) record.lastKnownElr = [...lastKnown]
   }
@@ -161,7 +161,10 @@ function* configRecordsOf(configs: ConfigsImage): Generator<MetadataRecord> {
   }
 }
 
-/** As in Kafka's snapshots, the broker that received the last block is not recorded. */
+/**
+ * Builds the ProducerIdsRecord of a snapshot. As in Apache Kafka, it does not name the broker that received the
+ * last block of ids.
+ */
 function producerIdsOf(nextProducerId: number) {
   return producerIdsRecord({ brokerId: -1, brokerEpoch: -1, nextProducerId })
 }

@@ -11,9 +11,9 @@ import { imageRecords } from './image-records.ts'
 
 /** Thresholds that trigger a metadata snapshot. */
 export interface SnapshotLimits {
-  /** `metadata.log.max.record.bytes.between.snapshots` */
+  /** How many bytes of new metadata records trigger a snapshot (`metadata.log.max.record.bytes.between.snapshots`). */
   readonly recordBytesMax: number
-  /** `metadata.log.max.snapshot.interval.ms`; 0 disables time-based snapshots. */
+  /** Maximum time between snapshots (`metadata.log.max.snapshot.interval.ms`); 0 disables time-based snapshots. */
   readonly intervalMsMax: number
 }
 
@@ -61,7 +61,8 @@ export class SnapshotGenerator implements RaftListener {
   }
 
   handleLoadSnapshot(_snapshot: SnapshotStream): void {
-    // The loaded snapshot is on this node's disk, so count bytes and time toward the next snapshot from here.
+    // A snapshot that was just loaded is already on this node's disk, so restart the byte count and the timer that
+    // trigger the next one.
     this.#recordBytes = 0
     this.#lastMs = this.#options.clock.monotonicMs()
     this.#timer?.cancel()

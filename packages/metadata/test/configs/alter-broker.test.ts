@@ -33,7 +33,8 @@ test('the controller stores another broker’s config under its normalized id', 
 
 test('values are checked against the static config only for the controller’s own node', () => {
   const bench = new ControllerBench().addBrokers(2)
-  // 16 is more than twice this node's thread count, so it is rejected here. Another node may have more threads.
+  // Setting 16 I/O threads is rejected for the controller's own node, because it would more than double the current
+  // count. The controller cannot check that for another node.
   expect(setting(bench, '1', 'num.io.threads', '16')).toEqual([
     ErrorCode.INVALID_REQUEST,
     undefined,

@@ -28,7 +28,7 @@ const { NOT_CONTROLLER } = ErrorCode
 const asResponse = (errorCode: number): number => errorCode
 const abort = metadataRecord(abortTransactionRecordSchema, abortTransactionRecord({ reason: 'x' }))
 
-/** Writes the given records and responds with the number of topics it saw. */
+/** Builds a test operation that writes the given records and responds with the number of topics that existed before. */
 function writing(
   records: readonly MetadataRecord[],
   isAtomic: boolean = true,

@@ -14,7 +14,10 @@ import { registrationOf } from '../support/controller-bench.ts'
 import { partition, registration, topic } from '../support/records.ts'
 import { FakeConnection, TimedController } from '../support/timed-controller.ts'
 
-/** The brokers of a cluster whose controller runs on node 1. Each has one address by default. */
+/**
+ * A test fixture: the failure detector of a controller on node 1, with simulated brokers. By default each broker
+ * has one address.
+ */
 class Scene {
   readonly clock = new ManualClock()
   readonly missing: BrokerFailureDetector
@@ -61,7 +64,7 @@ class Scene {
   }
 }
 
-/** Broker 2 is unfenced, has been reached, and sends heartbeats on one connection. */
+/** Sets up a test in which broker 2 is unfenced, has accepted a probe, and sends heartbeats on one connection. */
 async function present(): Promise<{ scene: Scene; connection: FakeConnection }> {
   const scene = new Scene()
   await scene.register(2, 20)

@@ -56,7 +56,10 @@ function register(bench: ControllerBench, brokerId: number, incarnation: number)
   return bench.run(brokerRegistration(input)).apiError?.errorCode ?? ErrorCode.NONE
 }
 
-/** Assigns all of the broker's replicas to one directory, which may have failed. */
+/**
+ * Assigns all of a broker's replicas to its log directory number `index`, or to the reserved "lost" directory if it
+ * has no such directory.
+ */
 function place(bench: ControllerBench, brokerId: number, index: number): void {
   const directoryId = directoriesOf(brokerId)[index] ?? LOST_DIRECTORY
   const assignments = [...bench.image.topics.values()].flatMap(({ id: topicId, partitions }) =>

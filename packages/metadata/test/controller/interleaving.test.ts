@@ -17,7 +17,10 @@ import { partition, topic } from '../support/records.ts'
 const topicId = testUuid(1)
 const indexes = Array.from({ length: TURN_PARTITIONS_MAX + 1 }, (_, index) => index)
 
-/** Creates one partition more than fits in one event loop turn, all led by broker 1. */
+/**
+ * Creates a topic with one more partition than the controller processes in one event loop turn. Broker 1 leads all
+ * of them.
+ */
 function benchWith(replicas: number[]): ControllerBench {
   const bench = new ControllerBench().addBrokers(2)
   const fields = { replicas, isr: replicas, directories: [] }

@@ -18,7 +18,10 @@ const [BEGIN, END, ABORT] = [
   abortTransactionRecordSchema.type,
 ]
 
-/** Limits the log to `partitionsMax` partitions per batch and makes any config record too large. */
+/**
+ * Creates a test controller whose log rejects as too large any batch with more than `partitionsMax` records or with
+ * a config record.
+ */
 function withSmallBatches(partitionsMax: number, metadataVersion: number): ControllerBench {
   const bench = new ControllerBench(metadataVersion)
   const append = bench.raft.append.bind(bench.raft)
@@ -38,7 +41,7 @@ const creation: readonly MetadataRecord[] = [
   ...Array.from({ length: 20 }, (_, number) => partition(id, number)),
 ]
 
-/** An operation that writes the records and responds with 0. */
+/** Builds a test operation that writes the given records and responds with 0. */
 function creating(records: readonly MetadataRecord[] = creation): ControllerOperation<number> {
   return { name: 'create', decide: () => ({ records, response: 0 }) }
 }

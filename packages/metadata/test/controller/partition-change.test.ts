@@ -25,7 +25,10 @@ function partitionOf(fields: Partial<PartitionImage> = {}): PartitionImage {
   }
 }
 
-/** Returns the changed fields. Brokers 1 to 3 are active unless `up` is given. */
+/**
+ * Builds a partition change record and returns the fields that it changes. Brokers 1 to 3 are active unless `up`
+ * lists the active brokers.
+ */
 function changed(
   partition: PartitionImage,
   fields: Partial<PartitionChange> & { readonly up?: readonly number[] } = {},

@@ -24,10 +24,10 @@ import { ControllerBench, registrationOf, neverRejected } from '../support/contr
 import { change, level, partition, topic } from '../support/records.ts'
 
 const TOPIC = testUuid(1)
-/** More partitions than fit in one event loop turn. */
+/** A partition count that is too large for the controller to process in one event loop turn. */
 const COUNT = 1700
 
-/** Three brokers that are in the ISR of all partitions. Broker 2 leads. */
+/** Creates a test cluster of three brokers that are in the ISR of all partitions. Broker 2 leads every partition. */
 function withPartitions(): ControllerBench {
   const bench = new ControllerBench().addBrokers(3)
   const fields = { replicas: [2, 1, 3], isr: [2, 1, 3], leader: 2, directories: [] }

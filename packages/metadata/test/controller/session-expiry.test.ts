@@ -2,7 +2,7 @@ import { turn } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import { SESSION_MS, TimedController } from '../support/timed-controller.ts'
 
-/** Interval between session checks. */
+/** Interval at which the controller checks for expired broker sessions. */
 const LOOK_MS = SESSION_MS / 8
 
 test('a broker without heartbeats is fenced when its session expires, and unfenced when it returns', async () => {

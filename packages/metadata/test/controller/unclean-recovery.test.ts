@@ -43,7 +43,8 @@ function replicasOf(text: string): RecoveryReplica[] {
   })
 }
 
-// Columns: name, replicas, min ISR, and the leader before and after the timeout (0 for none).
+// Each test case has: a name, the replicas' logs, the minimum ISR, and the expected leader before and after the
+// recovery timeout (0 for none).
 test.for([
   ['the longest log wins', '3@100 3@200 3@150', 2, 2, 2],
   ['a later epoch beats a longer log', '3@200 4@150 3@100', 2, 2, 2],
@@ -86,7 +87,10 @@ const TOPIC_ID = testUuid(1)
 const LEADER_EPOCH = 5
 const [NOW, LATER] = [0, 60_000]
 
-/** Brokers 1 to 4, all fenced, and leaderless partitions on the first three whose last leader was broker 3. */
+/**
+ * A test cluster after an outage: brokers 1 to 4 are all fenced. The partitions, on brokers 1 to 3, have no leader
+ * and were last led by broker 3.
+ */
 class Outage extends ControllerBench {
   readonly #count: number
 

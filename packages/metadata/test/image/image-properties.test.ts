@@ -38,7 +38,7 @@ const pieceSizes = fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1, max
 
 const lastOf = (steps: readonly Step[]): MetadataImage => steps.at(-1)?.image ?? emptyImage
 
-/** Reduces a delta to sorted names and numbers. */
+/** Reduces a metadata delta to sorted lists of what changed, so that the test can compare deltas. */
 function outline(delta: MetadataDelta) {
   const changed = delta.topics.changed.map(
     ({ topic, partitions }) => [topic.id, partitions] as const,

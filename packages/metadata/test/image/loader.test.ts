@@ -30,7 +30,7 @@ class RecordingPublisher implements MetadataPublisher {
   readonly name: string
   readonly #order: string[]
   readonly images: MetadataImage[] = []
-  /** The published offsets, with the counts of changed and deleted topics. */
+  /** For each published metadata image: its offset, and how many topics were changed and deleted. */
   readonly published: [offset: number, changed: number, deleted: number][] = []
 
   constructor(name: string, order: string[] = []) {

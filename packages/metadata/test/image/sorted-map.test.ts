@@ -2,7 +2,10 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SortedMap } from '../../src/image/sorted-map.ts'
 
-/** Few enough keys that deletions find some, and enough for a tree of three levels. */
+/**
+ * Generates map keys from a range that is small enough for random deletions to hit existing keys, and large enough
+ * for a tree of three levels.
+ */
 const key = fc.oneof(
   fc.nat(3000).map((number) => `key-${number}`),
   fc.string({ maxLength: 3 }),

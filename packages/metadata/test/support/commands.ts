@@ -37,7 +37,10 @@ import {
   topic,
 } from './records.ts'
 
-/** One step of a generated history. Its record depends on the earlier steps. */
+/**
+ * Random numbers from which a property test derives one metadata record, depending on the records generated before
+ * it.
+ */
 export interface Command {
   readonly kind: number
   readonly a: number

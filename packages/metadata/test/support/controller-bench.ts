@@ -138,7 +138,7 @@ export function registrationOf(
   }
 }
 
-/** Default topic rules. Every config is valid except `bad`. */
+/** Topic defaults and validation for tests. Every config is accepted except one named `bad`. */
 export const plainRules: NewTopicRules = {
   partitionCount: 1,
   replicationFactor: 1,

@@ -20,7 +20,7 @@ import { level } from './records.ts'
 
 export const SESSION_MS = 9000
 
-/** A heartbeat connection that the test closes. */
+/** A fake connection for a broker's heartbeats, which the test can close. */
 export class FakeConnection implements HeartbeatConnection {
   close: () => void = () => {}
 
@@ -127,7 +127,7 @@ export class TimedController {
     await this.settle()
   }
 
-  /** Runs until nothing more happens without advancing time. */
+  /** Commits the controller's writes until it stops producing more, without advancing the test clock. */
   async settle(): Promise<void> {
     for (let quietTurns = 0; quietTurns < 4; quietTurns++) {
       const before = this.raft.batches.length

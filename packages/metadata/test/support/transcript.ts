@@ -94,7 +94,10 @@ function newTopic({ name, partitions, replicas, assignment, configs }: NewTopic)
   })
 }
 
-/** Returns the items per topic name; undefined means all topics. */
+/**
+ * Parses a transcript command's map from topic name to items. Returns undefined, meaning all topics, if the map is
+ * absent.
+ */
 function byTopic<Item>(value: unknown): [topic: string, items: Item[]][] | undefined {
   return value === undefined ? undefined : Object.entries(value as Record<string, Item[]>)
 }

@@ -87,7 +87,7 @@ export interface Plans {
  * has to wait.
  */
 export interface PassFindings {
-  /** The name of the current or most recent step. */
+  /** The name of the reconciliation step that is running or ran last. */
   step: string
   /** The `Kafka` status as last read or written. */
   status: KafkaStatus | undefined

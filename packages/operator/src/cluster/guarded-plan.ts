@@ -67,8 +67,8 @@ async function replicaHoldOf(
   const occupiedStorage = new Map<string, string>()
   for (const pool of wanted.pools) {
     const before = remembered.get(pool.name)
-    // Also check the brokers that are kept only because they host replicas: they too are restarted with the pool's
-    // new volumes.
+    // Also check the brokers whose removal is postponed because they host replicas: they too would be restarted
+    // with the pool's new volumes.
     const keptIds = new Set([...pool.nodeIds, ...occupiedBrokers])
     const obstacle = await volumeObstacleOf(pass, pool, before, keptIds, queryCluster)
     if (obstacle !== undefined) occupiedStorage.set(pool.name, obstacle)

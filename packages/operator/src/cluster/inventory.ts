@@ -23,7 +23,7 @@ export class Inventory {
   readonly #api: KubeApi
   readonly #cluster: string
   readonly #observed: readonly DesiredObject[]
-  /** Known objects by kind and name. An undefined value means that the object does not exist. */
+  /** Cached Kubernetes objects, by kind and name. An undefined value means that the object is known not to exist. */
   readonly #live = new Map<string, KubeObject | undefined>()
   readonly #wanted = new Set<string>()
 

@@ -49,7 +49,10 @@ const listedKinds: readonly Kind[] = [
   disruptionBudgetKind,
 ]
 
-/** The labels on every object that the operator creates for a cluster. The kind label excludes KafkaUser Secrets. */
+/**
+ * The labels on every object that the operator creates for a cluster. The `strimzi.io/kind` label distinguishes
+ * these objects from the cluster's KafkaUser Secrets.
+ */
 export function ownLabels(cluster: string): Labels {
   return { [label.cluster]: cluster, [label.kind]: 'Kafka', [label.managed]: 'true' }
 }

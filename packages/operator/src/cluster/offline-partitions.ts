@@ -50,7 +50,8 @@ export async function warnOfOfflinePartitions(
       return
     }
   }
-  // The partitions were not checked this time, so keep the previous warnings and check again soon.
+  // This reconciliation did not check for offline partitions, so keep the previous warnings and reconcile again
+  // soon.
   findings.isHeldBack = true
   for (const { reason, message = '' } of kafka.status?.conditions ?? []) {
     if (reason === OFFLINE || reason === LOST_VOLUME) findings.warnings.push({ reason, message })

@@ -92,8 +92,8 @@ async function listOperatorPods(
     const isElsewhere = namespace !== undefined && namespace !== metadata.namespace
     if (!(error instanceof KubeError) || !isElsewhere) throw error
     const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
-    // Rethrow a transient error unless this operator already runs the cluster: a conflicting operator may be
-    // running in the namespace that could not be listed.
+    // After a transient error, a conflicting operator may be running undetected in the namespace that could not be
+    // listed. So fail the reconciliation, unless this operator already manages the cluster.
     if (isGone || isRunByUs) return []
     throw error
   }

@@ -19,8 +19,8 @@ export async function reportPools(pass: ClusterPass): Promise<void> {
 }
 
 /**
- * Marks pools as having no `Kafka`. Their node IDs are kept, so that a recreated `Kafka` finds its nodes and
- * volumes.
+ * Reports in each KafkaNodePool's status that its `Kafka` does not exist. The node IDs stay in the status, so that
+ * a recreated `Kafka` reuses the same nodes and volumes.
  */
 export async function reportPoolsWithoutKafka(
   context: OperatorContext,

@@ -72,7 +72,8 @@ export async function runSteps(pass: ClusterPass): Promise<PassWait | undefined>
   findings.kafkaVersion = sets[0]?.metadata.annotations?.[annotation.kafkaVersion]
   await step('claim records', () => recordClaims(pass, plan, clusterId))
 
-  // At this point everything that the pods need has been applied, and nothing has been removed.
+  // At this point all objects that the Kafka pods need have been applied, and no obsolete object has been deleted
+  // yet.
   const queryCluster = createClusterQuery(pass, plan, certificates.operatorTls)
   const nodesWait = await reconcileNodes(pass, plans, sets, queryCluster)
   await step('partitions', () => warnOfOfflinePartitions(pass, plan, queryCluster))

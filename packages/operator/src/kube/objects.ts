@@ -2,7 +2,7 @@
 
 export type Labels = Readonly<Record<string, string>>
 
-/** A part of an object that the operator copies without interpreting it. */
+/** A part of a Kubernetes object that the operator copies without interpreting it. */
 export type Fields = Readonly<Record<string, unknown>>
 
 export interface OwnerReference {

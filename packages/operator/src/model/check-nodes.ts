@@ -20,7 +20,9 @@ export function checkQuorum(
   if (controllers.length % 2 === 1) return
   warn({
     reason: 'KafkaKRaftControllerNodeCount',
-    message: `${controllers.length} controllers tolerate no more failures than ${controllers.length - 1}. Use 3 or 5.`,
+    message:
+      `The cluster has ${controllers.length} controllers. An even number tolerates no more failures than one ` +
+      'controller fewer, so use 3 or 5.',
   })
 }
 

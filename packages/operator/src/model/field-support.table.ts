@@ -84,7 +84,7 @@ const volumeFields: FieldSupportMap = {
 
 const storage = section({
   ...volumeFields,
-  // A single volume always holds the metadata log and needs no ID.
+  // Non-JBOD storage has a single volume, which always holds the metadata log and needs no ID.
   kraftMetadata: forType('ephemeral persistent-claim'),
   id: warned('only jbod volumes have an id'),
   volumes: forType('jbod', listOf(section({ ...volumeFields, ...all('id kraftMetadata') }))),
@@ -202,7 +202,10 @@ const poolTemplates: FieldSupportMap = {
   ...all('perPodRoute perPodIngress', noRoutes),
 }
 
-/** Marks a field that predates node pools. It applies only if the operator generates the implicit pool `kafka`. */
+/**
+ * Marks a field of the `Kafka` that predates node pools. It has an effect only if the operator generates the
+ * implicit pool `kafka`; otherwise it causes a warning.
+ */
 function withoutPools(support: FieldSupport): FieldSupport {
   return unless(({ plan }) => {
     const isUsed = plan.pools.some(({ name, resource }) => name === 'kafka' && !resource)

@@ -20,7 +20,7 @@ export interface FieldSupport {
   readonly why?: string
   readonly fields?: FieldSupportMap
   readonly items?: FieldSupport
-  /** Returns another support table entry to use instead, if the field's value or its sibling fields require one. */
+  /** Returns a different support level for this field if its value or its sibling fields require one. */
   readonly instead?: (given: GivenField) => FieldSupport | undefined
 }
 

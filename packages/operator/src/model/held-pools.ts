@@ -61,8 +61,8 @@ function keeping(pool: PoolPlan, role: NodeRole, ids: readonly number[]): PoolPl
 }
 
 /**
- * Returns the pool without any new controllers, keeping only those in `controllerIds`. `brokerIds` are the pool's
- * current brokers.
+ * Removes from a pool's plan the controllers that are not in `controllerIds`, so that none is added yet.
+ * `brokerIds` are the pool's current brokers.
  */
 function withOnly(
   pool: PoolPlan,

@@ -45,7 +45,9 @@ export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string 
   if (level !== NEWEST) {
     warn({
       reason: 'KafkaMetadataVersion',
-      message: `spec.kafka.metadataVersion is ${metadataVersion}, which keeps the cluster at ${level}. Set it to ${NEWEST}, or remove the field.`,
+      message:
+        `spec.kafka.metadataVersion is ${metadataVersion}, which keeps the cluster at metadata.version ` +
+        `${level}. To upgrade, set it to ${NEWEST} or remove the field.`,
     })
   }
   return level

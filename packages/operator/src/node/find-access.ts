@@ -34,7 +34,7 @@ export async function findAccess(
   const paths = kubeconfig === undefined ? usual.filter((path) => existsSync(path)) : [kubeconfig]
   if (paths.length === 0) {
     throw new SettingsError(
-      `no kubeconfig found at ${usual.join(' or ')}. Specify one with --kubeconfig or KUBECONFIG.`,
+      `no kubeconfig found at ${usual.join(' or ')}. Specify its path with --kubeconfig or KUBECONFIG.`,
     )
   }
   // Imported lazily, so that an operator in a pod does not load the YAML parser.

@@ -19,7 +19,7 @@ export interface KubeResponse {
 
 /** Receives a successful response incrementally, instead of through `KubeResponse.text`. */
 export interface ResponseStream {
-  /** Signal for aborting the request, whose promise then rejects. */
+  /** Aborts the request, whose promise then rejects. */
   readonly signal: AbortSignal
   readonly silenceMsMax: number
   onText(text: string): void

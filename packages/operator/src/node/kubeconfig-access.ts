@@ -17,7 +17,7 @@ export async function accessOfKubeconfig(
   const name = chosen ?? config.currentContext
   if (name === undefined) {
     throw new SettingsError(
-      `${paths.join(', ')} has no current-context. Specify one with --context.`,
+      `${paths.join(', ')} has no current-context. Specify a context with --context.`,
     )
   }
   const context = config.entry('context', name)

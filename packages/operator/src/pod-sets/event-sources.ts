@@ -11,7 +11,10 @@ export interface EventSourceOptions {
   readonly labels: ListScope['labels']
   /** Maps a watched object to the name of the resource to reconcile, in the same namespace; undefined for none. */
   readonly resourceOf: (object: KubeObject) => string | undefined
-  /** Ignores status-only changes. Set for kinds whose status the operator writes itself. */
+  /**
+   * If true, changes to only an object's status trigger no reconciliation. Set for kinds whose status the operator
+   * writes itself.
+   */
   readonly ignoresStatus?: boolean
 }
 

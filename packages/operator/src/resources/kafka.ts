@@ -79,7 +79,7 @@ export interface ListenerConfiguration extends Fields {
   readonly useServiceDnsDomain?: boolean
   /** A host name template, which may contain `{nodeId}` and `{nodePodName}`. */
   readonly advertisedHostTemplate?: string
-  /** An arithmetic expression for the port, which may contain `{nodeId}`. */
+  /** An arithmetic expression for each broker's advertised port, which may contain `{nodeId}`. */
   readonly advertisedPortTemplate?: string
   readonly perBrokerLabelsTemplate?: Labels
   readonly perBrokerAnnotationsTemplate?: Labels

@@ -12,7 +12,7 @@ export interface BatchQueueOptions {
   /** Maximum number of batches processed concurrently. */
   readonly concurrency: number
   readonly batchKeysMax: number
-  /** How long a partial batch waits for more keys while another batch is running. */
+  /** How long a batch that is not full waits for more queued keys while another batch is being reconciled. */
   readonly lingerMs: number
   /**
    * Processes a batch and returns the keys to retry with backoff. If it rejects, the error is logged and all keys

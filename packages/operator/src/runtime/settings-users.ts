@@ -27,7 +27,7 @@ export interface UserOperatorSettings {
   readonly managesAcls: boolean
   /** Matches users whose ACLs, quotas and credentials are kept even without a KafkaUser. */
   readonly ignoredUsers: RegExp | undefined
-  /** The operator's own user, which is also never removed. */
+  /** The Kafka user as which the User Operator itself connects. It is never removed, even without a KafkaUser. */
   readonly ownUser?: string | undefined
 }
 

@@ -4,7 +4,7 @@ import { messageOf } from './message-of.ts'
 
 /** The result of a reconciliation: when to run the next one. A watch event can trigger it sooner. */
 export interface PassResult {
-  /** The requeue delay. If absent, the next reconciliation runs only after a change. */
+  /** Delay before the resource is reconciled again. If absent, the next reconciliation runs only after a change. */
   readonly againMs?: number | undefined
 }
 

@@ -36,8 +36,8 @@ export async function reconcileTopics(
 ): Promise<BatchResult> {
   const { context, resources, usesFinalizers, alterableConfigs } = work
   const writes = new TopicWrites(context, (resource) => resources.written(resource))
-  // Take the topics that await deletion at the same moment as their KafkaTopics are read. A KafkaTopic created
-  // later then finds its topic already deleted, instead of losing it afterwards.
+  // Collect the topics that await deletion in the same synchronous step that reads their KafkaTopics. If a
+  // KafkaTopic is recreated later, the old topic is then deleted before that resource is reconciled, never after.
   const abandoned = topics.filter((topic) => work.abandoned.delete(topic))
   const claims = topics.flatMap((topic) =>
     claimsOn(topic, resources.claiming(topic), usesFinalizers),

@@ -82,7 +82,8 @@ export class TopicResources {
   remove(name: string): void {
     const previous = this.#byName.get(name)
     this.#byName.delete(name)
-    // A KafkaTopic that was already terminating has released its topic, so no reconciliation is needed.
+    // If the removed KafkaTopic was already marked for deletion, its topic has been dealt with and needs no further
+    // reconciliation.
     if (previous !== undefined) this.#unlink(previous, !isDeleted(previous))
   }
 

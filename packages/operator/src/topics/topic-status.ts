@@ -12,7 +12,7 @@ export interface TopicResult {
   /** The topic's ID, if the topic is known to exist. */
   readonly topicId?: string
   readonly problems: readonly TopicProblem[]
-  /** True if a retry may help. If `problems` is empty as well, the outcome is not known yet. */
+  /** True if reconciling the topic again may help. If no problems are listed, the outcome is not known yet. */
   readonly shouldRetry: boolean
 }
 

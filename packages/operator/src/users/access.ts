@@ -78,7 +78,9 @@ function aclsOf(rule: AclRule, username: string, path: string): Acl[] {
   const isCluster = resource.type === 'cluster'
   const resourceName = isCluster ? 'kafka-cluster' : resource.name
   if (!resourceName) {
-    throw new InvalidResourceError(`${path}.resource has no name. Set one, or use "*" for all.`)
+    throw new InvalidResourceError(
+      `${path}.resource has no name. Set its name, or use "*" for all resources of that type.`,
+    )
   }
   return named.map((name) => ({
     resourceType: resource.type,

@@ -111,7 +111,7 @@ export class KafkaUsers {
   }
 
   async #setPasswords(changes: AccessChanges['passwords']): Promise<Outcome<void>[]> {
-    // Clear the cached passwords first: a request that gets no response may still have changed them.
+    // Forget the cached passwords first: a request that gets no response may still have changed them in Kafka.
     for (const { user } of changes) this.#knownPasswords.delete(user)
     const outcomes = await this.#admin.alterScramCredentials(
       changes.map((change) => ({ ...change, mechanism })),

@@ -11,7 +11,7 @@ import { InvalidResourceError } from '../../src/runtime/invalid-resource-error.t
 import { kafkaOf, poolOf } from '../support/resources.ts'
 
 interface Field {
-  /** The field's path. Its first element is `Kafka` or `KafkaNodePool`, and stands for that resource's `spec`. */
+  /** The path of a spec field. The first element, `Kafka` or `KafkaNodePool`, stands for that resource's `spec`. */
   readonly path: FieldPath
   readonly schema: Schema | undefined
   readonly support: FieldSupport | undefined
@@ -140,7 +140,10 @@ function withValue(tree: unknown, [step, ...rest]: FieldPath, value: unknown): u
 }
 
 const settings = { ...defaultModelSettings('samsa:test'), allowsWatchedNamespace: true }
-/** Annotations that contain a copy of a pool's spec, and so change even for a field that has no effect. */
+/**
+ * Annotations that the test ignores. They contain a copy of a pool's spec, so they change even for a field that has
+ * no effect.
+ */
 const ECHOES: readonly string[] = [annotation.storage, annotation.poolSpec]
 
 /** Returns the Kubernetes objects generated for the specs, as JSON; undefined if the specs are rejected. */
@@ -173,8 +176,8 @@ function hasEffect(field: Field): boolean {
   const given = path.reduce((tree, step) => (tree as Record<string, unknown>)?.[step], specs)
   const made = new Set<string | undefined>([undefined])
   const samples = SAMPLES[path.at(-1)!] ?? samplesOf(schema!)
-  // For a list item, use a placeholder as the baseline value, because omitting the item would leave a hole in the
-  // list.
+  // The test compares each sample value with omitting the field. A list item cannot be omitted without leaving a
+  // hole, so compare with a placeholder item instead.
   const first = given ?? (path.at(-1) === 0 ? { name: 'other' } : undefined)
   return [first, ...samples].some(
     (value) => made.add(madeOf(withValue(specs, path, value))).size > 2,

@@ -86,7 +86,9 @@ test('a credential plugin runs once, and again when its token is rejected', asyn
 
 test('kubeconfig errors are explained without quoting secrets', async () => {
   const { folder, server, open } = await setUp()
-  await expect(findAccess({}, { HOME: folder })).rejects.toThrow('Specify one with --kubeconfig')
+  await expect(findAccess({}, { HOME: folder })).rejects.toThrow(
+    'Specify its path with --kubeconfig',
+  )
   await expect(open('a: 1\ntoken: [secret')).rejects.toThrow(/has invalid YAML at line \d\.$/)
   await expect(open(kubeconfigText(server, { as: 'other' }))).rejects.toThrow('has as, which')
   const exec = { command: './absent', installHint: 'Get it.' }

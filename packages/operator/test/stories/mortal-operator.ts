@@ -111,7 +111,7 @@ function mortalApi(api: KubeApi, incarnation: Incarnation): KubeApi {
     of: ObjectName,
     perform: () => Promise<Value>,
   ) => {
-    // Omit an Event's name, which differs each time.
+    // Leave a Kubernetes Event's name out of the call's description, because it differs each time.
     const name = kind.name === 'Event' ? '' : of.name
     return incarnation.send({ text: `${verb} ${kind.name} ${name}`, isWrite: true }, perform)
   }

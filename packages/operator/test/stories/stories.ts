@@ -172,7 +172,10 @@ export const moreControllers: Story = {
   isOver: (stage) => hasBrokers(stage, 5),
 }
 
-/** This scenario removes the first two nodes, so it must run after all scenarios that restart them. */
+/**
+ * A test scenario that scales down from five controllers to three. It removes nodes 0 and 1, so it must run after
+ * all scenarios that restart them.
+ */
 export const fewerControllers: Story = {
   name: 'five controllers become three',
   after: moreControllers,

@@ -52,8 +52,8 @@ export class ClusterMemory {
   /** Nodes whose copy of the metadata is stale. They report all replicas as in sync. */
   readonly lagging: Set<number> = new Set()
   /**
-   * Brokers that have lost partition leadership to other replicas wherever possible, until the next preferred
-   * leader election.
+   * Simulated brokers that lead only the partitions that no other replica can lead, until the next preferred leader
+   * election.
    */
   readonly displaced: Set<number> = new Set()
   /** The cluster-wide dynamic broker configs. */

@@ -48,7 +48,7 @@ export class EntityBench {
     await this.settle()
   }
 
-  /** Kills the operator: none of its later calls is performed. */
+  /** Simulates a crash of the operator: its later API calls are not performed. */
   async kill(): Promise<void> {
     this.#incarnation.isOver = true
     await this.#operator?.stop()

@@ -40,7 +40,7 @@ export class SimulatedKafka {
   readonly #api: KubeApi
   readonly #clock: Clock
   readonly #memories = new Map<string, ClusterMemory>()
-  /** Log directory IDs, by UID of the PVC or pod. */
+  /** The simulated `directory.id` of each volume, by the UID of its PVC or pod. */
   readonly #directories = new Map<string | undefined, Uuid>()
 
   constructor(api: KubeApi, clock: Clock) {

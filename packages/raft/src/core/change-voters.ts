@@ -173,8 +173,8 @@ export function validateVoterChange(
       'Voters cannot be changed while kraft.version is 0. Upgrade kraft.version to 1 first.'
     return { error: 'UNSUPPORTED_VERSION', message }
   }
-  // A leader must commit in its own epoch first. Only then can it rule out a pending voter change from an earlier
-  // leader.
+  // The KRaft leader must first commit a record in its own epoch. Until then, a voter change from an earlier leader
+  // may still be pending.
   if (!hasCommitted(role, highWatermark)) {
     const message =
       'The quorum leader was just elected and has not committed anything yet. Try again.'
@@ -217,7 +217,10 @@ function endChange(context: StepContext, result: ChangeResult): void {
   setChange(context, null)
 }
 
-/** Called when the new voters record is in the log at `offset`. The new voter set takes effect immediately. */
+/**
+ * Advances the pending voter change once its VotersRecord is in the log at `offset`. The new voter set takes effect
+ * immediately.
+ */
 export function onVotersAppended(context: StepContext, offset: Offset): void {
   const { role } = context.state
   if (role.name !== 'leader' || role.change?.stage !== 'appending') return

@@ -30,20 +30,26 @@ export interface RaftConfig {
    * start an empty cluster.
    */
   readonly hasLostLog?: boolean
-  /** `controller.quorum.auto.join.enable`, on a controller. */
+  /** True on a controller with `controller.quorum.auto.join.enable`, which asks the leader to add it as a voter. */
   readonly isJoining: boolean
-  /** `controller.quorum.election.timeout.ms`. Each wait is randomized between one and two times this value. */
+  /**
+   * How long a voter without a leader waits before it starts an election (`controller.quorum.election.timeout.ms`).
+   * Each wait is random, between one and two times this value.
+   */
   readonly electionTimeoutMs: number
-  /** `controller.quorum.election.backoff.max.ms`. */
+  /** Maximum delay before a new election after a lost one (`controller.quorum.election.backoff.max.ms`). */
   readonly electionBackoffMsMax: number
   /**
    * `controller.quorum.fetch.timeout.ms`: how long a follower waits for a fetch response before it suspects the
    * leader.
    */
   readonly fetchTimeoutMs: number
-  /** `controller.quorum.request.timeout.ms`. */
+  /** How long a Raft request waits for its response (`controller.quorum.request.timeout.ms`). */
   readonly requestTimeoutMs: number
-  /** `controller.quorum.retry.backoff.ms`, doubled after each consecutive failure. */
+  /**
+   * Delay before a failed Raft request is retried (`controller.quorum.retry.backoff.ms`). Doubles after each
+   * consecutive failure.
+   */
   readonly retryBackoffMs: number
 }
 

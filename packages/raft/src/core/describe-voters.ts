@@ -113,7 +113,8 @@ export function describeSelf(context: StepContext, role: Follower): boolean {
   const request = descriptionDue(context)
   if (request !== undefined) {
     const peer = leaderPeer(context)
-    // If a fetch is in flight, as it almost always is, this request is sent after the fetch response arrives.
+    // Only one request to the leader may be in flight, and that is almost always a fetch. The voter update is then
+    // sent after the fetch response arrives.
     if (peer === undefined || !trySend(context, peer, request)) return false
   }
   const updateDeadlineMs = nowMs + PERIOD_FETCH_TIMEOUTS * config.fetchTimeoutMs
@@ -149,8 +150,8 @@ function descriptionDue(context: StepContext) {
 }
 
 /**
- * After a fetched voter set change, checks immediately whether this replica's own entry is up to date, unless the
- * replica is still catching up.
+ * When a follower has fetched a new voter set, schedules an immediate check that its own entry in the set is up to
+ * date. Skipped while it is still catching up.
  */
 export function onVotersFetched(context: StepContext): void {
   const { log, role } = context.state

@@ -85,7 +85,7 @@ export type RaftEffect =
     }
   /** Removes the marker file that says the log started empty and has not caught up. */
   | { readonly kind: 'caughtUp' }
-  /** All records below `highWatermark` are committed. The value never decreases. */
+  /** Reports that all records below `highWatermark` are committed. The high watermark never decreases. */
   | { readonly kind: 'commit'; readonly highWatermark: Offset }
   | {
       readonly kind: 'leaderChange'

@@ -100,7 +100,7 @@ const ELECTION_BACKOFF_MS = 100
 /** Returns a random backoff after a lost election, which gives another candidate time to win. */
 function backoffMs(context: StepContext): number {
   const { epoch, log } = context.state
-  // Every epoch since the last one with a leader counts as a lost election.
+  // Estimate the number of lost elections as the number of epochs since the last one in the log.
   const lost = Math.min(epoch - lastEpochOf(log), 10)
   return context.random(
     Math.min(context.config.electionBackoffMsMax, ELECTION_BACKOFF_MS * 2 ** lost),

@@ -16,16 +16,16 @@ export type RaftEvent =
   /** Triggers a check of all deadlines, whether or not one has passed. */
   | { readonly kind: 'tick' }
   /**
-   * This process was stalled for at least `forMs`. Missing messages during that time say nothing about other
-   * replicas.
+   * This process was stalled for at least `forMs`, so the lack of messages during that time does not mean that
+   * other replicas are down.
    */
   | { readonly kind: 'stalled'; readonly forMs: number }
   | { readonly kind: 'request'; readonly from: InboundId; readonly request: RaftRequest }
   | { readonly kind: 'response'; readonly to: OutboundId; readonly response: RaftResponse }
   | { readonly kind: 'failed'; readonly to: OutboundId; readonly failure: SendFailure }
   /**
-   * Records that this replica appended as leader are readable in its log up to `endOffset`. If it has since stepped
-   * down, this event arrives before `settled`.
+   * The records that this replica appended as leader can now be read from its log, up to `endOffset`. If it has
+   * since stepped down, this event arrives before the `settled` event that completes the step-down.
    */
   | {
       readonly kind: 'written'
@@ -46,8 +46,8 @@ export type RaftEvent =
       readonly isRejected: boolean
     }
   /**
-   * A local snapshot was written or deleted, which may move the log start. A change to the log end may still be in
-   * flight.
+   * A local snapshot was written or deleted, which may move the log start offset. This event may arrive while an
+   * append or truncation is still in flight.
    */
   | { readonly kind: 'trimmed'; readonly log: LogBeginning }
   /** Makes the leader resign. Ignored in other roles. */

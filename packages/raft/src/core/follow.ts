@@ -57,7 +57,8 @@ export function onFetchResponse(
   if (handleLeaderInfo(context, response) || response.error !== 'NONE') return
   adoptLeaderEndpoints(context, response)
   const { role, isLogBusy } = context.state
-  // Back off, or the unusable response would be requested again immediately.
+  // This replica cannot use the fetch response unless it is a follower. Back off, or it would fetch again
+  // immediately.
   if (role.name !== 'follower') return backOff(context, peerId)
   if (isLogBusy) return
   recordLeaderContact(context, role)
@@ -82,7 +83,8 @@ function adoptLeaderEndpoints(
   if (state.role.name === 'prospective') {
     return toFollower(context, epoch, leaderId, leaderEndpoints)
   }
-  // A response names only one endpoint. If it matches, keep the leader's other known endpoints.
+  // A response names only one of the leader's endpoints. If that one is unchanged, keep all the endpoints that are
+  // already known.
   const known = peerAt(config, leaderId, state.leaderEndpoints)
   if (known?.host === reported.host && known.port === reported.port) return
   if (state.role.name === 'follower') context.update({ leaderEndpoints })
@@ -158,8 +160,8 @@ function beginSnapshot(context: StepContext, id: OffsetAndEpoch): void {
   const { highWatermark, leaderId, log, role } = context.state
   if (role.name !== 'follower') return
   if (id.offset <= log.endOffset && isAtLeast(endOf(log), id)) {
-    // An Apache Kafka leader sends a snapshot id to a follower whose log ends at the leader's log start with
-    // divergent records.
+    // If this log ends exactly at the leader's log start but in a different epoch, an Apache Kafka leader sends a
+    // snapshot id instead of a diverging epoch. Treat it as a request to truncate.
     if (id.offset === log.endOffset && id.epoch !== lastEpochOf(log)) return truncate(context, id)
     // Loading this snapshot would move the log backward. Retry later, when the leader may respond differently.
     return backOff(context, leaderId)

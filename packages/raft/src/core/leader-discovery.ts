@@ -4,7 +4,7 @@ import { toFollower, toUnattached } from './transitions.ts'
 import type { StepContext } from './step-context.ts'
 import { voterOf } from './voter-set.ts'
 
-/** An epoch that real elections never reach: it would take one per second for 34 years. */
+/** A Raft epoch that a real quorum never reaches: that would take one election per second for 34 years. */
 const PLAUSIBLE_EPOCH_MAX = 2 ** 30
 /** How far another replica's epoch may be ahead of this one's, if it exceeds `PLAUSIBLE_EPOCH_MAX`. */
 const EPOCHS_AHEAD_MAX = 1000
@@ -47,7 +47,8 @@ export function conflictingLeader(
   if (known < 0 || leaderId < 0 || leaderId === known || role.name === 'leader') return undefined
   if (role.name === 'follower' && role.hasFetchedFromLeader && role.fetchDeadlineMs > nowMs)
     return undefined
-  // A bootstrap server has no id, but only a leader responds to a fetch without an error.
+  // A response from a bootstrap server does not identify its sender. But if it is a successful fetch response, the
+  // sender must be the leader.
   const isFromLeader =
     peerId === leaderId || (response.api === 'Fetch' && response.error === 'NONE')
   if (!isFromLeader && peerId !== known) return undefined
@@ -67,8 +68,8 @@ export function updateLeader(context: StepContext, info: Omit<LeaderInfo, 'error
   if (isNamed && endpoints.length > 0 && (epoch > state.epoch || isLeaderless(context))) {
     return toFollower(context, epoch, leaderId, endpoints)
   }
-  // Enter a later epoch even if its leader cannot be followed. If the named leader is this replica, it led that
-  // epoch and has since lost its state.
+  // Move to the later epoch even if this replica cannot follow that epoch's leader. For example, the named leader
+  // may be this replica itself, from before it lost its state.
   if (epoch > state.epoch) toUnattached(context, epoch, leaderId)
 }
 

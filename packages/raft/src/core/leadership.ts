@@ -147,7 +147,7 @@ export function recordFlush(role: Leader, self: ReplicaKey, endOffset: Offset): 
 /** Switches to a new voter set. Replicas that move between voters and observers keep their progress. */
 export function withVoters(role: Leader, voters: VoterSet): Leader {
   const known = [...role.voters, ...role.observers]
-  // A static voter without a directory id matches the same node with one.
+  // Match replicas by node id alone if either side has no directory id, as with static voters.
   const isSame = (one: ReplicaKey, other: ReplicaKey): boolean =>
     isReplica(one, other) || isReplica(other, one)
   const next = voters.map((voter) => {

@@ -5,7 +5,7 @@ import type { RaftRequest } from './messages.ts'
 import type { PeerLink } from './state.ts'
 import type { StepContext } from './step-context.ts'
 
-/** Each replica has at most one request in flight, with a backoff after a failure. */
+/** Limits outbound Raft requests: at most one is in flight to each other replica, with a backoff after a failure. */
 
 /** Sends a request. Returns false if one is already in flight to that replica or it is in backoff. */
 export function trySend(context: StepContext, to: Peer, request: RaftRequest): boolean {
@@ -43,7 +43,7 @@ export function dropLink(context: StepContext, peerId: NodeId): void {
   context.update({ links: context.state.links.filter((link) => link.peerId !== peerId) })
 }
 
-/** Failures older than this are forgotten. */
+/** How long a replica's failed requests keep counting toward its retry backoff. */
 const FAILURES_MS_MAX = 60_000
 
 /** Starts a backoff for a replica. It grows with each consecutive failure and lasts at least `waitMsMin`. */

@@ -21,7 +21,7 @@ export type RaftError =
   | 'REQUEST_TIMED_OUT'
   | 'SNAPSHOT_NOT_FOUND'
   | 'UNKNOWN_LEADER_EPOCH'
-  /** Stands in for any other error code. The rest of such a response is ignored. */
+  /** Represents any error code that is not listed here. The other fields of such a response are ignored. */
   | 'UNKNOWN_SERVER_ERROR'
   | 'UNSUPPORTED_VERSION'
   | 'VOTER_NOT_FOUND'
@@ -51,7 +51,10 @@ export interface EndQuorumEpochRequest {
   readonly epoch: LeaderEpoch
   readonly leaderId: NodeId
   readonly leaderEndpoints: readonly VoterEndpoint[]
-  /** Voters by log end offset, highest first. They start elections in this order. */
+  /**
+   * The resigning leader's preferred successors: voters by log end offset, highest first. They start elections in
+   * this order.
+   */
   readonly successors: readonly ReplicaKey[]
 }
 

@@ -8,11 +8,12 @@ import { latestVoters, type VoterHistory } from './voter-history.ts'
 import { isOnlyVoter, isVoter } from './voter-set.ts'
 
 /**
- * A voter with a new log (first start, replaced disk, reformat) may have lost records that it once acknowledged.
- * Until it has caught up with a leader, it votes only after all other voters have reported their log ends in the
- * same epoch, and only for a log at least as long as all of them. Such a log has every committed record that
- * survives on any disk. This holds because a voter that requests pre-votes in an epoch no longer acknowledges
- * records of earlier epochs, and never leads that epoch.
+ * A voter whose log started empty (first start, replaced disk, reformat) may have lost records that it once
+ * acknowledged. Until it has caught up with a leader, it votes only after all other voters have reported their log
+ * ends in the same epoch, and only for a candidate whose log is at least as up to date as all of theirs. That
+ * candidate has every committed record that survives on any disk. The reports stay valid because they come in
+ * pre-vote requests: a voter that requests pre-votes in an epoch no longer acknowledges records of earlier epochs,
+ * and never leads that epoch.
  */
 
 /** Whether nothing was ever written to the log. The snapshot written by formatting (offset 0) does not count. */
@@ -67,7 +68,8 @@ export function recordLogEnd(
   })
   if (unreportedVoters(config, context.state).length > 0) return false
   const furthest = ends.map((one) => one.end).reduce((a, b) => (isAtLeast(a, b) ? a : b))
-  // If no voter has a longer log, there is nothing to catch up with. This is how a new cluster starts.
+  // If no other voter has a longer log, this replica has nothing to catch up with and may vote normally. This is
+  // how a new cluster starts.
   const hasAll = isAtLeast(endOf(log), furthest)
   context.update({ newLog: hasAll ? null : { epoch, ends, furthest } })
   return newLog.furthest === null

@@ -20,7 +20,10 @@ import { isOnlyVoter } from './voter-set.ts'
 /** A leader resigns if a majority has not fetched for this many fetch timeouts (KIP-595). */
 const CHECK_QUORUM_FETCH_TIMEOUTS = 1.5
 
-/** Performs all due actions, repeating as long as they change the role. */
+/**
+ * Does whatever the replica's Raft role requires now, such as sending requests or acting on timeouts. Repeats if
+ * that changes the role.
+ */
 export function proceed(context: StepContext): void {
   let name: string
   do {
@@ -85,8 +88,8 @@ function mustReportLogEnd({ newLog }: RaftState): boolean {
 }
 
 /**
- * Lifts the voting restriction on a replica whose log started empty once it has caught up, because it then has
- * everything it may have acknowledged earlier.
+ * Lets a replica whose log started empty vote normally once it has caught up with the leader, because it then has
+ * every record that it may have acknowledged earlier.
  */
 function clearNewLogIfCaughtUp(context: StepContext): void {
   if (context.state.newLog !== null && isCaughtUp(context.state)) context.update({ newLog: null })
@@ -103,7 +106,10 @@ function proceedAsFollower(context: StepContext, role: Follower): void {
   if (leader !== undefined) fetchFrom(context, leader)
 }
 
-/** Also fetches from the bootstrap servers, because all voters may have changed address since the log was written. */
+/**
+ * Fetches from the bootstrap servers to find the leader, because the voter addresses in the log may all be
+ * outdated.
+ */
 function fetchFromBootstrapServers(context: StepContext): void {
   for (const peer of bootstrapBesideVoters(context)) fetchFrom(context, peer)
 }
@@ -143,7 +149,8 @@ function checkQuorumDeadlineMs(config: RaftConfig, { voters }: RaftState, role: 
 /** Returns the time of the next deadline; infinite if there is none. */
 export function nextDeadlineMs(config: RaftConfig, state: RaftState, nowMs: number): number {
   let nextMs = Infinity
-  // Ignore past deadlines. Their actions are waiting for a response, a retry or the log, not for a timer.
+  // Ignore deadlines that have already passed. The action for such a deadline is blocked on a response, a retry
+  // backoff or a log write, so it needs no timer of its own.
   const due = (ms: number): void => {
     if (ms > nowMs && ms < nextMs) nextMs = ms
   }

@@ -3,7 +3,7 @@ import { type NodeId, type Uuid, ZERO_UUID } from '@samsa/base'
 /** Identifies a replica of the metadata log by node id and log directory id (KIP-853). */
 export interface ReplicaKey {
   readonly id: NodeId
-  /** The zero id if unknown, as for static voters. */
+  /** The id of the replica's metadata log directory; all zeros if unknown, as for static voters. */
   readonly directoryId: Uuid
 }
 

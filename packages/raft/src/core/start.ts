@@ -9,7 +9,7 @@ import { voterOf } from './voter-set.ts'
 
 /** The persistent state that a replica loads at startup. */
 export interface StoredReplicaState {
-  /** Read from `quorum-state`; undefined if the file does not exist. */
+  /** The persisted epoch, leader and vote from the `quorum-state` file; undefined if the file does not exist. */
   readonly election: Election | undefined
   /** The log, fully synced to disk. */
   readonly log: LogView

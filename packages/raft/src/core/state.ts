@@ -82,7 +82,10 @@ export interface Leader {
   readonly observers: readonly ReplicaProgress[]
   /** Parked fetches waiting for new data, in arrival order. */
   readonly parked: readonly ParkedFetch[]
-  /** The earliest time from which the check-quorum timeout is measured. */
+  /**
+   * When the leader began to expect fetches. It resigns if a majority has not fetched for the check-quorum timeout,
+   * counted from no earlier than this time.
+   */
   readonly checkQuorumSinceMs: number
   readonly change: PendingVoterChange | null
   /**
@@ -119,8 +122,8 @@ export interface PendingVoterChange {
   readonly from: InboundId | null
   readonly voter: Voter
   /**
-   * `asked`: waiting for the new voter's ApiVersions response. `appending`: the voters record is not in the log
-   * yet.
+   * Progress of the voter change. `asked`: waiting for the new voter's ApiVersions response. `appending`: the
+   * VotersRecord is being written. `appended`: it is in the log but not committed.
    */
   readonly stage: 'appended' | 'appending' | 'asked'
   /** Offset of the voters record; −1 until it is in the log. */

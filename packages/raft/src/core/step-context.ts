@@ -64,8 +64,8 @@ export class StepContext {
   /** Returns the error, epoch and leader fields that Raft responses have in common. */
   leaderInfo(error: RaftError = 'NONE'): LeaderInfo {
     const { epoch, leaderEndpoints, role } = this.state
-    // Name a leader only if its address is known. If this replica is the leader, the requester already has the
-    // address.
+    // Name the leader in a response only if its address is known, or if it is this replica, whose address the
+    // requester already has.
     const isKnown = role.name === 'leader' || leaderEndpoints.length > 0
     const leaderId = isKnown ? this.state.leaderId : NO_NODE_ID
     return { error, epoch, leaderId, leaderEndpoints }

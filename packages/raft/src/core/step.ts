@@ -151,8 +151,8 @@ function onFailed(context: StepContext, to: OutboundId, failure: SendFailure): v
   const isLeaderGone = role.name === 'follower' && failure === 'refused' && link.peerId === leaderId
   if (!isLeaderGone) return
   if (context.isElectable && !isLogBusy && !isStopping) return toProspective(context)
-  // Expire the fetch timeout: an observer starts leader discovery, and a voter that cannot start an election now
-  // grants pre-votes.
+  // The leader is down, but this replica cannot start an election now. Expire its fetch timeout, so that it
+  // searches for a new leader if it is an observer, and grants pre-votes if it is a voter.
   context.update({
     role: { ...role, fetchDeadlineMs: Math.min(role.fetchDeadlineMs, context.nowMs) },
   })
@@ -187,12 +187,13 @@ function onWritten(context: StepContext, { endOffset, voters }: EventOf<'written
   const last = voters.at(-1)
   // Voters records take effect once they are in the log, even if this replica no longer leads.
   if (last !== undefined) context.update({ voters: withChanges(history, voters) })
-  // A replica that has stepped down learns its log end later, from the `settled` event.
+  // A replica that is no longer the leader gets its log end offset later, from the `settled` event that completes
+  // its step-down.
   if (role.name !== 'leader') return
   context.update({ log: { ...log, endOffset } })
   if (last === undefined) return
   context.update({ role: withVoters(role, context.voters) })
-  // A smaller voter set may turn existing acknowledgments into a majority.
+  // Recompute the high watermark: with fewer voters, the existing acknowledgments may now form a majority.
   advanceHighWatermark(context)
   onVotersAppended(context, last.offset)
 }

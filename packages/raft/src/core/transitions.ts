@@ -132,7 +132,7 @@ export function toLeader(context: StepContext): void {
   become(context, newLeader(context, startOffset), {
     leaderId: config.self.id,
     leaderEndpoints: config.endpoints,
-    // A leader stores no vote, as in Kafka.
+    // As in Apache Kafka, a leader does not persist its vote for itself.
     voted: null,
     log: { ...log, epochs: [...log.epochs, { epoch, startOffset }] },
   })

@@ -24,7 +24,7 @@ export interface VotersChange {
   readonly kraftVersion: number | null
 }
 
-/** Creates a history from voters that are not in the log yet. */
+/** Creates the voter set history from initial voters that are not recorded in the log yet. */
 export function initialVoters(voters: VoterSet, kraftVersion: number): VoterHistory {
   return [{ offset: offset(-1), voters, kraftVersion }]
 }

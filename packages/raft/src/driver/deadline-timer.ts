@@ -10,9 +10,9 @@ const STALL_CHECK_MS = 500
 type TimeEvent = Extract<RaftEvent, { readonly kind: 'stalled' | 'tick' }>
 
 /**
- * A single timer for the earliest of many frequently moving deadlines. It is reset only for an earlier deadline and
- * rechecks when it fires. One I/O turn passes before a deadline expires, because the awaited message may be in a
- * socket buffer.
+ * A single timer for the earliest of many deadlines that change often. It is rescheduled only if a deadline moves
+ * earlier, and rechecks the deadline when it fires. It lets the event loop poll for I/O once before it reports an
+ * expiry, because the awaited message may already be in a socket buffer.
  */
 export class DeadlineTimer {
   readonly #clock: Clock
@@ -29,7 +29,7 @@ export class DeadlineTimer {
     this.#deadlineMs = Infinity
   }
 
-  /** `deadlineMs` is a monotonic time, or infinite for no deadline. */
+  /** Sets the deadline, as a monotonic time; infinite for none. */
   set(deadlineMs: number): void {
     this.#deadlineMs = deadlineMs
     if (deadlineMs >= this.#firesMs) return

@@ -40,7 +40,7 @@ export interface EffectRunnerOptions {
   readonly feed: ListenerFeed
   readonly transport: RaftTransport
   readonly appendLingerMs: number
-  /** Returns the state after the latest step. */
+  /** Returns the Raft core's current state. */
   readonly state: () => RaftState
   readonly onEvent: (event: RaftEvent) => void
   readonly onReply: (to: InboundId, response: RaftResponse) => void
@@ -59,7 +59,7 @@ export class EffectRunner {
   #persisted: Promise<void>
   /** Settles when the `new-log` marker file has been removed. */
   #unmarked: Promise<void>
-  /** Serializes log changes other than a leader's appends. */
+  /** A promise chain that runs log changes one at a time. A leader's own appends do not go through it. */
   #change: Promise<void>
   #queue: QuorumAppendQueue | undefined
   #nextOffset: Offset
@@ -216,7 +216,8 @@ export class EffectRunner {
       // With a single voter, no follower is waiting, so batches need not be written before the previous sync ends.
       lingerMs: voterIds.length > 1 ? appendLingerMs : Infinity,
       onWritten: (batches) => {
-        // Do not cache batches written during step-down, because the next leader may truncate them.
+        // Do not cache batches that finish writing after this leader began to step down, because they may be
+        // truncated under the next leader.
         if (this.#queue === queue) feed.keep(batches)
         const changes = batches.flatMap(({ baseOffset, controlRecords }) =>
           votersChangesIn(controlRecords, baseOffset),
@@ -343,10 +344,14 @@ export class EffectRunner {
     const { path } = log.log
     this.#unmarked = unmarkNew(disk, path).catch((error: unknown) => {
       const { message } = error as Error
-      logger.log('warn', 'failed to remove the marker file of a new metadata log', {
-        path,
-        error: message,
-      })
+      logger.log(
+        'warn',
+        'failed to remove the new-log marker file after the metadata log caught up',
+        {
+          path,
+          error: message,
+        },
+      )
     })
   }
 

@@ -8,7 +8,10 @@ import {
   type ReplicaKey,
 } from '../core/index.ts'
 
-/** The rejection omits this node's epoch and KRaft leader, because the sender would otherwise follow that leader. */
+/**
+ * The response to an election request from a node with a different voter list. It omits this node's epoch and KRaft
+ * leader, because the sender would otherwise follow that leader.
+ */
 const REJECTION = {
   error: 'INVALID_REQUEST',
   epoch: leaderEpoch(0),
@@ -17,9 +20,9 @@ const REJECTION = {
 } as const
 
 /**
- * Keeps a node that is its own only static voter out of the elections of nodes with a different voter list. It
- * would win every epoch by its own vote, and they would then follow a log that lacks their committed records. They
- * treat the rejection like a lost request.
+ * Rejects election requests from other nodes if this node is configured as the only static voter. Otherwise it
+ * would win every epoch with its own vote, and those nodes would follow a log that lacks their committed records.
+ * The senders treat a rejection like a lost request.
  */
 export class ForeignVoters {
   readonly #self: ReplicaKey
@@ -37,7 +40,8 @@ export class ForeignVoters {
     const { api } = request
     if (api !== 'Vote' && api !== 'BeginQuorumEpoch' && api !== 'EndQuorumEpoch') return undefined
     const { kraftVersion, voters } = latestVoters(state.voters)
-    // With dynamic voters, let the Raft core respond, because that is how a removed voter learns of its removal.
+    // With dynamic voters, do not reject the request here. The sender may be a removed voter, which learns of its
+    // removal through the Raft core's normal response.
     if (kraftVersion > 0 || !isOnlyVoter(voters, this.#self)) return undefined
     this.#logOnce(api === 'Vote' ? request.candidate.id : request.leaderId)
     return api === 'Vote' ? { api, ...REJECTION, isGranted: false } : { api, ...REJECTION }

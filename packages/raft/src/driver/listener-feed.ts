@@ -11,7 +11,10 @@ export interface ListenerFeedOptions {
   readonly tools: BatchTools
   /** Passes the newest snapshot on disk to `deliver`. Does nothing if there is none. */
   readonly loadSnapshot: (deliver: (snapshot: SnapshotStream) => Promise<void>) => Promise<void>
-  /** Whether this leader is already known to be outdated, so that another leader change will follow. */
+  /**
+   * Whether the given KRaft leader is already known to be outdated, in which case another leader change will
+   * follow.
+   */
   readonly isPast: (leader: LeaderAndEpoch) => boolean
   /** Called once if a listener throws or committed records cannot be read. */
   readonly onFailed: (error: Error) => void
@@ -27,8 +30,8 @@ interface PendingLeaderChange {
 const CACHED_BYTES_MAX = 16_777_216
 
 /**
- * Delivers committed records to listeners, once and in order. They come from memory if they were appended here,
- * else from the log, or from the newest snapshot if the log starts later.
+ * Delivers committed metadata records to listeners, once and in order. The records come from memory if this node
+ * appended them as leader, otherwise from the log, or from the newest snapshot if the log no longer has them.
  */
 export class ListenerFeed {
   readonly #options: ListenerFeedOptions
@@ -49,7 +52,7 @@ export class ListenerFeed {
     this.#listeners = []
     this.#cached = []
     this.#cachedBytes = 0
-    // Start below offset 0, so that any snapshot is delivered first.
+    // Start delivery below offset 0, so that the listeners get the newest snapshot first if there is one.
     this.#next = offset(-1)
     this.#committed = offset(0)
     this.#leaderChange = undefined
@@ -88,7 +91,10 @@ export class ListenerFeed {
     this.#proceed()
   }
 
-  /** Delivers a leader change after all records below `after`, unless a newer one replaces it first. */
+  /**
+   * Queues a leader change for the listeners, to be delivered after all records below the offset `after`. It
+   * replaces any leader change that is still queued.
+   */
   changeLeader(leader: LeaderAndEpoch, after: Offset): void {
     this.#leaderChange = { leader, after }
     this.#proceed()
@@ -105,7 +111,7 @@ export class ListenerFeed {
     this.#proceed()
   }
 
-  /** Resolves when all committed records are delivered or the feed is paused. */
+  /** Resolves when the listeners have received all committed records, or delivery is paused. */
   whenIdle(): Promise<void> {
     if (!this.#isReading) return Promise.resolve()
     return new Promise((resolve) => {

@@ -18,7 +18,8 @@ import type { RaftOutcome, RaftTransport } from '../transport.ts'
 const READER = { id: NO_NODE_ID, directoryId: ZERO_UUID }
 
 /**
- * Compares the last batch that this log shares with a leader's, before the core gets that leader's first response.
+ * Checks that a follower's log and its new leader's log are really the same, by comparing the last batch that they
+ * should share. This runs before the Raft core sees that leader's first response.
  *
  * Raft assumes that two logs are equal if epoch and offset match, because an epoch has one leader. A controller
  * restored from an older backup has lost its votes, so an epoch can be used twice, and Raft would splice the two
@@ -78,7 +79,8 @@ export class LogComparison {
       const { response } = outcome
       if (response?.api !== 'Fetch' || response.error !== 'NONE') return done(outcome)
       const theirs = firstBatchOf(response.records)
-      // A different epoch is an ordinary divergence, which the next fetch detects.
+      // If the two batches have different epochs, the logs have diverged in the ordinary way, which the next fetch
+      // detects.
       if (theirs === undefined || theirs.leaderEpoch !== own.leaderEpoch) return done()
       if (theirs.baseOffset === own.baseOffset && theirs.crc === own.crc) return done()
       this.#onConflict(

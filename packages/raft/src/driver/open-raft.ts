@@ -36,7 +36,7 @@ export interface FoundVoters {
   readonly endOffset: Offset
 }
 
-/** Reads the voter history from the snapshot and the whole log. Falls back to `configured` if they have none. */
+/** Reads all voter sets from the snapshot and the log. If neither has one, uses the configured static voters. */
 export async function readVoters(
   log: PartitionLog,
   snapshot: SnapshotHead | undefined,
@@ -68,7 +68,7 @@ export async function readVoters(
 function votersAsOf(snapshot: SnapshotHead | undefined, configured: VoterSet): VoterHistory {
   if (snapshot === undefined || snapshot.voters === null) return initialVoters(configured, 0)
   const { id, kraftVersion, voters } = snapshot
-  // The snapshot written by formatting has offset 0, so this gives −1, which means that its voters are not in the
-  // log yet.
+  // Record the voters at the snapshot's last offset. For the snapshot written by formatting that is −1, which means
+  // that the voters are not in the log yet.
   return [{ offset: offset(id.offset - 1), voters: votersOf(voters), kraftVersion }]
 }

@@ -12,8 +12,8 @@ import { RaftVotersError } from '../errors.ts'
  * could ever be elected.
  */
 export function checkOnlyVote({ log, newLog, voters: history }: RaftState, self: ReplicaKey): void {
-  // A replica on a replacement disk that stopped while catching up may have fetched only up to a point where its
-  // old disk was the only voter.
+  // Skip the check while a replica on a replacement disk is catching up. Its partial log may end at a point where
+  // its old disk was the only voter.
   if (newLog !== null && !isEmptyLog(log)) return
   const { voters } = latestVoters(history)
   const [voter] = voters

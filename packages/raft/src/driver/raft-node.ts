@@ -67,7 +67,10 @@ import { type SnapshotRetention, SnapshotStore } from './snapshot-store.ts'
 /** Kafka's MAX_BATCH_SIZE_BYTES. Other voters could not fetch a larger batch. */
 const BATCH_BYTES_MAX = 8_388_608
 
-/** The metadata state at an offset. The Raft node adds the voter set itself. */
+/**
+ * The metadata that a new snapshot stores. The caller omits the voters and `kraft.version`, which the Raft node
+ * adds.
+ */
 export type SnapshotContent = Omit<SnapshotStream, 'kraftVersion' | 'voters'>
 
 export interface RaftNodeOptions {
@@ -83,7 +86,7 @@ export interface RaftNodeOptions {
   readonly staticVoters: VoterSet
   /** Ids of this node's log directories. A single voter's metadata log may have been moved here from one of them. */
   readonly formerDirectories?: ReadonlySet<Uuid>
-  /** `controller.quorum.append.linger.ms`. */
+  /** How long the leader's next write waits for earlier batches to be synced (`controller.quorum.append.linger.ms`). */
   readonly appendLingerMs: number
   readonly retention: SnapshotRetention
   readonly transport: RaftTransport
@@ -167,8 +170,8 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * True if the log was moved from another log directory of this node. Until a snapshot covers the record of that
-   * move, Apache Kafka treats the log as written by two quorums.
+   * True if the metadata log was moved here from another log directory of this node. Apache Kafka treats such a log
+   * as written by two different quorums, until a snapshot covers the record of the move.
    */
   get hasMoved(): boolean {
     return this.#hasMoved
@@ -264,7 +267,7 @@ export class RaftNode implements RaftClient, RaftService {
     )
     const head = newest && (await this.#snapshots.check(newest))
     if (newest !== undefined && this.#log.isBehind(newest)) await this.#log.beginAfter(newest)
-    // Sync first: records written by a killed process may be in the log but not yet on disk.
+    // Sync the log before using it: records written by a killed process may be readable but not yet on disk.
     await log.flush('quorum')
     const found = await readVoters(log, head, staticVoters, clock, tools)
     const { endOffset } = found
@@ -272,11 +275,12 @@ export class RaftNode implements RaftClient, RaftService {
     const moved = votersOfMoved(found.history, config.self, formerDirectories)
     const history = moved ?? found.history
     this.#hasMoved = moved !== undefined
-    // Truncate to the last real batch, or this node would advertise records that no longer exist.
+    // After a power failure, the log may report an end offset beyond its last batch. Truncate it, or this node
+    // would advertise records that no longer exist.
     if (endOffset < log.logEndOffset) await this.#log.truncate(endOffset)
     const isMarked = await isMarkedNew(disk, log.path)
-    // If the metadata log was lost, the snapshot written by formatting shows only that this node was once the only
-    // voter.
+    // A node that has lost its metadata log cannot assume that it is the only voter. The snapshot written by
+    // formatting shows only that it once was.
     const isLone = config.hasLostLog !== true && isKnownOnlyVoter(history, config.self, isMarked)
     // A single voter has no leader to catch up with, so it needs no `new-log` marker file.
     const isFirst = !isMarked && !isLone && isEmptyLog(this.#log.view)
@@ -291,7 +295,7 @@ export class RaftNode implements RaftClient, RaftService {
     const seed = random.integer(0xffffffff)
     this.#state = initialState(config, replica, clock.monotonicMs(), seed)
     this.#runner = this.#newRunner(this.#log)
-    // With a single voter, every record in the log will be committed.
+    // A single voter can replay its whole log now, because every record in it is certain to be committed.
     this.#feed.register({
       handleCommit: () => {},
       handleLoadSnapshot: () => {},
@@ -367,7 +371,7 @@ export class RaftNode implements RaftClient, RaftService {
       content.id.offset <= this.highWatermark(),
       'a snapshot must contain only committed records',
     )
-    // A newer snapshot from the leader has already replaced this part of the log.
+    // Skip this snapshot if a newer one, fetched from the leader, has already replaced that part of the log.
     if (content.id.offset < this.#options.log.logStartOffset) return
     const { kraftVersion, voters } = votersBelow(this.state.voters, content.id.offset)
     const record = kraftVersion === 0 ? null : votersRecordOf(voters)

@@ -12,8 +12,8 @@ export interface RelocatingTransportOptions {
 /** A voter that was found at a different address than the metadata log records. */
 interface Relocation {
   /**
-   * The voter's address according to the metadata log. Requests are no longer redirected once the log records a
-   * different one.
+   * The voter's outdated address in the metadata log. Once the log records a different one, requests are no longer
+   * redirected.
    */
   readonly stored: string
   readonly found: Peer
@@ -59,8 +59,8 @@ export class RelocatingTransport implements RaftTransport {
   }
 
   /**
-   * Searches for a moved voter by sending a copy of the request to each configured address. For Raft, the copies
-   * are harmless duplicates whose responses were lost.
+   * Searches for a voter that has changed address, by sending a copy of the request to each configured address.
+   * This is safe, because Raft tolerates duplicate requests and lost responses.
    */
   #search(voter: Peer, tried: Peer, request: RaftRequest): void {
     const { clock, config, logger, transport } = this.#options

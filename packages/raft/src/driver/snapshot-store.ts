@@ -14,9 +14,9 @@ import {
 
 /** Retention limits for old snapshots and log segments. The newest snapshot and the log after it are always kept. */
 export interface SnapshotRetention {
-  /** `metadata.max.retention.bytes`, for log and snapshots together; −1 for unlimited. */
+  /** Size limit for the metadata log and its snapshots together (`metadata.max.retention.bytes`); −1 for unlimited. */
   readonly bytesMax: number
-  /** `metadata.max.retention.ms`, counted from when a snapshot was written; −1 for unlimited. */
+  /** How long an old snapshot is kept after it was written (`metadata.max.retention.ms`); −1 for unlimited. */
   readonly msMax: number
 }
 
@@ -60,7 +60,10 @@ export class SnapshotStore {
     return this.#checked
   }
 
-  /** Keeps the newest snapshot open while `deliver` runs. Does nothing if there is none. Rejects like `check`. */
+  /**
+   * Passes the newest snapshot to `deliver`, keeping its file open until that finishes. Does nothing if there is no
+   * snapshot. Rejects with the same errors as `check`.
+   */
   async readNewest(deliver: (snapshot: SnapshotStream) => Promise<void>): Promise<void> {
     const { disk, log } = this.#options
     const id = await latestSnapshotIn(disk, log.path)

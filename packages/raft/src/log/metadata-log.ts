@@ -37,7 +37,7 @@ export class MetadataLog {
   get view(): LogView {
     const { log } = this
     const startOffset = offset(Math.max(log.logStartOffset, this.#knownFrom))
-    // Snapshots before the log start are about to be deleted.
+    // Omit snapshots that end before the log start offset, because they are about to be deleted.
     const snapshots = this.#snapshots.filter((id) => id.offset >= startOffset)
     return {
       startOffset,
@@ -66,8 +66,8 @@ export class MetadataLog {
   }
 
   /**
-   * Updates the snapshot list, and the epochs if the log start has advanced. A newer snapshot that is missing from
-   * the list is kept, because it was fetched while the list was being read.
+   * Replaces the list of known snapshots, and drops the epochs before the log start. A known snapshot that is newer
+   * than all those in the given list is kept, because it was fetched from the leader after that list was read.
    */
   setSnapshots(snapshots: readonly SnapshotId[]): void {
     const newest = snapshots.at(-1)?.offset ?? 0

@@ -32,7 +32,10 @@ export function decodeSnapshot(
   return { ...frame.head(walker.partialBytes), records }
 }
 
-/** Each yielded batch is valid until the next one. Throws `RaftFileFormatError`. */
+/**
+ * Iterates over a snapshot's batches. Each is valid only until the next one is yielded. Throws
+ * `RaftFileFormatError`.
+ */
 export function* batchesOf(walker: BatchWalker, path: string): Generator<BatchView, void, void> {
   try {
     while (walker.next()) yield walker.batch
@@ -54,7 +57,10 @@ export class SnapshotFrame {
     this.#controls = []
   }
 
-  /** Call for every batch, even one without control records. Throws `RaftFileFormatError`. */
+  /**
+   * Records the control records of the snapshot's next batch. Must be called for every batch, even one that has
+   * none. Throws `RaftFileFormatError`.
+   */
   add(controlRecords: readonly ControlRecord[]): void {
     if (this.#controls.at(-1)?.kind === 'snapshotFooter') {
       throw new RaftFileFormatError(this.#path, 'the snapshot has a batch after its footer')

@@ -24,7 +24,8 @@ export async function readPiece(
   position: number,
   bytesMax: number,
 ): Promise<SnapshotPiece | undefined> {
-  // The snapshot written by formatting is local to this node. Its content is in the log too.
+  // Never serve the snapshot written by formatting (offset 0). It is local to this node, and followers get its
+  // content from the log.
   if (id.offset === 0) return undefined
   const path = `${directory}/${snapshotFileName(id)}`
   const file = await openIfThere(disk, path)

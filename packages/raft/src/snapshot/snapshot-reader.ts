@@ -17,7 +17,7 @@ const BATCH_BYTES_MAX = 536_870_912
 export interface SnapshotSource {
   readonly disk: Disk
   readonly tools: BatchTools
-  /** If set, validation yields to the event loop between steps. */
+  /** If a clock is given, snapshot validation periodically yields to the event loop. */
   readonly clock?: Clock
 }
 

@@ -29,7 +29,7 @@ export interface QuorumState {
   readonly leaderId: NodeId
   /** −1 if the replica has not voted in this epoch or is the leader. */
   readonly votedId: NodeId
-  /** The zero id if unknown. */
+  /** The directory id of the candidate that this replica voted for; all zeros if unknown. */
   readonly votedDirectoryId: Uuid
 }
 

@@ -64,7 +64,10 @@ export function writeSnapshot(
   return writeSnapshotFile(disk, directory, name, buildSnapshot(tools, snapshot, nowMs), 'quorum')
 }
 
-/** Writes snapshot content to a file. The sync class `flush` is for syncs that no request is waiting for. */
+/**
+ * Writes a snapshot file and syncs it. Pass the sync class `flush` for a background write that no request is
+ * waiting for.
+ */
 export function writeSnapshotFile(
   disk: Disk,
   directory: string,

@@ -12,7 +12,10 @@ import type { OutboundApi } from './wire-api.ts'
 const FEATURES_VERSION = 4
 const KRAFT_VERSION = 'kraft.version'
 
-/** Client side only. The node, not its Raft replica, responds to ApiVersions. */
+/**
+ * The client side of ApiVersions. There is no server side here, because the node's ordinary request handler
+ * responds to it.
+ */
 export const apiVersionsWire: OutboundApi<
   core.ApiVersionsRequest,
   core.ApiVersionsResponse,

@@ -102,7 +102,10 @@ interface WireResult {
   readonly errorMessage: string | null
 }
 
-/** Admin tools send these requests, so the error includes a message. */
+/**
+ * Builds the INCONSISTENT_CLUSTER_ID result for a voter change request. It includes an error message, because admin
+ * tools send these requests.
+ */
 function otherCluster(requested: string | null, { clusterId }: WireContext): WireResult {
   const errorMessage = `The request is for cluster ${requested}, but this is cluster ${clusterId}.`
   return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, errorMessage }

@@ -1,7 +1,7 @@
 import { ErrorCode, errorName } from '@samsa/protocol'
 import type { RaftError } from '../core/index.ts'
 
-/** Typed as a `Record`, so that the compiler checks that every error is listed. */
+/** The set of Raft error names. Typed as a `Record`, so that the compiler checks that none is missing. */
 const raftErrors: Readonly<Record<RaftError, true>> = {
   NONE: true,
   BROKER_NOT_AVAILABLE: true,

@@ -11,8 +11,8 @@ import { codeOf } from './errors.ts'
 import { METADATA_PARTITION } from './partition.ts'
 
 /**
- * The protocol's default high watermark, from a replica that does not send one. It never triggers an early fetch
- * response.
+ * The default value of a Fetch request's high watermark field, for a replica that does not send one. With this
+ * value, the leader never responds early just to report a new high watermark.
  */
 const ANY_HIGH_WATERMARK = 2n ** 63n - 1n
 

@@ -79,8 +79,8 @@ export const fetchSnapshotWire: WireApi<
     }),
 
   readResponse({ errorCode, nodeEndpoints, topics }, context, { epoch }) {
-    // Apache Kafka 4.3 returns UNKNOWN_SERVER_ERROR instead of the real reason. Restarting the snapshot fetch is
-    // correct for any reason.
+    // When a FetchSnapshot fails, Apache Kafka 4.3 returns UNKNOWN_SERVER_ERROR instead of the real reason. Treat
+    // it as SNAPSHOT_NOT_FOUND, because restarting the snapshot download is correct for any reason.
     if (errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) {
       const notFound = {
         ...emptyLeaderInfo(errorCode),
@@ -105,7 +105,8 @@ export const fetchSnapshotWire: WireApi<
       snapshot: readId(snapshotId),
       sizeBytes: size,
       position,
-      // Decoded records always consist of a single buffer.
+      // The snapshot chunk is the first piece, because the decoder always returns a records field as a single
+      // buffer.
       bytes: unalignedRecords.pieces[0] ?? EMPTY_BYTES,
     }
   },

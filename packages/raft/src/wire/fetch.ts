@@ -115,7 +115,7 @@ export const fetchWire: WireApi<
       logStartOffset: offset(logStartOffset),
       diverging,
       snapshot,
-      // Decoded records always consist of a single buffer.
+      // The batches are the first piece, because the decoder always returns a records field as a single buffer.
       records: partition.records?.pieces[0] ?? EMPTY_BYTES,
     }
   },

@@ -22,7 +22,7 @@ export {
   voteWire,
 }
 
-/** A client-side API with its message types erased, for use in a table. */
+/** The client side of any Raft API, without its specific message types, so that all APIs fit in one lookup table. */
 export type AnyOutboundApi = OutboundApi<core.RaftRequest, core.RaftResponse, unknown, unknown>
 
 /** All APIs that a replica sends to other replicas. */

@@ -16,7 +16,7 @@ export interface Topic<Partition> {
  */
 const RESPONSE_BYTES_MAX = 1_048_576
 
-/** Clamps the requested response size. */
+/** Limits the response size that a Fetch or FetchSnapshot request asks for. */
 export function responseBytesMax(wanted: number): number {
   return Math.min(Math.max(wanted, 0), RESPONSE_BYTES_MAX)
 }

@@ -1,7 +1,7 @@
 import type { Api } from '@samsa/protocol'
 import type { Peer, RaftRequest, RaftResponse } from '../core/index.ts'
 
-/** The values that the wire format adds to the Raft core's messages. */
+/** Values that Kafka's wire format needs but that the Raft core's messages omit. */
 export interface WireContext {
   readonly clusterId: string
   /**

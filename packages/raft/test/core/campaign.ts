@@ -46,7 +46,7 @@ for (let seed = first; seed < first + seeds; seed++) {
   }
 }
 for (const [rarity, count] of sometimes.counts) say(`${String(count).padStart(8)}  ${rarity}`)
-// With fewer seeds, some rare events may not occur.
+// Fail if a rare event never occurred, but only in a run with enough seeds to expect all of them.
 if (!values.bail && seeds >= 1000 && sometimes.missing.length > 0) failed += 1
 const seconds = (performance.now() - startMs) / 1000
 say(

@@ -13,9 +13,12 @@ import {
 
 const LENGTH_MAX = 4
 const EPOCH_MAX = 3
-/** The leader's epoch, in which it has not written a record yet. */
+/** The test leader's current epoch, in which it has not written a record yet. */
 const LEADER_EPOCH = 4
-/** At most this many responses are needed to truncate a tail and fetch a snapshot. */
+/**
+ * Maximum number of fetch responses that a follower may need to truncate its diverging records and fetch a
+ * snapshot.
+ */
 const RESPONSES_MAX = 4
 
 interface Leader {
@@ -31,8 +34,8 @@ interface Follower {
 }
 
 /**
- * Returns the follower after it has truncated or loaded a snapshot as the leader instructed, or a description of
- * its mistake.
+ * Applies the leader's instruction to truncate or load a snapshot. Returns the follower's new state, or a
+ * description of what it did wrong.
  */
 function corrected(
   follower: Follower,
@@ -99,7 +102,7 @@ function* followersOf(leader: Epochs, committedEnd: number): Generator<Follower>
       if (!arePossible(leader, committedEnd, records, begun)) continue
       const known = Math.min(sharedEnd(records, leader), committedEnd)
       for (const log of viewsOf(records, known, begun)) {
-        // After a restart, the high watermark may be as low as the snapshot's end offset.
+        // Try every high watermark from the snapshot's end offset upward, because a restart can reset it that low.
         for (let end = log.newestSnapshot?.offset ?? 0; end <= known; end++) {
           yield { records, log, highWatermark: offset(end) }
         }

@@ -39,7 +39,10 @@ function expressible(request: RaftRequest, version: number): RaftRequest {
   }
 }
 
-/** Reduces the leader's endpoints to the one on the request's listener, if the version can carry it. */
+/**
+ * Reduces a response to what this API version can carry: at most one leader endpoint, the one for the request's
+ * listener.
+ */
 function expressibleResponse(response: RaftResponse, version: number): RaftResponse {
   if (!('leaderId' in response)) {
     return 'message' in response

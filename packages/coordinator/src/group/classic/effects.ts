@@ -6,7 +6,7 @@ import type { MemberSettings } from './member.ts'
 /** State of the initial rebalance delay, which is extended while new members keep joining. */
 export interface InitialDelay {
   readonly delayMs: number
-  /** Rebalance timeout that remains after this delay. */
+  /** How much of the rebalance timeout will be left for further extensions when this delay ends. */
   readonly remainingMs: number
 }
 
@@ -27,8 +27,8 @@ export type AfterStore =
       readonly oldMemberId: string
       readonly oldSettings: MemberSettings
       /**
-       * The group leader before the id change. Clients that cannot skip assignment get this id instead of the new
-       * one.
+       * The group leader's member id before the static member got its new id. A client that cannot skip the
+       * assignment (KIP-814) is sent this as the leader id.
        */
       readonly oldLeaderId: string | null
       readonly canSkipAssignment: boolean
@@ -55,7 +55,7 @@ export type GroupEffect =
   | {
       readonly kind: 'joinTimer'
       readonly delayMs: number
-      /** Set only for a group's initial rebalance delay. Other join timers are never extended. */
+      /** Set only if the join timer is a group's initial rebalance delay, the only kind that can be extended. */
       readonly initial: InitialDelay | null
     }
   | { readonly kind: 'endJoinTimer' }
@@ -66,9 +66,12 @@ export type GroupEffect =
 
 /** Current values of the `group.*` configs. */
 export interface GroupSettings {
-  /** `group.initial.rebalance.delay.ms` */
+  /**
+   * The `group.initial.rebalance.delay.ms` setting: how long an empty group's first rebalance waits for more
+   * members.
+   */
   readonly initialRebalanceDelayMs: number
-  /** `group.max.size` */
+  /** The `group.max.size` setting: the maximum number of members in a group. */
   readonly groupSizeMax: number
 }
 

@@ -6,7 +6,7 @@ const NO_TOPICS: ReadonlySet<string> = new Set()
 /** The parts of a group that are needed to read its members' subscriptions. */
 export interface Subscribers {
   readonly isConsumerGroup: boolean
-  /** Null until a protocol is selected. */
+  /** The group's selected assignment protocol; null until one is selected. */
   readonly protocol: string | null
   readonly members: ReadonlyMap<string, Pick<Member, 'metadataFor'>>
 }

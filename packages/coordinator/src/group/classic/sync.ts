@@ -84,8 +84,9 @@ export function onStoreCompleted(
         ? onCreated(group, step)
         : onCreateFailed(group, errorCode, step)
     case 'emptied':
-      // If the write failed, the log keeps an older generation. That is harmless: no member is waiting, and after a
-      // reload its sessions expire too.
+      // If storing the now empty group failed, the log keeps an older generation. That is harmless: no member is
+      // waiting for a response, and if that generation is reloaded, its members time out and the group becomes
+      // empty again.
       return
     case 'renamed':
       return onMemberIdStored(group, after, errorCode, step)

@@ -14,12 +14,15 @@ import type { GroupShard } from '../shard/group-shard.ts'
 
 /** First OffsetCommit version that distinguishes an unknown group from a stale generation. */
 const GROUP_ID_NOT_FOUND_SINCE = 9
-/** The retention time that selects the broker's default. */
+/** The OffsetCommit retention time that means "use the broker's default". */
 const DEFAULT_RETENTION_MS = -1n
 
 export interface CommitLimits {
   readonly version: number
-  /** `offset.metadata.max.bytes`, counted in characters as Apache Kafka does. */
+  /**
+   * The `offset.metadata.max.bytes` setting: the size limit for a committed offset's metadata. Counted in
+   * characters, as in Apache Kafka.
+   */
   readonly metadataCharactersMax: number
 }
 

@@ -13,8 +13,8 @@ import type { GroupShard } from '../shard/group-shard.ts'
 /** Which version of the offsets an OffsetFetch request reads. */
 export interface OffsetFetchView {
   /**
-   * The version of the shard state to read: the committed epoch, or `LATEST` if the response is held until that
-   * state is committed.
+   * Which version of the stored offsets to read: the epoch of the committed state, or `LATEST` to include
+   * uncommitted writes if the response waits until they commit.
    */
   readonly epoch: number
   /** KIP-447: report offsets of open transactions as UNSTABLE_OFFSET_COMMIT. */
@@ -53,7 +53,7 @@ function allOffsets(
 ): OffsetFetchResponseGroupTopic[] {
   const topics: OffsetFetchResponseGroupTopic[] = []
   let last: OffsetFetchResponseGroupTopic | undefined
-  // `entries` returns the offsets grouped by topic.
+  // The offset store yields all offsets of one topic consecutively.
   for (const { topic, partition, stored } of shard.offsets.entries(groupId, view.epoch)) {
     if (last?.name !== topic) {
       last = { name: topic, topicId: ZERO_UUID, partitions: [], unknownTaggedFields: null }

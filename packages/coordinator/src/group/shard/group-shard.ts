@@ -318,9 +318,9 @@ export class GroupShard implements ShardState {
   }
 
   /**
-   * Holds back a member's immediate response if it depends on an uncommitted group record: removes it from the side
-   * effects and returns it, to be sent after the commit. That record is the group's first, or one left by the
-   * previous partition leader.
+   * Delays a response to a group member until the group record that it depends on is committed. That record is
+   * either the group's first or one left by the previous partition leader. Removes the response from the pending
+   * side effects and returns it, for the caller to send after the commit.
    */
   #deferResponse<Response>(
     { effects }: GroupStep,

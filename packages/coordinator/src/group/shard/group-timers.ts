@@ -70,8 +70,8 @@ export class GroupTimers {
       this.#join = undefined
       this.#listener.onJoin(initial)
     }
-    // Later rebalances wait for known members to rejoin, so their timer must allow for a stall of this process. The
-    // initial rebalance delay is a plain timer.
+    // A normal rebalance removes members that do not rejoin in time, so its timer must not count time during which
+    // this process was stalled. The initial rebalance delay needs no such care.
     this.#join =
       initial === null
         ? this.#wheel.scheduleLiveness(deadlineMs, ended)

@@ -190,7 +190,7 @@ export class LiveGroups {
     }
   }
 
-  /** Drops the in-memory group once it holds nothing beyond its committed record. */
+  /** Drops a group's in-memory state once the group is dead, or is empty and its committed record says the same. */
   #forgetIfIdle({ group }: LiveGroup): void {
     const { groupId } = group
     if (group.state === 'Dead') return this.drop(groupId)

@@ -22,7 +22,7 @@ import { invalidConfig, invalidRequest } from './errors.ts'
 /** The broker configs that limit the value of a group config. */
 interface GroupBound {
   readonly name: string
-  /** Names of the broker configs that hold the limits. */
+  /** Names of the broker configs that give the group config's minimum and maximum. */
   readonly min: string | null
   readonly max: string
   /**
@@ -40,8 +40,8 @@ const bound = (name: string, min: string | null, max: string): GroupBound => ({
 })
 
 /**
- * Derives the limit names: `consumer` and `heartbeat.interval.ms` give `group.consumer.min.heartbeat.interval.ms`
- * and its `max` counterpart.
+ * Derives the names of the broker configs that limit a group config. For example, `consumer.heartbeat.interval.ms`
+ * is limited by `group.consumer.min.heartbeat.interval.ms` and its `max` counterpart.
  */
 const between = (type: string, setting: string): GroupBound =>
   bound(`${type}.${setting}`, `group.${type}.min.${setting}`, `group.${type}.max.${setting}`)

@@ -18,10 +18,13 @@ export interface ConfigResource {
   readonly resourceName: string
 }
 
-/** A resource in an alter-configs request. If `outcome` is already set, the controller skips the resource. */
+/**
+ * A resource whose configs a request alters. If it was already rejected (`outcome` is set), the controller skips
+ * it.
+ */
 export interface AlteredResource extends ConfigResource {
   readonly alteration: ConfigAlteration
-  /** Null on success, else the error. */
+  /** The result of altering the resource's configs: null on success, else the error. */
   readonly outcome?: ApiError | null
 }
 

@@ -30,7 +30,7 @@ export interface ListRules {
   readonly notListError: (name: string, operation: 'APPEND' | 'SUBTRACT') => ApiError
 }
 
-/** List rules for resource types that do not support APPEND or SUBTRACT. */
+/** Rejects the APPEND and SUBTRACT config operations, for resource types that have no list configs. */
 export const noLists: ListRules = {
   keyOf: () => undefined,
   notListError: (name, operation) =>

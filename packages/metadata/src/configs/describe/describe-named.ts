@@ -13,7 +13,7 @@ import {
 } from '@samsa/config'
 import { describeEntry, selectNames, type DescribeOptions } from './entry.ts'
 
-/** A resource type that can have configs even if the resource does not exist. */
+/** A resource type, such as group, whose configs can be described even if the named resource does not exist. */
 export interface NamedResourceKind {
   /** Kafka's name for the resource type in error messages. */
   readonly noun: string
@@ -38,7 +38,7 @@ export const groupKind: NamedResourceKind = {
   },
 }
 
-/** Client metrics subscriptions inherit nothing. */
+/** How to describe a client metrics subscription's configs, which inherit no values from broker configs. */
 export const clientMetricsKind: NamedResourceKind = {
   noun: 'Client metrics subscription',
   keys: clientMetricsKeys,

@@ -54,7 +54,7 @@ function optionsFor(
 }
 
 /**
- * Calls `describe` for a resource with the overrides `own`. The result for resources without overrides is cached,
+ * Builds a resource's DescribeConfigs entries. For resources without config overrides, the result is cached,
  * because a request may name any number of them.
  */
 function describeCached(
@@ -106,7 +106,8 @@ function brokerConfigs(
     return failure(invalidRequest(`Broker id must be an integer, but it is: ${name}`))
   }
   if (Number(id) === startup.nodeId) {
-    // Cache this result too, because one request can name the same broker ID in many spellings.
+    // Cache the broker's configs too, because one request can name the same broker many times, as `1`, `01`, `+1`
+    // and so on.
     const configs = describeCached(context, resource, nothing, (options) =>
       describeBroker(layers, options),
     )

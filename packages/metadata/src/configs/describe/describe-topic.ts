@@ -26,8 +26,8 @@ function inheritedFrom(layers: ConfigLayers, key: TopicKey): SetValue[] {
 }
 
 /**
- * Negative retention hours or minutes also mean unlimited. For a topic this is reported as `retention.ms=-1`, a
- * value that can be set again.
+ * Returns the value that a topic config inherits from the broker. A negative retention in hours or minutes means
+ * unlimited, and is reported as `retention.ms=-1` because that is a valid topic config value.
  */
 function inheritedText(layers: ConfigLayers, key: TopicKey): string | null {
   const value = inheritedValue(layers, key)
@@ -69,7 +69,7 @@ export function describeTopic(
 /** A config of a new topic, as reported in the CreateTopics response (KIP-525). */
 export interface CreatedTopicConfig {
   readonly name: string
-  /** The value as it was set, converted to the unit of the topic config. */
+  /** The config's value as it was written. An inherited broker value is converted to the topic config's unit. */
   readonly value: string | null
   readonly readOnly: boolean
   readonly configSource: number

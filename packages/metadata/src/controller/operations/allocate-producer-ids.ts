@@ -5,7 +5,10 @@ import type { ControllerOperation } from '../controller.ts'
 
 /** A block of producer ids: `first` … `first + size − 1`. */
 export interface ProducerIdsBlock {
-  /** NONE, STALE_BROKER_EPOCH, NOT_CONTROLLER, or UNKNOWN_SERVER_ERROR once all producer ids are used up. */
+  /**
+   * The error code: NONE, STALE_BROKER_EPOCH or NOT_CONTROLLER, or UNKNOWN_SERVER_ERROR if all producer ids are
+   * used up.
+   */
   readonly errorCode: number
   readonly first: number
   readonly size: number

@@ -127,7 +127,8 @@ function cancelReassignment(
       'require an unclean leader election.'
     return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
   }
-  // With an empty ISR, unclean recovery compares the remaining logs instead of taking the first.
+  // Leave the ISR empty, so that unclean recovery elects the remaining replica with the most complete log instead
+  // of simply the first one.
   const comparesLogs = target.isUnclean && rules.usesUncleanRecovery && target.replicas.length > 1
   const targetIsr = comparesLogs ? [] : target.isr
   return success(partitionChange({ ...rules, targetIsr, targetAssignment: target }))

@@ -114,8 +114,8 @@ class IsrUpdater {
   readonly #leaderId: NodeId
   readonly #rulesFor: PartitionRulesLookup
   /**
-   * The partitions that this request has already changed, by their state before the change. A request may name a
-   * partition twice.
+   * The partitions that this request has already changed, identified by their state before the change. Needed
+   * because a request may name a partition twice.
    */
   readonly #changed: Set<PartitionImage>
 
@@ -155,7 +155,7 @@ class IsrUpdater {
   /** Returns an error code if the request's leader or epochs do not match the partition's current state. */
   #validateState(partition: PartitionImage, requested: RequestPartition): number | null {
     const { leader, leaderEpoch, partitionEpoch } = partition
-    // The broker got this partition state from a newer controller that this node does not know about yet.
+    // An epoch that is ahead of this controller's means that the broker has heard from a newer active controller.
     if (requested.leaderEpoch > leaderEpoch || requested.partitionEpoch > partitionEpoch) {
       return ErrorCode.NOT_CONTROLLER
     }

@@ -112,9 +112,9 @@ function isAlive(
   // A matching epoch comes from the clean shutdown marker. A broker writes that marker last, so its earlier process
   // has exited.
   if (previousBrokerEpoch === before.epoch) return false
-  // After a power outage, the old incarnations send no heartbeats. A broker with the same directory ids is their
-  // successor, unless the directories are copies. In that case the original broker would have sent a heartbeat by
-  // now.
+  // After a power outage, a broker restarts while its old session is still open. If it has the same directory ids,
+  // it is the same broker, unless its directories are copies of a running broker's. A running broker would soon
+  // send a heartbeat, so wait only that long instead of the whole session timeout.
   const isSuccessor = logDirs.some((id) => before.directories.includes(id))
   return (
     session.hasHeartbeat ||

@@ -24,7 +24,7 @@ export interface NewToken extends Pick<DelegationTokenRecord, 'owner' | 'renewer
 export interface TokenChange {
   readonly hmac: Uint8Array
   readonly requester: string
-  /** Renewal or expiry period, counted from now. */
+  /** How long from now the delegation token should stay valid, for a renew or expire request. */
   readonly periodMs: bigint
 }
 

@@ -51,7 +51,8 @@ export function loseDirectories(
         (latest) => {
           const left = leftIn(latest) ?? []
           const record = brokerRegistrationChangeRecord({ brokerId, brokerEpoch, logDirs: left })
-          // An empty list means "no change" in this record, so it cannot express a broker without directories.
+          // Write no record if the broker has no log directories left, because an empty `logDirs` list means "no
+          // change".
           const records =
             left.length === 0
               ? []

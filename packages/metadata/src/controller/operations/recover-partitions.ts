@@ -108,8 +108,8 @@ export function reportedReplicas(
     return {
       id,
       log: log?.leaderEpoch === partition.leaderEpoch ? log : undefined,
-      // Also check the log that the broker reported. If the metadata does not know the replica's directory, it
-      // cannot show that the directory has failed.
+      // A replica can lead only if its broker also reported a readable log. The metadata alone cannot reveal a
+      // failed disk if the replica's directory is not recorded.
       canLead: rules.isAcceptableLeader(id) && log?.logEndOffset !== NO_OFFSET,
     }
   })

@@ -56,7 +56,10 @@ export function registerBroker(registration: BrokerRegistration): ControllerOper
   )
 }
 
-/** `same` is the existing registration of this same incarnation, if any. */
+/**
+ * Builds the RegisterBrokerRecord. `same` is the existing registration if the same broker process is registering
+ * again.
+ */
 function registrationRecord(
   registration: BrokerRegistration,
   brokerEpoch: number,

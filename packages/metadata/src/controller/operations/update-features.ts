@@ -134,7 +134,10 @@ function checkUpdateAllowed(
   return isKnown ? null : `Feature ${feature} not found.`
 }
 
-/** Returns a message if a prerequisite of the level is not met, even with the request's other updates applied. */
+/**
+ * Returns an error message if a prerequisite of the requested feature level is not met, even after the request's
+ * other feature updates.
+ */
 function unmetCondition(
   update: Update,
   image: MetadataImage,
@@ -165,7 +168,8 @@ function recordsOf({ feature, level, upgradeType }: Update): MetadataRecord[] {
     const record = featureLevelRecord({ name: feature, featureLevel: level })
     return [metadataRecord(featureLevelRecordSchema, record)]
   }
-  // `kraft.version` is stored in Raft control records. The no-op record makes the response wait for their commit.
+  // `kraft.version` is stored in Raft control records, not in a feature record. For an upgrade, write a no-op
+  // record after them, so that the response waits until they are committed.
   return upgradeType === UPGRADE ? [metadataRecord(noOpRecordSchema, noOpRecord())] : []
 }
 

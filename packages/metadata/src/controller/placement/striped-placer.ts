@@ -120,7 +120,7 @@ class BrokerRing {
     return this.#brokers.length === 0
   }
 
-  /** Returns the next broker; undefined once all have been used in this round. */
+  /** Returns the rack's next broker; undefined if all of them have already been picked for the current partition. */
   next(round: number): NodeId | undefined {
     const count = this.#brokers.length
     if (count === 0) return undefined

@@ -151,9 +151,10 @@ export class BrokerFailureDetector {
     broker.isFenced = isFenced
     broker.addresses = endpoints
     if (!isUnfencing) return
-    // The broker's connection may have closed while it was still fenced.
+    // Check on the newly unfenced broker, because its heartbeat connection may have closed while it was still
+    // fenced.
     if (broker.wasReached) return this.#expect(broker, RECONNECT_MS_MAX)
-    // The broker was never reached, but it must be listening now that it is unfenced, so probe it again.
+    // No probe has reached this broker yet, but it must be listening now that it is unfenced, so probe it again.
     broker.tries = 0
     this.#dialIn(broker, 0)
   }
@@ -178,8 +179,8 @@ export class BrokerFailureDetector {
   }
 
   /**
-   * Probes all addresses, but returns only the results of previously reached ones, if there are any. An address for
-   * external clients may never be reachable from the controller.
+   * Probes all of a broker's addresses. If some have accepted a connection before, only their results are returned,
+   * because an address meant for external clients may never be reachable from the controller.
    */
   #dialAddresses({ addresses, reached }: RegisteredBroker): Promise<readonly DialResult[]> {
     const results = addresses.map(async (address) => {

@@ -7,13 +7,19 @@ import { electLeaderless, electPreferredLeaders } from '../operations/periodic-e
 
 /** Intervals of the active controller's periodic tasks. */
 export interface PeriodicTaskRules {
-  /** `leader.imbalance.check.interval.seconds`; undefined if `auto.leader.rebalance.enable` is false. */
+  /**
+   * Interval between preferred leader elections (`leader.imbalance.check.interval.seconds`); undefined if
+   * `auto.leader.rebalance.enable` is false.
+   */
   readonly preferLeadersEveryMs: number | undefined
-  /** `unclean.leader.election.interval.ms` */
+  /** Interval between attempts to elect leaders for leaderless partitions (`unclean.leader.election.interval.ms`). */
   readonly electEveryMs: number
-  /** `metadata.max.idle.interval.ms`; 0 disables no-op records. */
+  /**
+   * How long the metadata log may be idle before a no-op record is written (`metadata.max.idle.interval.ms`); 0
+   * disables this.
+   */
   readonly idleMsMax: number
-  /** `delegation.token.expiry.check.interval.ms` */
+  /** Interval between removals of expired delegation tokens (`delegation.token.expiry.check.interval.ms`). */
   readonly removeTokensEveryMs: number
 }
 

@@ -5,7 +5,10 @@ import { recoverPartitions, type RecoveryOutcome } from '../operations/recover-p
 import type { RecoveryReplica } from '../unclean-recovery.ts'
 
 export interface RecoveryRules {
-  /** `samsa.unclean.recovery.timeout.ms` */
+  /**
+   * Returns how long unclean recovery waits for all replicas to report their logs
+   * (`samsa.unclean.recovery.timeout.ms`).
+   */
   timeoutMs(): number
   readonly logger: Logger
 }
@@ -25,7 +28,10 @@ export interface RecoveryRunnerOptions {
 
 /** Maximum number of partitions named in one log line. */
 const PARTITIONS_LOGGED_MAX = 10
-/** Shorter waits are not logged, because brokers that start together report within moments of each other. */
+/**
+ * How long a leaderless partition may wait for its replicas' log reports before a warning is logged. Brokers that
+ * start together report within moments of each other.
+ */
 const QUIET_WAIT_MS = 1500
 const REPEAT_WARNING_MS = 60_000
 

@@ -7,7 +7,7 @@ const CHECKS_PER_SESSION = 8
 export interface SessionWatchOptions {
   readonly clock: Clock
   readonly sessions: BrokerSessions
-  /** `broker.session.timeout.ms`. */
+  /** How long a broker's session lasts without a heartbeat (`broker.session.timeout.ms`). */
   readonly timeoutMs: number
   /** Called for each expired session, oldest first, with one I/O turn between calls. */
   ended(session: BrokerSession): void

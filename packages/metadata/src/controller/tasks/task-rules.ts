@@ -5,7 +5,7 @@ import type { RecoveryRules } from './recovery-runner.ts'
 
 /** Settings for fencing brokers whose heartbeats time out. */
 export interface SessionExpiryRules {
-  /** `broker.session.timeout.ms` */
+  /** How long a broker's session lasts without a heartbeat (`broker.session.timeout.ms`). */
   readonly sessionTimeoutMs: number
   readonly logger: Logger
 }

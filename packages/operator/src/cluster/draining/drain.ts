@@ -46,8 +46,8 @@ export async function drain(
 
   const staying = brokersOf(wanted).map(({ id }) => id)
   const volumeDrains = skipsScaleDownCheck ? [] : findVolumeDrains(pass, wanted)
-  // Nodes that are losing the broker role. Their replicas have moved, but they run as brokers until the rolling
-  // restart reaches them.
+  // Find the Kafka nodes that are losing the broker role. Their replicas have been moved away, but they still run
+  // as brokers until the rolling restart reaches them.
   const retiring = plan.nodes.filter(({ id, isBroker }) => !isBroker && running.has(id))
   const present = [...brokersOf(plan), ...retiring].map(({ id }) => id)
   const gone = record.of('emptied').filter((id) => !present.includes(id))

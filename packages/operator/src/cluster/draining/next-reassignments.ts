@@ -71,8 +71,8 @@ export function nextReassignments(view: ReassignmentView): NextReassignments {
     }
   }
   const redirected = moves.filter((move) => targets.has(partitionNameOf(move)))
-  // Skip partitions without a leader: their reassignment never finishes, or finishes by an unclean election of an
-  // empty new replica.
+  // Skip partitions without a leader. Reassigning one would either never finish, or finish by uncleanly electing a
+  // new replica that is empty.
   const hasLeader = (one: PartitionAssignment): boolean => !leaderless.has(partitionNameOf(one))
   const fresh = moves.filter((move) => !targets.has(partitionNameOf(move)) && hasLeader(move))
   const room = Math.max(REASSIGNMENTS_MAX - moving.filter(hasLeader).length, 0)

@@ -64,6 +64,6 @@ export async function metadataObstaclesOf(
   const response = await queryCluster(readyNodesOf(pass, 'brokerRole'), isQuorumDynamic)
   if (response.ok && !response.value) return new Map()
   const obstacle =
-    'in a quorum of two, a controller may be unable to rejoin as a voter after its metadata log moves (the log moves once there is one controller, or at least three)'
+    'in a quorum of two, a controller may be unable to rejoin as a voter after its metadata log moves to another volume (the move waits until the cluster has one controller, or at least three)'
   return new Map(moved.map(({ name }) => [name, obstacle]))
 }

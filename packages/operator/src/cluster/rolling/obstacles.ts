@@ -72,7 +72,10 @@ export function partitionObstacle(node: RollNode, health: ClusterHealth): string
   return `its volumes hold the only in-sync replica of partition ${partitionNameOf(last)}`
 }
 
-/** The ISR of a partition without a leader may be empty, so any of its replicas may have the most complete log. */
+/**
+ * Returns why a pod's volumes must not be deleted if they may hold the most complete log of a leaderless partition.
+ * Such a partition's ISR may be empty, so this can be true of any replica.
+ */
 function candidateObstacle(
   { id }: RollNode,
   { partitions, unfenced }: ClusterHealth,
@@ -80,8 +83,8 @@ function candidateObstacle(
   const offline = partitions.find(({ leaderId, replicas, offlineReplicas }) => {
     if (leaderId >= 0 || replicas.length === 1 || !replicas.includes(id)) return false
     const isLost = unfenced.has(id) && offlineReplicas.includes(id)
-    // Block the restart only if some replica is online. Otherwise no leader could be elected, and the wait would
-    // never end.
+    // Block the restart only if some replica of the partition is online. Otherwise no leader could be elected, and
+    // the restart would be blocked forever.
     return !isLost && replicas.some((one) => unfenced.has(one) && !offlineReplicas.includes(one))
   })
   return (

@@ -9,7 +9,7 @@ import { hasVote, isMajority } from './voting.ts'
 /** A leader must be elected and have committed within this time after the last fault. */
 const LED_MS_MAX = 10_000
 const CAUGHT_UP_MS_MAX = 30_000
-/** One and a half fetch timeouts, plus time for messages in flight. */
+/** How soon an isolated leader must resign: one and a half fetch timeouts, plus time for messages in flight. */
 const SILENT_LEADER_MS_MAX = 3500
 
 /** Whether a voter leads a majority and has committed in its epoch. */
@@ -30,7 +30,10 @@ function waitForLeader(quorum: MemoryQuorum, since: string): void {
   throw new Error(`no leader ${LED_MS_MAX} ms after ${since}`)
 }
 
-/** Checks that a leader is elected soon and that its records are committed on all replicas. */
+/**
+ * Checks that, after the injected faults end, a leader is elected soon and its records are committed on all
+ * replicas.
+ */
 export function recover(quorum: MemoryQuorum): void {
   waitForLeader(quorum, 'the last fault')
   let [end, epoch] = [0, -1]
@@ -65,7 +68,10 @@ function expectToLead(leader: MemoryReplica, epoch: number, until: string): void
   throw new Error(`${leader.name} lost leadership when ${until}`)
 }
 
-/** While a majority reaches the leader, a replica that leaves and returns must not end its epoch. */
+/**
+ * Checks that the leader keeps its epoch when another replica leaves and returns, as long as a majority can still
+ * reach the leader.
+ */
 function guestLeavesAndComesBack(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { invariants, random, replicas } = quorum
   const { epoch } = leader.state
@@ -85,7 +91,10 @@ function guestLeavesAndComesBack(quorum: MemoryQuorum, leader: MemoryReplica): v
   expectToLead(leader, epoch, `${guest.name} came back`)
 }
 
-/** Stalls all replicas at once. This must not cause an election, because earlier messages are still in the sockets. */
+/**
+ * Stalls all replicas at once, and checks that no election follows, since messages sent before the stall are still
+ * waiting in the sockets.
+ */
 function stallAllReplicas(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { epoch } = leader.state
   for (const replica of quorum.replicas) quorum.freeze(replica)
@@ -95,7 +104,7 @@ function stallAllReplicas(quorum: MemoryQuorum, leader: MemoryReplica): void {
   expectToLead(leader, epoch, 'all replicas stalled')
 }
 
-/** An isolated leader must resign soon, and the others must elect a new one. */
+/** Isolates the leader, and checks that it resigns soon and that the other voters elect a new one. */
 function isolateLeader(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { committedVoters } = quorum.invariants
   if (committedVoters.length === 1) return

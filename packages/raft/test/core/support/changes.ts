@@ -1,7 +1,7 @@
 import { latestVoters, type RaftState, type RaftRole } from '../../../src/core/index.ts'
 import { nameOf, namesOf, textOfVoters } from './notation.ts'
 
-/** Describes a step's state changes that its effects do not show. */
+/** Describes, for a test transcript, the changes to a replica's state that its emitted effects do not show. */
 export function changesOf(before: RaftState, after: RaftState): readonly string[] {
   const voters = textOfVoters(latestVoters(after.voters).voters)
   const isOther = textOfVoters(latestVoters(before.voters).voters) !== voters

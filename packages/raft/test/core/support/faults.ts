@@ -102,7 +102,7 @@ export class Faults {
     }
   }
 
-  /** The leader, unless it is frozen. */
+  /** The simulated quorum's leader; undefined if there is none or its process is stalled. */
   get #leader(): MemoryReplica | undefined {
     const { leader } = this.#quorum
     return leader === undefined || this.#quorum.isFrozen(leader) ? undefined : leader
@@ -112,7 +112,7 @@ export class Faults {
     const quorum = this.#quorum
     if (!replica.isRunning) return
     quorum.stop(replica, fractionKept)
-    // Bias the delay toward short restarts, before the other replicas have reacted.
+    // Make short downtimes more likely, so that the replica is often back before the others have reacted.
     quorum.after(quorum.random.fraction() ** 4 * 10_000, () => quorum.start(replica))
   }
 
@@ -138,14 +138,16 @@ export class Faults {
       one.isForgetful && sets.some((set) => hasVote(set, one.config.self))
     if (replicas.some(isNeeded)) return
     const isDynamic = replica.formatted.kraftVersion > 0 || replica.formatted === unvoiced
-    // If the voters have been finalized, they may differ from those that a new disk is formatted with.
+    // After an upgrade to `kraft.version` 1, the voters in the log may differ from the static voters that a
+    // replacement disk is formatted with.
     const areStatic = sets.every((set) => set === replica.formatted.voters)
-    // Count the replica as a voter, because it may be about to become one, and the others would then wait for its
-    // lost disk.
+    // When checking that a majority survives the disk wipe, count this replica as a voter. It may be about to
+    // become one, and the others would then wait for its lost disk.
     const own = { ...self, endpoints: [], kraftVersionMin: 0, kraftVersionMax: 1 }
     const isLasting = (set: VoterSet): boolean =>
       isMajorityLeft(quorum, isDynamic && !hasVote(set, own) ? [...set, own] : set, replica)
-    // Static voters know each other's addresses, so a wiped one can recover if there is at least one other.
+    // Skip a disk wipe that the quorum could not recover from. Static voters know each other's addresses, so a
+    // wiped one can recover if at least one other voter exists.
     if (areStatic ? replica.formatted.voters.length === 1 : !sets.every(isLasting)) return
     if (replica.isRunning) quorum.stop(replica, 0)
     invariants.onWipe(replica)
@@ -159,7 +161,7 @@ export class Faults {
     quorum.after(random.fraction() * 5000, () => quorum.start(replica))
   }
 
-  /** Runs the fault within `ms`, unless faults have ended by then. */
+  /** Injects the fault at a random time within `ms`, unless fault injection has ended by then. */
   #soon(ms: number, fault: () => void): void {
     this.#quorum.after(this.#quorum.random.fraction() * ms, () => {
       if (!this.#isOver) fault()
@@ -180,7 +182,7 @@ export class Faults {
         'a voter change is rejected while another is in progress',
         response.error === 'REQUEST_TIMED_OUT',
       )
-    // Lose the leader while the change may be only partly replicated.
+    // Sometimes restart the leader or wipe its disk while the voter change may be only partly replicated.
     const lose = random.pick([
       () => undefined,
       () => undefined,
@@ -191,7 +193,7 @@ export class Faults {
     if (known === undefined) {
       const terms = { timeoutMs: 5000, ackWhenCommitted: random.chance(0.5) }
       const { endpoints, self: voter } = config
-      // Sometimes cut the leader's messages to the replica, so that it becomes a voter without learning of it.
+      // Sometimes drop the leader's messages to the new voter, so that it becomes a voter without learning of it.
       const deafen = (): void => void quorum.cuts.add(`${leader.name}>${name}`)
       if (random.chance(0.5)) this.#soon(quorum.messageMsMax * 3, deafen)
       quorum.ask(leader, { api: 'AddRaftVoter', voter, endpoints, ...terms }, note)

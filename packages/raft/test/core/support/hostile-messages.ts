@@ -14,7 +14,10 @@ import { configOf } from './memory-config.ts'
 export class HostileMessages {
   readonly #random: Prng
 
-  /** The recipient's offset and epoch. Values near them are more likely to be accepted. */
+  /**
+   * Returns the recipient's offset and epoch. Generated messages use values near them, which the recipient is more
+   * likely to accept.
+   */
   readonly #listener: () => OffsetAndEpoch
 
   constructor(random: Prng, listener: () => OffsetAndEpoch) {
@@ -77,7 +80,7 @@ export class HostileMessages {
     ])
   }
 
-  /** Generates a response, usually for the given API. */
+  /** Generates a random response. It usually belongs to the given API, but sometimes to another one. */
   response(api: RaftRequest['api']): RaftResponse {
     const random = this.#random
     const answer: LeaderInfo = {

@@ -13,7 +13,7 @@ import type { Formatted, MemoryReplica, StepTaken } from './memory-replica.ts'
 import { namesOf } from './notation.ts'
 import { hasVote, isMajority, isMeant } from './voting.ts'
 
-/** A wiped disk and the log that it held. */
+/** A disk that the simulation has wiped, and the log that it held. */
 interface LostDisk {
   readonly key: ReplicaKey
   readonly log: MemoryLog
@@ -59,7 +59,7 @@ function checkElectionStart(replica: MemoryReplica, before: RaftState, event: Ra
   const { role } = before
   if (role.name !== 'follower' || !role.hasFetchedFromLeader) return
   if (!['prospective', 'candidate', 'leader'].includes(state.role.name)) return
-  // A replica whose log started empty requests pre-votes only to report its log end.
+  // Allow a replica whose log started empty to request pre-votes, because it does so only to report its log end.
   if (state.newLog !== null && state.role.name === 'prospective') return
   if (event.kind === 'failed' || role.fetchDeadlineMs <= world.nowMs(replica)) return
   if (event.kind === 'request' && event.request.api === 'EndQuorumEpoch') return
@@ -71,8 +71,8 @@ export class Invariants {
   readonly #replicas: readonly MemoryReplica[]
   readonly #leaders: Map<number, string>
   /**
-   * Every entry ever reported as committed, by offset, and the number that identifies the log's content up to that
-   * offset.
+   * Every log entry that any replica has ever reported as committed, by offset. `#prefixes` identifies the log's
+   * content up to each of them.
    */
   readonly #committed: Entry[]
   readonly #prefixes: number[]
@@ -130,7 +130,7 @@ export class Invariants {
     }
   }
 
-  /** Called before an effect runs, when the state it depends on must already be persisted. */
+  /** Checks a Raft effect just before it runs. The state that it depends on must already be persisted. */
   onEffect(replica: MemoryReplica, effect: RaftEffect): void {
     if (effect.kind === 'fail') throw new Error(`${replica.name} fails: ${effect.reason}`)
     if (effect.kind === 'lead') {
@@ -146,13 +146,16 @@ export class Invariants {
     this.#epochs.set(replica, epoch)
   }
 
-  /** Called before a replica loses its disk, and with it all earlier epochs. */
+  /** Records that a replica's disk is about to be wiped, after which its epoch is allowed to go backward. */
   onWipe(replica: MemoryReplica): void {
     this.#epochs.delete(replica)
     this.#lost.push({ key: replica.config.self, log: replica.log })
   }
 
-  /** Records the persisted vote. A vote that was never persisted fails the check when it is counted. */
+  /**
+   * Records a replica's persisted vote, so that the test can later verify that every vote counted by a leader was
+   * persisted.
+   */
   #checkVote({ config, election, name }: MemoryReplica): void {
     if (election === undefined) return
     // A leader has voted for itself and need not persist that.
@@ -269,7 +272,7 @@ export class Invariants {
   /** A new voter may be needed for a majority, so it must have caught up with this leader once. */
   #checkCaughtUp(name: string, role: RaftRole, voter: ReplicaKey): void {
     const its = this.#replicas.find(({ config }) => isMeant(voter, config.self))
-    // The voter's disk may have been replaced since the request.
+    // No replica matches the new voter if its disk was replaced after the AddRaftVoter request.
     if (its === undefined || role.name !== 'leader' || its.log.end >= role.epochStartOffset) return
     throw new Error(`${name} adds n${voter.id}, which has never caught up`)
   }

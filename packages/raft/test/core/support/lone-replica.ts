@@ -17,7 +17,10 @@ import { truncatedLog } from '../../../src/core/log-view.ts'
 import { HostileMessages } from './hostile-messages.ts'
 import { configOf, formattedFor } from './memory-config.ts'
 
-/** The Raft effects that change the log. The driver reports their completion with the `settled` event. */
+/**
+ * The kinds of Raft effect that change the log. Their completion is reported to the Raft core with a `settled`
+ * event.
+ */
 const CHANGES_LOG: ReadonlySet<string> = new Set([
   'appendFetched',
   'stepDown',
@@ -59,7 +62,7 @@ export class LoneReplica {
     this.hasFailed = false
   }
 
-  /** Applies one random event. */
+  /** Passes one random Raft event to the replica and returns its new state. */
   live(): RaftState {
     this.#nowMs += this.#random.chance(0.2) ? this.#random.fraction() * 2000 : 1
     const before = this.#state

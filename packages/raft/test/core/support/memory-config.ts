@@ -30,5 +30,5 @@ export function formattedFor(ids: readonly number[], kraftVersion: number): Form
   return { voters, kraftVersion }
 }
 
-/** A disk formatted without voters, which learns them from the other replicas. */
+/** The initial state of a disk formatted without voters. Its replica learns the voters from the other replicas. */
 export const unvoiced: Formatted = { voters: [], kraftVersion: 0 }

@@ -31,7 +31,7 @@ export class MemoryLog {
   /** For each entry, a number that identifies the log's content up to and including that entry. */
   readonly #numbers: number[]
   readonly #epochs: EpochStart[]
-  /** Offsets of the voters records. */
+  /** The offsets of the log entries that change the voter set. */
   readonly #voters: number[]
   #flushedEnd: number
   #snapshots: readonly OffsetAndEpoch[]

@@ -12,13 +12,16 @@ export interface QuorumOptions {
   readonly seed: number
   readonly voters: number
   readonly observers?: number
-  /** 1 means that the log defines the voters. */
+  /** The quorum's `kraft.version`: 0 for static voters, 1 if the log defines the voters. */
   readonly kraftVersion?: number
 }
 
 /** A request that is waiting for its response. */
 interface PendingRequest {
-  /** Undefined for a client outside the quorum, whose responses are never lost. */
+  /**
+   * The replica that sent the request; undefined for a client outside the quorum, whose responses the simulation
+   * never loses.
+   */
   readonly by: MemoryReplica | undefined
   readonly of: MemoryReplica
   readonly answer: (response: RaftResponse) => void
@@ -50,7 +53,7 @@ export class MemoryQuorum implements World {
   readonly #pending: Map<number, PendingRequest>
   /** A digest of all events. Equal for two runs of the same seed. */
   trace: number
-  /** Called for every step, to debug a seed. */
+  /** A tracing hook for debugging a failing seed. Called after each event that a replica processes. */
   onTrace: ((replica: MemoryReplica, taken: StepTaken) => void) | undefined
 
   constructor({ kraftVersion = 0, observers = 0, seed, voters }: QuorumOptions) {
@@ -104,7 +107,8 @@ export class MemoryQuorum implements World {
   stop(replica: MemoryReplica, fractionKept = 1): void {
     this.#frozen.delete(replica)
     replica.stop(fractionKept)
-    // A process exit closes its connections. After a power failure they just go silent.
+    // After a simulated power failure, pending requests just time out. After a process exit, their connections
+    // close and they fail promptly.
     if (fractionKept < 1) return
     for (const [inbound, { fail, of }] of this.#pending) {
       if (of !== replica) continue

@@ -19,7 +19,7 @@ import { trimmedVoters, withChanges } from '../../../src/core/voter-history.ts'
 import { type Entry, MemoryLog, type MemorySnapshot, votersIn } from './memory-log.ts'
 import type { Prefixes } from './prefixes.ts'
 
-/** The environment that a replica runs in. */
+/** The simulated clock, disk and network that a test replica runs on. */
 export interface World {
   readonly prefixes: Prefixes
   nowMs(replica: MemoryReplica): number
@@ -27,9 +27,9 @@ export interface World {
   afterDisk(replica: MemoryReplica, work: () => void): void
   send(from: MemoryReplica, id: number, to: Peer, request: RaftRequest): void
   reply(from: MemoryReplica, to: number, response: RaftResponse): void
-  /** Called after every step. `before` is the state before the step. */
+  /** Called after a replica has processed an event, with its previous state and the effects that it emitted. */
   onStep(replica: MemoryReplica, taken: StepTaken): void
-  /** Called right before every effect runs. */
+  /** Called just before a replica performs each Raft effect. */
   onEffect(replica: MemoryReplica, effect: RaftEffect): void
 }
 
@@ -39,7 +39,7 @@ export interface StepTaken {
   readonly effects: readonly RaftEffect[]
 }
 
-/** The initial voters, used until the log defines them. */
+/** The voters that a simulated disk is formatted with. They apply until the log defines the voters. */
 export interface Formatted {
   readonly voters: VoterSet
   readonly kraftVersion: number
@@ -64,7 +64,7 @@ export class MemoryReplica {
   isNew: boolean
   state: RaftState
   isRunning: boolean
-  /** The incarnation number. Work started by an earlier incarnation does not complete in a later one. */
+  /** Identifies the replica's current simulated process. Work started before a restart does not complete after it. */
   incarnation: number
   #queue: RaftEffect[]
   #isPersisting: boolean
@@ -115,7 +115,7 @@ export class MemoryReplica {
     this.#whenFlushed = []
     this.#written = []
     this.log.crash(fractionKept)
-    // After a restart, a log that is still empty cannot be distinguished from one on a new disk.
+    // A replica that restarts with an empty log cannot distinguish its disk from a new one.
     if (this.log.end === 0) this.isNew = true
   }
 
@@ -146,7 +146,7 @@ export class MemoryReplica {
     return true
   }
 
-  /** Snapshots the committed entries except the last `behind`, and optionally moves the log start there. */
+  /** Takes a snapshot at `behind` entries below the high watermark, and optionally moves the log start there. */
   takeSnapshot(isCut: boolean, behind = 0): boolean {
     const end = this.state.highWatermark - behind
     const { isLogBusy, log } = this.state

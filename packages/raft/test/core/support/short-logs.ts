@@ -2,7 +2,7 @@ import { leaderEpoch, offset } from '@samsa/base'
 import { emptyLog, type LogView, type OffsetAndEpoch } from '../../../src/core/index.ts'
 import { endOfEpoch, type FetchPositionResult, trimmedLog } from '../../../src/core/log-view.ts'
 
-/** The epoch of each record, starting at offset 0. */
+/** A test log, represented as the epoch of each record from offset 0. */
 export type Epochs = readonly number[]
 
 /** Returns every log of at most `lengthMax` records in the epochs 1 to `epochMax`. */
@@ -27,8 +27,9 @@ const place = (records: Epochs, end: number): OffsetAndEpoch => ({
 })
 
 /**
- * Returns the possible views of a log: with zero, one or two snapshots of committed records, starting at 0 or at
- * the older snapshot. `begun` is an epoch without records, or 0.
+ * Enumerates the states that a log with these records can be in: with zero, one or two snapshots of committed
+ * records, and starting at offset 0 or at the older snapshot. `begun` is a last epoch that has no records, or 0 for
+ * none.
  */
 export function viewsOf(records: Epochs, committedEnd: number, begun = 0): readonly LogView[] {
   const endOffset = offset(records.length)

@@ -54,7 +54,10 @@ export class Sometimes {
     return RARITIES.filter((rarity) => this.counts.get(rarity) === 0)
   }
 
-  /** `isOneGone` is true if some replica is stopped, stalled or isolated. */
+  /**
+   * Counts the rare events in one step of a replica. `isOneGone` is true if some replica is stopped, stalled or
+   * isolated.
+   */
   onStep(replica: MemoryReplica, taken: StepTaken, isOneGone: boolean): void {
     this.#noteEvent(taken.event, taken.before)
     this.#noteRole(replica, taken)

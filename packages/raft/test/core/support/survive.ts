@@ -4,7 +4,10 @@ import { MemoryQuorum } from './memory-quorum.ts'
 
 const FAULTS_MS = 30_000
 
-/** Injects faults for a while, then stops. Records appended at the end must be committed on all replicas. */
+/**
+ * Runs one simulated quorum under random faults, then ends the faults and checks that new records are committed on
+ * all replicas.
+ */
 export function survive(seed: number, onTrace?: MemoryQuorum['onTrace']): MemoryQuorum {
   const kraftVersion = Math.floor(seed / 6) % 2
   const quorum = new MemoryQuorum({
@@ -18,8 +21,8 @@ export function survive(seed: number, onTrace?: MemoryQuorum['onTrace']): Memory
   const isJoining = kraftVersion === 1 && random.chance(0.5)
   for (const replica of quorum.replicas) replica.config = { ...replica.config, isJoining }
   const drawn = ratesOf(random)
-  // A static quorum either loses disks or upgrades to `kraft.version` 1, never both, because the upgrade would
-  // record the lost disks as voters.
+  // In this simulation, a run with static voters injects either disk losses or an upgrade to `kraft.version` 1,
+  // never both, because the upgrade would record the lost disks as voters.
   const isStatic = kraftVersion === 0 && random.chance(0.5)
   const rates = isStatic
     ? { ...drawn, changeVoters: 0 }

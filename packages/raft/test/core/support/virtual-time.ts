@@ -4,7 +4,10 @@ interface Happening {
   readonly run: () => void
 }
 
-/** Limits on the number of simulated events: twice the rate of the busiest quorum, plus an allowance for startup. */
+/**
+ * Limits on the number of simulated events, to catch endless loops: twice the highest rate of a working quorum,
+ * plus an allowance for startup.
+ */
 const HAPPENINGS_PER_MS_MAX = 3
 const HAPPENINGS_MIN = 20_000
 

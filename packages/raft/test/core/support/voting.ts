@@ -3,7 +3,7 @@ import type { ReplicaKey, VoterSet } from '../../../src/core/index.ts'
 
 /** An independent implementation of the voter rules, so that the invariants do not depend on the code under test. */
 
-/** A voter without a directory id matches by node id. */
+/** Whether a voter entry refers to the given replica. An entry without a directory id matches by node id alone. */
 export function isMeant(voter: ReplicaKey, { directoryId, id }: ReplicaKey): boolean {
   return voter.id === id && (voter.directoryId === ZERO_UUID || voter.directoryId === directoryId)
 }

@@ -55,7 +55,7 @@ export function roundTripRequest(
   return wire.readRequest(wire.api.request.decode(reader, version), wireContext)
 }
 
-/** A placeholder request. Only FetchSnapshot responses depend on their request. */
+/** A placeholder request for decoding responses. Only a FetchSnapshot response needs its request to be decoded. */
 export const anyRequest: RaftRequest = {
   api: 'FetchSnapshot',
   epoch: leaderEpoch(7),

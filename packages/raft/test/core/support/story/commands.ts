@@ -157,7 +157,8 @@ export const commands: readonly Command[] = [
   },
 
   {
-    // Runs an election as setup for a scenario. The other followers time out too, but do not become candidates.
+    // A scenario command that makes the named replica the leader. The other followers' fetch timeouts expire too,
+    // but they do not become candidates.
     pattern: /^(n\d) is elected(, and cut off at once)?$/,
     run: (world, name, cut) => {
       const replica = world.named(name!)

@@ -1,6 +1,6 @@
 import type { SendFailure } from '../../../../src/core/index.ts'
 
-/** A message that was sent and has not arrived. */
+/** A message in flight on the simulated network. */
 export interface Message {
   readonly from: string
   readonly to: string
@@ -30,7 +30,7 @@ export class InFlight {
     this.#messages = this.#messages.filter((message) => message.from !== from)
   }
 
-  /** Takes the first message that is not held. */
+  /** Removes and returns the first message whose network path the scenario is not holding back. */
   next(): Message | undefined {
     return this.#take(({ from, to }) => !this.held.has(`${from}>${to}`))
   }

@@ -24,7 +24,7 @@ interface Unanswered {
 /** Formats an address. Scenario transcripts print it only if no replica listens on it. */
 const addressOf = ({ host, port }: Peer): string => `${host}:${port}`
 
-/** More messages than this indicate an endless loop. */
+/** Maximum number of messages delivered in a row before the scenario fails as an endless loop. */
 const MESSAGES_MAX = 500
 const STEP_MS = 50
 
@@ -129,7 +129,10 @@ export class StoryWorld implements World {
     while (this.replicas.some((replica) => this.turnDisk(replica)));
   }
 
-  /** Delivers all messages that are not held, until none are left or `isDone`. */
+  /**
+   * Delivers messages, except those that the scenario is holding back, until none are left or `isDone` returns
+   * true.
+   */
   deliverAll(isDone: () => boolean = () => false): void {
     for (let count = 0; count < MESSAGES_MAX; count++) {
       if (isDone()) return
@@ -157,7 +160,7 @@ export class StoryWorld implements World {
     }
   }
 
-  /** Sends a request from outside the quorum. */
+  /** Sends a request to a replica from a simulated admin client. */
   ask(replica: MemoryReplica, request: RaftRequest): void {
     const inbound = this.#inbound++
     const answer = (response: RaftResponse): void =>
