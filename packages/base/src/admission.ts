@@ -34,8 +34,8 @@ export interface Admission<Response> {
 }
 
 /**
- * Builds the result of starting a request that does not hold up the connection's next request, because it is parked
- * or changes nothing. The response may be ready now or later.
+ * Wraps the response to a request that does not block the connection's next request, because it only waits (like a
+ * parked Fetch) or changes nothing. The response may still be pending.
  */
 export function respondWith<Response>(
   response: Response | Completion<Response>,

@@ -59,8 +59,8 @@ export class Completion<Value> {
   }
 
   /**
-   * Returns a completion for the result of `change(value)`, rejected if `change` throws. Takes the only listener
-   * slot.
+   * Returns a completion for the result of `change(value)`, rejected if `change` throws. A completion allows only
+   * one listener, and this call registers it.
    */
   map<Changed>(change: (value: Value) => Changed): Completion<Changed> {
     const changed = new Completion<Changed>()
@@ -77,7 +77,10 @@ export class Completion<Value> {
     return changed
   }
 
-  /** Converts to a promise, for callers off the hot path. Takes the only listener slot. */
+  /**
+   * Converts the completion to a promise, for callers off the hot path. A completion allows only one listener, and
+   * this call registers it.
+   */
   toPromise(): Promise<Value> {
     return new Promise((resolve, reject) => this.whenSettled(resolve, reject))
   }

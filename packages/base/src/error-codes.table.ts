@@ -23,7 +23,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   CLIENT_BAD_RESPONSE: {
     meaning: "The broker's response is malformed or does not match the request.",
     remedy:
-      'Check that the address is a Kafka listener and that `security.protocol` matches it. If so, report the error with its message.',
+      'Check that the address is a Kafka listener and that `security.protocol` matches the listener. If both are correct, report a bug and include the error message.',
   },
   CLIENT_CLOSED: {
     meaning: 'The client was closed while an operation was in progress.',
@@ -44,7 +44,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   CLIENT_REFUSED: {
     meaning: 'The broker returned a non-retriable error.',
-    remedy: 'Correct the request. The message names the Kafka error.',
+    remedy: 'Correct the request. The error message names the Kafka error.',
   },
   CLIENT_TIMED_OUT: {
     meaning: 'The request timed out. It may still have been processed.',
@@ -56,12 +56,12 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   CLI_FAILED: {
     meaning: 'A command failed because of its configuration, a directory or a port.',
-    remedy: 'The message names the cause and what to change.',
+    remedy: 'The error message gives the cause and says what to change.',
   },
   CLI_USAGE: {
     meaning: 'The command line is invalid.',
     remedy:
-      'Correct the argument that the message names. `--help` lists the valid commands and options.',
+      'Correct the argument named in the error message. `--help` lists the valid commands and options.',
   },
 
   COMPRESSION_CODEC_UNKNOWN: {
@@ -94,11 +94,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   CONFIG_CONFLICT: {
     meaning: 'Two or more settings conflict with each other.',
     remedy:
-      'Change one of the settings that the message names. The message lists the valid combinations.',
+      'Change one of the conflicting settings. The error message names them and lists the valid combinations.',
   },
   CONFIG_INVALID: {
     meaning: 'A setting has an invalid value.',
-    remedy: 'Use one of the values that the message allows.',
+    remedy: 'Use one of the valid values listed in the error message.',
   },
   CONFIG_MISSING: {
     meaning: 'A required setting is missing.',
@@ -106,25 +106,26 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   CONFIG_SYNTAX: {
     meaning: 'A configuration source has a syntax error.',
-    remedy: 'Correct the line that the message names.',
+    remedy: 'Correct the line named in the error message.',
   },
   CONFIG_UNSUPPORTED: {
     meaning: 'The setting or value exists in Apache Kafka, but this release does not support it.',
-    remedy: 'Remove it, or choose a value that the message lists.',
+    remedy: 'Remove the setting, or choose a value listed in the error message.',
   },
   SASL_LOGIN_FAILED: {
     meaning:
       "A client aborted SASL authentication: it could not get an OAuth token, or could not verify the broker's identity.",
-    remedy: "Check the broker's address, or the OAuth provider that the message names.",
+    remedy: "Check the broker's address, or the OAuth provider named in the error message.",
   },
   SECURITY_CONFIG_INVALID: {
     meaning: 'A TLS or SASL setting is invalid, or a file that it refers to cannot be used.',
-    remedy: 'Correct the key that the message names. docs/security.md has working examples.',
+    remedy:
+      'Correct the setting named in the error message. docs/security.md has working examples.',
   },
 
   DISK_EXISTS: {
     meaning: 'A file or directory cannot be created because it already exists.',
-    remedy: 'Move it elsewhere if it does not belong to Samsa.',
+    remedy: 'Move the existing file or directory elsewhere if it does not belong to Samsa.',
   },
   DISK_FULL: {
     meaning: 'The volume is full, or a disk quota is exceeded.',
@@ -141,11 +142,12 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   DISK_NOT_FOUND: {
     meaning: 'A file or directory does not exist.',
-    remedy: 'Find out what removed it. Restore it, or let the node replicate the partition again.',
+    remedy:
+      'Find out what removed the file or directory. Restore it, or let the node replicate the partition again.',
   },
   DISK_PERMISSION: {
     meaning: 'The user that runs the node has no permission to access the file.',
-    remedy: 'Make that user the owner of the directory and its contents.',
+    remedy: 'Make the user that runs the node the owner of the directory and its contents.',
   },
   DISK_TOO_LARGE: {
     meaning: 'A small file, such as a checkpoint or `meta.properties`, is too large to be valid.',
@@ -159,14 +161,14 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   FEATURE_LEVEL: {
     meaning: 'The metadata has a finalized feature level that this release does not fully support.',
     remedy:
-      'Start a release that supports it, or set `samsa.features.tolerate=true` to keep the level without using the feature.',
+      'Start a release that supports the feature level, or set `samsa.features.tolerate=true` to keep the level without using the feature.',
   },
 
   LOG_COPY_FAILED: {
     meaning:
       'A partition cannot currently be copied to another log directory. It stays available in its current directory.',
     remedy:
-      'The message gives the cause. To cancel the copy, assign the replica back to its current log directory.',
+      'The error message gives the cause. To cancel the copy, assign the replica back to its current log directory.',
   },
   LOG_CORRUPT_BATCH: {
     meaning: 'A record batch in a log segment is corrupt.',
@@ -181,7 +183,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   LOG_DIRECTORY_AWAY: {
     meaning: 'A log directory is empty, but it had data when the node last ran.',
     remedy:
-      'Mount its disk and restart the node. If the data is lost, the message explains how to start without it.',
+      "Mount the directory's disk and restart the node. If the data is lost, the error message explains how to start without it.",
   },
   LOG_DIRECTORY_IDENTITY: {
     meaning: 'The cluster ID or node ID in `meta.properties` does not match the configuration.',
@@ -202,7 +204,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   LOG_FOLDER_MISSING: {
     meaning:
       "A partition's directory is missing. Its records may be in a stray directory, a future log or an unavailable log directory.",
-    remedy: 'Start the other replicas, or restore the directory that the message names.',
+    remedy:
+      'Start the brokers that have the other replicas, or restore the directory named in the error message.',
   },
   LOG_META_PROPERTIES: {
     meaning: '`meta.properties` is malformed.',
@@ -220,13 +223,14 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   LOG_PLACE_TAKEN: {
     meaning:
       "Another file or directory already has the name of a partition's directory, possibly in different letter case.",
-    remedy: 'Move it elsewhere, or use a topic name that differs by more than letter case.',
+    remedy:
+      'Move the conflicting file or directory elsewhere, or use a topic name that differs by more than letter case.',
   },
   LOG_RIVALS: {
     meaning:
       'The same partition exists in several log directories, and the metadata does not identify the current one.',
     remedy:
-      "Start the other replicas, or stop the node and move all but one of the partition's directories elsewhere.",
+      "Start the brokers that have the other replicas, or stop the node and move all but one of the partition's directories elsewhere.",
   },
   LOG_TOO_MANY_FILES: {
     meaning: 'The process or the system has reached its open file limit. No data was lost.',
@@ -240,7 +244,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   METADATA_LOG_DAMAGED: {
     meaning: 'The metadata log has a corrupt batch that is followed by committed batches.',
     remedy:
-      'Restore the file from a backup, or truncate it at the byte position in the message. Truncating loses all later metadata.',
+      'Restore the file from a backup, or truncate it at the byte position in the error message. Truncating loses all later metadata.',
   },
 
   METADATA_BATCH: {
@@ -250,11 +254,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   METADATA_PLACE: {
     meaning:
       "The node's metadata log is not in the configured directory, or exists in two directories.",
-    remedy: 'The message names the directory and the setting to change.',
+    remedy: 'The error message names the directory and the setting to change.',
   },
   METADATA_RECORD: {
     meaning: 'This release cannot read or write a metadata record.',
-    remedy: 'If a newer release wrote it, start that release.',
+    remedy: 'If a newer release wrote the metadata, start that release.',
   },
   METADATA_REPLAY: {
     meaning: 'A committed metadata record is inconsistent with earlier records.',
@@ -262,12 +266,12 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   METADATA_VERSION: {
     meaning: "This release does not support the directory's `metadata.version`.",
-    remedy: 'The message says whether to upgrade the directory or to start a newer release.',
+    remedy: 'The error message says whether to upgrade the directory or to start a newer release.',
   },
 
   NET_ADDRESS_IN_USE: {
     meaning: 'Another process is listening on the port.',
-    remedy: 'Stop that process, or choose another port (`listeners`, `--port`).',
+    remedy: 'Stop the process that uses the port, or choose another port (`listeners`, `--port`).',
   },
   NET_ADDRESS_NOT_AVAILABLE: {
     meaning: "The listener's address does not belong to this machine.",
@@ -279,11 +283,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   NET_IO: {
     meaning: 'The operating system reported a network error that has no more specific code.',
-    remedy: "See the operating system's error name in the message.",
+    remedy: "See the operating system's error code in the error message.",
   },
   NET_PERMISSION: {
     meaning: 'The user that runs the node has no permission to use the port.',
-    remedy: 'Choose a port above 1023, or grant the process the permission.',
+    remedy: 'Choose a port above 1023, or allow the process to bind to privileged ports.',
   },
   NET_REFUSED: {
     meaning: 'Connection refused: no process is listening at the address.',
@@ -300,7 +304,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   NET_TLS: {
     meaning:
       "TLS failed: one side rejected the other's certificate, or their TLS settings are incompatible.",
-    remedy: "The message gives the cause. See docs/security/tls.md and the peer's log.",
+    remedy: "The error message gives the cause. See docs/security/tls.md and the peer's log.",
   },
   NET_UNREACHABLE: {
     meaning: 'There is no route to the address, or its host name cannot be resolved.',
@@ -310,7 +314,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   NODE_REGISTRATION_REFUSED: {
     meaning: "The controller rejected this broker's registration.",
     remedy:
-      'The message says what the controller rejected: the cluster ID, the node ID, a directory ID, a listener or the release.',
+      'The error message says what the controller rejected: the cluster ID, the node ID, a directory ID, a listener or the release.',
   },
 
   OPERATOR_KUBERNETES: {
@@ -320,21 +324,21 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   OPERATOR_RESOURCE_REFUSED: {
     meaning: 'A custom resource is invalid or uses a feature that the operator does not support.',
-    remedy: 'Change the field that the message names. Running pods are not affected.',
+    remedy: 'Change the field named in the error message. Running pods are not affected.',
   },
   OPERATOR_SETTINGS: {
     meaning: "The operator's environment variables, options or kubeconfig are invalid.",
-    remedy: 'Change the variable, option or file that the message names.',
+    remedy: 'Change the variable, option or file named in the error message.',
   },
 
   PROTOCOL_MALFORMED: {
     meaning: 'A protocol message is malformed. The connection was closed.',
-    remedy: 'Identify the client by the address in the message.',
+    remedy: 'Identify the client by the address in the error message.',
   },
   PROTOCOL_NUMBER_TOO_LARGE: {
     meaning: 'A 64-bit field exceeds 2^53-1, the largest value that Samsa supports for it.',
     remedy:
-      'Identify the client by the address in the message. A correct client never sends such a value.',
+      'Identify the client by the address in the error message. A correct client never sends such a value.',
   },
   PROTOCOL_TOO_MANY_ELEMENTS: {
     meaning: 'A protocol message is well formed but has more elements than the limit allows.',
@@ -342,11 +346,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   PROTOCOL_UNENCODABLE: {
     meaning:
-      'A message cannot be encoded in the requested API version. This is a bug in the caller.',
+      'A protocol message cannot be encoded in the requested API version. This is a bug in the caller.',
     remedy: 'Report it and attach the log.',
   },
   PROTOCOL_UNSUPPORTED_VERSION: {
-    meaning: 'A message uses an unknown API version.',
+    meaning: 'A protocol message uses an unknown API version.',
     remedy: 'Upgrade the older side, client or broker.',
   },
 
@@ -378,27 +382,27 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning:
       "This node is the quorum's only voter but its `directory.id` has changed, or `controller.quorum.voters` omits several of the voters that the node last ran with.",
     remedy:
-      'Write the `directory.id` from the message into `meta.properties`, or correct the voter list.',
+      'Write the `directory.id` from the error message into `meta.properties`, or correct the voter list.',
   },
 
   STORAGE_ALREADY_FORMATTED: {
     meaning: 'The log directory is already formatted.',
-    remedy: 'Skip it with `--ignore-formatted`, or remove the directory first.',
+    remedy: 'Use `--ignore-formatted` to skip the directory, or remove the directory first.',
   },
   STORAGE_FORMAT_OPTION: {
     meaning: 'An option of `samsa storage format` is invalid.',
-    remedy: 'The message names the option and its valid values.',
+    remedy: 'The error message names the option and its valid values.',
   },
   STORAGE_OWNERLESS_DATA: {
     meaning: 'The directory to format contains partitions but no `meta.properties`.',
     remedy:
-      'Restore `meta.properties` from a backup, or create it with the lines from the message.',
+      'Restore `meta.properties` from a backup, or create it with the lines shown in the error message.',
   },
 
   RECORD_BATCH_CORRUPT: {
     meaning: 'A record batch has a wrong size or checksum: it was corrupted after it was created.',
     remedy:
-      'Fetch it again, from another replica if necessary. If the error recurs, check memory, disk and network.',
+      'Fetch the batch again, from another replica if necessary. If the error recurs, check memory, disk and network.',
   },
   RECORD_BATCH_HEADER_INVALID: {
     meaning: 'There is no valid record batch header at the expected position.',
@@ -411,7 +415,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
 
   TESTING_NO_TOPIC: {
     meaning: 'A test reads a topic or partition that does not exist.',
-    remedy: 'Create it first, or wait for its records with the `count` option.',
+    remedy: 'Create the topic first, or wait for its records with the `count` option.',
   },
   TESTING_STOPPED: {
     meaning: 'A `samsa/testing` node was used after it was stopped or killed.',
@@ -421,6 +425,6 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   TESTING_TIMED_OUT: {
     meaning: 'A test timed out waiting for a condition.',
     remedy:
-      'The message shows the last observed state. Increase `timeoutMs` if the condition was nearly met.',
+      'The error message shows the last observed state. Increase `timeoutMs` if the condition was nearly met.',
   },
 }

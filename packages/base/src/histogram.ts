@@ -18,7 +18,7 @@ const BUCKETS = (EXPONENT_MAX - EXPONENT_MIN) << MANTISSA_BITS
  */
 export class LogLinearHistogram implements Histogram {
   #counts: Float64Array
-  /** Bucket counts of the previous window; undefined before the first rotation. */
+  /** The histogram's bucket counts for the previous time window; undefined until the first window has ended. */
   #past: Float64Array | undefined
   readonly #number: Float64Array
   readonly #words: Uint32Array
@@ -67,7 +67,10 @@ export class LogLinearHistogram implements Histogram {
     if (value > this.#max) this.#max = value
   }
 
-  /** The number of values in the current and previous windows, which quantiles are computed from. */
+  /**
+   * Number of values in the histogram's current and previous time windows. Quantiles are computed from these
+   * values.
+   */
   get recentCount(): number {
     return this.#count - this.#expiredCount
   }

@@ -21,7 +21,10 @@ export class BlockCache {
   #bytes: number
   #isSweepScheduled: boolean
 
-  /** `later` schedules the periodic cleanup. Without it, cached blocks are never freed. */
+  /**
+   * `later` is the timer function for periodically freeing unused blocks. Without it, cached blocks are never
+   * freed.
+   */
   constructor(bytesMax: number, idleMsMax: number, later: ScheduleAfter | undefined) {
     this.#bytesMax = bytesMax
     this.#idleMsMax = idleMsMax
@@ -46,7 +49,7 @@ export class BlockCache {
     return block
   }
 
-  /** Caches a block. If the cache is full, the block is left to the garbage collector. */
+  /** Caches a memory block for reuse. If the cache is full, the block is left to the garbage collector. */
   keep(block: Uint8Array): void {
     if (this.#bytes + block.length > this.#bytesMax) return
     this.#bytes += block.length
@@ -65,8 +68,8 @@ export class BlockCache {
   #freeIdleBlocks(): void {
     this.#isSweepScheduled = false
     for (const [sizeBytes, idle] of this.#idle) {
-      // Blocks are reused last in, first out, so those below the lowest count have been unused since the last
-      // cleanup.
+      // Blocks are reused last in, first out. If the list never had fewer than n blocks since the last cleanup, its
+      // first n blocks were unused and can be freed.
       idle.blocks.splice(0, idle.fewest)
       this.#bytes -= idle.fewest * sizeBytes
       idle.fewest = idle.blocks.length

@@ -68,7 +68,7 @@ export class MemoryBudget {
     return waiting
   }
 
-  /** Cancelling a large reservation may unblock smaller ones queued after it. */
+  /** Cancels a waiting memory reservation, which may unblock smaller ones queued after it. */
   #cancel(waiting: Waiting): void {
     if (this.#waiting.delete(waiting)) this.release(0)
   }

@@ -9,8 +9,8 @@ export interface MemoryPoolOptions {
   /** Maximum total size of the large blocks cached for reuse. Default 32 MiB. */
   readonly retainedBytesMax?: number
   /**
-   * A timer function. If set, cached blocks are freed after ten idle seconds, and blocks above 4 MiB are cached too
-   * (up to 256 MiB).
+   * The timer function for freeing memory. If set, cached blocks are freed after ten idle seconds, and blocks above
+   * 4 MiB are cached too (up to 256 MiB).
    */
   readonly later?: ScheduleAfter
 }
@@ -125,7 +125,10 @@ class Pool implements PooledMemory {
 
 class PooledLease implements Lease {
   readonly bytes: Uint8Array
-  /** The source of the lease's memory: a large block, a slot in a slab, or neither. */
+  /**
+   * Where the leased memory comes from: a large block, a slot in a slab (a block shared by small leases), or
+   * neither.
+   */
   readonly block: Uint8Array | undefined
   readonly slab: Slab | undefined
   readonly slot: number

@@ -24,7 +24,7 @@ export class Slab {
     this.#buffer = rawBytes(SLAB_BYTES).buffer
     this.#slotBytes = slotBytes
     this.#free = []
-    // The lowest slot is used first, so that a lightly used slab touches few pages.
+    // The slab's lowest free slot is used first, so that a lightly used slab touches few memory pages.
     for (let slot = this.slotCount - 1; slot >= 0; slot--) this.#free.push(slot)
   }
 

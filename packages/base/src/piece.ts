@@ -12,8 +12,8 @@ export interface FileSpan {
    */
   read(into: Uint8Array, at: number, done: TransferDone): void
   /**
-   * Tries to send the span from position `at` with zero copy, and returns the number of bytes that `send` accepted.
-   * The caller falls back to `read` on 0 (none accepted) or −1 (the disk is currently too slow).
+   * Tries to send this file range from position `at` with zero copy, and returns the number of bytes that `send`
+   * accepted. The caller falls back to `read` on 0 (none accepted) or −1 (the disk is currently too slow).
    */
   offer(at: number, send: FileSend): number
 }

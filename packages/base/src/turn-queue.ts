@@ -16,7 +16,7 @@ export interface TurnJob {
  */
 export class TurnQueue {
   #jobs: TurnJob[]
-  /** The previous turn's job array, reused to avoid an allocation. */
+  /** The job array from the previous event loop turn, reused to avoid an allocation. */
   #spare: TurnJob[]
   #isScheduled: boolean
   readonly #defer: (run: () => void) => void
@@ -57,7 +57,7 @@ export class TurnQueue {
     try {
       while (next < jobs.length) jobs[next++]!.runTurn()
     } finally {
-      // If a job threw, requeue the remaining ones.
+      // If a job threw an exception, requeue the jobs that have not run yet.
       while (next < jobs.length) this.add(jobs[next++]!)
       jobs.length = 0
       this.#spare = jobs

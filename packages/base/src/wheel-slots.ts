@@ -2,10 +2,10 @@ import type { Timer } from './doors/clock.ts'
 
 const SLOTS = 64
 const LEVELS = 7
-/** The largest tick, about 139 years away. A deadline of `Infinity` is stored there. */
+/** The timing wheel's largest tick, about 139 years away. A deadline of `Infinity` is stored there. */
 const TICK_MAX = SLOTS ** LEVELS - 1
 
-/** One timer in the wheel. It references its list, so that cancelling takes constant time. */
+/** One timer in the timing wheel. It references the list that contains it, so that cancelling takes constant time. */
 export class WheelTimer implements Timer {
   deadlineMs: number
   readonly isLiveness: boolean
@@ -49,7 +49,10 @@ export class WheelTimer implements Timer {
   }
 }
 
-/** A linked list of timers in insertion order: those of one slot, or those that are due. */
+/**
+ * A linked list of timers in insertion order. It holds either one slot of the timing wheel or the timers that are
+ * due.
+ */
 class TimerList {
   readonly level: number
   readonly slot: number
@@ -118,8 +121,8 @@ export class WheelSlots {
   }
 
   add(nowMs: number, deadlineMs: number, callback: () => void, isLiveness: boolean): WheelTimer {
-    // Advance the current tick first. Otherwise, after a long sleep, near deadlines would be placed on a high
-    // level.
+    // Advance the timing wheel's current tick first. Otherwise, after a long idle period, a near deadline would
+    // seem far away and be placed on a coarser level.
     const nowTick = Math.floor(nowMs - this.#startMs)
     if (nowTick > this.#tick && this.#nextTick() > nowTick) this.#tick = nowTick
     const timer = new WheelTimer(this, deadlineMs, callback, isLiveness)
@@ -128,7 +131,7 @@ export class WheelSlots {
     return timer
   }
 
-  /** Inserts or reinserts a timer, which must not be in any list. */
+  /** Inserts a timer into the timing wheel. The timer must not already be in one of its lists. */
   put(timer: WheelTimer, deadlineMs: number): void {
     timer.deadlineMs = deadlineMs
     timer.tick = Math.min(Math.ceil(deadlineMs - this.#startMs), TICK_MAX)
@@ -150,7 +153,7 @@ export class WheelSlots {
     }
   }
 
-  /** Returns the `monotonicMs` time at which the wheel must next wake up; `Infinity` if it is empty. */
+  /** Returns the monotonic time at which the timing wheel must next wake up; `Infinity` if it is empty. */
   nextMs(): number {
     return this.#nextTick() + this.#startMs
   }
@@ -188,7 +191,10 @@ export class WheelSlots {
     this.#levels[level]?.[slot]?.push(timer)
   }
 
-  /** Moves the timers of the slots that start at the current tick to a lower level or to the due list. */
+  /**
+   * Moves the timers in the timing wheel slots that start at the current tick to a finer level, or to the list of
+   * due timers.
+   */
   #enter(): void {
     let width = SLOTS ** (LEVELS - 1)
     for (let level = LEVELS - 1; level >= 0; level--) {

@@ -9,7 +9,10 @@ import { WheelSlots, type WheelTimer } from './wheel-slots.ts'
 const EXPIRY_MS_MAX = 0.1
 /** A wake-up that is late by at least this much counts as an event loop stall. */
 const STALL_MS_MIN = 50
-/** The longest sleep is one day, because `Clock.setTimer` accepts at most 24 days. */
+/**
+ * Longest delay of the timing wheel's underlying timer. It is one day, because `Clock.setTimer` accepts at most 24
+ * days.
+ */
 const SLEEP_MS_MAX = 86_400_000
 
 /**
@@ -28,7 +31,10 @@ export class Wheel {
   readonly #onTurnPassed: () => void
   #timer: Timer | undefined
   #wakeAtMs: number
-  /** The deadline that the clock timer is set for. It may already have passed when the timer was set. */
+  /**
+   * The deadline that the timing wheel's underlying timer is set for. It may already have passed when that timer
+   * was set.
+   */
   #wakeForMs: number
   #stallMs: number
   #isAwaitingIo: boolean
@@ -52,7 +58,7 @@ export class Wheel {
     return this.#slots.count
   }
 
-  /** Whether the wheel is closed and accepts no more timeouts. */
+  /** Whether the timing wheel is closed and accepts no more timeouts. */
   get isClosed(): boolean {
     return this.#isClosed
   }
@@ -82,7 +88,7 @@ export class Wheel {
     return timer
   }
 
-  /** Resets the clock timer if the next deadline is earlier than the one it is set for. */
+  /** Resets the timing wheel's underlying timer if the next deadline is earlier than the one it is set for. */
   #sleep(): void {
     if (this.#isAwaitingIo) return
     const nextMs = this.#slots.nextMs()

@@ -7,7 +7,7 @@ test.each([
   ['partitons', 'partitions'],
   ['latest', undefined],
   ['replication', 'replication-factor'],
-  // No suggestion, because two names start with this prefix.
+  // Expect no suggestion, because two of the known names start with this prefix.
   ['to-', undefined],
   ['re', undefined],
   ['nothing', undefined],

@@ -176,7 +176,7 @@ test('after a stall nothing expires before a turn of I/O has passed', () => {
   const alive = wheel.schedule(100, () => expired.push('alive'))
   clock.stallTo(5000)
   expect(expired).toEqual([])
-  // Simulate reading data that arrived during the stall.
+  // Simulate a timeout being cancelled by data that arrived during the event loop stall.
   alive.cancel()
   clock.passIo()
   expect(expired).toEqual(['silent'])

@@ -40,7 +40,7 @@ export interface LogConfig {
   readonly producerIdExpirationMs: number
 }
 
-/** Apache Kafka 4.3.1's defaults. */
+/** The topic config defaults of Apache Kafka 4.3.1. */
 export const defaultLogConfig: LogConfig = {
   segmentBytes: 1_073_741_824,
   segmentMs: 604_800_000,

@@ -27,7 +27,7 @@ import { AppendGathering } from './partition/append-gathering.ts'
 export interface LogEnvironment {
   readonly clock: Clock
   readonly compute: Compute
-  /** Disk whose calls wait and retry when too many files are open. */
+  /** A disk wrapper that waits and retries when a call fails because too many files are open. */
   readonly disk: Disk
   readonly random: Random
   readonly memory: MemoryPool
@@ -47,8 +47,8 @@ export interface LogEnvironment {
   readonly openings: ConcurrencyLimiter
   readonly inlineReads: InlineIoBudget
   /**
-   * Time budget for zero-copy sends on the event loop. It is separate because sendfile also does the kernel work of
-   * the connection's receiving side.
+   * Time budget for zero-copy sends on the event loop. It is separate from the budget for reads, because a sendfile
+   * call can also include the kernel's work for the receiving side of the connection.
    */
   readonly inlineSends: InlineIoBudget
   readonly inlineWrites: InlineIoBudget
@@ -65,7 +65,7 @@ export interface LogEnvironment {
   readonly headerScratch: Uint8Array
 }
 
-/** Large enough for the batch headers of one index interval at the default setting. */
+/** Size of the buffer for reading batch headers. It covers one `index.interval.bytes` at the default setting. */
 const HEADER_SCRATCH_BYTES = 65_536
 
 /** Maximum concurrent segment opens. With more, they would evict each other's files before those are read. */

@@ -115,7 +115,7 @@ export class LogOfflineError extends BrokerError {
   }
 }
 
-/** A directory that is in use no longer exists. */
+/** A log directory or partition directory disappeared while the broker was using it. */
 export class LogDirectoryRemovedError extends LogOfflineError {
   constructor(path: string, options?: ErrorOptions) {
     super(path, 'it was removed, or its disk was unmounted, while the node was running', options)

@@ -84,5 +84,6 @@ export {
   readMetaProperties,
   writeMetaProperties,
 } from './meta/meta-properties.ts'
-// Also exported here because importing `inspect` loads every schema, which a starting node does not need.
+// Exported here as well as from the `inspect` module, because that module loads every protocol schema and a
+// starting broker does not need them.
 export { partitionsIn } from './inspect/partitions-in.ts'

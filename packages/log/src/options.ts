@@ -17,7 +17,10 @@ export interface LogLimits {
   readonly gatheredBytesMax: number
   /** Reads up to this size are synchronous, unless such reads have recently been slow. */
   readonly readNowBytesMax: number
-  /** Reads of at least this size that are destined for a socket stay in their file until they are sent. */
+  /**
+   * A read of at least this size whose data goes to a socket returns a file range, and is not loaded into memory
+   * before it is sent.
+   */
   readonly spanBytesMin: number
   /** Memory for the node's tail cache; 0 disables it. */
   readonly tailCacheBytesMax: number
@@ -53,15 +56,15 @@ export interface LogIntervals {
    * intervals are shorter.
    */
   readonly initialDelayMs: number
-  /** `log.retention.check.interval.ms` */
+  /** The `log.retention.check.interval.ms` setting: how often retention runs. */
   readonly retentionCheckMs: number
-  /** `log.flush.offset.checkpoint.interval.ms` */
+  /** The `log.flush.offset.checkpoint.interval.ms` setting: how often recovery points are checkpointed. */
   readonly recoveryPointCheckpointMs: number
-  /** `log.flush.start.offset.checkpoint.interval.ms` */
+  /** The `log.flush.start.offset.checkpoint.interval.ms` setting: how often log start offsets are checkpointed. */
   readonly startOffsetCheckpointMs: number
-  /** `replica.high.watermark.checkpoint.interval.ms` */
+  /** The `replica.high.watermark.checkpoint.interval.ms` setting: how often high watermarks are checkpointed. */
   readonly highWatermarkCheckpointMs: number
-  /** `producer.id.expiration.check.interval.ms` */
+  /** The `producer.id.expiration.check.interval.ms` setting: how often expired producers are removed. */
   readonly producerExpiryCheckMs: number
 }
 
@@ -100,7 +103,7 @@ export interface LogDependencies {
   readonly limits?: Partial<LogLimits>
   /** Returns the settings for CRC checks. Called on every use, so that config changes take effect. */
   readonly checks?: () => CheckConfig
-  /** The node's timer wheel. If absent, the logs create their own. */
+  /** The broker's timing wheel, for the logs' timeouts. If absent, the log layer creates its own. */
   readonly wheel?: Wheel
 }
 

@@ -279,9 +279,9 @@ export interface MetaProperties {
 /** A log directory as found at startup. */
 export interface LogDirectory {
   readonly path: string
-  /** The path by which clients see and refer to the directory. */
+  /** The log directory's absolute path, which admin clients see and use to refer to it. */
   readonly absolutePath: string
-  /** The directory ID is zero if `meta.properties` could not be read. */
+  /** The contents of `meta.properties`. The directory ID is the zero UUID if the file could not be read. */
   readonly meta: MetaProperties
   /** The log directory's clean shutdown marker; null after an unclean shutdown. */
   readonly cleanShutdown: CleanShutdownMarker | null
@@ -298,9 +298,9 @@ export interface LogPlacement {
   /** Whether the partition has replicas on other brokers. */
   readonly isReplicated?: boolean
   /**
-   * Whether other brokers have all of the replica's records. If so, it is recreated after its log directory was
-   * replaced. It is not recreated while a configured directory is offline, because that may be back at the next
-   * start.
+   * Whether other brokers have all of the replica's records. If so, the replica is recreated empty after its log
+   * directory was replaced. It is not recreated while a configured log directory is offline, because that directory
+   * may be back at the next start.
    */
   readonly isHeldElsewhere?: boolean
   /** The `directory.id` that the metadata assigns the replica to. */
@@ -326,8 +326,8 @@ export interface PartitionAssignments {
   /** Looks up an assigned partition by name. Returns undefined if this broker has no such partition. */
   byName(topic: string, partition: number): AssignedPartition | undefined
   /**
-   * Whether this broker has registered the log directory. Partitions in an unregistered one are not renamed to
-   * strays.
+   * Whether this broker has registered the log directory with the controller. Unassigned partitions in an
+   * unregistered directory are not renamed to `…-stray`.
    */
   knows(directoryId: Uuid): boolean
   /**
@@ -349,8 +349,8 @@ export interface WithheldReplica {
   /** The missing log directory that may hold the replica, if one is known. */
   readonly directoryId: Uuid | undefined
   /**
-   * Whether the partition has only stray or future directories, so that no returning log directory can restore the
-   * replica.
+   * Whether only stray directories or future logs remain of the partition, so the replica cannot come back with a
+   * missing log directory.
    */
   readonly hasOnlyLeftovers: boolean
 }
@@ -380,7 +380,10 @@ export interface LogSources {
    * swapped.
    */
   assignMove?(log: PartitionLog, directoryId: Uuid): boolean
-  /** Called when a move has completed, failed or been cancelled. The replica is now in `log`'s directory. */
+  /**
+   * Called when a move between log directories has completed, failed or been cancelled. `log` is the replica's
+   * current log.
+   */
   onMoveEnded?(log: PartitionLog): void
 }
 
@@ -413,8 +416,8 @@ export interface LogManager {
    */
   load(configOf: (topic: string) => LogConfig, assignments?: PartitionAssignments): Promise<void>
   /**
-   * Losses that `load` found among the assigned partitions. The checkpoints are rewritten afterwards, so the next
-   * start does not report them again.
+   * The assigned partitions that `load` found to have lost records. The checkpoints are rewritten afterwards, so
+   * the next start does not report them again.
    */
   readonly lossesAtLoad: readonly LogLoss[]
 

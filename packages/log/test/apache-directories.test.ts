@@ -54,7 +54,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const expected = expectedRecords(node, name)
       if (expected === undefined || isDamaged(node, name)) continue
       const seen = await visibleRecords(logOf(manager, name))
-      // In samples from a killed broker, more records were written after the consumer had read the expected ones.
+      // If the sample's broker was killed, its log has more records than the expected ones, so compare only the
+      // first records.
       const shown = node.isKilled ? seen.slice(0, expected.length) : seen
       expect([name, shown]).toEqual([name, expected])
       compared += 1
@@ -89,7 +90,8 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const log = logOf(manager, name)
       const seen = await readCommitted(log, log.logStartOffset, log.logEndOffset)
       const offsets = offsetsIn(ranges)
-      // In samples from a killed broker, more records were written after the consumer had read the expected ones.
+      // If the sample's broker was killed, its log has more records than the expected ones, so compare only the
+      // first records.
       const shown = node.isKilled ? seen.slice(0, offsets.length) : seen
       expect([name, shown]).toEqual([name, offsets])
       const { end, last_stable: stable } = expected[name]!
@@ -168,7 +170,7 @@ test('producer state from Apache Kafka is restored, including open transactions'
   const node = sampleNodes().find((candidate) => candidate.sample === 'single-clean')!
   const expected = expectedPartitions(node)
   await using fixture = new LogFixture()
-  // Idle producers expire after a day.
+  // Set the clock to just after the sample data was written, because idle producers expire after a day.
   const times = Object.values(expected).flatMap(({ producers = [] }) => producers)
   fixture.clock.setWallMs(Math.max(...times.map(({ last_timestamp }) => last_timestamp)) + 1000)
   const manager = await openCopy(fixture, node)

@@ -7,13 +7,16 @@ import { append } from './support/log-calls.ts'
 import { LogFixture } from './support/log-fixture.ts'
 
 const BATCHES = 40
-/** Seven batches fill a segment. */
+/** Base offset of the active segment in these tests, where seven batches fill a segment. */
 const ACTIVE_BASE = 35
 const small = { config: { segmentBytes: 600, indexIntervalBytes: 1 } }
 
 const timeOf = (index: number): number => 1000 + index * 10
 
-/** Every batch is synced before the next one, so each roll finds the recovery point at the log end. */
+/**
+ * Fills the test log, syncing after every batch, so that the recovery point is at the log end whenever a segment
+ * rolls.
+ */
 async function fill(log: PartitionLog): Promise<void> {
   for (let index = 0; index < BATCHES; index += 1) {
     await append(log, batchOf({ timestamp: timeOf(index) }))
@@ -31,7 +34,7 @@ function indexesOf(fixture: LogFixture): Record<string, string> {
   return files
 }
 
-/** Returns the indexes as rebuilt by a full recovery. */
+/** Rebuilds the log's indexes with a full recovery, and returns their contents. */
 async function madeAgain(fixture: LogFixture): Promise<Record<string, string>> {
   await (await fixture.open()).close()
   return indexesOf(fixture)

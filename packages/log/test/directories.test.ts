@@ -200,7 +200,8 @@ test('retention frees space on a completely full disk', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
-  // Appends still succeed, but writing the snapshots and indexes of closed segments fails.
+  // Simulate a full disk on which appends still succeed, but writing the producer snapshots and indexes of closed
+  // segments fails.
   const free = directories.failing.fail(['writev'], /\/t-0\//, 'DISK_FULL')
   for (let index = 0; index < 60; index += 1) await append(log, sequenced(index))
   expect([log.segmentCount > 1, log.recoveryPoint]).toEqual([true, 0])

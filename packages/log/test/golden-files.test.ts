@@ -49,7 +49,10 @@ for (const vector of vectors) {
   })
 }
 
-/** With LogAppendTime the validator has stamped the batch, so take the stamped bytes from the stored file. */
+/**
+ * Returns the batch to append. With LogAppendTime, the broker has overwritten its timestamp, so the bytes are taken
+ * from the expected segment file.
+ */
 function stampedTime(vector: LogVector, hex: string): Uint8Array {
   const bytes = Buffer.from(hex, 'hex')
   if (vector.topicConfig['message.timestamp.type'] !== 'LogAppendTime') return bytes

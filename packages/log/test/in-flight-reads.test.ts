@@ -6,7 +6,7 @@ import { compactedConfig, logOf, openCompacted, write } from './support/compacte
 import { config, Directories } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
 
-/** All file reads use the disk's thread pool. */
+/** Limits that make every log read asynchronous: no synchronous reads and no tail cache. */
 const limits = { readNowBytesMax: 0, tailCacheBytesMax: 0 }
 const LOGS = /\.log$/
 

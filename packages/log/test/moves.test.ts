@@ -16,7 +16,7 @@ import { compactedConfig, contentOf, logOf, write } from './support/compacted.ts
 import { config, Directories, assignmentsOf } from './support/directories.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
 
-/** A throttle so low that no sizable copy completes. */
+/** Test options that throttle moves between log directories so much that only a tiny log finishes copying. */
 const slowly = { liveLimits: { copiedBytesPerSecondMax: () => 100 } }
 
 async function fill(log: PartitionLog, count: number, from: number = 0): Promise<void> {
@@ -267,7 +267,7 @@ test('a smaller segment.bytes does not prevent copying larger batches', async ()
   expect(log.logEndOffset).toBe(1)
 })
 
-/** Creates two partitions; the second serves as the copy of the first. */
+/** Creates two partitions and a `LogCopier` that copies the first into the second. */
 async function copying(directories: Directories) {
   const manager = await directories.open()
   const [log, copy] = [await directories.make(manager), await directories.make(manager, 1)]
@@ -301,8 +301,8 @@ test('a copy appends nothing after a batch that it rejected', async () => {
   for (const each of [log, copy]) (each as Log).setConfig(large)
   await copier.step()
   await append(copy, batchOf())
-  // The first batch overlaps the end of the future log and is rejected. The batches are large, so each is written
-  // separately.
+  // Append two batches so large that each is copied separately. The first overlaps the end of the future log, which
+  // rejects it.
   for (const count of [2, 1]) await append(log, batchOf({ count, valueBytes: 40_000 }))
   await expect(copier.step()).rejects.toThrow('writing failed with error code')
   expect(copy.logEndOffset).toBe(1)

@@ -16,7 +16,10 @@ const SEGMENTS = 300
 /** Batches per segment, enough for its index to have entries. */
 const BATCHES = 4
 const OPEN_FILES_MAX = 16
-/** Recently used files stay open beyond the limit, and one more may be opening. */
+/**
+ * How far the test lets the number of open files exceed the limit. Recently used files stay open beyond the limit,
+ * and one more may be opening.
+ */
 const RECENT = 300
 
 /** Tracks the peak number of open files. */
@@ -102,7 +105,10 @@ async function openMany({ environment, identity }: LogCore): Promise<void> {
   }
 }
 
-/** A job runner that opens many files between a job's first step and the rest. */
+/**
+ * A test job runner that pauses each job after its first step to open many files, which evicts the job's files from
+ * the open file cache.
+ */
 class InterruptedJobs extends JobRunner {
   readonly #interrupt: () => Promise<void>
 

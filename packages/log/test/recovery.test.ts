@@ -8,7 +8,10 @@ import { CountingDisk } from './support/counting-disk.ts'
 import { append, batchRanges, read, readAll } from './support/log-calls.ts'
 import { LogFixture } from './support/log-fixture.ts'
 
-/** Record timestamps are close to this time, because older producers expire at startup. */
+/**
+ * The test's wall-clock time. It is close to the record timestamps, so that producers do not expire when the log is
+ * opened.
+ */
 const NOW = 2000
 
 const small = { config: { segmentBytes: 600, indexIntervalBytes: 100 } }

@@ -40,7 +40,7 @@ function put(directories: Directories, how: 'copy' | 'move', from: number, to: n
   else renameSync(source!, target!)
 }
 
-/** Requests the partition as the replica manager does for one that was in the metadata at startup. */
+/** Opens partition `t-0` the way the replica manager opens a partition that already existed at startup. */
 const reopen = (manager: LogManager, isHeldElsewhere: boolean = false): Promise<PartitionLog> =>
   manager.getOrCreate('t', TOPIC_ID, 0, config, { isNew: false, isHeldElsewhere })
 

@@ -20,7 +20,7 @@ class CrashedWriter {
   readonly #host: SimHost
   #log: OwnedPartitionLog | undefined
   #isFinished: boolean
-  /** A recovery point that a checkpoint could contain. */
+  /** The last recovery point that the test saw, used as the checkpointed value after the simulated crash. */
   #recoveryPoint: number
 
   constructor(seed: number) {

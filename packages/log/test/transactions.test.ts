@@ -20,7 +20,10 @@ import { LogFixture, type LogFixtureOptions } from './support/log-fixture.ts'
 
 const small = { config: { segmentBytes: 500, indexIntervalBytes: 100, fileDeleteDelayMs: 1 } }
 
-/** Producer timestamps are close to this time, because older producers expire at startup. */
+/**
+ * The test's wall-clock time. It is close to the record timestamps, so that producers do not expire when the log is
+ * opened.
+ */
 const NOW = 2000
 
 async function play(steps: readonly Step[], options: LogFixtureOptions): Promise<void> {
@@ -221,7 +224,10 @@ test('thousands of aborted transactions stay on disk and are found', async () =>
 })
 
 describe('markers', () => {
-  /** Producer 1 has epoch 3, and a transaction that is either open or ended by a marker of epoch 3. */
+  /**
+   * Opens a log in which producer 1 has epoch 3. Its transaction is either open or ended by a marker with that
+   * epoch.
+   */
   async function logAtEpoch3(fixture: LogFixture, isOpen: boolean): Promise<OwnedPartitionLog> {
     const log = await fixture.open()
     await appendAsCoordinator(log, transactional(1, { producerEpoch: 3 }))

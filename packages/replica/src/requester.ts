@@ -20,7 +20,10 @@ export interface Peer {
 interface FetchQuota {
   /** Returns the maximum record bytes that a fetch should read. */
   fetchBytesMax(): number
-  /** Charges a response's records to the quota. Returns false if they must be withheld. */
+  /**
+   * Charges a Fetch response's record bytes to the client's quota. Returns false if the quota is exceeded and the
+   * records must not be sent.
+   */
   takeFetched(sizeBytes: number): boolean
 }
 
@@ -31,7 +34,7 @@ export interface Requester {
   readonly peer: Peer
   /** The client's fetch quota; undefined if none applies. */
   readonly quota: FetchQuota | undefined
-  /** An opaque value that stays the same for as long as the client's permissions do. */
+  /** An opaque token that changes whenever the client's permissions change. */
   readonly rights: unknown
   mayRead(topic: TopicResource): boolean
   /** Whether the client may fetch as a replica. */

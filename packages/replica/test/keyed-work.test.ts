@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { KeyedWork } from '../src/partition/keyed-work.ts'
 
-/** Tasks that end when the test says so. */
+/** Creates test tasks that run until the test ends them. */
 class Gate {
   readonly started: string[] = []
   readonly #open: Map<string, () => void> = new Map()

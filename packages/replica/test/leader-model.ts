@@ -28,18 +28,21 @@ interface Asked {
 export class LeaderModel {
   highWatermark = 0
   /**
-   * The offset committed while other nodes led the partition. Node 1 has those records without knowing that they
-   * are committed.
+   * In this model, the offset committed while nodes other than node 1 led the partition. Node 1 has those records
+   * without knowing that they are committed.
    */
   #committedByOthers = 0
   readonly #minInSync: number
   readonly #replicas: PartitionReplicas
-  /** How far each replica's log matches node 1's. The entry for node 1 is its log end offset. */
+  /**
+   * In this model, the offset up to which each replica's log matches that of node 1. The entry for node 1 is its
+   * log end offset.
+   */
   readonly #ends: Map<number, number> = new Map(REPLICAS.map((id) => [id, 0]))
   #nowMs = 0
   /** The partition state on the controller. */
   #image: PartitionImage = imageOf(REPLICAS)
-  /** Partition states that node 1 has not received yet, in order. */
+  /** In this model, the metadata updates for the partition that node 1 has not received yet, in order. */
   #unheard: PartitionImage[] = []
   #published: PartitionImage = this.#image
   #asked: Asked | undefined

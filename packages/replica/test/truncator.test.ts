@@ -7,7 +7,7 @@ import { type FollowedPartition, Truncator } from '../src/index.ts'
 
 const TOPIC_ID = testUuid(1)
 
-/** Broker 1 has offsets 0 to 19, with a high watermark of 10. */
+/** In this test, broker 1 has offsets 0 to 19 and a high watermark of 10. */
 class Follower {
   readonly elections = new UncleanElections(nodeId(1))
   readonly levels: string[] = []
@@ -17,7 +17,7 @@ class Follower {
     logEndOffset: 20,
     truncateTo: (at: number) => Promise.resolve(void (this.log.logEndOffset = at)),
   }
-  /** The log end offset at each time that truncated records were saved. */
+  /** For test assertions: the log end offset each time truncated records were saved to a file. */
   readonly copies: number[] = []
   readonly truncator = new Truncator({
     logger: { log: (level: string) => void this.levels.push(level) } as unknown as Logger,

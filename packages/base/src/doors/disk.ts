@@ -16,7 +16,7 @@ export interface FileStatus {
   readonly sizeBytes: number
   readonly modifiedMs: number
   readonly isDirectory: boolean
-  /** Device and inode, for the directory lock. */
+  /** The file's device and inode numbers, which directory locking uses to identify it. */
   readonly device: number
   readonly inode: number
 }

@@ -4,7 +4,10 @@ import type { Disk } from './disk.ts'
 import type { Net } from './net.ts'
 import type { Random } from './random.ts'
 
-/** All I/O interfaces of a node, known as its doors. They are injected, and node code must not bypass them. */
+/**
+ * All I/O interfaces of a broker or controller, called "doors" in this codebase. They are injected, and server code
+ * must not bypass them.
+ */
 export interface Doors {
   readonly clock: Clock
   readonly random: Random

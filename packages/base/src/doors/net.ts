@@ -60,7 +60,7 @@ export interface SocketHandlers {
   onData(bytes: Uint8Array): void
   /** The peer sent FIN. */
   onEnd(): void
-  /** The last handler call for this socket; `error` is null for an orderly close. */
+  /** Called last, when the socket has closed. `error` is null for an orderly close. */
   onClose(error: NetError | null): void
 }
 
@@ -77,7 +77,7 @@ export type HandshakeFailure =
   | { readonly kind: 'silent' }
   /** The peer sent plaintext or HTTP instead of TLS. */
   | { readonly kind: 'plainText' | 'http' }
-  /** Any other failure. `reason` contains no text controlled by the peer. */
+  /** Any other TLS handshake failure. `reason` contains no text controlled by the peer. */
   | { readonly kind: 'failed'; readonly reason: string }
 
 /**
@@ -95,7 +95,7 @@ export interface HandshakeHandlers {
    * certificate in DER.
    */
   onSecured(socket: Socket, certificate: Uint8Array | undefined): void
-  /** The handshake failed, and the connection is already closed. */
+  /** Called when the TLS handshake has failed. The connection is already closed. */
   onFailed(failure: HandshakeFailure): void
 }
 
@@ -129,9 +129,9 @@ export interface Net {
    * handshake.
    */
   connect(to: Address, tls?: TlsSettings): Socket
-  /** Returns server-side TLS support; absent if this implementation has none. */
+  /** Returns the operations for accepting TLS connections. The method is absent if this `Net` does not support them. */
   tls?(): TlsServing
-  /** Returns this machine's host name; absent if this implementation has none. */
+  /** Returns this machine's host name. The method is absent if this `Net` has no host name. */
   hostName?(): string
 }
 

@@ -11,8 +11,8 @@ import {
 } from './node-compute-message.ts'
 
 /**
- * Task groups per thread: one running, and one queued in its port so that the worker need not wait for the main
- * event loop.
+ * Maximum number of task messages in flight to a worker thread: one that it is running and one that is queued, so
+ * that it need not wait for the main event loop.
  */
 const GROUPS_IN_FLIGHT_MAX = 2
 /** Maximum input bytes in one message to a worker; a single larger input is sent alone. */
@@ -27,7 +27,7 @@ interface Group {
 }
 
 export interface ComputeThreadHost {
-  /** Delivers one reply for each of `jobs`, in order. */
+  /** Delivers a worker thread's replies: one for each of `jobs`, in order. */
   onReplies(jobs: readonly ComputeJob[], replies: readonly ComputeReply[]): void
   onExit(thread: ComputeThread, end: ComputeThreadExit): void
 }
@@ -36,7 +36,7 @@ export interface ComputeThreadHost {
 export interface ComputeThreadExit {
   /** The error that ended the thread, if known. */
   readonly failure: Error | undefined
-  /** True if the thread exited before starting any task. */
+  /** True if the worker thread exited before starting any task. */
   readonly failedToStart: boolean
   /** The job that the thread started last and did not reply to, which is presumed to have killed it. */
   readonly running: ComputeJob | undefined
@@ -53,7 +53,7 @@ export class ComputeThread {
   readonly #slabs: SharedArrayBuffer[]
   #repliedCount: number
 
-  /** Throws if the `Worker` constructor throws. */
+  /** Starts a worker thread. Throws if Node.js cannot create it. */
   constructor(url: URL, host: ComputeThreadHost) {
     this.#host = host
     this.#begun = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)).fill(-1)
@@ -72,7 +72,7 @@ export class ComputeThread {
     this.#worker = worker
   }
 
-  /** Whether the thread is ready to run tasks. Startup takes about 100 ms. */
+  /** Whether the worker thread is ready to run tasks. Startup takes about 100 ms. */
   get isUp(): boolean {
     return Atomics.load(this.#begun, 0) >= 0
   }
@@ -89,7 +89,7 @@ export class ComputeThread {
     return this.#groups.length < GROUPS_IN_FLIGHT_MAX
   }
 
-  /** Sends jobs to the thread. A job whose input cannot be cloned is rejected. */
+  /** Sends jobs to the worker thread. A job whose input cannot be cloned is rejected. */
   send(jobs: readonly ComputeJob[]): void {
     const slab = this.#slabFor(jobs.reduce((sum, job) => sum + job.slabBytes, 0))
     const requests: ComputeRequest[] = []
@@ -125,7 +125,7 @@ export class ComputeThread {
 
   #onReplies(replies: readonly ComputeReply[]): void {
     const group = this.#groups.shift()
-    // The thread was terminated while this reply was in flight.
+    // Ignore a reply that was in flight when the worker thread was terminated.
     if (group === undefined) return
     const { jobs, slab } = group
     assert(jobs.length === replies.length, 'a compute thread must reply to every task')

@@ -58,7 +58,8 @@ function send(port: MessagePort, replies: readonly ComputeReply[]): void {
   try {
     port.postMessage(replies, ownedBuffers(replies))
   } catch {
-    // One of the outputs cannot be cloned. Try each one to find it.
+    // A task's output cannot be cloned for the main thread. Clone each reply separately to find it and replace it
+    // with an error.
     const cloneable = replies.map(cloneableReply)
     port.postMessage(cloneable, ownedBuffers(cloneable))
   }

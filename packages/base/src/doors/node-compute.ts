@@ -25,7 +25,7 @@ export interface NodeComputeOptions {
   readonly hasFreeCores?: boolean
   /** Maximum number of tasks waiting for a thread. Default 10,000. */
   readonly queuedTasksMax?: number
-  /** The threads are stopped after all have been idle for this long. Default 30,000. */
+  /** The worker threads are stopped once all of them have been idle for this long. Default 30,000 ms. */
   readonly idleMsMax?: number
   /** Callback for each worker thread that exits unexpectedly. */
   readonly onThreadDeath?: (error: Error) => void
@@ -33,7 +33,7 @@ export interface NodeComputeOptions {
 
 /** Maximum input bytes of the queued tasks that the event loop runs itself in one turn. */
 const INLINE_BYTES_MAX = 65_536
-/** After this many consecutive threads fail to start, no more are started and tasks run inline. */
+/** After this many consecutive worker threads fail to start, no more are started and tasks run on the main thread. */
 const START_FAILURES_MAX = 3
 
 /**
@@ -53,7 +53,7 @@ export class NodeCompute implements Compute {
   readonly #host: ComputeThreadHost
   readonly #load: NodeLoopLoad
   readonly #threads: Set<ComputeThread>
-  /** Pending terminations of idle threads. */
+  /** Idle worker threads that are being terminated. */
   readonly #ending: Set<Promise<unknown>>
   #queue: ComputeJob[]
   #isFeedDue: boolean
@@ -114,7 +114,7 @@ export class NodeCompute implements Compute {
     return false
   }
 
-  /** Terminates the threads. Queued and running tasks are rejected with `COMPUTE_CLOSED`. */
+  /** Terminates the worker threads. Queued and running tasks are rejected with `COMPUTE_CLOSED`. */
   async close(): Promise<void> {
     this.#isClosed = true
     clearTimeout(this.#idleTimer)
@@ -143,7 +143,7 @@ export class NodeCompute implements Compute {
     }
   }
 
-  /** Picks an idle thread, otherwise starts a new one, otherwise picks the least loaded one that has room. */
+  /** Picks an idle worker thread, otherwise starts a new one, otherwise picks the least loaded one that has room. */
   #threadWithRoom(): ComputeThread | undefined {
     let least: ComputeThread | undefined
     for (const thread of this.#threads) {
@@ -214,7 +214,8 @@ export class NodeCompute implements Compute {
   #onReplies(jobs: readonly ComputeJob[], replies: readonly ComputeReply[]): void {
     this.#startFailures = 0
     this.#idleTimer?.refresh()
-    // Send the thread its next tasks before running the callers' continuations.
+    // Send the worker thread its next tasks before settling the finished ones, so that it is not idle while their
+    // callers run.
     this.#feed()
     for (let index = 0; index < jobs.length; index++) {
       const job = jobs[index]!

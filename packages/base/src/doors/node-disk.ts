@@ -49,7 +49,10 @@ export class NodeDisk implements Disk {
   readonly #syncs: SyncScheduler<OpenFile>
   readonly #calls: LazySystemCalls
 
-  /** Without `loadSystemCalls`, `writeBack` does nothing and the kernel decides when to write dirty pages. */
+  /**
+   * If no loader for native system calls is given, `writeBack` does nothing and the kernel decides when to write
+   * dirty pages.
+   */
   constructor(loadSystemCalls?: () => SystemCalls | undefined) {
     this.#isWindows = process.platform === 'win32'
     this.#fs = this.#isWindows ? new WindowsFileSystem() : fs
@@ -279,7 +282,7 @@ class HeldNodeFile implements HeldFile {
 
   read(into: Uint8Array, position: number, done: TransferDone): void {
     const open = this.#open
-    // Take an extra hold, so that the file is not closed while the thread pool reads it.
+    // Take an extra reference, so that the file is not closed while the thread pool reads it.
     open.holdCount++
     readFrom(this.#fs, open, into, 0, position, (error, bytes) => {
       this.#files.unhold(open)

@@ -40,7 +40,7 @@ export class FileSending {
   readonly #calls: LazySystemCalls
   readonly #sendBufferBytes: number
 
-  /** A `sendBufferBytes` of −1 keeps the operating system's default. */
+  /** A send buffer size of −1 keeps the operating system's default. */
   constructor(calls: LazySystemCalls, sendBufferBytes: number = -1) {
     this.#calls = calls
     this.#sendBufferBytes = sendBufferBytes

@@ -8,7 +8,7 @@ import { setImmediate } from './node-timers.ts'
 /** Resolves a host name to its IP addresses. */
 export type HostResolver = (host: string) => Promise<readonly string[]>
 
-/** Attempts to find an ephemeral port that is free on all addresses of the host name. */
+/** Maximum number of attempts to find an ephemeral port that is free on all addresses of the host name. */
 const PORT_TRIES_MAX = 20
 
 /** Errors for an address family that is disabled on this machine. The host name's other addresses are used instead. */

@@ -11,7 +11,10 @@ import type { TlsSettings } from './tls.ts'
 export interface NodeNetOptions {
   /** Size of the read buffer, which all sockets of this `NodeNet` share. */
   readonly readBufferBytes?: number
-  /** Set to false only for benchmarks: sockets then read through Node's streams. */
+  /**
+   * Whether sockets read directly into a reused buffer. Only benchmarks set this to false, which reads through
+   * Node.js streams.
+   */
   readonly readsIntoOwnBuffer?: boolean
   /** Loads the native system calls on first use; returns undefined if they are unavailable. */
   readonly loadSystemCalls?: (() => SystemCalls | undefined) | undefined

@@ -154,7 +154,8 @@ export class NodeSocket implements Socket {
   }
 
   sendFile(file: FileDescriptor, position: number, sizeBytes: number): number {
-    // Queued writes must be sent first, and a connecting socket queues all writes.
+    // The file must not overtake queued writes, so send nothing while there are any or while the socket is still
+    // connecting.
     if (this.#isDestroyed || this.#isEnding || this.#unsentBytes > 0 || this.#early !== undefined) {
       return 0
     }

@@ -34,8 +34,8 @@ export function buildSecureContext(settings: TlsSettings): SecureContext {
     maxVersion: versions.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
     ciphers: suites.join(':'),
     honorCipherOrder: true,
-    // Disabling tickets prevents session resumption, so no session outlives its certificate or its CA's removal
-    // from the truststore.
+    // Disable TLS session tickets, so that a client cannot resume a session after its certificate has expired or
+    // its CA was removed from the truststore.
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
     sessionIdContext: 'samsa',
   })

@@ -36,7 +36,8 @@ export function applyServerRules(socket: TLSSocket, { peerRules }: TlsSettings):
   else if (!socket.destroyed) ignoreStaleVerifyErrors(socket)
   socket.prependOnceListener('secure', () => {
     if (socket.destroyed) return
-    // A root certificate is its own issuer, so stop at the first repeated certificate.
+    // Collect the certificate chain. A root certificate is its own issuer, so stop at the first repeated
+    // certificate.
     const links = new Set<DetailedPeerCertificate>()
     let link: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true)
     for (; link?.raw !== undefined && !links.has(link); link = link.issuerCertificate)

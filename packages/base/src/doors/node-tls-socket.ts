@@ -12,7 +12,7 @@ import { SliceQueue } from './slice-queue.ts'
 export interface TlsBuffers {
   /** Holds one decrypted TLS record. */
   readonly record: Uint8Array
-  /** Holds the plaintext of one write. */
+  /** Buffer for the plaintext of one write to a TLS socket. */
   readonly slice: Uint8Array
 }
 
@@ -33,14 +33,14 @@ export class NodeTlsSocket implements Socket {
   readonly #description: string
   readonly #slices: SliceQueue
   readonly #writes: Write[]
-  /** Records received while the socket was paused. */
+  /** Decrypted TLS records that arrived while the socket was paused. */
   readonly #held: Uint8Array[]
   readonly #onWritten: (error?: Error | null) => void
   #handlers: SocketHandlers | undefined
   #state: 'connecting' | 'open' | 'destroyed'
-  /** Size of the slice being written; 0 if none is. */
+  /** Size of the data in the current TLS write; 0 if no write is in progress. */
   #writingBytes: number
-  /** Bytes of `#writes` that have been sent. */
+  /** Number of bytes of the pending writes that have already been sent. */
   #writtenBytes: number
   #isPaused: boolean
   #isEnding: boolean
@@ -194,8 +194,8 @@ export class NodeTlsSocket implements Socket {
     }
     const slice = this.#slices.take()
     this.#writingBytes = slice.length
-    // Bypass `Writable`, which might queue the shared slice for later. The callback runs synchronously only on
-    // failure.
+    // Bypass the `Writable` stream, which might queue the data although other sockets will overwrite its buffer.
+    // The write callback runs synchronously only on failure.
     this.#socket._write(slice, 'buffer' as BufferEncoding, this.#onWritten)
   }
 

@@ -19,7 +19,7 @@ interface Handle {
   /** The file's current path; undefined once it has been unlinked. */
   path: string | undefined
   readonly reopenFlags: number
-  /** The operating system's descriptor, or the error if the file could not be reopened. */
+  /** The operating system's file descriptor, or the error if the file could not be reopened after a rename. */
   descriptor: number | Error
   inFlightCount: number
 }
@@ -101,7 +101,8 @@ export class WindowsFileSystem implements FileSystem {
   }
 
   unlink(path: string, done: ErrorCallback): void {
-    // Clear the paths before unlinking, so that a concurrent rename does not try to reopen the file.
+    // Clear the path of the file's open handles before unlinking, so that a concurrent rename does not try to
+    // reopen the file.
     const handles = this.#handlesWhere((at) => at === path)
     for (const handle of handles) handle.path = undefined
     fs.unlink(path, (error) => {
@@ -131,8 +132,8 @@ export class WindowsFileSystem implements FileSystem {
   }
 
   /**
-   * Renames an open target before unlinking it, because some file systems keep the name of an unlinked file until
-   * it is closed.
+   * Removes the target of a rename if it is open. The target first gets a temporary name, because some file systems
+   * keep the name of an unlinked file until it is closed.
    */
   #unlinkOpenTarget(from: string, to: string): void {
     const handles = this.#handlesWhere((path) => path === to)
@@ -140,7 +141,7 @@ export class WindowsFileSystem implements FileSystem {
     const temporary = `${to}.${++this.#lastNumber}.deleted`
     fs.renameSync(to, temporary)
     for (const handle of handles) handle.path = undefined
-    // If this fails, the next start removes the file with the other `.deleted` ones.
+    // If this unlink fails, the broker's next start removes the file along with the other `.deleted` files.
     fs.unlink(temporary, () => {})
   }
 

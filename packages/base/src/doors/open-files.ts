@@ -57,7 +57,7 @@ export class OpenFiles {
     this.#roots = new Set()
   }
 
-  /** Groups all files opened under `path` from now on as one directory. */
+  /** Treats all files opened under `path` from now on as one directory when limiting concurrent fsyncs. */
   addRoot(path: string): void {
     this.#roots.add(withSlash(path))
   }
@@ -90,7 +90,7 @@ export class OpenFiles {
     if (open.inFlightCount === 0 && open.onIdle !== undefined) open.onIdle()
   }
 
-  /** Keeps the descriptor open until `unhold`. */
+  /** Keeps the file descriptor open until `unhold` is called. */
   hold(file: FileDescriptor): OpenFile {
     const open = this.get(file)
     open.holdCount++
@@ -117,7 +117,8 @@ export class OpenFiles {
     }
     open.onIdle = undefined
     if (open.holdCount === 0) return this.#close(open, close)
-    // Ignore a close error: no caller is left to report it to, and holders only read the file.
+    // Ignore an error from the deferred close: no caller is left to report it to, and the remaining users only read
+    // the file.
     open.onUnheld = () => void this.#close(open, close).catch(() => {})
   }
 

@@ -1,4 +1,7 @@
-/** A buffer of at least this size is written directly instead of being copied together with others. */
+/**
+ * A buffer of at least this size is written to the TLS socket directly, instead of being joined with other buffers
+ * first.
+ */
 const UNCOPIED_BYTES_MIN = 65_536
 
 /**
@@ -10,7 +13,10 @@ export class SliceQueue {
   readonly #scratch: Uint8Array
   readonly #pieces: Uint8Array[]
 
-  /** Small buffers are joined in `scratch`, whose size is also the maximum slice size. Several queues may share it. */
+  /**
+   * `scratch` is the buffer in which small writes are joined. Its size is also the maximum size of one TLS write.
+   * Several queues may share it.
+   */
   constructor(scratch: Uint8Array) {
     this.#scratch = scratch
     this.#pieces = []

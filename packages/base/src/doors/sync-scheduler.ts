@@ -5,7 +5,7 @@ import type { DiskDone, DiskError, SyncClass } from './disk.ts'
 export interface FileSyncs<File> {
   readonly file: File
   readonly directory: DirectorySyncs<File>
-  /** Callers of the running sync; `undefined` when none runs. */
+  /** Callbacks waiting for the file's running fsync; undefined if none is running. */
   running: DiskDone[] | undefined
   /**
    * Callbacks waiting for the file's next fsync. It starts once the running fsync has ended and the directory's

@@ -36,7 +36,7 @@ export interface TlsSettings {
   readonly versions: readonly TlsVersion[]
   /** Cipher suites by their OpenSSL names; empty for the defaults. */
   readonly cipherSuites: readonly string[]
-  /** Server only: `ssl.client.auth`. */
+  /** The `ssl.client.auth` setting: whether a server asks for a client certificate. Clients ignore it. */
   readonly clientAuth: 'none' | 'requested' | 'required'
   /** Client only: whether to verify that the server's certificate matches the host name. */
   readonly checksHostName: boolean

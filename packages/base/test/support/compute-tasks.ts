@@ -2,13 +2,13 @@ import { threadId } from 'node:worker_threads'
 
 import type { ComputeTask } from '../../src/index.ts'
 
-/** Exits the thread that runs it. */
+/** A test task that makes its worker thread exit. */
 export const exitTask: ComputeTask<number, number> = {
   name: 'test/exit',
   run: (code) => process.exit(code),
 }
 
-/** Returns a value that cannot be cloned. */
+/** A test task whose result cannot be cloned, so it cannot be sent between threads. */
 export const uncloneableTask: ComputeTask<null, unknown> = {
   name: 'test/uncloneable',
   run: () => () => {},
@@ -26,7 +26,7 @@ export const echoTask: ComputeTask<Uint8Array, Uint8Array> = {
   run: (bytes) => bytes,
 }
 
-/** Returns its thread ID and the number of input bytes that are 1. */
+/** A test task that returns the ID of the thread that runs it and the number of input bytes equal to 1. */
 export const countTask: ComputeTask<CountInput, { threadId: number; ones: number }> = {
   name: 'test/count',
   run({ bytes, skip }) {

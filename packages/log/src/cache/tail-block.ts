@@ -6,11 +6,17 @@ export const TAIL_BLOCK_BYTES = 1_048_576
 export class TailBlock {
   bytes: Uint8Array
   usedBytes: number
-  /** Number of readers whose responses are not sent yet. The block is not recycled while it has any. */
+  /**
+   * Number of reads that use this tail cache block and whose responses are not sent yet. The block is not recycled
+   * until this is 0.
+   */
   holds: number
-  /** Incremented when the block is recycled, which invalidates chunks of older generations. */
+  /**
+   * Incremented when this tail cache block is recycled, which invalidates the batches that were cached in it
+   * before.
+   */
   generation: number
-  /** Whether the block was written to since the last scan for idle blocks. */
+  /** Whether this tail cache block was written to since the last scan for idle blocks. */
   isFresh: boolean
 
   constructor() {
@@ -26,13 +32,16 @@ export class TailBlock {
     this.holds -= 1
   }
 
-  /** Empties the block for reuse and invalidates all chunks that point into it. */
+  /** Empties this tail cache block for reuse, which invalidates all cached batches in it. */
   recycle(): void {
     this.usedBytes = 0
     this.generation += 1
   }
 
-  /** Drops the block's memory right away, because partitions may keep references to the block for a long time. */
+  /**
+   * Releases this tail cache block's buffer right away, because partitions may keep references to the block for a
+   * long time.
+   */
   free(): void {
     this.recycle()
     this.bytes = EMPTY

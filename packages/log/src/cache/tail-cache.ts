@@ -12,7 +12,7 @@ export type ScheduleIdleScan = (callback: () => void) => void
  */
 export class TailCache {
   readonly #blocksMax: number
-  /** Blocks, oldest first. The last one is being filled. */
+  /** The tail cache's memory blocks, oldest first. The last one is being filled. */
   #blocks: TailBlock[]
   readonly #scheduleIdleScan: ScheduleIdleScan
   readonly #onIdleScan: () => void
@@ -29,7 +29,7 @@ export class TailCache {
     return this.#blocks.length * TAIL_BLOCK_BYTES
   }
 
-  /** Number of blocks that readers still hold. */
+  /** Number of tail cache blocks that readers still hold. */
   get heldBlocks(): number {
     return this.#blocks.filter((block) => block.holds > 0).length
   }

@@ -2,7 +2,7 @@ import type { TailBlock } from './tail-block.ts'
 
 /** Adjacent batches share one chunk up to this size, which keeps the chunk list short. */
 const CHUNK_BYTES_MAX = 32_768
-/** Stale chunks at the front of the list are removed in bulk once there are this many. */
+/** Chunks whose tail cache block was recycled are removed from the list in bulk, once there are this many. */
 const STALE_CHUNKS_MAX = 64
 
 /** Consecutive whole batches of one partition, stored in one tail cache block. */
@@ -81,7 +81,10 @@ export class TailChunks {
     return offset < this.#chunks[high]!.nextOffset ? high : -1
   }
 
-  /** Returns the chunk at an index from `indexOf` or a later one; undefined past the last chunk. */
+  /**
+   * Returns the cached chunk of batches at `index`, or undefined past the last chunk. The index must not be lower
+   * than one returned by `indexOf`.
+   */
   at(index: number): TailChunk | undefined {
     return this.#chunks[index]
   }

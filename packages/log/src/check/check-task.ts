@@ -11,7 +11,10 @@ export interface CheckOutput {
   readonly validBytes: number
   /** Offset after the last valid batch; −1 if there is no valid batch. */
   readonly nextOffset: number
-  /** Declared size of the batch after the valid ones, complete or not; 0 if its header is invalid or incomplete. */
+  /**
+   * Size of the batch that follows the last valid one, according to its header; 0 if that header is invalid or
+   * incomplete.
+   */
   readonly nextBytes: number
   readonly isCorrupt: boolean
 }

@@ -1,4 +1,7 @@
-/** Maximum number of separate ranges. Readers at different positions of an old segment each create one. */
+/**
+ * Maximum number of separate CRC-checked byte ranges tracked per segment. Readers at different positions of an old
+ * segment each create one.
+ */
 const RANGES_MAX = 8
 
 interface Range {
@@ -8,7 +11,7 @@ interface Range {
 
 /** Byte ranges of a segment that were CRC-checked since it was opened. An evicted range is simply checked again. */
 export class CheckedRanges {
-  /** The checked byte ranges. They never overlap or touch. */
+  /** The byte ranges that passed a CRC check. They never overlap or touch. */
   #ranges: Range[]
 
   constructor() {

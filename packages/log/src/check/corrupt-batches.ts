@@ -9,7 +9,7 @@ export interface CorruptBatch {
   readonly position: number
 }
 
-/** Only a partition's first corrupt batches are tracked, because disk errors tend to come in large numbers. */
+/** Maximum number of corrupt batches tracked per partition, because a failing disk tends to corrupt many at once. */
 const REMEMBERED_MAX = 16
 
 /** The known corrupt batches of a partition, tracked so that each is reported only once. */

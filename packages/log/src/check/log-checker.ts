@@ -6,7 +6,7 @@ import type { Segment } from '../segment/segment.ts'
 import { type CheckInput, type CheckOutput, createCheckTask } from './check-task.ts'
 import { checkSegment } from './segment-check.ts'
 
-/** Interval between scans for segments that are due for a check. */
+/** Interval between scans for segments that are due for a background CRC check. */
 const PAUSE_MS = 600_000
 /** Yield to the event loop after this many logs. */
 const LOGS_PER_TURN = 64
@@ -47,7 +47,7 @@ export class LogChecker {
     })
   }
 
-  /** Stops checking. Resolves once the running check has ended. */
+  /** Stops the background CRC checks. Resolves once the running check has ended. */
   async close(): Promise<void> {
     this.#signal.stop()
     this.#timer?.cancel()
@@ -76,8 +76,8 @@ export class LogChecker {
       await checkSegment(log, segment, this.#task, this.#signal)
       this.#lastCheckedMs.set(segment, clock.wallMs())
     } catch (error) {
-      // A disk error here does not take the log directory offline. That is left to a reader that hits the same
-      // error.
+      // A disk error during a background CRC check does not take the log directory offline. That happens only if a
+      // normal read hits the error.
       if (segment.isDeleted || log.isOffline) return
       logger.log('warn', 'failed to check the CRCs of an old segment', {
         path: segment.log.path,

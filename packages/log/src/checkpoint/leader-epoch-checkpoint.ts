@@ -27,14 +27,17 @@ export function parseLeaderEpochs(text: string, path: string): readonly EpochEnt
   })
 }
 
-/** Returns no entries if the file does not exist. Throws `LogFileFormatError` or `DiskError`. */
+/**
+ * Reads the leader epoch checkpoint. Returns no entries if it does not exist. Throws `LogFileFormatError` or
+ * `DiskError`.
+ */
 export async function readLeaderEpochs(
   disk: Disk,
   directory: string,
 ): Promise<readonly EpochEntry[]> {
   const path = `${directory}/${LEADER_EPOCH_FILE}`
   const text = await readTextFile(disk, path, EPOCH_FILE_BYTES_MAX)
-  // Apache Kafka creates this file empty and leaves it empty until the log has records.
+  // Apache Kafka leaves the leader epoch checkpoint empty until the log has records.
   return text === undefined || text === '' ? [] : parseLeaderEpochs(text, path)
 }
 

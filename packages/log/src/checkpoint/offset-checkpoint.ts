@@ -40,7 +40,10 @@ export function parseOffsetCheckpoint(text: string, path: string): OffsetsByPart
   return offsets
 }
 
-/** Returns an empty map if the file does not exist. Throws `LogFileFormatError` or `DiskError`. */
+/**
+ * Reads an offset checkpoint file. Returns an empty map if it does not exist. Throws `LogFileFormatError` or
+ * `DiskError`.
+ */
 export async function readOffsetCheckpoint(
   disk: Disk,
   directory: string,

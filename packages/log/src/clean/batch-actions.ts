@@ -10,17 +10,17 @@ import type { Chunk } from './segment-chunks.ts'
  * byte per batch.
  */
 export const batchAction = {
-  /** Drop the batch, whatever it contains. */
+  /** The cleaner drops the whole batch, including its header. */
   drop: 0,
-  /** Keep each record that is the newest for its key. */
+  /** The cleaner keeps only the batch's records that are the newest for their key. */
   filterRecords: 1,
-  /** Keep all records of the batch. */
+  /** The cleaner keeps all records of the batch. */
   keepRecords: 2,
-  /** Drop all records of the batch. */
+  /** The cleaner drops all records of the batch. */
   dropRecords: 4,
-  /** Keep the batch header even if no records remain. */
+  /** The cleaner keeps the batch header even if no records remain. */
   keepIfEmpty: 8,
-  /** The batch is the marker of a transaction that has no data batches left. */
+  /** Flag for a transaction marker whose transaction has no data batches left in the log. */
   isOrphanMarker: 16,
 } as const
 

@@ -67,7 +67,10 @@ export function checkpointAfter(core: LogCore, cleanedTo: Offset): Offset {
   return offset(Math.min(cleanedTo, Math.max(storedFirstDirtyOffset(core), damagedFrom)))
 }
 
-/** If the checkpointed first dirty offset is outside the log, the whole log counts as dirty. */
+/**
+ * Returns the checkpointed first dirty offset. If that is outside the log, returns the log start offset, so the
+ * whole log counts as dirty.
+ */
 function storedFirstDirtyOffset({
   firstDirtyOffset,
   logStartOffset,

@@ -43,7 +43,7 @@ export class CleanedSegment {
     await this.#writing
     if (bytes.length === 0) return
     this.#writing = this.#write(bytes)
-    // The error is reported to the next caller that awaits this write.
+    // Avoid an unhandled rejection. A write error is reported to the next caller that awaits the write.
     this.#writing.catch(() => undefined)
   }
 

@@ -1,6 +1,6 @@
 /** The broker's `log.cleaner.*` configs. They are read on every use, so changes apply immediately. */
 export interface CleanerConfig {
-  /** `log.cleaner.enable` */
+  /** The `log.cleaner.enable` setting: whether logs are compacted in the background. */
   readonly isEnabled: boolean
   /** `log.cleaner.threads`: how many logs are cleaned concurrently. */
   readonly threads: number
@@ -16,7 +16,7 @@ export interface CleanerConfig {
   readonly backoffMs: number
 }
 
-/** Apache Kafka 4.3.1's defaults. */
+/** The log cleaner defaults of Apache Kafka 4.3.1. */
 export const defaultCleanerConfig: CleanerConfig = {
   isEnabled: true,
   threads: 1,

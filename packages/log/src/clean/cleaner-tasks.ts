@@ -36,7 +36,10 @@ export interface CollectKeysResult {
 }
 
 export interface FilterInput extends BatchesInput {
-  /** Buffer for the retained batches. It is separate from `chunk` because a task may be retried. */
+  /**
+   * Buffer for the batches that the cleaner keeps. It is separate from the input buffer because the task may be
+   * retried.
+   */
   readonly output: SharedArrayBuffer
   /** Last offset that the cleaner's first pass added to the offset map. */
   readonly latestOffset: number
@@ -47,7 +50,10 @@ export interface FilterInput extends BatchesInput {
 export interface FilterBatchesResult {
   /** Size of the retained batches, which are at the start of `output` unless `grownBytes` is set. */
   readonly sizeBytes: number
-  /** The retained batches, if recompression made them too large for `output`. */
+  /**
+   * The batches that the cleaner kept, if recompression made them too large for the output buffer; otherwise
+   * undefined.
+   */
   readonly grownBytes: Uint8Array | undefined
   readonly recordsRead: number
   readonly recordsKept: number

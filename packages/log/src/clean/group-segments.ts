@@ -16,7 +16,7 @@ export interface IndexBytes {
 }
 
 export interface GroupLimits {
-  /** `segment.bytes` */
+  /** The `segment.bytes` setting: the maximum size of a segment. */
   readonly segmentBytes: number
   /** `segment.index.bytes`, which applies to each index separately. */
   readonly segmentIndexBytes: number

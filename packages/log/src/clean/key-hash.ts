@@ -20,7 +20,7 @@ export class KeyHash {
   #bytes: Uint8Array
   #view: DataView
 
-  /** `key` is four random 32-bit words. */
+  /** `key` is the secret hash key: four random 32-bit words. */
   constructor(key: Int32Array) {
     this.word0 = 0
     this.word1 = 0

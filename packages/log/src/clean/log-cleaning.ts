@@ -48,7 +48,7 @@ export class LogCleaning {
   readonly #environment: LogEnvironment
   readonly #options: CleaningOptions
   readonly #buffers: ChunkBuffers
-  /** Two output buffers: one is written to disk while a task fills the other. */
+  /** The cleaner's two output buffers: one is written to disk while a cleaner task fills the other. */
   readonly #outputs: [SharedArrayBuffer, SharedArrayBuffer]
   readonly #nowMs: number
 
@@ -152,7 +152,7 @@ export class LogCleaning {
         if (running !== undefined && !(await steps.take(await running))) return false
         if (start === undefined) return true
         running = start()
-        // The error is reported when the task is awaited.
+        // Avoid an unhandled rejection. The task's error is reported when the task is awaited.
         running.catch(() => undefined)
       }
     } catch (error) {
@@ -254,8 +254,8 @@ export class LogCleaning {
   }
 
   /**
-   * Returns the output buffer for the next cleaner task, alternating between two. The buffer is free: the previous
-   * task's output has already been passed to the segment, which first finishes writing this buffer.
+   * Returns the output buffer for the next cleaner task, alternating between two buffers. It is safe to reuse: the
+   * new segment finishes writing one buffer before it accepts the other.
    */
   #nextOutput(): SharedArrayBuffer {
     const [next, last] = this.#outputs

@@ -29,11 +29,11 @@ const HASH_WORDS = 3
 export const OFFSET_RANGE_MAX: number = 2 ** 39
 
 export interface OffsetMapSize {
-  /** This map's share of `log.cleaner.dedupe.buffer.size`. */
+  /** This offset map's share of `log.cleaner.dedupe.buffer.size`. */
   readonly bytesMax: number
   /** `log.cleaner.io.buffer.load.factor`: how full the cleaner's offset map may get. */
   readonly loadFactor: number
-  /** Upper bound on the number of records to clean, which limits how large the offset map is made. */
+  /** Upper bound on the number of records to clean, so that the offset map is not made larger than needed. */
   readonly recordsMax: number
 }
 
@@ -159,7 +159,7 @@ export class OffsetMap {
   #grow(): void {
     const words = this.#words
     const before = this.#slots
-    // The number of slots is always the maximum divided by a power of two.
+    // The number of slots in the offset map's hash table is always the maximum divided by a power of two.
     let slots = this.#slotsMax
     while (Math.floor(slots / 2) > before) slots = Math.floor(slots / 2)
     this.#slots = slots

@@ -22,7 +22,7 @@ export interface Chunk {
   readonly actions: Uint8Array
 }
 
-/** Three read buffers: one being processed, one ready, and one being read into. */
+/** The cleaner's three read buffers: one is being processed, one is ready, and one is being filled from disk. */
 export type ChunkBuffers = [SharedArrayBuffer, SharedArrayBuffer, SharedArrayBuffer]
 
 export function chunkBuffers(chunkBytes: number): ChunkBuffers {

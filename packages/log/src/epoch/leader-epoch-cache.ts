@@ -14,7 +14,7 @@ export interface EpochEntry {
  */
 export class LeaderEpochCache {
   #entries: readonly EpochEntry[]
-  /** The entries as last written to the checkpoint file. */
+  /** The leader epochs as last written to the checkpoint file. */
   #written: readonly EpochEntry[]
 
   constructor(entries: readonly EpochEntry[] = []) {
@@ -84,7 +84,7 @@ export class LeaderEpochCache {
     return entry?.epoch ?? NO_LEADER_EPOCH
   }
 
-  /** Removes the epochs that start at or after `endOffset`, to which the log was truncated. */
+  /** Removes the leader epochs that start at or after `endOffset`, after the log was truncated to that offset. */
   truncateFromEnd(endOffset: Offset): void {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset)
     if (kept.length < this.#entries.length) this.#entries = kept

@@ -39,7 +39,7 @@ export type FileContent = Uint8Array | Iterable<Uint8Array>
 export interface ReplaceOptions {
   /** Name of the file while it is being written. Defaults to the final name plus `.tmp`. */
   readonly temporaryName?: string
-  /** Priority class of the fsync. Defaults to `flush`. */
+  /** Scheduling priority of the fsync. Defaults to that of a segment flush. */
   readonly syncClass?: SyncClass
 }
 
@@ -96,7 +96,7 @@ export async function writeNewFile(
   }
 }
 
-/** Size of the first read of a small file. */
+/** Size of the initial buffer for reading a small file. */
 const SMALL_FILE_BYTES = 4096
 
 /**

@@ -32,10 +32,16 @@ export class LogFile {
  * has all of them open at the end.
  */
 const RECENT_USES_MAX = 256
-/** Sixteen logs loading concurrently need four files each. */
+/**
+ * Minimum number of recently used files that are protected from eviction: 16 logs loading concurrently need four
+ * files each.
+ */
 const RECENT_USES_MIN = 64
 
-/** Fraction of the open file limit that is closed on overflow, so that eviction does not run on every open. */
+/**
+ * Fraction of the open file limit to close at once when the limit is exceeded, so that eviction does not run on
+ * every open.
+ */
 const EVICTED_SHARE = 1 / 16
 
 /**

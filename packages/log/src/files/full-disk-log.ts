@@ -10,7 +10,7 @@ const LOG_INTERVAL_MS = 10_000
 export class FullDiskLog {
   readonly #logger: Pick<Logger, 'log'>
   readonly #throttle: LogThrottle
-  /** Appends rejected since the last warning. */
+  /** Number of appends rejected since the last full-disk warning. */
   #rejectedCount: number
 
   constructor(clock: Clock, logger: Pick<Logger, 'log'>) {

@@ -6,8 +6,8 @@ import type { Clock } from '@samsa/base'
  */
 const SLOW_FOR_MS = 1000
 /**
- * Score at which the disk counts as slow. A slow operation adds 1 and a fast one subtracts 1/8, so an operation
- * that was slow only because of CPU contention is soon forgotten.
+ * The disk counts as slow once its slowness score reaches this value. A slow operation adds 1 and a fast one
+ * subtracts 1/8, so an operation that was slow only because of CPU contention is soon forgotten.
  */
 const SLOW_POINTS = 3
 const QUICK_POINTS = 0.125
@@ -55,7 +55,10 @@ export class InlineIoBudget {
     this.#isTurnWatched = false
   }
 
-  /** Returns true if the operation may run inline. The caller must then call `end` after it. */
+  /**
+   * Returns true if a disk operation may run synchronously on the event loop. The caller must then call `end` after
+   * the operation.
+   */
   begin(): boolean {
     this.#startMs = this.#clock.monotonicMs()
     return this.#startMs >= this.#poolUntilMs && this.#spentMs <= this.#turnMsMax

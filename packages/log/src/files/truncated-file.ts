@@ -20,7 +20,7 @@ export function truncatedFileName(name: TruncatedFileName): string {
   return `${shortened}.${firstOffset}-${endOffset}.${timeMs}.truncated`
 }
 
-/** Returns undefined if the name is not that of a `.truncated` file. */
+/** Parses the name of a `.truncated` file. Returns undefined for any other name. */
 export function parseTruncatedFileName(name: string): TruncatedFileName | undefined {
   const match = /^(.+-\d+)\.(\d{1,16})-(\d{1,16})\.(\d{1,15})\.truncated$/.exec(name)
   if (match === null) return undefined

@@ -16,12 +16,12 @@ const PENDING_BYTES_MIN = 128
 export class EntryFile {
   readonly file: LogFile
   readonly entryBytes: number
-  /** Total number of entries, including pending ones. */
+  /** Total number of index entries, including those not yet written to the file. */
   count: number
   readonly #environment: LogEnvironment
   readonly #pageEntries: number
   #indexId: number
-  /** Number of entries on disk. Later entries are pending. */
+  /** Number of index entries written to the file. Later entries are only in memory. */
   #writtenCount: number
   #pending: Uint8Array
   /** Whether the file was written or truncated since its last sync. */
@@ -48,12 +48,15 @@ export class EntryFile {
     return this.count > this.#writtenCount
   }
 
-  /** Whether every entry can be read without opening the file. */
+  /** Whether every index entry can be read without opening the file. */
   get isReadable(): boolean {
     return this.#writtenCount === 0 || this.file.descriptor !== CLOSED
   }
 
-  /** Whether a page or more of entries is pending because the file is closed. The appender should then open it. */
+  /**
+   * Whether a page or more of index entries is buffered in memory because the index file is closed. The next append
+   * should then open the file.
+   */
   get isOverdue(): boolean {
     const pendingBytes = (this.count - this.#writtenCount) * this.entryBytes
     return pendingBytes >= INDEX_PAGE_BYTES_MAX && this.file.descriptor === CLOSED
@@ -113,8 +116,8 @@ export class EntryFile {
   }
 
   /**
-   * Writes a full page of pending entries synchronously. If that fails, they stay pending and `flush` reports the
-   * error.
+   * Synchronously writes the buffered index entries once they fill a page. If that fails, they stay buffered and
+   * `flush` reports the error.
    */
   #spill(): void {
     const { disk, files } = this.#environment
@@ -131,7 +134,7 @@ export class EntryFile {
     }
   }
 
-  /** Writes the pending entries. Rejects with `DiskError`, in which case they all stay pending. */
+  /** Writes the buffered index entries. Rejects with `DiskError`, in which case they all stay buffered. */
   async flush(): Promise<void> {
     const descriptor = await this.#environment.files.open(this.file, 'create')
     const { count } = this
@@ -145,7 +148,10 @@ export class EntryFile {
     this.#writtenCount = count
   }
 
-  /** Keeps only the first `count` entries. Rejects with `DiskError`; the in-memory state is truncated even then. */
+  /**
+   * Keeps only the first `count` index entries. Rejects with `DiskError`; the in-memory state is truncated even
+   * then.
+   */
   async truncate(count: number): Promise<void> {
     if (count >= this.count) return
     this.count = count

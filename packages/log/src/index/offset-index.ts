@@ -21,7 +21,7 @@ export class OffsetIndex {
     this.#entriesMax = Math.floor(bytesMax / OFFSET_INDEX_ENTRY_BYTES)
   }
 
-  /** Number of entries that can still be added before the segment has to roll. */
+  /** Number of index entries that can still be added before the segment has to roll. */
   get room(): number {
     return this.#entriesMax - this.entries.count
   }
@@ -66,7 +66,7 @@ export class OffsetIndex {
     return readInt32(this.entries.view, this.entries.at + 4)
   }
 
-  /** Removes the entries for `offset` and above. Rejects with `DiskError`. */
+  /** Removes the index entries for `offset` and above. Rejects with `DiskError`. */
   truncateTo(offset: number): Promise<void> {
     return this.entries.truncate(this.floor(offset - 1) + 1)
   }

@@ -3,7 +3,7 @@ import type { Disk, FileDescriptor } from '@samsa/base'
 /** Bytes of an index file that are read at once. An entry never spans two pages. */
 export const INDEX_PAGE_BYTES_MAX = 4096
 
-/** The numeric cache key has room for 2^22 pages per index. */
+/** Maximum number of pages per index file (2^22), limited by the bits available in the numeric cache key. */
 const PAGES_MAX = 4_194_304
 
 /**

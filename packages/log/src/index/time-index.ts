@@ -13,7 +13,7 @@ export class TimeIndex {
   readonly entries: EntryFile
   readonly baseOffset: Offset
   readonly #entriesMax: number
-  /** Timestamp of the last entry; −1 if the index is empty. */
+  /** Timestamp of the last time index entry; −1 if the index is empty. */
   lastTimestamp: number
   lastOffset: Offset
 
@@ -26,14 +26,14 @@ export class TimeIndex {
   }
 
   /**
-   * Number of entries that can still be added before the segment has to roll. One entry is reserved for the roll
-   * itself.
+   * Number of index entries that can still be added before the segment has to roll. One entry is reserved for the
+   * roll itself.
    */
   get room(): number {
     return this.#entriesMax - 1 - this.entries.count
   }
 
-  /** Adds an entry if `timestamp` is larger than the last entry's. */
+  /** Adds a time index entry if `timestamp` is larger than that of the last entry. */
   append(timestamp: number, offset: number): void {
     if (timestamp <= this.lastTimestamp) return
     this.entries.extend()
@@ -75,7 +75,7 @@ export class TimeIndex {
     this.lastOffset = count === 0 ? this.baseOffset : this.offsetAt(count - 1)
   }
 
-  /** Removes the entries for `offset` and above. Rejects with `DiskError`. */
+  /** Removes the index entries for `offset` and above. Rejects with `DiskError`. */
   async truncateTo(offset: number): Promise<void> {
     let low = 0
     let high = this.entries.count - 1
@@ -88,7 +88,7 @@ export class TimeIndex {
     this.loadLast()
   }
 
-  /** Sanity-checks the last entries. See `OffsetIndex.isPlausible`. */
+  /** Sanity-checks the last index entries. See `OffsetIndex.isPlausible`. */
   isPlausible(): boolean {
     const { count } = this.entries
     if (count === 0) return true

@@ -35,7 +35,7 @@ export function dumpCheckpoint(name: string, text: string, path: string): DumpIt
   }))
 }
 
-/** Returns the properties as written, without the validation that a starting node applies. */
+/** Parses `meta.properties` for a dump, without the validation that a starting broker applies. */
 function propertiesIn(text: string, path: string): DumpItem['fields'] {
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new MetaPropertiesError(path, parsed.failure)

@@ -2,7 +2,7 @@ import type { Json } from '@samsa/protocol/schema'
 
 /** One item in the dump of a file. Field names are those of kafka-dump-log; a missing value is null. */
 export interface DumpItem {
-  /** A `record` belongs to the preceding `batch`. */
+  /** The kind of item in the dump. A record belongs to the batch that precedes it. */
   readonly kind: 'batch' | 'record' | 'entry'
   readonly fields: Readonly<Record<string, Json>>
 }

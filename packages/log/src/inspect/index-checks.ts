@@ -10,9 +10,9 @@ import type { OffsetIndexEntry, TimeIndexEntry } from './index-entries.ts'
 export interface BatchCheck {
   readonly fault: string
   take(batch: BatchView, position: number): void
-  /** Skips a range of unreadable bytes. Entries that point into it cannot be verified. */
+  /** Skips an unreadable byte range of the segment. Index entries that point into it cannot be verified. */
   skip(from: number, to: number): void
-  /** Completes the check after the last batch. */
+  /** Completes the file's verification. Call it after the last batch. */
   finish(): void
 }
 

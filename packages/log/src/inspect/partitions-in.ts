@@ -13,7 +13,7 @@ export interface FoundPartitions {
   readonly directory: string
   /** Names of the partition directories. */
   readonly names: readonly string[]
-  /** Whether the list has every partition of the log directory. */
+  /** Whether `names` lists every partition in the log directory. */
   readonly isAll: boolean
 }
 

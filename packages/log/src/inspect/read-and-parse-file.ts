@@ -30,7 +30,7 @@ export async function readAndParseFile<Content>(
   )
 }
 
-/** Returns undefined if the file is missing. Rejects with `DiskError`. */
+/** Reads a small file, or returns undefined if it is missing. Rejects with `DiskError`. */
 export async function smallFileBytes(disk: Disk, path: string): Promise<Uint8Array | undefined> {
   try {
     return await disk.readFile(path, SMALL_FILE_BYTES_MAX)
@@ -41,7 +41,7 @@ export async function smallFileBytes(disk: Disk, path: string): Promise<Uint8Arr
 }
 
 /**
- * Returns the result of `read`. If that throws because the file is malformed, reports a finding and returns
+ * Returns the result of `read`. If that throws because the file is malformed, reports the problem and returns
  * undefined.
  */
 export function parseOrReport<Content>(

@@ -102,7 +102,10 @@ async function goodRuns(
 
 const COPY_BYTES = 1_048_576
 
-/** Rewrites the file with only the given ranges. If only its tail is removed, the file is truncated in place. */
+/**
+ * Rewrites a segment's `.log` file with only the given byte ranges. If only its tail is removed, the file is
+ * truncated in place.
+ */
 async function keepOnly(
   { doors: { disk } }: LogDependencies,
   log: string,

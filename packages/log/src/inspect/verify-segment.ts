@@ -15,7 +15,7 @@ export interface SegmentLocation {
 
 export interface SegmentRules {
   readonly checks: readonly BatchCheck[]
-  /** The remedy to report for an unreadable batch. */
+  /** The fix to suggest to the user if a batch is unreadable. */
   readonly remedy: Remedy
   /** Whether the node shut down uncleanly. A torn tail is then expected, and the next start fixes it. */
   readonly mayBeTorn: boolean
@@ -25,7 +25,7 @@ export interface SegmentRules {
 export interface VerifiedSegment {
   readonly batches: number
   readonly sizeBytes: number
-  /** Offset after the last valid batch. */
+  /** Offset after the segment's last valid batch. */
   readonly nextOffset: number
 }
 

@@ -11,7 +11,7 @@ import { CheckpointWriter } from './checkpoint-writer.ts'
 import { failDirectory } from './fail-directory.ts'
 import type { OpenDirectory } from './open-directory.ts'
 
-/** Suppliers of the offsets to checkpoint, called when a write starts. */
+/** Functions that return the offsets to checkpoint. They are called just before a checkpoint file is written. */
 export interface CheckpointSources {
   recoveryPoints(): Iterable<OffsetCheckpointEntry>
   logStartOffsets(): Iterable<OffsetCheckpointEntry>

@@ -12,7 +12,7 @@ import { failDirectory } from './fail-directory.ts'
 import type { PartitionDirectories } from './partition-directories.ts'
 import { openNewLog } from './open-new-log.ts'
 
-/** The state of a partition's old directory after a move. */
+/** The state of a partition's old directory after the partition has moved to another log directory. */
 export interface OldDirectory {
   readonly path: string
   /** The error that prevented renaming the old partition directory; undefined if it was renamed. */

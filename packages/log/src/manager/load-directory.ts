@@ -30,7 +30,7 @@ import { openInDirectory, readTopicId } from './open-partition-log.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
 import { collectStrays, type Stray } from './strays.ts'
 
-/** The owner of the loaded logs, and the inputs that loading needs. */
+/** The inputs for loading a log directory, including the component that will own its logs. */
 export interface LoadTarget {
   readonly owner: LogOwner
   /** The partitions assigned to this broker. If undefined, every partition on disk is loaded. */
@@ -45,11 +45,14 @@ export interface LoadedPartition {
   readonly log: Log
   readonly isFuture: boolean
   /**
-   * Whether an administrator copied the partition here, because the node has never had it under this
-   * `directory.id`.
+   * Whether an administrator copied the partition into this log directory. That is assumed if the broker has never
+   * had the partition under this `directory.id`.
    */
   readonly isImported: boolean
-  /** The closed segments above the recovery point were not checked for gaps, because compaction may have left some. */
+  /**
+   * Whether recovery skipped the check for offset gaps in the closed segments above the recovery point, because
+   * compaction may have left such gaps.
+   */
   readonly hasUncheckedGaps: boolean
 }
 
@@ -99,7 +102,8 @@ async function loadDirectory(
   const found = await findPartitionDirectories(environment, directory, names, needsTopicIds)
   const toLoad = found.filter((it) => assignments === undefined || isAssigned(it, assignments))
   progress.addFound(toLoad.length)
-  // A node cannot have run without its metadata directory, so a new ID means that meta.properties was rewritten.
+  // A broker cannot have run without its metadata log directory. If the cluster does not know that directory's ID,
+  // `meta.properties` was rewritten.
   const hasNewId =
     directory === target.metadataDirectory && assignments?.knows(directory.state.id) === false
   const wasRunning = names.includes(RUNNING_FILE)
@@ -109,8 +113,8 @@ async function loadDirectory(
     const name = partitionName(topic, partition)
     const config = target.configOf(topic)
     const spec = { topic, partition, topicId: ZERO_UUID, config, directoryName: parsedName.name }
-    // A clean shutdown checkpoints every partition that it closes. A partition without an entry was added
-    // afterwards.
+    // A clean shutdown writes a checkpoint entry for every partition, so a partition without an entry was added
+    // while the broker was stopped.
     const wasHere = parsedName.isFuture || checkpoints.recoveryPoints.has(name)
     const isReplicated = assignments?.byName(topic, partition)?.isOnlyReplica === false
     const hints = {
@@ -148,7 +152,7 @@ async function loadDirectory(
   }
   directory.isFullyLoaded = true
   const loaded = new Set(toLoad)
-  // Empty directories have no data to preserve.
+  // Skip empty partition directories, which have no data to preserve.
   const unassigned = found
     .filter((it) => !loaded.has(it) && it.files.length > 0)
     .map(({ parsedName, foundId = ZERO_UUID }) => ({ ...parsedName, topicId: foundId }))

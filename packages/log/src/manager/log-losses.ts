@@ -24,8 +24,8 @@ export function findLosses(
   for (const { topic, partition } of partitions) {
     const name = partitionName(topic, partition)
     const log = logs.get(topic, partition)
-    // Skip log directories that have a different partition directory of this name, because their checkpoint entry
-    // describes that one.
+    // Skip a log directory that has another copy of this partition, because its checkpoint entry describes that
+    // copy.
     const ends = directories
       .filter(({ names, state }) => state === log?.core.identity.directory || !names.has(name))
       .map(({ checkpoints }) => checkpointedEnd(checkpoints, name))
@@ -37,9 +37,9 @@ export function findLosses(
 }
 
 /**
- * Resets the cleaner checkpoint of logs that it no longer describes; otherwise the cleaner would drop tombstones
- * while keeping the values they delete. A log that ends before its recovery point, which no crash can cause, may be
- * an older backup.
+ * Resets a log's cleaner checkpoint if it no longer matches the log's contents; otherwise the cleaner would drop
+ * tombstones while keeping the values they delete. This includes a log that ends before its recovery point: no
+ * crash can cause that, so the log may have been restored from an older backup.
  */
 export async function resetCleanerCheckpoints(
   loaded: readonly LoadedDirectory[],
@@ -69,8 +69,8 @@ export function logLosses(logger: Logger, losses: readonly LogLoss[]): void {
     return `${loss.topic}-${loss.partition} (${found}, expected ${loss.expectedEndOffset})`
   })
   const message =
-    'partitions have lost records since this node last ran. A partition with other replicas is copied from ' +
-    'them. For one without, stop the node before clients write to it and restore its directory from a ' +
-    'backup'
+    'partitions have lost records since this node last ran. Replicated partitions are restored from their ' +
+    'other replicas. If a partition has no other replica, stop the node before clients write to it and ' +
+    'restore its directory from a backup'
   logger.log('error', message, { count: losses.length, partitions: partitions.join(', ') })
 }

@@ -160,7 +160,8 @@ export class LocalLogManager implements LogManager, LogOwner {
   #watch(directory: OpenDirectory, { onDirectoryLost }: LogManagerOptions): void {
     directory.state.join({
       onDirectoryFailed: (error) => {
-        // If the failure is fatal, the node logs it when it stops.
+        // Log the failure here only if the broker can keep running. A fatal failure is logged when the broker
+        // stops.
         if (this.unusable === undefined)
           logDirectoryFailure(this.#environment, directory.state, error)
         onDirectoryLost?.(directory, error)
@@ -538,8 +539,8 @@ export class LocalLogManager implements LogManager, LogOwner {
     this.#environment.shortage.stopRetrying()
     this.#work.stop()
     await this.#cleaner.close()
-    // Do not wait for the moves between log directories to stop. Each runs at most one more step, because its logs
-    // are closed below.
+    // Do not wait for partition moves between log directories to stop. Each runs at most one more copy step,
+    // because its logs are closed below.
     void this.#moves.stop()
     await this.#checker.close()
     for (const log of this.#all()) await log.abandon()

@@ -65,7 +65,7 @@ export class OpenDirectory implements LogDirectory {
   }
 }
 
-/** The node that a log directory must belong to, and its limits. */
+/** The cluster and node IDs that a log directory must have, and the limit on its concurrent recoveries. */
 export interface DirectoryOwner {
   readonly clusterId: string
   readonly nodeId: number
@@ -94,7 +94,7 @@ export async function openOrMarkOffline(
 }
 
 /**
- * Returns an offline entry for a known log directory that is now empty because its disk is unmounted or lost. Logs
+ * Creates the offline state for a known log directory that is now empty because its disk is unmounted or lost. Logs
  * nothing.
  */
 export function createMissingDirectory(

@@ -54,8 +54,8 @@ export async function openInDirectory(
   const { topic, partition, config } = spec
   const name = partitionName(topic, partition)
   const path = `${directory.path}/${spec.directoryName ?? name}`
-  // The metadata log always waits for file descriptors, because the quorum does not retry and stops the node on an
-  // error.
+  // Opens of the metadata log's files always wait for a free file descriptor, because the Raft layer does not retry
+  // and would stop the node on an error.
   if (spec.topicId === METADATA_TOPIC_ID) environment.shortage.alwaysRetry(`${path}/`)
   const isNew =
     hints.files === undefined && (await ensureDirectory(environment.disk, path, directory, spec))
@@ -96,7 +96,7 @@ async function ensureDirectory(
   return true
 }
 
-/** Returns the topic ID in the partition directory. If it has none, writes and returns the requested one. */
+/** Returns the topic ID stored in the partition directory. If there is none, stores and returns the requested ID. */
 async function claimTopicId(
   environment: LogEnvironment,
   path: string,

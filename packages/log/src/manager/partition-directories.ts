@@ -129,7 +129,8 @@ export class PartitionDirectories {
     named: NamedPartition,
     work: () => Promise<Value>,
   ): Promise<Value> {
-    // The file system may be case-insensitive, so topics that differ only in case must not both find the name free.
+    // Reserve the directory name in lower case. On a case-insensitive file system, topics that differ only in case
+    // would otherwise both find it available.
     const key = partitionName(named.topic, named.partition).toLowerCase()
     while (this.#naming.has(key)) await this.#naming.get(key)
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -145,7 +146,10 @@ export class PartitionDirectories {
     }
   }
 
-  /** Frees a partition's name. An existing directory that was not loaded is never adopted; it is renamed to a stray. */
+  /**
+   * Makes a partition's directory name available. An existing directory with that name was not loaded at startup,
+   * so it is renamed to `…-stray` and not used.
+   */
   async #freeName({ path }: DirectoryState, { topic, partition }: NamedPartition): Promise<void> {
     const { disk, logger, random } = this.#environment
     const name = partitionName(topic, partition)

@@ -50,7 +50,7 @@ export class PeriodicWork {
   #run(work: () => Promise<void>, done: () => void): void {
     const working = work()
       .catch((error: unknown) => {
-        // The log directory's failure has already been logged.
+        // Do not log the error again: the log directory's failure was logged when it happened.
         if (error instanceof LogOfflineError) return
         this.#environment.logger.log('warn', 'periodic log task failed', { error })
       })

@@ -21,7 +21,10 @@ export class ReplicaMoves {
   readonly #throttle: ByteThrottle
   readonly #slots: ConcurrencyLimiter
   readonly #moves: Map<string, ReplicaMove>
-  /** Serializes move requests, so that each sees the result of the previous ones. */
+  /**
+   * Serializes requests to move partitions between log directories, so that each sees the result of the previous
+   * ones.
+   */
   readonly #requests: SerialExecutor
 
   constructor(environment: LogEnvironment, futureLogs: FutureLogs, limits: MoveLimits) {
@@ -65,8 +68,8 @@ export class ReplicaMoves {
   }
 
   /**
-   * Handles the end of a move. If a directory failed, a future log on a healthy disk is kept and resumed at the
-   * next start.
+   * Cleans up after a move between log directories has ended. If a directory failed, a future log on a healthy disk
+   * is kept and the move resumes at the next start.
    */
   async #ended(move: ReplicaMove, end: MoveEnd): Promise<void> {
     if (end === 'stopped') return
@@ -104,7 +107,7 @@ export class ReplicaMoves {
     this.#futureLogs.onMoveEnded(move.log)
   }
 
-  /** Stops all moves. The future logs are kept, so that the next start can resume them. */
+  /** Stops all moves between log directories. The future logs are kept, so that the next start can resume the moves. */
   async stop(): Promise<void> {
     await Promise.all([...this.#moves.values()].map((move) => move.stop()))
   }

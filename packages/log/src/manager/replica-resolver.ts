@@ -134,7 +134,7 @@ export class ReplicaResolver {
     return this.#options.logs.get(wanted.topic, wanted.partition)
   }
 
-  /** Stops tracking an offline replica and returns its logs. */
+  /** Stops tracking an offline replica and returns the logs that were found for it. */
   release(name: string): readonly Log[] {
     const partitionDirectories = this.#withheld.get(name)?.partitionDirectories ?? []
     this.#withheld.delete(name)
@@ -166,8 +166,8 @@ export class ReplicaResolver {
   }
 
   /**
-   * Whether a replica's being offline is unexpected. It is expected if the only cause is that its assigned log
-   * directory may be an unavailable one.
+   * Whether a replica is offline for an unexpected reason. The only expected reason is that the log directory
+   * assigned to it may be unavailable.
    */
   #isUnexpected({ directoryId }: AssignedPartition, decision: Offline): boolean {
     if (decision.outcome !== 'away') return true
@@ -223,7 +223,10 @@ export class ReplicaResolver {
     return undefined
   }
 
-  /** Returns false if the partition's name is taken by something else. */
+  /**
+   * Makes a future log the partition's current log. Returns false if something else has the partition's directory
+   * name.
+   */
   async #promote(future: Log): Promise<boolean> {
     const { environment, partitionDirectories } = this.#options
     const { path } = future
@@ -258,7 +261,7 @@ export class ReplicaResolver {
     const { futureLogs, moves } = this.#options
     if (moves.has(log.name) || log.directoryId === future.directoryId)
       return futureLogs.drop(future)
-    // A power failure may have left gaps in the unsynced part, so copy that part again.
+    // A power failure may have left gaps in the unsynced part of the future log, so copy that part again.
     await future.truncateTo(future.recoveryPoint)
     moves.begin(log, future)
   }
@@ -285,7 +288,7 @@ export class ReplicaResolver {
 const nameOf = ({ topic, partition }: Pick<AssignedPartition, 'topic' | 'partition'>): string =>
   partitionName(topic, partition)
 
-/** Without metadata, a partition has no assigned log directory and no other known replicas. */
+/** Returns a default assignment for a partition without metadata: no assigned log directory and no other replicas. */
 function withoutAssignment({ topic, topicId, partition }: Log): AssignedPartition {
   const directoryId = ZERO_UUID
   return { topic, topicId, partition, directoryId, isHeldElsewhere: false, isOnlyReplica: true }

@@ -12,11 +12,11 @@ type Candidate = Pick<
 export interface ReplicaFacts<Log> {
   /** Directories with the partition's name and topic ID. */
   readonly logs: readonly Log[]
-  /** Those of the partition's logs that an administrator copied into a log directory while the node was stopped. */
+  /** The partition's logs that an administrator copied into a log directory while the broker was stopped. */
   readonly imported: readonly Log[]
   /** `-future` directories from a move between log directories. */
   readonly futures: readonly Log[]
-  /** Whether a directory with any other name has the partition's topic ID. */
+  /** Whether a stray directory, one that is not named like the partition, has the partition's topic ID. */
   readonly hasStray: boolean
   /** The log directory that the metadata assigns the replica to; a reserved ID if it assigns none. */
   readonly directoryId: Uuid

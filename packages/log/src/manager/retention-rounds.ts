@@ -30,8 +30,8 @@ export async function runRetentionRounds(
     if (highWatermark === undefined) continue
     const { clock, logger } = environment
     try {
-      // Stay within the first step's high watermark. Otherwise producers could keep a log with zero retention
-      // rolling forever.
+      // Do not delete beyond the high watermark from the start of this retention run. Otherwise, with zero
+      // retention, active producers could keep the run going forever.
       const end = offset(Math.min(upTo, highWatermark))
       if (await log.retentionStep(end, clock.wallMs())) due.push({ log, upTo: end })
     } catch (error) {

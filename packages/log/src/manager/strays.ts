@@ -11,7 +11,10 @@ import { readTopicId } from './open-partition-log.ts'
 
 const NAMES_LOGGED_MAX = 20
 
-/** A directory that has a partition's files but is not a replica. It is never opened or removed. */
+/**
+ * A stray directory: it has a partition's files but is not the current replica. The broker never opens or removes
+ * it.
+ */
 export interface Stray {
   readonly path: string
   readonly partition: number

@@ -4,7 +4,10 @@ import { CLEAN_SHUTDOWN_FILE } from '../files/names.ts'
 import type { CleanShutdownMarker } from '../types.ts'
 
 const MARKER_BYTES_MAX = 4096
-/** This file exists while a broker uses the log directory, so a copy taken from a running broker also contains it. */
+/**
+ * Name of the marker file that exists while a broker uses the log directory. A copy of the directory taken from a
+ * running broker therefore contains it too.
+ */
 export const RUNNING_FILE = '.samsa_running'
 
 export function formatCleanShutdown(marker: CleanShutdownMarker): string {
@@ -47,8 +50,8 @@ export async function takeCleanShutdown(
 }
 
 /**
- * Creates the running marker before the broker writes to its logs. A disk error is ignored, because the next write
- * will hit it too.
+ * Creates the marker file that shows the log directory is in use. Call it before the broker writes to its logs. A
+ * disk error is ignored, because the next write will hit it too.
  */
 export async function markRunning(disk: Disk, directory: string): Promise<void> {
   try {

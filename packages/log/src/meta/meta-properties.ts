@@ -39,7 +39,7 @@ export function formatMetaProperties(meta: MetaProperties): string {
 export function parseMetaProperties(text: string, path: string): MetaProperties {
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new MetaPropertiesError(path, parsed.failure)
-  // Editors may leave trailing whitespace after a value.
+  // Trim the values, because text editors may leave trailing whitespace.
   const values = new Map([...parsed.value].map(([key, value]) => [key, value.trimEnd()]))
   const version = values.get('version') ?? '0'
   if (version !== '0' && version !== '1') {
@@ -77,7 +77,10 @@ export function isReservedDirectory(id: Uuid): boolean {
   return bytes.subarray(0, 15).every((byte) => byte === 0) && bytes[15]! < RESERVED_DIRECTORY_IDS
 }
 
-/** Returns undefined if the directory was never formatted. Throws `MetaPropertiesError` or `DiskError`. */
+/**
+ * Reads `meta.properties`. Returns undefined if the log directory was never formatted. Throws `MetaPropertiesError`
+ * or `DiskError`.
+ */
 export async function readMetaProperties(
   disk: Disk,
   directory: string,

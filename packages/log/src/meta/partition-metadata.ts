@@ -38,8 +38,8 @@ export async function readPartitionMetadata(
 }
 
 /**
- * Writes and syncs the file under a temporary name, then renames it. The caller must sync the directory. If a crash
- * loses the file, it is written again when the partition is next requested.
+ * Writes and syncs `partition.metadata` under a temporary name, then renames it. The caller must sync the
+ * directory. If a crash loses the file, it is written again when the partition is next opened.
  */
 export async function writePartitionMetadata(
   disk: Disk,

@@ -38,8 +38,8 @@ export class LogCopier {
   }
 
   /**
-   * Copies the next piece and returns its size. Rejects with `LogCopyError`, `LogOfflineError` or `DiskError`; the
-   * data copied so far stays valid.
+   * Copies the next batches to the future log and returns their size. Rejects with `LogCopyError`,
+   * `LogOfflineError` or `DiskError`; the data copied so far stays valid.
    */
   async step(): Promise<number> {
     const source = this.#source
@@ -63,8 +63,8 @@ export class LogCopier {
   }
 
   /**
-   * Whether all later source segments are empty. If compaction removed the last batches, a complete copy ends
-   * before the source does.
+   * Whether all source segments after the future log's end are empty. If compaction removed the last batches, a
+   * complete future log ends before the source log does.
    */
   get #areLaterSegmentsEmpty(): boolean {
     const { segments } = this.#source.core
@@ -73,8 +73,8 @@ export class LogCopier {
   }
 
   /**
-   * Whether the next piece can be copied without an index lookup. While the logs are being swapped, a lookup would
-   * wait for the swap and deadlock.
+   * Whether the next batches can be copied without an index lookup. While the future log is replacing the source
+   * log, a lookup would wait for that swap and deadlock.
    */
   get canStepWithoutLookup(): boolean {
     const { core, logEndOffset } = this.#source
@@ -95,14 +95,14 @@ export class LogCopier {
   /** Truncates the future log to match the source log, or restarts it at the source's log start offset. */
   async #align(): Promise<void> {
     const [source, copy] = [this.#source, this.#copy]
-    // After a compacted source log was truncated, copy it from the start: a follower may have discarded the log
-    // because it held deleted values, which the copy still has.
+    // If a compacted source log was truncated, copy it again from the start. The follower may have discarded that
+    // log because it held deleted values, and the future log would still have them.
     const mayBeStale = source.config.isCompacted && this.#truncations >= 0
     this.#truncations = source.core.truncations
     if (copy.sizeBytes === 0 && copy.logEndOffset === source.logStartOffset) return
     const end = commonEnd(source, copy)
-    // The copy can start later than the source log if a power failure undid a DeleteRecords that the copy had
-    // already applied.
+    // The future log can start later than the source log, if a power failure undid a DeleteRecords in the source
+    // log only.
     const lacksFirst = copy.logStartOffset > source.logStartOffset
     if (mayBeStale || lacksFirst || end < source.logStartOffset) {
       await copy.truncateFullyAndStartAt(source.logStartOffset)

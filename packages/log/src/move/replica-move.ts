@@ -41,7 +41,7 @@ export interface CopySwap {
 export class ReplicaMove implements Pausable {
   readonly log: Log
   readonly copy: Log
-  /** Resolves when the move ends. Never rejects. */
+  /** Resolves when the partition's move to another log directory ends. Never rejects. */
   readonly ended: Promise<MoveEnd>
   readonly #environment: LogEnvironment
   readonly #throttle: ByteThrottle
@@ -87,14 +87,14 @@ export class ReplicaMove implements Pausable {
     else this.#end(this.#isCancelled ? 'stopped' : 'lost')
   }
 
-  /** Asks the move to stop, and resolves with its outcome once it has ended. */
+  /** Asks the partition's move between log directories to stop, and resolves with its outcome once it has ended. */
   stop(): Promise<MoveEnd> {
     this.#isCancelled = true
     if (!this.#hasBegun) this.#end('stopped')
     return this.ended
   }
 
-  /** Whether the move must end because it was cancelled or one of the directories is offline. */
+  /** Whether the partition's move must end because it was cancelled or one of the two log directories is offline. */
   get isStopped(): boolean {
     return this.#isCancelled || this.log.isOffline || this.copy.isOffline
   }
@@ -145,8 +145,8 @@ export class ReplicaMove implements Pausable {
       return false
     }
     await this.#copier.followStart()
-    // Flush the future log now, so that little is left to sync while appends are paused. If it is empty, its file
-    // names record its start offset.
+    // Flush the future log now, so that little is left to sync while appends are paused. Sync its directory too,
+    // because the start offset of an empty log is recorded only in its file names.
     this.copy.core.isDirectoryDirty = true
     await this.copy.flush('flush')
     if (this.isStopped) return false

@@ -58,7 +58,10 @@ function* searchIn(
   return found
 }
 
-/** Searches one segment. Returns true if later segments cannot have more matches. */
+/**
+ * Searches one segment for aborted transactions in the offset range. Returns true if later segments cannot have any
+ * more.
+ */
 function* searchOne(
   segment: Segment,
   from: Offset,

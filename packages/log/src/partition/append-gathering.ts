@@ -22,8 +22,8 @@ export class AppendGathering {
   }
 
   /**
-   * Counts the bytes of an append, and starts the pending writes early at the size limit. The count carries over
-   * between event loop turns.
+   * Counts the bytes of a buffered append, and starts the pending writes early once the total reaches the size
+   * limit. The total carries over between event loop turns.
    */
   count(bytes: number): void {
     this.#bytes += bytes

@@ -46,7 +46,7 @@ export class AppendQueue {
     return this.tail - this.head
   }
 
-  /** The first entry. The queue must not be empty. */
+  /** The oldest queued append. The queue must not be empty. */
   get first(): QueuedAppend {
     assert(this.head < this.tail, 'the append queue is empty')
     return this.entries[this.head]!
@@ -58,7 +58,7 @@ export class AppendQueue {
     this.tail += 1
   }
 
-  /** Removes and returns the first entry. The queue must not be empty. */
+  /** Removes and returns the oldest queued append. The queue must not be empty. */
   shift(): QueuedAppend {
     const entry = this.first
     this.entries[this.head] = SETTLED

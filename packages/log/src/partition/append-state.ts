@@ -68,7 +68,7 @@ export interface AppendPlan {
   readonly batchCount: number
   readonly endOffset: Offset
   readonly producerUpdates: readonly ProducerUpdate[]
-  /** Transaction state changes, in batch order. */
+  /** The transactions that this write starts or ends, in batch order. */
   readonly transactionSteps: readonly TransactionStep[]
   readonly epochStarts: readonly EpochEntry[]
   readonly indexEntries: readonly PlannedIndexEntry[]

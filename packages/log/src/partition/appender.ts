@@ -42,9 +42,9 @@ export class Appender implements TurnJob {
   #queueBytes: number
   readonly #exclusive: (() => Promise<void>)[]
   #isBusy: boolean
-  /** Whether `#run` is on the stack. Reentrant calls then only add to the queue. */
+  /** Whether the append queue is being processed right now. Reentrant calls then only add to the queue. */
   #isRunning: boolean
-  /** Whether a call to `runTurn` is scheduled. */
+  /** Whether the queued appends are scheduled to be written at the end of this event loop turn. */
   #isGathering: boolean
   #plan: AppendPlan | undefined
 

@@ -3,16 +3,16 @@ import { BatchView, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 
 /** The consecutive whole batches in a buffer that a read returns. */
 export interface BatchRun {
-  /** Position of the first batch. */
+  /** Position of the first batch in the buffer. */
   readonly start: number
-  /** Position after the last batch; equal to `start` if there is none. */
+  /** Position in the buffer after the last batch; equal to `start` if there is no batch. */
   readonly end: number
   readonly baseOffset: Offset
   /** Offset after the last batch; −1 if there is none. */
   readonly nextOffset: Offset
   /** Size of the first batch if the buffer does not contain all of it; otherwise 0. */
   readonly missingBytes: number
-  /** Whether the bytes at `end` are not a valid batch. */
+  /** Whether the bytes after the last returned batch are not a valid batch. */
   readonly isCorrupt: boolean
 }
 

@@ -30,8 +30,8 @@ export class Flusher {
   }
 
   /**
-   * Resolves with the new recovery point. Rejects with `LogPostponedError`, or with the failure that took
-   * the directory offline.
+   * Flushes the log and resolves with the new recovery point. Rejects with `LogPostponedError`, or with the failure
+   * that took the log directory offline.
    */
   flush(syncClass: SyncClass): Promise<Offset> {
     if (syncClass === 'quorum') this.#waitingClass = 'quorum'

@@ -34,7 +34,7 @@ export interface LogIdentity {
   directory: DirectoryState
 }
 
-/** The state found by loading a log. */
+/** A log's state as loaded from disk. */
 export interface LoadedLog {
   readonly segments: SegmentList
   readonly epochs: LeaderEpochCache
@@ -96,11 +96,14 @@ export class LogCore implements AppendState {
   verifier: (segment: Segment) => Promise<void>
   /** Rebuilds a segment's indexes from its log file, after waiting for other work on the log. Set by `Log`. */
   rebuilder: (segment: Segment) => Promise<void>
-  /** Incremented on every truncation. Data read before a change may have been replaced. */
+  /**
+   * Counter that is incremented whenever the log is truncated. A reader that sees it change knows that its data may
+   * have been replaced.
+   */
   truncations: number
   /**
-   * Incremented when segments are deleted or replaced, after which their aborted transactions are no longer
-   * returned.
+   * Counter that is incremented whenever segments are deleted or replaced. A reader that sees it change may have
+   * missed the aborted transactions of those segments.
    */
   deletions: number
   readonly corruptBatches: CorruptBatches
@@ -164,7 +167,10 @@ export class LogCore implements AppendState {
     return this.segments.all.find(({ isDamaged }) => isDamaged)
   }
 
-  /** Clamps an offset that is about to be checkpointed to the log end, and records it in `checkpointedEndMax`. */
+  /**
+   * Caps an offset that is about to be checkpointed at the log end offset, and tracks the highest offset
+   * checkpointed so far.
+   */
   checkpointed(wanted: Offset): Offset {
     const at = offset(Math.min(wanted, this.logEndOffset, this.truncatingTo))
     this.checkpointedEndMax = Math.max(this.checkpointedEndMax, at)

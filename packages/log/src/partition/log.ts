@@ -58,7 +58,10 @@ export interface LogOwner {
    * it is durable, capped at the recovery point.
    */
   checkpointStartOffset(log: Log): Promise<void>
-  /** Called after the recovery point was lowered. The checkpoint that startup relies on must not stay above it. */
+  /**
+   * Writes the recovery point checkpoint after the log's recovery point was lowered, because startup must not find
+   * a higher value there.
+   */
   checkpointRecoveryPoint(log: Log): Promise<void>
   /** Writes the high watermark checkpoint. Called before the log is truncated below its checkpointed high watermark. */
   checkpointHighWatermark?(log: Log): Promise<void>
@@ -295,7 +298,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
           if (this.core.recoveryPoint < recoveryPoint) {
             await this.#owner.checkpointRecoveryPoint(this)
           }
-          // New appends at these offsets must count as dirty, so that they are compacted against the older records.
+          // Lower the first dirty offset to the new log end, so that records appended from there on are compacted
+          // against the older ones.
           if (this.core.logEndOffset < firstDirtyOffset) {
             await this.setFirstDirtyOffset(this.core.logEndOffset)
           }
@@ -323,7 +327,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
    */
   async #lowerCheckpoints(lowestEnd: number): Promise<void> {
     const { core } = this
-    // A truncation below the first segment empties the log first.
+    // A truncation to an offset below the first segment empties the log first, so the checkpoints must drop to 0.
     core.truncatingTo = lowestEnd < core.segments.first.baseOffset ? 0 : lowestEnd
     core.loadedHighWatermark = offset(Math.min(core.loadedHighWatermark, lowestEnd))
     if (core.checkpointedEndMax <= core.truncatingTo) return

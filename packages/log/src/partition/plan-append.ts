@@ -58,7 +58,7 @@ class AppendPlanner implements AppendPlan {
   /** Last offset and max timestamp of the most recently checked append. */
   #entryLastOffset: Offset
   #entryMaxTimestamp: number
-  /** The most recently requested producer update. It may not be part of the plan yet. */
+  /** Cache of the producer update that was looked up last. It may not have been added to the planned write yet. */
   #latestUpdate: ProducerUpdate | undefined
 
   constructor(state: AppendState, nowMs: number, view: BatchView) {
@@ -121,7 +121,7 @@ class AppendPlanner implements AppendPlan {
    */
   #examine(entry: AppendEntry): AppendOutcome | undefined {
     const { bounds, logStartOffset } = this.#state
-    // Accept whatever the leader accepted, because the size limit may have been higher then.
+    // Replicated batches skip the size check, because the limit may have been higher when the leader accepted them.
     if (entry.bytes.length > bounds.segmentBytes && entry.origin !== 'replication') {
       return rejected(ErrorCode.RECORD_LIST_TOO_LARGE, logStartOffset)
     }
@@ -135,7 +135,8 @@ class AppendPlanner implements AppendPlan {
         }
         nextOffset = batch.nextOffset
       } else {
-        // The Raft layer assigned this base offset in advance, and later batches depend on it.
+        // Reject a mismatch, because the Raft layer assigned the batch's base offset in advance and its later
+        // batches depend on that offset.
         if (entry.origin === 'raft' && batch.baseOffset !== nextOffset) {
           return rejected(ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset)
         }

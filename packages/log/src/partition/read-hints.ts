@@ -3,7 +3,7 @@ import type { Segment } from '../segment/segment.ts'
 /** Maximum number of sequential readers tracked per partition. */
 const HINTS_MAX = 8
 
-/** The file position at which a reader that continues at `offset` finds it. */
+/** A cached read position: the segment and file position of the batch at `offset`. */
 export interface ReadHint {
   offset: number
   segment: Segment

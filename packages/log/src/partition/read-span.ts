@@ -68,7 +68,10 @@ function endOf(core: LogCore, segment: Segment): BatchBoundary {
   }
 }
 
-/** Returns the last indexed batch that starts after `position` and at or before `limit`. */
+/**
+ * Returns the start of the last batch in the offset index whose file position is after `position` and at or before
+ * `limit`.
+ */
 function batchBelow(
   core: LogCore,
   segment: Segment,

@@ -70,7 +70,7 @@ export class LogReader {
     if (!segment.isReadable) {
       const opening = environment.openings.run(() => makeReadable(environment, segment, config))
       opening.then(
-        // Start over, because the log may have been truncated or rolled meanwhile.
+        // Restart the read once the segment is open, because the log may have been truncated or rolled meanwhile.
         () => this.read(startOffset, options, done),
         (error: unknown) => this.#failed(segment, startOffset, error, done),
       )
@@ -223,10 +223,7 @@ class FileRead {
     this.#finish(bytes, verified.start, verified.end, verified.baseOffset, verified.nextOffset)
   }
 
-  /**
-   * Completes a read that returns no batch. `left` holds the bytes from the start of the batch that it should have
-   * returned.
-   */
+  /** Completes a log read that returns no batch. `left` holds the bytes that were read of the first wanted batch. */
   #finishEmpty(left: Uint8Array, { isCorrupt, end }: BatchRun): void {
     const { logEndOffset } = this.#core
     // A batch that claims to end beyond the log end is corrupt. Readers would otherwise wait for it forever.

@@ -42,7 +42,8 @@ export async function countDeletable(
 async function isTooOld(core: LogCore, segment: Segment, nowMs: number): Promise<boolean> {
   const { retentionMs } = core.config
   if (retentionMs < 0) return false
-  // A recent timestamp already seen in the segment proves that it has not expired.
+  // If the segment is already known to have a timestamp within `retention.ms`, it has not expired and no file needs
+  // to be read.
   if (segment.maxTimestamp >= 0 && nowMs - segment.maxTimestamp <= retentionMs) return false
   return nowMs - (await largestTimestampOf(core, segment)) > retentionMs
 }

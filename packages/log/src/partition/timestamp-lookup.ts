@@ -95,8 +95,8 @@ function scanForTimestamp(
 }
 
 /**
- * Lowers a timestamp above 2^53 by the rounding error, because segments and indexes store rounded timestamps and a
- * slightly older one may have been rounded up to it.
+ * Lowers a search timestamp above 2^53 by the floating-point rounding error. Segments and indexes store such
+ * timestamps rounded, so a slightly older one may have been rounded up to the same value.
  */
 function beforeRounding(timestamp: number): number {
   return Number.isSafeInteger(timestamp) ? timestamp : timestamp - Math.abs(timestamp) * 2 ** -51

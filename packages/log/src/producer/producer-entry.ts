@@ -10,7 +10,7 @@ const SEQUENCE_MAX = 0x7fffffff
 export class ProducerBatch {
   readonly lastSequence: number
   readonly lastOffset: Offset
-  /** Last offset − first offset. */
+  /** The batch's last offset minus its first offset. */
   readonly offsetDelta: number
   /** The batch's max timestamp. */
   readonly timestamp: number

@@ -11,9 +11,9 @@ import { Transactions, type TransactionStep } from './transactions.ts'
 export class ProducerState {
   readonly producers: Map<ProducerId, ProducerEntry>
   readonly transactions: Transactions
-  /** The state reflects every batch below this offset. */
+  /** The producer state reflects every batch below this offset. */
   endOffset: Offset
-  /** Offset of the newest snapshot on disk. */
+  /** Offset of the newest producer snapshot on disk. */
   snapshotOffset: Offset
 
   constructor(startOffset: Offset = offset(0)) {
@@ -23,7 +23,7 @@ export class ProducerState {
     this.snapshotOffset = startOffset
   }
 
-  /** Whether the state has advanced since the newest snapshot. */
+  /** Whether the producer state has advanced since the newest producer snapshot. */
   get needsSnapshot(): boolean {
     return this.endOffset > this.snapshotOffset
   }

@@ -46,7 +46,7 @@ export class ProducerUpdate {
   #transactionFirstOffset: Offset
   /** The batches that this write adds in the producer's current epoch. */
   readonly #batches: ProducerBatch[]
-  /** Whether the entry's existing batches belong to `#producerEpoch`. */
+  /** Whether the producer epoch is unchanged by this update, so that the producer's earlier batches are kept. */
   #keepsBatches: boolean
 
   constructor(producerId: ProducerId, current: ProducerEntry | undefined) {

@@ -17,7 +17,7 @@ export class ProducerSnapshots {
   readonly #disk: Disk
   readonly #checksum: Checksum
   #directory: string
-  /** Offsets of the snapshots, ascending. */
+  /** Offsets of the producer snapshots, ascending. */
   #offsets: Offset[]
 
   constructor(disk: Disk, checksum: Checksum, directory: string, names: readonly string[]) {
@@ -44,7 +44,7 @@ export class ProducerSnapshots {
     this.#directory = directory
   }
 
-  /** Writes and syncs a snapshot. The caller must sync the directory. */
+  /** Writes and syncs a producer snapshot. The caller must sync the directory. */
   async write(at: Offset, bytes: Uint8Array): Promise<void> {
     await writeNewFile(this.#disk, this.path(at), bytes)
     if (this.#offsets.includes(at)) return
@@ -53,8 +53,8 @@ export class ProducerSnapshots {
   }
 
   /**
-   * Loads the newest snapshot at or below `upTo`, or returns undefined if there is none. A corrupt snapshot is
-   * deleted and the next older one is tried.
+   * Loads the newest producer snapshot at or below `upTo`, or returns undefined if there is none. A corrupt
+   * snapshot is deleted and the next older one is tried.
    */
   async loadNewest(
     upTo: Offset,
@@ -77,12 +77,12 @@ export class ProducerSnapshots {
     }
   }
 
-  /** Stops tracking the snapshots at these offsets, whose files are deleted elsewhere. */
+  /** Stops tracking the producer snapshots at these offsets. Other code deletes their files. */
   forget(offsets: readonly Offset[]): void {
     this.#offsets = this.#offsets.filter((at) => !offsets.includes(at))
   }
 
-  /** Deletes the snapshots whose offsets match `isChosen`. */
+  /** Deletes the producer snapshots whose offsets match `isChosen`. */
   async remove(isChosen: (at: Offset) => boolean): Promise<void> {
     const chosen = this.#offsets.filter(isChosen)
     this.#offsets = this.#offsets.filter((at) => !chosen.includes(at))
@@ -90,8 +90,8 @@ export class ProducerSnapshots {
   }
 
   /**
-   * At startup, deletes the snapshots that are not at a segment's base offset. The newest is kept if it is above
-   * all base offsets, because a clean shutdown wrote it.
+   * At startup, deletes the producer snapshots that are not at a segment's base offset. The newest is kept if it is
+   * above all base offsets, because a clean shutdown wrote it.
    */
   async removeStray(baseOffsets: readonly Offset[]): Promise<void> {
     const lastBase = baseOffsets.at(-1) ?? -1

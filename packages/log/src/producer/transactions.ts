@@ -50,7 +50,7 @@ export class Transactions {
     return undefined
   }
 
-  /** Restores the transactions that were open when a snapshot was taken. */
+  /** Restores the transactions that were open when a producer snapshot was taken. */
   load(producers: readonly ProducerEntry[]): void {
     for (const { producerId, currentTransactionFirstOffset: firstOffset } of producers) {
       if (firstOffset !== NO_OFFSET) this.#begin(producerId, firstOffset)

@@ -333,7 +333,7 @@ class LogLoader {
     snapshots: ProducerSnapshots,
   ): Promise<number> {
     const start = this.#segments.at(first)!.baseOffset
-    // Drop the epochs that the scan will find again, because stale entries would hide them.
+    // Drop the leader epochs that recovery will find again in the batches, because stale entries would hide them.
     epochs.truncateFromEnd(start)
     await snapshots.remove((at) => at > start)
     await this.#loadProducers(producers, snapshots, start)
@@ -395,7 +395,7 @@ class LogLoader {
     throw new MetadataLogDamagedError(segment.log.path, bad.position, reason)
   }
 
-  /** Whether any later segment contains a valid batch. */
+  /** Whether any segment after the one at `index` contains a valid batch. */
   async #hasValidBatchAfter(index: number, { nextOffset }: BadBatch): Promise<boolean> {
     for (let later = index + 1; later < this.#segments.length; later += 1) {
       const from = { position: -1, nextOffset }

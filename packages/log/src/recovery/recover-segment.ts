@@ -114,7 +114,7 @@ async function scanSegment(
   try {
     await segment.flushIndexes()
   } catch (error) {
-    // On a full disk the entries stay pending, and a later flush writes them.
+    // On a full disk the index entries stay in memory, and a later flush writes them.
     if (!isFullDisk(error)) throw error
   }
   segment.isIndexLoaded = true
@@ -135,7 +135,10 @@ class SegmentScan {
   readonly #visitor: RecoveryVisitor
   readonly #sizeBytes: number
   readonly #batch: BatchView
-  /** The first buffer holds the bytes being checked. The next bytes are read into the second. */
+  /**
+   * Two read buffers: the first holds the segment bytes being checked, while the next bytes are read into the
+   * second.
+   */
   #buffers: readonly [Uint8Array, Uint8Array]
 
   constructor(
@@ -179,7 +182,8 @@ class SegmentScan {
         this.#buffers = [new Uint8Array(needed), isPaired ? new Uint8Array(needed) : spare]
         piece = await this.#read(this.#buffers[0], this.validBytes)
       } else if (ahead === undefined) {
-        // The batch would have fit in the buffer, so the file is shorter than its reported size.
+        // The read returned only part of a batch that would have fit in the buffer, so the file is shorter than its
+        // reported size.
         this.reason = INCOMPLETE_BATCH
         return
       } else {

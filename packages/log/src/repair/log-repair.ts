@@ -42,7 +42,7 @@ export class LogRepair {
   readonly #new: CleanedSegment[]
   readonly #aborts: AbortedTransactionScanner
   #recordCount: number
-  /** The lowest `delete.retention.ms` since the repair started. */
+  /** The lowest value that `delete.retention.ms` has had since this log repair started. */
   #deleteRetentionMs: number
 
   constructor(log: RepairableLog, signal: CleanerStopSignal) {
@@ -84,7 +84,10 @@ export class LogRepair {
     }
   }
 
-  /** Reads the whole range from the other replica. `take` returns the offset after the batches passed to it. */
+  /**
+   * Fetches the offset range of the closed segments from the other replica. `take` receives the fetched batches and
+   * returns the offset after them.
+   */
   async #readAll(
     copy: ReplicaBatchSource,
     take: (bytes: Uint8Array) => Promise<Offset> | Offset,
@@ -175,7 +178,7 @@ export class LogRepair {
     await last.append(bytes)
   }
 
-  /** Returns the replacement segment at `index`, after creating and finishing all earlier ones. */
+  /** Returns the repaired log's new segment at `index`, after creating and finishing all earlier ones. */
   async #segmentOf(index: number): Promise<CleanedSegment> {
     while (this.#new.length <= index) {
       await this.#new.at(-1)?.finish()

@@ -1,7 +1,7 @@
 import type { Disk, FileDescriptor } from '@samsa/base'
 import { BatchView, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 
-/** Why a cursor stopped. */
+/** Why an iteration over a segment's batch headers stopped: at the end, at an incomplete batch, or at a corrupt one. */
 export type CursorEnd = 'end' | 'torn' | 'corrupt'
 
 /**
@@ -12,7 +12,7 @@ export class HeaderCursor {
   readonly batch: BatchView
   /** File position at which `batch` starts. */
   position: number
-  /** Why the iteration stopped. Valid once `next` has returned false. */
+  /** Why the iteration over batch headers stopped. Valid once `next` has returned false. */
   stopped: CursorEnd
   readonly #disk: Disk
   readonly #file: FileDescriptor

@@ -31,7 +31,7 @@ export class Segment {
   readonly transactionIndex: TransactionIndex
   /** Size of the batches written to the `.log` file, excluding preallocated space. */
   sizeBytes: number
-  /** File position up to which write-back has been requested. See `WriteBackSegment`. */
+  /** File position up to which the kernel has been asked to write dirty pages to disk. */
   writtenBackTo: number
   /** Whether the `.log` file has preallocated space after its batches. */
   isPreallocated: boolean
@@ -184,7 +184,7 @@ export class Segment {
     return this.indexes.some(({ hasPending, needsSync }) => hasPending || needsSync)
   }
 
-  /** Writes pending index entries. Rejects with `DiskError`. */
+  /** Writes the index entries that are buffered in memory. Rejects with `DiskError`. */
   async flushIndexes(): Promise<void> {
     for (const entries of this.indexes) if (entries.hasPending) await entries.flush()
   }

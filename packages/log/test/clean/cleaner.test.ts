@@ -26,7 +26,7 @@ test('only closed segments below the last stable offset are cleaned', async () =
   }
   await write(log, ['a'])
   await manager.runCleaner()
-  // The second segment ends at offset 6, above the high watermark.
+  // The second segment is not cleaned yet, because it ends at offset 6, above the high watermark.
   expect(await contentOf(log)).toHaveLength(4)
   expect(checkpointOf(fixture)).toBe('0\n1\nt 0 3\n')
   highWatermark = 9

@@ -7,7 +7,7 @@ import { formatted } from '../support/formatted.ts'
 import { read } from '../support/log-calls.ts'
 import { appendAsCoordinator, markerOf, readCommitted } from '../support/transactions.ts'
 
-/** A tombstone is removed by the second cleaning that sees it. */
+/** With this test config, a tombstone is removed by the second cleaning that sees it. */
 const config = { deleteRetentionMs: 0, segmentBytes: 1000 }
 
 /** Flips a bit of the segment's last batch, or flips it back. */
@@ -25,7 +25,10 @@ async function segments(log: Log, ...contents: readonly (readonly string[])[]): 
   }
 }
 
-/** A cleaning that finds damage stops there, and the next one skips the damaged segment. */
+/**
+ * Runs the cleaner three times, because a cleaning stops at a corrupt batch and only the next one skips that
+ * segment.
+ */
 async function cleanThrice(manager: LogManager, log: Log): Promise<void> {
   for (let round = 0; round < 3; round += 1) {
     await segments(log, ['z'])
@@ -58,8 +61,8 @@ const inTransaction = (producerId: number, baseSequence: number) =>
   ({ producerId, producerEpoch: 0, baseSequence, isTransactional: true }) as const
 
 /**
- * Producer 1 aborts in the second segment and commits later. Producers 2 and 3 start transactions in it and end
- * them after it.
+ * Writes transactions that span segments. Producer 1 aborts one in the second segment and commits another later.
+ * Producers 2 and 3 start theirs in the second segment and end them in a later one.
  */
 async function transactions(log: Log): Promise<void> {
   await write(log, ['aborted'], inTransaction(1, 0))

@@ -12,7 +12,7 @@ import {
 
 const key = Int32Array.of(0x833d3433, 0x009f389f, 0x2398e64f, 0x417acf39)
 
-/** Test vectors from the hash's authors, for the inputs 0, 1, 2, …. */
+/** Test vectors from the authors of Chaskey. An input of length n consists of the bytes 0 to n − 1. */
 const tags: readonly (readonly [length: number, tag: string])[] = [
   [0, '792e8fe5 75ce87aa 2d1450b5 1191970b'],
   [1, '13a9307b 50e62c89 4577bd88 c0bbdc18'],

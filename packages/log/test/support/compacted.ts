@@ -6,7 +6,7 @@ import type { Log } from '../../src/partition/log.ts'
 import { append, readAll } from './log-calls.ts'
 import { TOPIC_ID, tools, type LogFixture } from './log-fixture.ts'
 
-/** A segment holds about three batches of a few small records. */
+/** Config for a compacted test log, in which a segment holds about three batches of a few small records. */
 export const compactedConfig: LogConfig = {
   ...defaultLogConfig,
   isCompacted: true,

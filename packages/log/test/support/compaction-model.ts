@@ -3,11 +3,11 @@ import type { AppendOrigin, LogManager, LogRead, PartitionLog } from '@samsa/log
 import { BatchBuilder, BatchView, buildEndMarker, records } from '@samsa/protocol'
 import { tools } from './log-fixture.ts'
 
-/** An operation applied to both a compacted log and its model. */
+/** A test operation that is applied to both a real compacted log and the in-memory model of it. */
 export type Step =
   | {
       readonly kind: 'append'
-      /** Each record's key number, and whether it is a tombstone. */
+      /** The records to append, each as a numeric key and a tombstone flag. */
       readonly records: readonly (readonly [key: number, isTombstone: boolean])[]
       readonly codec: number
       /** The kind of producer: without a producer ID, idempotent, or transactional. */
@@ -116,7 +116,10 @@ export class CompactionModel {
     for (const record of after.values()) this.#checkHorizon(record, cleanedTo)
   }
 
-  /** Whether the record is the newest counted one of its key below `cleanedTo`, and not an expired tombstone. */
+  /**
+   * Whether compaction must keep the record: it is the newest for its key below `cleanedTo`, ignoring open and
+   * aborted transactions, and is not an expired tombstone.
+   */
   #isKept(record: Found, cleanedTo: number): boolean {
     if (record.value === null && (record.deleteHorizonMs ?? Infinity) <= this.nowMs) return false
     const newest = this.#written.findLast(

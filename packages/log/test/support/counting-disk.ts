@@ -26,7 +26,7 @@ export class CountingDisk implements Disk {
   readonly #counts: Map<string, ReadCount>
   /** Writes succeed for this many more bytes, then fail with DISK_FULL. */
   bytesLeft: number
-  /** Maximum bytes that one write accepts. */
+  /** Maximum bytes that this test disk accepts per write; larger writes are cut short. */
   writeBytesMax: number
   isTruncateFailing: boolean
   isSyncFailing: boolean
@@ -66,7 +66,7 @@ export class CountingDisk implements Disk {
     this.writes = 0
   }
 
-  /** Asynchronous writes are held until the returned function is called. */
+  /** Makes this test disk delay asynchronous writes until the returned function is called. */
   holdWrites(): () => void {
     const held: (() => void)[] = []
     this.heldWrites = held
@@ -149,7 +149,7 @@ export class CountingDisk implements Disk {
     return this.below.writevNow(file, shortened, position)
   }
 
-  /** Returns the bytes that a write accepts, or undefined if the disk is full. */
+  /** Shortens a write to the bytes that this test disk accepts. Returns undefined if it simulates a full disk. */
   #shorten(pieces: readonly Uint8Array[]): Uint8Array[] | undefined {
     this.writes += 1
     let left = Math.min(this.bytesLeft, this.writeBytesMax)

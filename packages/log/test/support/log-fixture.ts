@@ -48,7 +48,7 @@ export class RecordingLogger implements Logger {
 }
 
 export interface LogFixtureOptions {
-  /** Wraps the real disk in a custom counting disk. */
+  /** Creates the test's `CountingDisk`, for tests that need a custom subclass. */
   readonly diskOn?: (below: Disk) => CountingDisk
   readonly config?: Partial<LogConfig>
   readonly limits?: Partial<LogLimits>

@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { batchOf, sequenced } from './batches.ts'
 import { append, read } from './log-calls.ts'
 
-/** An operation applied to both a log and its model. */
+/** A test operation that is applied to both a real log and the in-memory model of it. */
 export type Command =
   | { kind: 'append'; count: number; valueBytes: number; timestamp: number }
   | { kind: 'appendSequenced'; count: number; valueBytes: number }
@@ -25,7 +25,7 @@ const fraction = fc.double({ min: 0, max: 1, noNaN: true })
 const valueBytes = fc.oneof(fc.nat(80), fc.nat(1500))
 const timestamp = fc.integer({ min: 1000, max: 1100 })
 
-/** Random commands, of which appends and reads are the most frequent. */
+/** Generates random log operations for the model test. Appends and reads are the most frequent. */
 export const command: fc.Arbitrary<Command> = fc.oneof(
   {
     weight: 10,
@@ -84,7 +84,7 @@ interface ModelBatch {
   readonly baseSequence: number
 }
 
-/** Operations on the log that the test provides to the model. */
+/** Log operations that the test provides to `LogModel`. */
 export interface ModelHost {
   reopen(log: OwnedPartitionLog, isClean: boolean): Promise<OwnedPartitionLog>
   retain(log: PartitionLog, bytes: number): Promise<void>
@@ -263,7 +263,8 @@ export class LogModel {
   async #latest(): Promise<void> {
     const found = await this.log.maxTimestampOffset()
     const times = this.#batches.flatMap((batch) => batch.timestamps)
-    // A record below the log start offset may have a later timestamp.
+    // Allow a later timestamp than the model has, because the log may still hold records below the log start
+    // offset.
     same('none is later', Math.max(-1, ...times) <= (found?.timestamp ?? -1), true)
   }
 

@@ -72,7 +72,7 @@ export interface ExpectedPartition {
   readonly end: number
   readonly log_start: number
   readonly last_stable: number
-  /** Inclusive offset ranges. */
+  /** The offsets that a read_committed consumer sees, as inclusive ranges such as `0-2,6`. */
   readonly read_committed_offsets?: string
   /** The partition's producers, sorted by producer ID. */
   readonly producers?: readonly {
@@ -81,7 +81,7 @@ export interface ExpectedPartition {
     readonly last_sequence: number
     readonly last_timestamp: number
     readonly coordinator_epoch: number | null
-    /** First offset of the open transaction. */
+    /** First offset of the producer's open transaction; null if there is none. */
     readonly transaction_start: number | null
   }[]
 }

@@ -15,7 +15,7 @@ export type Step =
   | { kind: 'write'; producer: number; count: number }
   | { kind: 'plain'; count: number }
   | { kind: 'end'; producer: number; outcome: 'commit' | 'abort' }
-  /** Advances the high watermark over a fraction of the log. */
+  /** A test step that advances the high watermark over a fraction of the log. */
   | { kind: 'advance'; part: number }
   | { kind: 'roll' | 'flush' }
   | { kind: 'truncate'; part: number }
@@ -106,7 +106,7 @@ export class TransactionModel {
     }
   }
 
-  /** Truncates to the start of a batch above the high watermark. */
+  /** Truncates the test log at the start of a batch at or above the high watermark. */
   async #truncate(share: number): Promise<void> {
     const { batches } = await NaiveTransactions.of(this.#log)
     const cut = batches.filter(({ baseOffset }) => baseOffset >= this.#highWatermark)

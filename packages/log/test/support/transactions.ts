@@ -70,7 +70,8 @@ export class NaiveTransactions {
       const got = await new Promise<LogRead>((resolve) => log.read(offset(at), options, resolve))
       const batch = new BatchView(Buffer.concat(got.pieces))
       got.release()
-      // A power failure can leave a gap before an empty last segment.
+      // Stop at an empty read, because a simulated power failure can leave an offset gap before an empty last
+      // segment.
       if (got.sizeBytes === 0) break
       batches.push(seen(batch))
       at = batch.nextOffset

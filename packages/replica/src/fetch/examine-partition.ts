@@ -13,13 +13,13 @@ export interface FetchParams {
   readonly usesTopicIds: boolean
   /** The request's replica ID; negative for a consumer. */
   readonly replicaId: number
-  /** Set for a replication fetch, from another broker or a client that claims to be one. */
+  /** The fetching follower, which may be a client that claims to be a broker; undefined for a consumer. */
   readonly follower: FollowerIdentity | undefined
   /** Whether records of open and aborted transactions must be excluded. */
   readonly isReadCommitted: boolean
   /** Whether the fetch reads to the log end offset, beyond the high watermark. */
   readonly isReadToEnd: boolean
-  /** Whether this is a consumer that followers may also serve, up to their high watermark. */
+  /** Whether the fetch is from a consumer that may read from a follower, up to that follower's high watermark. */
   readonly acceptsFollower: boolean
   /**
    * Whether a follower is sent a new high watermark immediately. This is enabled only with follower fetching,
@@ -92,7 +92,7 @@ function resolve(partition: FetchPartition, params: FetchParams): LocalPartition
   const { replicas } = params
   if (partition.topic === '' && params.usesTopicIds) {
     partition.topic = replicas.topicName(partition.topicId) ?? ''
-    // A follower is authorized on the cluster, and that is checked before revealing whether the topic exists.
+    // Check a follower's cluster authorization before revealing whether the topic exists.
     const isUnknown =
       partition.topic === '' && (params.follower === undefined || params.mayRead(''))
     if (isUnknown) return reject(partition, ErrorCode.UNKNOWN_TOPIC_ID, true)

@@ -111,7 +111,7 @@ export class FetchOperation implements SessionPoll {
     this.#stopWatching = undefined
   }
 
-  /** Whether this object can be reused for another Fetch request. */
+  /** Whether this fetch operation is finished and can be reused for another Fetch request. */
   get isIdle(): boolean {
     return this.#state === 'idle' && this.#sweep.isIdle
   }
@@ -169,7 +169,7 @@ export class FetchOperation implements SessionPoll {
     this.#finish(fetchResponseOf(errorCode, this.#session?.id ?? 0))
   }
 
-  /** Stops listening for the connection to close, because the session has ended. */
+  /** Stops listening for the connection to close, because the fetch session has ended. */
   close(): void {
     this.#stopWatching?.()
     this.#stopWatching = undefined
@@ -271,7 +271,7 @@ export class FetchOperation implements SessionPoll {
   #expire(): void {
     this.#timer = undefined
     this.#isFinal = true
-    // If the partitions are being read right now, that pass becomes the final one.
+    // If the partitions are being read right now, the response is sent when that read ends.
     this.#sweepAgain()
   }
 
@@ -322,7 +322,10 @@ export class FetchOperation implements SessionPoll {
     this.#finish(response.finish(created?.id ?? 0))
   }
 
-  /** Adds either the normal or the erroneous partitions. As in Apache Kafka, the erroneous ones come last. */
+  /**
+   * Adds either the normal or the erroneous (unknown or unauthorized) partitions to the Fetch response. As in
+   * Apache Kafka, the erroneous ones come last.
+   */
   #addTo(response: FetchResponseBuilder, isErroneous: boolean): void {
     const session = this.#session
     for (const partition of this.#partitions) {
@@ -337,7 +340,7 @@ export class FetchOperation implements SessionPoll {
     }
   }
 
-  /** Creates a session whose partitions are in the order of the response. */
+  /** Creates a fetch session whose partitions are in the same order as in the response. */
   #createSession(hasErroneous: boolean): FetchSession | undefined {
     const { follower, replicaId, usesTopicIds } = this.#params!
     // A follower's session can evict other sessions, so a client must not get one just by setting a replica ID.
@@ -355,7 +358,7 @@ export class FetchOperation implements SessionPoll {
     for (const partition of this.#partitions) partition.unwatch()
   }
 
-  /** Must be the last step, because completing the request may start the session's next one. */
+  /** Completes the Fetch request. Call it last, because completing a request may start the session's next one. */
   #finish(response: FetchResponse): void {
     this.#state = 'idle'
     this.#timer?.cancel()

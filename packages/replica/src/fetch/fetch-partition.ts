@@ -10,8 +10,8 @@ import type { LocalPartition } from '../partition/local-partition.ts'
 /** The session or sessionless fetch that a `FetchPartition` belongs to. */
 export interface FetchOwner {
   /**
-   * Notifies the fetch that a partition is changing. The change is still in progress, so only record it and act
-   * later.
+   * Called while one of the fetch's partitions is changing. The change is not complete yet, so the fetch must only
+   * note it and act later.
    */
   onPartitionChange(partition: FetchPartition): void
 }
@@ -44,15 +44,12 @@ export class FetchPartition extends Watcher {
   /** The high watermark and log start offset last sent to the client; −1 if never sent, or after an error. */
   sentHighWatermark: Offset
   sentLogStart: Offset
-  /** Position in the session's partition order, ascending. */
+  /** The partition's position in the order in which its fetch session reads partitions, lowest first. */
   order: number
   isDirty: boolean
   isForgotten: boolean
 
-  /**
-   * The error code from the latest time that a fetch checked this partition. The following fields come from the
-   * same check.
-   */
+  /** The partition's error code from the last time a fetch checked it. The fields below are from the same check. */
   errorCode: number
   /** Whether the partition was rejected before its log was consulted, because it is unknown or not authorized. */
   isErroneous: boolean
@@ -79,8 +76,8 @@ export class FetchPartition extends Watcher {
   availableBytes: number
   appendedBytesThen: number
   /**
-   * Whether, at the last check, the log had records beyond the readable limit or this node was a follower. The
-   * bytes of such records were not counted.
+   * Whether `availableBytes` may have left out records when the fetch last checked this partition, because the log
+   * extended beyond the offset that the client could read or this broker was a follower.
    */
   hadMore: boolean
 
@@ -152,7 +149,10 @@ export class FetchPartition extends Watcher {
     this.availableBytes = 0
   }
 
-  /** Sets an error code and clears the offsets, which are not sent with an error. */
+  /**
+   * Sets the partition's error code and clears its offsets, because a Fetch response has no offsets for a failed
+   * partition.
+   */
   fail(errorCode: number): void {
     this.errorCode = errorCode
     this.divergingEpoch = undefined
@@ -176,13 +176,16 @@ export class FetchPartition extends Watcher {
     return readsToEnd(this.replicaId) ? endWatchers : watchers
   }
 
-  /** Returns the bytes now available below `upTo` without reading the log, or −1 if that cannot be determined. */
+  /**
+   * Returns how many bytes the fetch could read below offset `upTo`, without reading the log; −1 if that cannot be
+   * determined.
+   */
   bytesNow(replica: LocalPartition, upTo: Offset): number {
     if (upTo <= this.fetchOffset || this.isThrottled) return 0
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
-      // Only the total of appended bytes is known, so it is usable only if exactly those bytes have become readable
-      // since the last check.
+      // The partition tracks only the total number of bytes appended. That total gives the answer only if the bytes
+      // appended since the last check are exactly those that have become readable.
       if (this.hadMore || !replica.isLeader || upTo < replica.log.logEndOffset) return -1
       bytes += replica.appendedBytes - this.appendedBytesThen
     }
@@ -260,7 +263,10 @@ export class FetchPartition extends Watcher {
     if (this.replicaId >= 0) this.replica?.noteCaughtUp(this.replicaId as NodeId, polledMs)
   }
 
-  /** Records the partition's current position, so that `bytesNow` can count the bytes appended since. */
+  /**
+   * Records how many bytes the partition has appended so far, so that `bytesNow` can count those appended
+   * afterwards.
+   */
   recordBaseline(replica: LocalPartition, upTo: Offset): void {
     this.upTo = upTo
     this.appendedBytesThen = replica.appendedBytes

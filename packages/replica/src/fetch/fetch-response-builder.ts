@@ -87,8 +87,8 @@ export class FetchResponseBuilder {
       divergingEpoch: DEFAULTS.divergingEpoch,
       currentLeader: DEFAULTS.currentLeader,
       snapshotId: DEFAULTS.snapshotId,
-      // As in Apache Kafka: an empty list if the log was not consulted, and null unless this is a successful
-      // read_committed fetch.
+      // As in Apache Kafka, the aborted transactions are an empty list for an unknown or unauthorized partition.
+      // Otherwise they are null, except in a successful read_committed fetch.
       abortedTransactions:
         partition.isErroneous || (this.#isReadCommitted && !isError) ? abortedIn(read) : null,
       preferredReadReplica: partition.preferredReadReplica,

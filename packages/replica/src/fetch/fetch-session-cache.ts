@@ -20,7 +20,7 @@ export interface FetchSessionCacheOptions {
   /** Queue in which woken fetches wait for the end of the event loop turn. */
   readonly turns: TurnQueue
   readonly limits: FetchLimits
-  /** `max.incremental.fetch.session.cache.slots` */
+  /** The `max.incremental.fetch.session.cache.slots` setting: the maximum number of fetch sessions. */
   readonly slotsMax: number
   /** Returns the current `leader.replication.throttled.rate`. */
   readonly throttledBytesPerSecond: () => number
@@ -34,7 +34,10 @@ const SESSION_ID_MAX = 0x7fffffff
 /** Maximum woken fetches processed before yielding to I/O. */
 const WOKEN_PER_TURN_MAX = 100
 
-/** Maximum number of request objects pooled for fetches without a session. Many clients do not support sessions. */
+/**
+ * Maximum number of `FetchOperation` objects kept for reuse by sessionless fetches. Many clients do not support
+ * fetch sessions.
+ */
 const IDLE_OPERATIONS_MAX = 64
 
 /** A node's incremental fetch sessions (KIP-227), and the state that all its fetches share. */
@@ -47,7 +50,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   readonly selectsByRack: boolean
   /** Number of fetches whose response is pending. */
   waitingCount: number
-  /** Number of sessions evicted to make room for others. */
+  /** Number of fetch sessions evicted to make room for others. */
   evictionCount: number
   readonly #turns: TurnQueue
   /** Parked fetches that have a changed partition, in the order they were woken. */
@@ -87,7 +90,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return count
   }
 
-  /** Adds the sessions' requests to the traffic counters of their topics. */
+  /** Adds the requests of all fetch sessions to the per-topic request counters. */
   countPolls(): void {
     for (const session of this.#table.values()) session.countPolls()
   }
@@ -121,7 +124,10 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return ++this.#lastTicket
   }
 
-  /** Creates a session for these partitions. Returns undefined if the cache is full and no session can be evicted. */
+  /**
+   * Creates a fetch session for these partitions. Returns undefined if the cache is full and no session can be
+   * evicted.
+   */
   create(
     replicaId: number,
     usesTopicIds: boolean,
@@ -147,8 +153,8 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   }
 
   /**
-   * Makes a session the first to be evicted, because the connection of its latest request has closed. A follower's
-   * session is exempt.
+   * Makes a fetch session the first to be evicted, because the connection of its latest request has closed. A
+   * follower's session is exempt.
    */
   leave(session: FetchSession): void {
     if (!session.isClosed && !session.isPrivileged) this.#table.leave(session)
@@ -166,8 +172,8 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   }
 
   /**
-   * Returns the object that runs the session's next Fetch request. The previous one is reused unless it still has a
-   * read in flight.
+   * Returns the `FetchOperation` that will run the session's next Fetch request. The previous one is reused unless
+   * it still has a read in flight.
    */
   operationFor(session: FetchSession): SessionPoll {
     const { operation } = session
@@ -177,7 +183,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return fresh
   }
 
-  /** Returns the object that runs a fetch without a session, or the first fetch of a session. */
+  /** Returns a new or reused `FetchOperation` for a sessionless fetch, or for the first fetch of a session. */
   takeOperation(): FetchOperation {
     return this.#idleOperations.pop() ?? new FetchOperation(this, undefined)
   }

@@ -18,7 +18,7 @@ export function nextEpoch(epoch: number): number {
 
 /** Handles the requests of a fetch session, one at a time. */
 export interface SessionPoll extends FetchOwner {
-  /** Whether this object can be reused for another Fetch request. */
+  /** Whether this fetch operation is finished and can be reused for another Fetch request. */
   readonly isIdle: boolean
   /**
    * Starts a fetch. The `partitions` array is retained, and partitions added to it while the fetch is parked become
@@ -32,7 +32,7 @@ export interface SessionPoll extends FetchOwner {
   ): FetchOutcome
   /** Ends the fetch immediately with a response that has no partitions. */
   abandon(errorCode: number): void
-  /** Stops listening for the connection to close, because the session has ended. */
+  /** Stops listening for the connection to close, because the fetch session has ended. */
   close(): void
 }
 
@@ -43,11 +43,11 @@ export interface SessionPoll extends FetchOwner {
 export class FetchSession implements FetchOwner {
   readonly id: number
   readonly usesTopicIds: boolean
-  /** Whether this is a follower's session. */
+  /** Whether this fetch session belongs to a follower. */
   readonly isPrivileged: boolean
   readonly createdMs: number
   lastUsedMs: number
-  /** Neighbors in the session table's LRU list. */
+  /** Neighbors in the LRU list of fetch sessions. */
   older: FetchSession | undefined
   newer: FetchSession | undefined
   /** The session epoch that the next request must have. */
@@ -62,9 +62,9 @@ export class FetchSession implements FetchOwner {
    * again.
    */
   rights: unknown
-  /** Whether the session was removed from the cache. An in-flight fetch still completes. */
+  /** Whether the fetch session was removed from the cache. An in-flight fetch still completes. */
   isClosed: boolean
-  /** The object that runs the in-flight Fetch request, or that ran the previous one and is kept for reuse. */
+  /** The operation that runs the session's current Fetch request. It is kept between requests for reuse. */
   operation: SessionPoll | undefined
   /** The partitions that may have changed, which the session's next request must check. That request sorts the list. */
   dirty: FetchPartition[]
@@ -93,7 +93,7 @@ export class FetchSession implements FetchOwner {
     this.#lastOrder = 0
   }
 
-  /** Number of partitions in the session. */
+  /** Number of partitions in the fetch session. */
   get size(): number {
     return this.#size
   }
@@ -121,12 +121,15 @@ export class FetchSession implements FetchOwner {
     this.#polls++
   }
 
-  /** Adds all requests so far to the traffic counters of the session's topics. */
+  /** Adds the fetch session's requests so far to the request counters of its topics. */
   countPolls(): void {
     for (const topic of this.#topics.values()) topic.countUpTo(this.#polls)
   }
 
-  /** Moves a partition that returned data to the end, so that the others go first next time. */
+  /**
+   * Moves a partition that returned data to the end of the fetch session's order, so that the other partitions are
+   * read first next time.
+   */
   moveToEnd(partition: FetchPartition): void {
     partition.order = ++this.#lastOrder
   }
@@ -136,7 +139,7 @@ export class FetchSession implements FetchOwner {
     this.operation?.onPartitionChange(partition)
   }
 
-  /** Marks all partitions as dirty. */
+  /** Marks all partitions as changed, so that the fetch session's next request checks each of them. */
   touchAll(): void {
     for (const partition of this.partitions()) this.#touch(partition)
   }
@@ -157,7 +160,7 @@ export class FetchSession implements FetchOwner {
     dirty.length = kept
   }
 
-  /** Stops watching all partitions, because the session will get no more requests. */
+  /** Stops watching all partitions for changes, because the fetch session will get no more requests. */
   unwatchAll(): void {
     for (const partition of this.partitions()) this.#unwatch(partition)
   }

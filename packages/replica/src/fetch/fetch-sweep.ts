@@ -24,7 +24,10 @@ class SweepRead implements ReadOptions {
  * allocation. The pass is suspended for an asynchronous read and at the end of an event loop turn.
  */
 export class FetchSweep {
-  /** Bytes that count toward `minBytes`. A partition with more data than fits counts with its full limit. */
+  /**
+   * Bytes that count toward the Fetch request's `minBytes`. A partition with more data than its size limit counts
+   * as exactly that limit.
+   */
   countedBytes: number
   /** Number of partitions rejected before their logs were consulted. */
   erroneousCount: number

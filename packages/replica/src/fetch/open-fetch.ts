@@ -17,9 +17,9 @@ export interface SessionStore {
   remove(session: FetchSession): void
   /** Advances the session epoch after a request with the expected epoch. */
   advance(session: FetchSession): void
-  /** Returns the object that runs the session's next Fetch request. */
+  /** Returns the `FetchOperation` that will run the session's next Fetch request. */
   operationFor(session: FetchSession): SessionPoll
-  /** Returns the object that runs a fetch without a session, or the first fetch of a session. */
+  /** Returns a new or reused `FetchOperation` for a sessionless fetch, or for the first fetch of a session. */
   takeOperation(): FetchOperation
   /** Returns a number that is unique to one request. */
   nextTicket(): number
@@ -87,7 +87,8 @@ function openIncremental(
   }
   store.advance(session)
   const replicaId = replicaIdOf(request, requester.version)
-  // A change of permissions does not mark any partition as dirty, so check for it here.
+  // A change of the client's permissions does not mark any partition in the fetch session as changed, so detect it
+  // here and recheck them all.
   const { rights } = requester
   if (rights !== session.rights || replicaId !== session.replicaId) session.touchAll()
   session.rights = rights

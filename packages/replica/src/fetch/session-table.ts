@@ -1,6 +1,6 @@
 import type { FetchSession } from './fetch-session.ts'
 
-/** Age or idle time after which a session can be evicted, as in Kafka. */
+/** Age or idle time after which a fetch session can be evicted, as in Apache Kafka. */
 export const EVICTION_MS = 120_000
 /** Minimum interval between searches for eviction candidates while the session cache is full. */
 const SEARCH_INTERVAL_MS = 1000
@@ -15,9 +15,9 @@ const SEARCH_INTERVAL_MS = 1000
 export class SessionTable {
   readonly #slotsMax: number
   readonly #byId: Map<number, FetchSession>
-  /** The least recently used session. */
+  /** The least recently used fetch session. */
   #oldest: FetchSession | undefined
-  /** The most recently used session. */
+  /** The most recently used fetch session. */
   #newest: FetchSession | undefined
   #searchedMs: number
   /** Eviction candidates from the latest search, least valuable last: the sessions older than two minutes. */
@@ -56,7 +56,7 @@ export class SessionTable {
     if (this.#byId.delete(session.id)) this.#unlink(session)
   }
 
-  /** Marks a session as most recently used. */
+  /** Marks a fetch session as most recently used. */
   touch(session: FetchSession, nowMs: number): void {
     session.lastUsedMs = nowMs
     if (session === this.#newest) return
@@ -65,8 +65,8 @@ export class SessionTable {
   }
 
   /**
-   * Makes a session the first to be evicted, because its client has disconnected. The client may still return and
-   * use it.
+   * Makes a fetch session the first to be evicted, because its client has disconnected. The client may still
+   * reconnect and use it.
    */
   leave(session: FetchSession): void {
     session.lastUsedMs = Number.NEGATIVE_INFINITY
@@ -82,7 +82,7 @@ export class SessionTable {
     return this.#byId.size >= this.#slotsMax
   }
 
-  /** Returns the session to evict for a new one with `size` partitions, or undefined if none can be evicted. */
+  /** Returns the fetch session to evict for a new one with `size` partitions, or undefined if none can be evicted. */
   victimFor(isPrivileged: boolean, size: number, nowMs: number): FetchSession | undefined {
     const oldest = this.#oldest
     if (oldest !== undefined && nowMs - oldest.lastUsedMs > EVICTION_MS) return oldest

@@ -2,7 +2,7 @@ import type { FetchPartition } from './fetch-partition.ts'
 
 /** The partitions of one topic in a fetch session, by partition index. */
 export class SessionTopic extends Map<number, FetchPartition> {
-  /** Number of the session's requests already added to the topic's traffic counters. */
+  /** Number of the fetch session's requests that were already added to the topic's request counter. */
   #countedPolls: number
 
   constructor(polls: number) {

@@ -5,16 +5,16 @@ import type { Clock, Timer, Wheel } from '@samsa/base'
  * sooner, and later ones are empty.
  */
 const NEW_PARTITION_WAIT_MS = 50
-/** Minimum interval between requests that are aborted for newly added partitions. */
+/** Minimum interval between Fetch requests that are aborted so that newly added partitions can be fetched. */
 const PAUSE_MS_MIN = 1000
 /**
- * Extra time between aborts, per partition. Aborting a fetch starts a new session, which must list every partition
- * again.
+ * Time added per partition to the minimum interval between aborted fetches. Aborting a fetch starts a new fetch
+ * session, which must list every partition again.
  */
 const PAUSE_MS_PER_MEMBER = 1
 /** Minimum time by which a response may exceed the request's max wait time. */
 const DELAY_MS_MIN = 1000
-/** A fetch response may be this many times as late as the previous one before the request is aborted. */
+/** A Fetch request is aborted once its response is overdue by this multiple of the previous response's delay. */
 const DELAY_FACTOR = 4
 
 /**
@@ -66,7 +66,7 @@ export class FetchWatchdog {
     })
   }
 
-  /** Stops watching the request, because it got a response or failed. */
+  /** Cancels the timeouts for the follower's current request, because it got a response or failed. */
   end(hasResponded: boolean): void {
     this.#abort = undefined
     this.#silenceTimer?.cancel()

@@ -23,7 +23,7 @@ export interface FetcherOptions extends LeaderConnectionOptions, ThrottledPartit
 const TOPIC_ID_VERSION = 13
 /** First Fetch version that carries the follower's broker epoch (KIP-903). */
 const REPLICA_STATE_VERSION = 15
-/** Retries that are due within this window run together. */
+/** Partitions whose fetch backoffs end within this time of each other are retried together. */
 const RETRY_SLACK_MS = 10
 /**
  * Bytes of a response that are processed per event loop turn. Each partition also has a fixed cost, even without
@@ -31,7 +31,10 @@ const RETRY_SLACK_MS = 10
  */
 const TURN_BYTES_MAX = 1_048_576
 const PARTITION_COST_BYTES = 2048
-/** Maximum wait of an empty fetch while some partition's log is being truncated. */
+/**
+ * Maximum wait time of a Fetch request while another partition's log is being truncated, so that this partition can
+ * be fetched again soon.
+ */
 const TRUNCATION_WAIT_MS = 25
 
 /**
@@ -48,7 +51,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
   readonly #inactive: Set<PartitionFetcher>
   /** Partitions that need the leader's log start and end offsets. */
   readonly #locating: Set<PartitionFetcher>
-  /** Partitions that may have to be updated in the next request. */
+  /** Partitions whose fetch position may have changed, and may have to be sent in the next Fetch request. */
   readonly #changed: Set<PartitionFetcher>
   readonly #watchdog: FetchWatchdog
   readonly #throttled: ThrottledPartitions
@@ -148,7 +151,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
     })
   }
 
-  /** Returns false if the connection has failed. */
+  /** Sends the follower's next requests to the leader. Returns false if the connection has failed. */
   async #poll(connection: ClientConnection): Promise<boolean> {
     try {
       if (this.#locating.size > 0) await this.#locate(connection)
@@ -191,7 +194,7 @@ export class ReplicaFetcher implements PartitionFetcherOwner {
     response: Promise<Result>,
   ): Promise<Result> {
     let hasResponded = false
-    // Watch the request only if the connection is still open. Otherwise it has already failed.
+    // Start the response timeout only if the connection is still open. Otherwise the request has already failed.
     if (connection.isOpen) this.#watchdog.begin(waitMs, () => connection.close())
     try {
       const value = await response

@@ -25,8 +25,8 @@ export async function requestLeaderRanges(
 ): Promise<void> {
   const requestAt = (timestamp: bigint): Promise<OffsetsByName> =>
     listOffsets(connection, nodeId, replications, timestamp)
-  // Request the end offset first. Within one leader epoch, a log that changes between the two requests can only
-  // have grown.
+  // Request the leader's end offset before its start offset. Within one leader epoch, its log can only grow between
+  // the two requests.
   const [ends, starts] = await Promise.all([requestAt(LATEST), requestAt(EARLIEST)])
   for (const replication of replications) {
     const end = ends.get(replication.name)

@@ -14,9 +14,9 @@ import { checkFetched } from './core/fetched-batches.ts'
 import { LeaderConnection, type LeaderConnectionOptions } from './leader-connection.ts'
 import type { PartitionFetcher } from './partition-fetcher.ts'
 
-/** Interval between scans for damaged logs. */
+/** Interval between scans for follower logs that have a corrupt batch. */
 const SCAN_INTERVAL_MS = 15_000
-/** Delay before a failed repair is retried. It is long because a repair reads the whole log. */
+/** Delay before retrying a failed repair of a corrupt log. It is long because a repair reads the whole log. */
 const RETRY_MS = 300_000
 const FETCH_BYTES_MAX = 1_048_576
 
@@ -29,7 +29,10 @@ export class LogRepairer {
   readonly #options: LeaderConnectionOptions
   readonly #checksum: Checksum
   readonly #replications: () => readonly PartitionFetcher[]
-  /** Monotonic time of the next attempt. A new leader gets a new `PartitionFetcher`, so it is tried without delay. */
+  /**
+   * Monotonic time of the next attempt to repair each partition's log. A leader change replaces the
+   * `PartitionFetcher`, so the new leader is tried without delay.
+   */
   readonly #retryAtMs: WeakMap<PartitionFetcher, number>
   #timer: Timer | undefined
   #current:

@@ -24,7 +24,10 @@ export class LogUse {
     this.#runWaiters()
   }
 
-  /** Runs `next`, possibly synchronously, once no operation is in flight and earlier waiters have run. */
+  /**
+   * Runs `next`, possibly synchronously, once the follower fetcher has no operation in flight on the log and
+   * earlier waiters have run.
+   */
   whenFree(next: () => void): void {
     this.#waiting.push(next)
     this.#runWaiters()

@@ -65,7 +65,10 @@ export interface PartitionFetcherTools {
    * still has to be discarded.
    */
   markIncomplete(log: PartitionLog, needsRecopy: boolean): Promise<void>
-  /** Whether the log must be discarded and copied again, as last marked or as found when it was loaded. */
+  /**
+   * Whether the follower's log must be discarded and copied again from the leader, as recorded by `markIncomplete`
+   * or detected at startup.
+   */
   needsRecopy(log: PartitionLog): boolean
   /**
    * Whether the log must be copied again because it has leader epochs that the cluster metadata has lost. The

@@ -2,17 +2,17 @@ import type { NodeConfig } from '@samsa/config'
 
 /** Follower fetch settings, fixed at node startup. */
 export interface FetchSettings {
-  /** `replica.fetch.wait.max.ms` */
+  /** The `replica.fetch.wait.max.ms` setting: how long the leader may wait for data before responding. */
   readonly waitMsMax: number
-  /** `replica.fetch.min.bytes` */
+  /** The `replica.fetch.min.bytes` setting: how much data the leader waits for before responding. */
   readonly bytesMin: number
   /** `replica.fetch.response.max.bytes`: limit for one response, unless its first batch is larger. */
   readonly bytesMax: number
   /** `replica.fetch.max.bytes`: limit for one partition, unless its first batch is larger. */
   readonly partitionBytesMax: number
-  /** `replica.socket.timeout.ms` */
+  /** The `replica.socket.timeout.ms` setting: how long to wait for the leader's response. */
   readonly responseMsMax: number
-  /** `replica.fetch.backoff.ms` */
+  /** The `replica.fetch.backoff.ms` setting: how long to wait after a fetch error. */
   readonly backOffMs: number
 }
 

@@ -39,8 +39,8 @@ export class ThrottledPartitions {
   readonly #held: Set<PartitionFetcher>
   readonly #admitted: Set<PartitionFetcher>
   /**
-   * Partitions whose latest throttled fetch returned records. They wait until that quota is paid off even if they
-   * have now caught up, because those bytes count as part of the throttled copy.
+   * Partitions whose latest throttled fetch returned records. They wait until the throttled rate has covered those
+   * bytes, even if they have caught up since.
    */
   readonly #owing: Set<PartitionFetcher>
   #reservedBytes: number
@@ -109,7 +109,7 @@ export class ThrottledPartitions {
     throttle.endGrant(this)
   }
 
-  /** Accounts for the record bytes that a response has for a partition. */
+  /** Charges the replication throttle for the record bytes of one partition in a Fetch response. */
   count(replication: PartitionFetcher, bytes: number): void {
     if (bytes === 0 || !this.#isCounted(replication)) return
     const { throttle } = this.#options

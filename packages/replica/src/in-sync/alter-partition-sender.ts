@@ -40,9 +40,9 @@ export interface AlterPartitionSenderOptions {
 export class AlterPartitionSender {
   readonly #options: AlterPartitionSenderOptions
   readonly #due: Set<ProposingPartition>
-  /** Whether a request is in flight or scheduled. */
+  /** Whether an AlterPartition request is in flight or scheduled. */
   #isBusy: boolean
-  /** Whether a failure was logged. It is not logged again until a request succeeds. */
+  /** Whether a failed AlterPartition request was logged. Further failures are not logged until a request succeeds. */
   #isFailing: boolean
 
   constructor(options: AlterPartitionSenderOptions) {

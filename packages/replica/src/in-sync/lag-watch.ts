@@ -1,14 +1,17 @@
 import type { Clock, Wheel } from '@samsa/base'
 
-/** Number of checks per `replica.lag.time.max.ms`, as in Apache Kafka. */
+/** Number of checks for lagging followers per `replica.lag.time.max.ms`, as in Apache Kafka. */
 const CHECKS_PER_LAG = 2
-/** If a check is late by this fraction of the maximum lag, this process is assumed to have stalled. */
+/**
+ * If the check for lagging followers runs late by this fraction of `replica.lag.time.max.ms`, this process is
+ * assumed to have stalled.
+ */
 const STALL_PART = 1 / 10
 
 export interface LagWatchOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly wheel: Wheel
-  /** `replica.lag.time.max.ms`. */
+  /** The `replica.lag.time.max.ms` setting: how long a follower may lag before it is removed from the ISR. */
   readonly lagMsMax: number
   /**
    * Removes from the ISR the followers that have not caught up since `sinceMs`. Returns false if there are no
@@ -50,7 +53,10 @@ export class LagWatch {
     wheel.schedule(this.#checkAtMs, () => this.#check())
   }
 
-  /** A late timer lets pending I/O run first, so the followers' latest fetches have been processed by now. */
+  /**
+   * Checks for lagging followers. If the timer fired late, the timing wheel has let pending I/O run first, so their
+   * latest fetches have been processed.
+   */
   #check(): void {
     const { clock, lagMsMax } = this.#options
     const nowMs = clock.monotonicMs()

@@ -1,6 +1,6 @@
 /** An append's place in a partition's append order, reserved before its bytes are ready for the log. */
 export interface AppendSlot {
-  /** False while the bytes are still being validated. */
+  /** False while the append's batch is still being validated. */
   readonly isReady: boolean
   readonly bytes: Uint8Array
   /**
@@ -12,7 +12,7 @@ export interface AppendSlot {
 
 interface Waiting {
   readonly slot: AppendSlot
-  /** Size at submission. The bytes may have been replaced by the time the append enters the log. */
+  /** Size of the append when it was queued. Validation may replace its bytes before it reaches the log. */
   readonly sizeBytes: number
 }
 
@@ -29,7 +29,7 @@ export class AppendQueue {
     this.#waitingBytes = 0
   }
 
-  /** Size of the appends that wait here and are not in the log's queue yet. */
+  /** Total size of the appends in this queue, which have not been passed to the log yet. */
   get waitingBytes(): number {
     return this.#waitingBytes
   }
@@ -41,7 +41,7 @@ export class AppendQueue {
     this.#waitingBytes += sizeBytes
   }
 
-  /** Passes all ready appends at the front of the queue to the log. */
+  /** Passes the appends at the front of the queue to the log, stopping at the first that is still being validated. */
   drain(): void {
     for (;;) {
       const first = this.#waiting[0]

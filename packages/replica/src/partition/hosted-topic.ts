@@ -17,7 +17,7 @@ export class HostedTopic {
   readonly isInternal: boolean
   /** The topic's resource for the authorizer, created once. */
   readonly resource: TopicResource
-  /** Indexed by partition number, with holes for partitions hosted on other nodes. */
+  /** The topic's local replicas, indexed by partition number, with holes for partitions not hosted on this broker. */
   readonly partitions: (LocalPartition | undefined)[]
   readonly traffic: TopicTraffic
   config: TopicConfig

@@ -4,12 +4,12 @@ export class KeyedWork {
   readonly #onError: (key: string, error: unknown) => void
   /** The queued tasks, by key. */
   readonly #waiting: Map<string, (() => Promise<void>)[]>
-  /** Keys whose next task can start as soon as the concurrency limit allows. */
+  /** Keys that have a task ready to start as soon as the concurrency limit allows. */
   readonly #due: string[]
   readonly #idleCallbacks: (() => void)[]
   #running: number
 
-  /** Tasks run for at most `concurrencyMax` keys at once. */
+  /** `concurrencyMax` limits how many tasks run at once, each for a different key. */
   constructor(concurrencyMax: number, onError: (key: string, error: unknown) => void) {
     this.#concurrencyMax = concurrencyMax
     this.#onError = onError

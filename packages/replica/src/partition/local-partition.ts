@@ -71,8 +71,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
    */
   lastStableOffset: Offset
   /**
-   * Total bytes appended since the node started. The difference of two readings gives the bytes appended in
-   * between.
+   * Total bytes appended to the partition since the broker started. Comparing two values gives the bytes appended
+   * in between.
    */
   appendedBytes: number
   /**
@@ -188,7 +188,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log?.appendQueueBytes === 0 && this.#hold.isFree
   }
 
-  /** The log, which must be open. It always is if `errorCode` is NONE. */
+  /** The partition's log. Throws unless the log is open, which it always is if `errorCode` is NONE. */
   get log(): PartitionLog {
     // Throw directly instead of using `assert`, which would build the message on every call.
     if (this.#log === undefined) {
@@ -404,7 +404,8 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     if (this.#waitingForRoom.length === 0 || this.#isAppendQueueFull()) return
     const waiting = this.#waitingForRoom
     this.#waitingForRoom = []
-    // Resume all waiters, even if the first one fills the queue again immediately.
+    // Resume all producers that wait for room in the append queue, even if the first one fills it again
+    // immediately.
     for (const room of waiting) room.resolve()
   }
 

@@ -41,15 +41,15 @@ export interface ReplicaManagerOptions extends ClientAppendsOptions {
   /** The topic configs. They must be subscribed to metadata changes before the replica manager is. */
   readonly topicConfigs: TopicConfigs
   /**
-   * Reports a log that a partition has started to use. Called again if the metadata loses the log's directory
-   * assignment.
+   * Callback for each log that a partition starts to use. Called again if the metadata loses the replica's log
+   * directory assignment.
    */
   readonly onOpened?: (log: PartitionLog) => void
   /** Replicates the partitions that other nodes lead. Without it, follower logs are never updated. */
   readonly followers?: Followers
   /** The controller to which a leader sends ISR changes. Without it, the ISR changes only through the metadata. */
   readonly controller?: BrokersController
-  /** `replica.lag.time.max.ms`. */
+  /** The `replica.lag.time.max.ms` setting: how long a follower may lag before it is removed from the ISR. */
   readonly replicaLagMsMax?: number
 }
 
@@ -86,7 +86,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   readonly #byName: Map<string, HostedTopic>
   readonly #byId: Map<Uuid, HostedTopic>
   readonly inSyncCounts: InSyncCounts
-  /** Accumulated traffic of topics that are no longer hosted here. */
+  /** Accumulated traffic counters of the topics that this broker no longer hosts. */
   readonly #pastTraffic: TopicTraffic
   readonly #leadership: Leadership
   readonly #environment: PartitionEnvironment<LocalPartition>
@@ -285,8 +285,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   }
 
   /**
-   * Applies a topic's changed partitions. Those in the first metadata image should already have logs; those that
-   * appear later (`isLater`) are new.
+   * Applies metadata changes to a topic's partitions. Partitions in the first metadata image should already have
+   * logs; those that appear in a later update are new.
    */
   #applyTopic(topic: TopicImage, changed: readonly number[], isLater: boolean): void {
     const { nodeId } = this.#options
@@ -391,7 +391,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     else this.#open(partition, { ...placement, isHeldElsewhere: true })
   }
 
-  /** Retries later, because the disk was full or too many files were open. */
+  /** Schedules another attempt to open the partition's log, because the disk was full or too many files were open. */
   #openLater(partition: LocalPartition, placement: LogPlacement): void {
     const { clock, wheel } = this.#options
     if (wheel.isClosed) return

@@ -1,7 +1,7 @@
 import { Completion } from '@samsa/base'
 import type { Timer, Wheel } from '@samsa/base'
 
-/** A partition that is being opened. */
+/** A partition whose log is being opened. */
 export interface OpeningPartition {
   /** Registers `waiter` to be notified once, synchronously, when the partition's log has opened or failed to open. */
   awaitOpening(waiter: OpeningWaiter): void
@@ -10,7 +10,7 @@ export interface OpeningPartition {
 
 /** Waits until some partitions have finished opening, successfully or not, or until a deadline. */
 export class OpeningWaiter {
-  /** Settles synchronously when the last partition finishes opening, or at the deadline. */
+  /** Settles synchronously once the logs of all awaited partitions have finished opening, or at the deadline. */
   readonly completion: Completion<void>
   readonly #opening: Set<OpeningPartition>
   readonly #timer: Timer

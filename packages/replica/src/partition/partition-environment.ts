@@ -16,7 +16,7 @@ export interface InSyncCounts {
 export interface ReplicaEnvironment {
   readonly nodeId: NodeId
   readonly clock: Pick<Clock, 'monotonicMs'>
-  /** `replica.lag.time.max.ms`. */
+  /** The `replica.lag.time.max.ms` setting: how long a follower may lag before it is removed from the ISR. */
   readonly replicaLagMsMax: number
   /** Sends ISR changes to the controller; undefined if this node never changes an ISR. */
   readonly alterPartitionSender: AlterPartitionSender | undefined

@@ -29,7 +29,10 @@ import {
   withProgress,
 } from './role/role.ts'
 
-/** A follower's fetch offset `at`, with the leader's log end offset and high watermark at that time. */
+/**
+ * The offsets that a leader records for a follower's fetch: the fetch offset `at`, and the leader's log end offset
+ * and high watermark at that time.
+ */
 export interface FetchedLog {
   readonly at: Offset
   /** The follower's log start offset. */
@@ -72,14 +75,17 @@ export class PartitionReplicas implements ProposingPartition {
     return this.#role.name === 'leading' ? this.#role : undefined
   }
 
-  /** Returns false and changes nothing if the metadata is older than the current state. */
+  /**
+   * Updates this replica's role from the partition's metadata. Returns false and changes nothing if the metadata is
+   * older than the current state.
+   */
   apply(image: PartitionImage): boolean {
     if (image.partitionEpoch < this.#role.partitionEpoch) return false
     this.#become(roleOf(image, this.#environment.nodeId, this.#role))
     return true
   }
 
-  /** Starts leading, with the log at `logEndOffset`. */
+  /** Starts this replica's leader epoch at `logEndOffset`. */
   begin(role: Leading, logEndOffset: Offset): void {
     this.#role = beginLeaderEpoch(role, logEndOffset, this.#environment.clock.monotonicMs())
   }

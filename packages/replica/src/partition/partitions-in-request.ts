@@ -8,7 +8,7 @@ export class PartitionsInRequest<Requested> {
     this.#repeated = new Map()
   }
 
-  /** Adds a partition. If it is listed again, the last value wins. */
+  /** Adds a partition from the request. If the request lists it more than once, the last entry wins. */
   add(topic: string, partition: number, requested: Requested): void {
     let partitions = this.#topics.get(topic)
     if (partitions === undefined) {

@@ -12,7 +12,7 @@ export class ResponseCollector<Response> {
     this.#completion = undefined
   }
 
-  /** Adds a pending part. `work` writes its result into the response and must handle its own errors. */
+  /** Makes the response wait for `work`, which writes its result into the response and must handle its own errors. */
   wait(work: Promise<void>): void {
     assert(
       this.#completion === undefined,

@@ -11,7 +11,7 @@ export class TopicTraffic {
   bytesOut: number
   /** Bytes fetched by followers, which are not included in `bytesOut`. */
   replicationBytesOut: number
-  /** Size of the batches rejected as too large. */
+  /** Total bytes of the produced batches that were rejected as too large. */
   bytesRejected: number
   /** Number of Produce requests. Each partition in a request counts as one request. */
   produceRequests: number

@@ -23,7 +23,7 @@ export class ClientAppends {
   readonly logger: Logger
   readonly validator: BatchValidator
   readonly postponed: PostponedBatches
-  /** Number of requests whose records are written and waiting for replication. */
+  /** Number of Produce requests whose records are written and waiting for replication. */
   waitingCount: number
   readonly #compute: Compute
   readonly #task: ComputeTask<ValidationInput, RecordsValidationResult>

@@ -7,7 +7,7 @@ import type { Clock } from '@samsa/base'
  */
 const FIRST_TURN_BYTES_MAX = 1_048_576
 const TURN_BYTES_MAX = 262_144
-/** Fixed cost of a batch, expressed in bytes. */
+/** Fixed cost of validating a batch, expressed as an equivalent number of bytes. */
 const BATCH_BYTES = 8_192
 
 /** Validation work in steps. Each step covers at most 256 KiB of the batch. */
@@ -26,7 +26,10 @@ export class FirstTurn {
     this.#bytes = 0
   }
 
-  /** Counts a batch. Returns false if its validation must be postponed to a later event loop turn. */
+  /**
+   * Counts a batch against the validation budget of the current event loop turn. Returns false if its validation
+   * must be postponed to a later turn.
+   */
   takes(sizeBytes: number): boolean {
     const hasTime = this.#bytes < FIRST_TURN_BYTES_MAX && sizeBytes < 2 * FIRST_TURN_BYTES_MAX
     this.#bytes += sizeBytes + BATCH_BYTES
@@ -60,7 +63,7 @@ export class PostponedBatches {
     this.#isTurnDue = false
   }
 
-  /** Queues `work` to run in later event loop turns. */
+  /** Queues a batch's validation to run in later event loop turns. */
   add(sizeBytes: number, work: BatchWork): void {
     this.#waiting.push({ stepBytes: Math.min(sizeBytes, TURN_BYTES_MAX) + BATCH_BYTES, work })
     this.#schedule()
@@ -81,7 +84,7 @@ export class PostponedBatches {
         if (this.#step(work)) this.#next++
       }
     } finally {
-      // An exception in one batch must not stop the others.
+      // Schedule the remaining batches even if validating one of them threw an exception.
       if (this.#next < this.#waiting.length) this.#schedule()
       else {
         this.#waiting = []
@@ -90,7 +93,10 @@ export class PostponedBatches {
     }
   }
 
-  /** Runs one step and returns true if the work is finished. An exception also ends the work. */
+  /**
+   * Runs one step of a batch's validation and returns true if it has finished. An exception also ends that
+   * validation.
+   */
   #step(work: BatchWork): boolean {
     try {
       return work.next().done === true

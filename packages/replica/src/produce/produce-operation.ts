@@ -36,7 +36,10 @@ export class ProduceOperation implements ProduceParts {
   readonly #nowMs: number
   readonly #firstTurn: FirstTurn
   #appendsPending: number
-  /** One entry per full append queue. The connection is not read until all of them drain. */
+  /**
+   * One completion for each partition append queue that this request filled. The connection is not read until all
+   * of those queues have room again.
+   */
   #rooms: Completion<void>[] | undefined
   /** Appends that are written and waiting for the high watermark. */
   #waiting: Set<PartitionProduce> | undefined
@@ -127,7 +130,10 @@ export class ProduceOperation implements ProduceParts {
     this.#pendingResponse.resolve(this.#finalResponse())
   }
 
-  /** `timeout.ms` limits the wait for replication, not the local write. */
+  /**
+   * Starts the Produce request's timeout once all appends are written: `timeout.ms` limits only the wait for
+   * replication.
+   */
   #startTimer(): void {
     if (this.#appendsPending > 0 || this.#isOver()) return
     const { clock, wheel } = this.#appends

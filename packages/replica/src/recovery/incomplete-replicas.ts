@@ -36,8 +36,8 @@ interface IncompleteReplica {
   readonly topicId: Uuid
   readonly partition: number
   /**
-   * The ID of the missing log directory that holds the log, if that is the cause. The replica is intact again if
-   * that directory returns.
+   * The ID of the missing log directory that holds the replica's log, if that is why the replica is incomplete. The
+   * replica is intact again if that directory returns.
    */
   readonly missingDirectoryId: Uuid | undefined
   /**
@@ -68,7 +68,7 @@ export class IncompleteReplicas implements MetadataPublisher {
   readonly #options: IncompleteReplicasOptions
   readonly #replicas: Map<string, IncompleteReplica>
   readonly #writes: SerialExecutor
-  /** A queued write that has not started. Later changes share it. */
+  /** A queued write of the incomplete replicas file. Until it starts, it also covers later changes. */
   #nextWrite: Promise<void> | undefined
   #isClosed: boolean
 
@@ -96,7 +96,10 @@ export class IncompleteReplicas implements MetadataPublisher {
     return this.#replicas.get(keyOf(topicId, partition))?.hasUnknownEpochs === true
   }
 
-  /** Compares the loaded logs with the metadata and the stored list. Call it before any log is created. */
+  /**
+   * Finds the replicas that have lost records, by comparing the loaded logs with the metadata and with the list
+   * stored on disk. Call it before any log is created.
+   */
   async load({ topics }: MetadataImage): Promise<void> {
     const { logs, nodeId } = this.#options
     const stored = await this.#read()
@@ -114,8 +117,8 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /**
-   * Whether the controller would elect one of these replicas without comparing logs. The broker must then
-   * register as after an unclean shutdown, which takes it out of every ISR and ELR.
+   * Whether the controller could elect one of the replicas that have lost records as leader, without comparing
+   * logs. The broker must then register as if it had shut down uncleanly, which takes it out of every ISR and ELR.
    */
   isAnyElectable({ topics }: MetadataImage): boolean {
     const { nodeId } = this.#options
@@ -140,8 +143,8 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /**
-   * Subscribe only after the broker has registered. Before that, an ISR that includes this broker refers to its
-   * previous incarnation.
+   * Subscribe this list to metadata updates only after the broker has registered. Until then, an ISR that includes
+   * this broker refers to its previous incarnation.
    */
   publish({ topics: changes }: MetadataDelta, { topics }: MetadataImage): void {
     const { count } = this
@@ -200,7 +203,10 @@ export class IncompleteReplicas implements MetadataPublisher {
     return this.#options.logs.directories.filter(({ isOffline }) => !isOffline)
   }
 
-  /** Reads the union of all directories' files, because a directory may have been offline during the last write. */
+  /**
+   * Reads the list of incomplete replicas from every online log directory and merges the copies, because a
+   * directory may have been offline during the last write.
+   */
   async #read(): Promise<ReadonlyMap<string, IncompleteReplica>> {
     const stored = new Map<string, IncompleteReplica>()
     await this.#inEachDirectory('read', async (path) => {
@@ -230,8 +236,8 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /**
-   * Disk errors are only logged, because a full or failing disk must not keep the broker from replicating what it
-   * has lost.
+   * Runs `work` in each online log directory. Disk errors are only logged, because a full or failing disk must not
+   * keep the broker from replicating the records that it has lost.
    */
   async #inEachDirectory(action: string, work: (path: string) => Promise<void>): Promise<void> {
     for (const { path } of this.#onlineDirectories()) {

@@ -21,13 +21,13 @@ export interface LeaderlessReplicasOptions {
   readonly incomplete: Pick<IncompleteReplicas, 'has'>
   /** Whether this log directory was replaced by a new disk, as opposed to being temporarily unavailable. */
   isReplaced(directoryId: Uuid): boolean
-  /** The replicas that the log manager did not open at start. */
+  /** The replicas that the log manager left offline at startup. */
   readonly withheld: Iterable<WithheldReplica>
   /** Notifies the broker that there are more leaderless replicas to report than its last heartbeat contained. */
   onChange(): void
 }
 
-/** How often logs that are still being opened or written are checked. */
+/** Interval for rechecking leaderless replicas whose logs are still being opened or written. */
 const POLL_MS = 20
 
 const NO_LOG: ReplicaLogEnd = {

@@ -57,7 +57,7 @@ const EXPIRY_CHECK_MS = 60_000
  */
 export class TruncatedRecords {
   readonly #options: TruncatedRecordsOptions
-  /** The files, keyed by absolute path. */
+  /** The files of saved truncated records, keyed by absolute path. */
   #files: Map<string, KeptFile>
   /** Truncations whose removed records could not be saved to a file. They are reported until the broker stops. */
   readonly #withoutFile: Map<string, KeptTruncation>
@@ -75,7 +75,7 @@ export class TruncatedRecords {
     this.#isClosed = false
   }
 
-  /** The number of files, as of the last check of the directories. */
+  /** Number of files of saved truncated records, as of the last scan of the log directories. */
   get count(): number {
     return this.#files.size
   }

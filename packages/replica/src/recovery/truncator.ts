@@ -16,7 +16,7 @@ export interface TruncatorOptions {
  * after a crash it is seconds old.
  */
 export class Truncator {
-  /** Truncations that may have removed acknowledged records, since the node started. */
+  /** Number of truncations since the broker started that may have removed acknowledged records. */
   lossyCount: number
   readonly #options: TruncatorOptions
 
@@ -58,7 +58,7 @@ export class Truncator {
 }
 
 function describeCopy(copy: KeptRecords | undefined, logEndOffset: Offset): string {
-  if (copy === undefined) return 'No copy of them could be kept'
+  if (copy === undefined) return 'The truncated records could not be saved to a file'
   const which = copy.endOffset < logEndOffset ? `Those before offset ${copy.endOffset}` : 'They'
   return `${which} are kept; read them with: samsa dump --records ${copy.path}`
 }

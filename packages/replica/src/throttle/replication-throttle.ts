@@ -3,16 +3,16 @@ import type { Clock } from '@samsa/base'
 /** A throttled caller rechecks at least this often, because rates and throttled replica lists can change. */
 export const RECHECK_MS_MAX = 100
 
-/**
- * A grant (the bytes that one caller may transfer at once) is this much time at the throttled rate, plus any saved
- * credit.
- */
+/** A caller may transfer at once as many bytes as the throttled rate allows in this time, plus any saved credit. */
 const GRANT_MS = 50
-/** Maximum unused time, such as round trips and writes, that is saved as credit. */
+/**
+ * The throttle saves unused quota as credit for at most this long, to make up for time spent on round trips and
+ * writes.
+ */
 const SAVED_MS_MAX = 500
 /** How long the throttle reserves available quota for the first caller in its queue. */
 const GRACE_MS = 20
-/** After this long without any caller, the throttle resets and the saved credit is dropped. */
+/** After this long without any caller, the replication throttle resets and drops its saved credit. */
 const IDLE_MS = 1000
 /**
  * In-sync replicas may overdraw the throttle by at most this much time at the throttled rate, about Apache Kafka's
@@ -40,9 +40,9 @@ export class ReplicationThrottle<Taker> {
    */
   #hasBegun: boolean
   /**
-   * Size of the latest batch that was larger than the throttle allows at once. A follower with its own throttle
-   * then pauses for the time that this batch takes at the throttled rate. That pause does not count as idle, and
-   * its credit is saved for the next batch.
+   * Size of the latest batch that was larger than the throttle allows at once. After such a batch, a follower with
+   * its own throttle pauses for as long as the batch takes at the throttled rate. This throttle does not reset
+   * during that pause, and saves the unused quota for the next batch.
    */
   #batchBytes: number
 
@@ -87,8 +87,8 @@ export class ReplicationThrottle<Taker> {
     const lackingMs = (this.#neededBytes() - this.#balanceBytes) / this.#bytesPerMs
     if (lackingMs <= (next === taker ? 0 : -GRACE_MS)) return 0
     if (!this.#queue.has(taker)) this.#queue.set(taker, 0)
-    // Even if quota is available, retry soon: this caller may be next in the queue, and its turn is reserved only
-    // briefly.
+    // Even if quota is available, make the caller retry soon: it may be next in the throttle's queue, and its turn
+    // is reserved only briefly.
     const waitMs = lackingMs > 0 ? lackingMs : GRACE_MS / 4
     return Math.min(Math.ceil(waitMs), RECHECK_MS_MAX)
   }
@@ -143,13 +143,14 @@ export class ReplicationThrottle<Taker> {
     return bytes
   }
 
-  /** Refills the balance and returns the current time. */
+  /** Refills the throttle's token bucket and returns the current time. */
   #update(): number {
     const nowMs = this.#clock.monotonicMs()
     const before = this.#bytesPerMs
     const bytesPerMs = this.#bytesPerSecond() / 1000
     const grownBytes = this.#balanceBytes + (nowMs - this.#balancedAtMs) * before
-    // Scale the balance when the rate drops, or the old credit or debt would last far too long.
+    // Scale the token bucket's balance down when the throttled rate drops. Otherwise credit or debt from the higher
+    // rate would last far too long.
     const scale = bytesPerMs < before ? bytesPerMs / before : 1
     const savedBytesMax =
       Math.max(this.#neededBytes(), this.#batchBytes) +

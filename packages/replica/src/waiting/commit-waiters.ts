@@ -13,7 +13,7 @@ export interface CommitWaiter {
  * With a single replica an append commits when it is written, so this stays empty.
  */
 export class CommitWaiters {
-  /** Sorted by offset, then by arrival order. */
+  /** The appends waiting to be committed, sorted by offset and then by arrival order. */
   #waiters: CommitWaiter[]
 
   constructor() {
@@ -27,7 +27,8 @@ export class CommitWaiters {
   add(waiter: CommitWaiter): void {
     const waiters = this.#waiters
     let at = waiters.length
-    // Appends arrive in offset order. Only a duplicate batch waits for an earlier offset.
+    // Search from the end, because appends arrive in offset order. Only a duplicate batch waits for an earlier
+    // offset.
     while (at > 0 && waiters[at - 1]!.awaitedOffset > waiter.awaitedOffset) at--
     if (at === waiters.length) waiters.push(waiter)
     else waiters.splice(at, 0, waiter)

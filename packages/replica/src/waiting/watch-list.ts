@@ -18,8 +18,8 @@ export abstract class Watcher {
   }
 
   /**
-   * Notifies the watcher that the partition is changing. The change is still in progress, so only record it and do
-   * the work later.
+   * Called while the watched partition is changing. The change is not complete yet, so implementations must only
+   * note it and act later.
    */
   abstract onChange(): void
 

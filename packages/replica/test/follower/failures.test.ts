@@ -96,7 +96,7 @@ test('transient leader change errors are retried quickly and not logged', async 
     const [, led] = leader.partitions
     led!.isLeading = false
     leader.service.notify()
-    // The other partition is fetched throughout, and has no new records.
+    // While time passes, the follower keeps fetching partition 0, which has no new records.
     await pass(130)
     led!.isLeading = true
     await leader.write(1, led)
@@ -203,8 +203,8 @@ test('at most one response is held: the next request waits until the last respon
     await cluster.until(() =>
       follower.partitions.every(({ highWatermark }) => highWatermark === 50),
     )
-    // No partition may leave the session, as it would if a request were sent while its records were still being
-    // written.
+    // Check that no partition was removed from the fetch session. That would happen if a request were sent while
+    // the partition's records were still being written.
     const { fetches } = leader.service
     expect(fetches.length).toBeGreaterThan(10)
     expect(fetches.flatMap(({ forgottenTopicsData }) => forgottenTopicsData)).toEqual([])

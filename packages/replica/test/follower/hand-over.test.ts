@@ -2,7 +2,7 @@ import { leaderEpoch } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { type Cluster, type ClusterOptions, inCluster } from './support/cluster.ts'
 
-/** Writes and truncations are slow, so that tests can observe them in flight. */
+/** Simulation options that slow down writes and truncations, so that tests can observe them in flight. */
 const slowly: ClusterOptions = {
   settings: { diskWriteUs: { low: 3000, high: 9000 }, diskSyncUs: { low: 3000, high: 9000 } },
   logLimits: { writeNowBytesMax: 0 },
@@ -82,7 +82,8 @@ test("a former leader's in-flight appends are not mistaken for the new leader's 
       const [leader, follower] = [brokers[0]!, brokers[1]!]
       await leader.fill(1, 5)
       await follower.fill(1, 5)
-      // Compaction has left a gap at the offset of the former leader's last record.
+      // Simulate a gap left by compaction in the new leader's log, at the offset of the former leader's last
+      // record.
       leader.log.assignEpochStartOffset(leaderEpoch(2), leader.log.logEndOffset)
       await leader.replicate(2, 8)
       void follower.fill(1, 1)
@@ -113,7 +114,7 @@ test('after close, followers start no new work but still release logs', async ()
     wheel.close()
     followers.follow(partition, leader!.id)
     await new Promise<void>((resolve) => followers.unfollow(partition, resolve))
-    // Let requests that were already sent arrive.
+    // Wait for Fetch requests that were already sent to reach the leader.
     await pass(20)
     const { length } = leader!.service.fetches
     const content = await follower!.content()

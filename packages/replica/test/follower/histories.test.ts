@@ -7,10 +7,16 @@ import type { TestBroker } from './support/test-broker.ts'
 const SEEDS = 40
 const REPLICAS = 3
 const STEPS = 30
-/** Time within which the logs must be equal again, once all nodes are running and connected. */
+/**
+ * Time within which the test expects all replicas' logs to be equal again, once all brokers are running and
+ * connected.
+ */
 const RECOVERY_MS_MAX = 5000
 
-/** A random history of a partition, in which any replica may become leader and anything may fail. */
+/**
+ * Simulates a random sequence of events for one partition, in which any replica may become leader and anything may
+ * fail.
+ */
 class History {
   readonly #cluster: Cluster
   readonly #random: Prng
@@ -29,7 +35,7 @@ class History {
     this.#elect(this.#leader)
   }
 
-  /** Every record that was ever committed. */
+  /** Every record that was committed at any time during this simulation. */
   get committed(): readonly string[] {
     return [...this.#committed]
   }
@@ -102,7 +108,7 @@ class History {
 
 const isUp = ({ host }: TestBroker): boolean => host.state === 'running'
 
-/** Runs and checks one random history per seed. */
+/** Runs and checks one random sequence of writes, elections and failures per seed. */
 async function runHistories(
   killModes: readonly KillMode[],
   check: (history: History, cluster: Cluster) => Promise<void>,

@@ -70,17 +70,19 @@ test('whatever a leader responds, the follower gets its log once the responses a
         await pass(10)
       }
       corrupter.isOver = true
-      // Write once more, because the leader resends an offset that was corrupted in transit only when it changes.
+      // Write one more record to advance the high watermark. If the test corrupted that offset in a response, the
+      // leader resends it only when it changes.
       for (const partition of leader.partitions) await leader.write(1, partition)
       for (const [index, { log }] of leader.partitions.entries()) {
         const own = follower.partitions[index]!
         await until(() => own.highWatermark === log.logEndOffset)
         const content = await leader.content(leader.partitions[index])
-        // A corrupted response may have given the follower a later log start offset, so compare from there.
+        // A response corrupted by the test may have given the follower a later log start offset, so compare the
+        // logs from that offset on.
         expect(await follower.content(own)).toEqual(content.slice(own.log.logStartOffset))
       }
-      // A corrupted response that claims a shorter log makes the follower truncate, which is correctly logged as an
-      // error.
+      // Allow logged truncation errors: a corrupted response that claims a shorter leader log makes the follower
+      // truncate.
       expect(logger.lines.filter((line) => /^error (?!truncated log)/.test(line))).toEqual([])
     }
     try {

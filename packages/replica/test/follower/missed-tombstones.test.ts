@@ -23,7 +23,7 @@ async function fill(
   for (const at of offsets) await broker.replicate(1, at, timestamp)
 }
 
-/** The leader's records are committed without waiting for a follower. */
+/** Makes a test broker the leader, treating all its records as committed without waiting for a follower. */
 function lead(leader: TestBroker, epoch: number): void {
   leader.partition.highWatermark = leader.log.logEndOffset
   leader.lead(epoch)

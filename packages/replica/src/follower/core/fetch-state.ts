@@ -27,7 +27,7 @@ import { type FollowerLog, type LeaderRange, realignment, truncationOffset } fro
  */
 export interface FetchState {
   readonly phase: 'fetching' | 'locating' | 'writing' | 'pausing'
-  /** Number of consecutive failed attempts. */
+  /** Number of consecutive failed attempts to replicate the partition. */
   readonly failures: number
   /** The last problem that was logged for this partition; '' if there is none outstanding. */
   readonly lastWarning: string
@@ -59,7 +59,7 @@ export interface FollowerFetchParams {
 }
 
 export const FETCHING: FetchState = { phase: 'fetching', failures: 0, lastWarning: '' }
-/** Initial state of a log that must first find its last leader epoch. */
+/** Initial fetch state for a follower that must first find its log's last leader epoch. */
 export const FINDING: FetchState = { ...FETCHING, phase: 'writing' }
 const KEEP_UP: FetchEffect = { kind: 'keepUp' }
 const KEPT_UP: FetchStep = { state: FETCHING, effect: KEEP_UP }
@@ -131,7 +131,8 @@ function onRecords(
     params.checksum,
   )
   if (bytes.length > 0) return written(state, { kind: 'append', bytes, restartOffset, hasGap })
-  // Without a fault, the response had only part of a batch, because other partitions used up its size limit.
+  // If no batch was accepted and none was invalid, the response had only part of a batch, because other partitions
+  // used up its size limit.
   return fault === '' ? KEPT_UP : failed(state, fault, params)
 }
 
@@ -149,7 +150,8 @@ export function onLeaderRange(
   if (change !== undefined) return written(state, change)
   const { startOffset, endOffset } = range
   const what = `The leader rejects offset ${log.logEndOffset} as out of range, although its log spans ${startOffset} to ${endOffset}.`
-  // Warn only if this persists, because the offset may have come into range since the leader rejected it.
+  // Warn only if OFFSET_OUT_OF_RANGE persists, because the fetch offset may have come into range since the leader
+  // rejected it.
   return failed(state, state.failures < PERSISTENT_FAILURES ? '' : what, params)
 }
 

@@ -16,7 +16,10 @@ export interface FetchedBatches {
   readonly restartOffset: Offset
   /** Whether compaction has removed records before or inside one of the batches. */
   readonly hasGap: boolean
-  /** Why the next batch is unusable; '' if there is no next batch or it is merely incomplete. */
+  /**
+   * Why the first fetched batch that was not accepted is invalid; '' if all were accepted or that batch is merely
+   * incomplete.
+   */
   readonly fault: string
 }
 

@@ -18,7 +18,7 @@ export interface FetchPosition {
   /** Leader epoch of the last batch in the follower's log; −1 if the log is empty. */
   readonly lastFetchedEpoch: LeaderEpoch
   readonly logStartOffset: Offset
-  /** Overrides the session's size limit per partition. */
+  /** Maximum bytes to fetch for this partition, overriding the fetch session's default. */
   readonly bytesMax?: number | undefined
 }
 
@@ -46,8 +46,8 @@ export interface SessionRequest {
 export interface SessionStep<Member> {
   readonly request: SessionRequest
   /**
-   * Partitions to add to the session in the next request, because this request removes them or has no room for
-   * them.
+   * Partitions to add to the fetch session in the next request, because the current request removes them or has no
+   * room for them.
    */
   readonly postponed: readonly Member[]
 }
@@ -140,7 +140,7 @@ export class FollowerSession<Member extends SessionMember> {
     return { request, postponed }
   }
 
-  /** Returns what was last requested for a partition, or undefined if it is not in the session. */
+  /** Returns the position last requested for a partition, or undefined if it is not in the fetch session. */
   find(topicId: Uuid, index: number): RequestedPartition<Member> | undefined {
     return this.#topics.get(topicId)?.get(index)
   }

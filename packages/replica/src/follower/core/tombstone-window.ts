@@ -17,7 +17,7 @@ export type GapDecision =
  */
 export interface Gap {
   readonly nowMs: number
-  /** `delete.retention.ms` */
+  /** The topic's `delete.retention.ms`: how long the leader keeps tombstones. */
   readonly deleteRetentionMs: number
   /** Timestamp of the last batch in the follower's log; −1 if unknown. */
   readonly lastTimestampMs: number

@@ -44,7 +44,7 @@ export interface FollowerIdentity {
 /** The facts that a leader learns from one follower fetch. */
 export interface FollowerFetch {
   readonly brokerEpoch: number
-  /** The fetch offset. */
+  /** The follower's fetch offset. */
   readonly at: Offset
   readonly logStartOffset: Offset
   /** The leader's log end offset at the time of the fetch. */

@@ -45,7 +45,7 @@ export interface Leading {
 /** This node's role for one of its partitions. */
 export type ReplicaRole = Leading | Following
 
-/** The role before any metadata has been applied. */
+/** A replica's initial role, before any metadata has been applied: a follower without a leader. */
 export const unassigned: Following = {
   name: 'following',
   leader: NO_NODE_ID,

@@ -15,7 +15,7 @@ function batchAt(baseOffset: number, epoch = 5): Buffer {
   return Buffer.from(bytes)
 }
 
-/** Checks these pieces against a log that ends at offset 10. */
+/** Runs `checkFetched` on the concatenated buffers, for a follower log that ends at offset 10. */
 function check(...pieces: readonly Uint8Array[]): FetchedBatches {
   const log = new ModelLog()
   for (let count = 10; count > 0; count--) log.append(4, '')
@@ -59,7 +59,7 @@ test('an empty log restarts for a batch that overlaps its start, but a non-empty
 
 test('a batch too far ahead for a segment is rejected unless the log can restart at it', () => {
   const far = batchAt(3e9)
-  // The batch that is too far ahead is left for the next fetch.
+  // The first batch is accepted. The second, whose offset is too far ahead, is left for the next fetch.
   expect(check(batchAt(10), far)).toMatchObject({ fault: '', bytes: { length: far.length } })
   expect(check(far).fault).toMatch(/offset 3000000000 is too far beyond the log end offset 10 /)
   const found = checkFetched(far, new ModelLog(), EPOCH, tools.checksum)

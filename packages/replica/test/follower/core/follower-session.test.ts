@@ -130,7 +130,8 @@ test('a session continues with its ID and the next epoch, and restarts when the 
   const { FETCH_SESSION_ID_NOT_FOUND: gone, INVALID_FETCH_SESSION_EPOCH: invalid } = ErrorCode
   expect(poll({ errorCode: gone })).toEqual([77, 1, 'FETCH_SESSION_ID_NOT_FOUND'])
   expect(poll()).toEqual([0, 0, ''])
-  // After this error the leader may still have the session, so the next full fetch sends the old ID to close it.
+  // After INVALID_FETCH_SESSION_EPOCH the leader may still have the session, so the next full fetch sends the old
+  // session ID to close it.
   expect(poll({ errorCode: invalid })).toEqual([77, 1, 'INVALID_FETCH_SESSION_EPOCH'])
   expect(poll()).toEqual([77, 0, ''])
 })

@@ -97,7 +97,8 @@ test('a log is truncated to the earlier of the two ends of the common epoch', ()
   expect(cut(1, 2)).toBe(2)
   expect(cut(1, 9)).toBe(4)
   expect(cut(3, 5)).toBe(5)
-  // The leader reports an epoch that this log does not have, then one older than all its epochs.
+  // In the next two cases, the leader reports an epoch that the follower's log lacks, and an epoch older than all
+  // of the follower's.
   expect(cut(2, 9)).toBe(4)
   expect(cut(0, 9)).toBe(0)
   expect(cut(4, 5)).toBe(5)

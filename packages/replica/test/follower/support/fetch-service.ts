@@ -22,7 +22,7 @@ import type { DecodedRequest, ServedVersions } from './plain-server.ts'
 export interface LedLogs {
   byId(topicId: Uuid, index: number): LedLog | undefined
   byName(topic: string, index: number): LedLog | undefined
-  /** Called when a follower has everything below `offset`. */
+  /** Called when a follower's fetch shows that it has all records below `offset`. */
   onFollower(led: LedLog, replicaId: number, offset: number): void
 }
 
@@ -47,11 +47,11 @@ export const servedByLeaders: readonly ServedVersions[] = [
 
 /** Serves Fetch and ListOffsets to followers, as Apache Kafka's leaders do. */
 export class FetchService {
-  /** Every Fetch request received. */
+  /** All Fetch requests that this test leader has received. */
   readonly fetches: FetchRequest[]
   /** Test hook that can modify a response before it is sent. */
   onResponse: (response: FetchResponse, request: FetchRequest) => void
-  /** Delay of every response. */
+  /** How long this test leader delays each response. */
   delayMs: number
   readonly #clock: Clock
   readonly #logs: LedLogs
@@ -142,7 +142,7 @@ export class FetchService {
     }
   }
 
-  /** Collects the partitions to respond with: all of them for a new session, else the changed ones. */
+  /** Collects the partitions for a Fetch response: all of them for a new fetch session, otherwise the changed ones. */
   async #look(session: Session, bytesMax: number, isNew: boolean): Promise<FetchResponseTopic[]> {
     const topics = new Map<Uuid, FetchResponseTopic>()
     let bytesLeft = bytesMax

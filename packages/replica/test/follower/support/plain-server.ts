@@ -18,7 +18,10 @@ export interface DecodedRequest {
   readonly isAwaited: () => boolean
 }
 
-/** Resolves with the response message, or with undefined to close the connection instead. */
+/**
+ * A test server's request handler. It resolves with the response, or with undefined to close the connection
+ * instead.
+ */
 export type RequestHandler = (request: DecodedRequest) => Promise<unknown>
 
 export interface ServedVersions {

@@ -50,7 +50,7 @@ export const tools: BatchTools = {
   compression: createCompression({ lz4WasmBytes: undefined, reuseContexts: false }),
 }
 
-/** Kafka's defaults. */
+/** Apache Kafka's defaults for the replica fetcher settings. */
 export const defaultConfig: Readonly<Record<string, number>> = {
   'num.replica.fetchers': 1,
   'replica.fetch.backoff.ms': 1000,
@@ -133,12 +133,12 @@ export class TestBroker {
   partitions: TestPartition[]
   followers!: RunningFollowers
   service!: FetchService
-  /** The timing wheel. Only this broker's follower fetchers use it. */
+  /** The timing wheel for the follower fetchers' timeouts. Nothing else uses it. */
   wheel!: Wheel
   /** Whether the metadata has the broker in the ISR or the ELR. */
   isElectable = false
   needsRecopy = false
-  /** The log end offset at each time the replica was marked incomplete. */
+  /** For test assertions: the log end offset each time the replica was marked as having lost records. */
   readonly markedAt: number[] = []
   #recordsCount: number
 
@@ -171,7 +171,7 @@ export class TestBroker {
     await this.start(true)
   }
 
-  /** Opens the logs on its disk, without leading or following yet. */
+  /** Starts the test broker and opens its logs. It does not lead or follow any partition yet. */
   async start(isCleanStop = false): Promise<void> {
     const { doors } = this.host
     const { disk, clock, net } = doors
