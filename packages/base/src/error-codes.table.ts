@@ -155,7 +155,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   DISK_TOO_MANY_FILES: {
     meaning: 'The process or the system has too many open files.',
-    remedy: 'Raise the open file limit (`ulimit -n`). Each partition needs about ten files.',
+    remedy: 'Raise the open file limit (`ulimit -n`).',
   },
 
   FEATURE_LEVEL: {
@@ -178,7 +178,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   LOG_DIRECTORIES_LOST: {
     meaning:
       'The metadata log directory, or the last online log directory, has failed. The node stops.',
-    remedy: 'Repair or replace the disk, then restart the node.',
+    remedy:
+      'Repair the disk and restart the node. If the disk must be replaced, follow docs/operations/disaster-recovery.md.',
   },
   LOG_DIRECTORY_AWAY: {
     meaning: 'A log directory is empty, but it had data when the node last ran.',
@@ -262,7 +263,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   METADATA_REPLAY: {
     meaning: 'A committed metadata record is inconsistent with earlier records.',
-    remedy: 'The metadata log or a snapshot is corrupt. Restore the directory from a backup.',
+    remedy:
+      'The metadata log or a snapshot is corrupt. Restore the directory from a backup, as docs/operations/disaster-recovery.md describes.',
   },
   METADATA_VERSION: {
     meaning: "This release does not support the directory's `metadata.version`.",
@@ -368,11 +370,13 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   RAFT_FILE_FORMAT: {
     meaning: 'A KRaft file (`quorum-state` or a checkpoint) is malformed.',
-    remedy: 'Restore it from a backup.',
+    remedy:
+      'Before you restore it from a backup, read "A restored controller" in docs/operations/disaster-recovery.md.',
   },
   RAFT_LOG_FAILED: {
     meaning: 'The metadata log can no longer be written. The node stops.',
-    remedy: 'Repair or replace the disk, then restart the node.',
+    remedy:
+      'Repair the disk and restart the node. If the disk must be replaced, follow docs/operations/disaster-recovery.md.',
   },
   RAFT_NOT_LEADER: {
     meaning: 'A metadata write reached a node that is not the leader of the KRaft quorum.',

@@ -4,7 +4,7 @@ import { nullable, number, object, type JsonShape, string } from './frame/shape.
 
 const remedies: Readonly<Record<Remedy, string>> = {
   start: 'the next start fixes this',
-  repair: 'samsa log repair fixes this',
+  repair: 'samsa log repair fixes this, discarding any unreadable batches',
   restore: 'restore the file from a backup or from another node',
   fetch: 'the lost data can only come from another replica',
 }

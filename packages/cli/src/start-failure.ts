@@ -29,7 +29,7 @@ export function explainStartFailure(
   }
   if (error instanceof BrokerError && error.code === 'LOG_DIRECTORY_UNFORMATTED') {
     const [path] = error.message.split(' is not formatted. ')
-    const message = `${path} is not formatted. Add --format to format new log directories before starting.`
+    const message = `${path} is not formatted. If it should contain data, check that its disk is mounted. If it is new, add --format.`
     return new CommandError(message, { cause: error })
   }
   if (error instanceof BrokerError && error.code === 'METADATA_PLACE' && portOption !== undefined) {

@@ -103,7 +103,7 @@ test('a directory in use is neither verified nor repaired', async () => {
 test('corruption is reported with its fix, and repaired only with --yes', async () => {
   const finding =
     'orders-0/00000000000000000000.log, byte 71: 71 bytes of a batch with a wrong CRC; offsets 1 to ' +
-    '1 cannot be read; samsa log repair fixes this.\n'
+    '1 cannot be read; samsa log repair fixes this, discarding any unreadable batches.\n'
   const before = readFileSync(segment)
   const verified = await samsa('log', 'verify', directory)
   expect(verified).toEqual({

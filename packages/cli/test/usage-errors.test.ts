@@ -98,7 +98,7 @@ samsa broker start: a node cannot start with two.properties. See "samsa broker s
   [
     'broker start -c one.properties --log-level warn',
     1,
-    'samsa broker start: HERE/new is not formatted. Add --format to format new log directories before starting.',
+    'samsa broker start: HERE/new is not formatted. If it should contain data, check that its disk is mounted. If it is new, add --format.',
   ],
   [
     'broker start -c one.properties --log-level warn --format -o listeners=PLAINTEXT://localhost:TAKEN,CONTROLLER://localhost:0',

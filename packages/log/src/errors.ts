@@ -83,8 +83,8 @@ export class LogDirectoryMissingError extends BrokerError {
   constructor(path: string, directoryId: string) {
     super(
       `${path} was a log directory when the node last ran, but is now empty or missing: its partitions ` +
-        'stay offline. Mount its disk and restart the node. If the disk is permanently lost, start the node ' +
-        `with samsa.lost.log.dirs=${directoryId}`,
+        'stay offline. Mount its disk and restart the node. If the disk is permanently lost, give up its ' +
+        `records by starting the node once with samsa.lost.log.dirs=${directoryId}`,
     )
     this.path = path
   }
@@ -183,8 +183,8 @@ export class PartitionDirectoryMissingError extends LogWithheldError {
     const others = paths.length === 0 ? '' : ` ${paths.join(' and ')} may lack records.`
     return new PartitionDirectoryMissingError(
       `${partition} is offline: it may be in ${directory}, which is unavailable.${others} Put that ` +
-        'directory back into log.dirs and restart the node. If it is permanently lost, start the node once ' +
-        `with samsa.lost.log.dirs=${directoryId}`,
+        'directory back into log.dirs and restart the node. If it is permanently lost, give up its records by ' +
+        `starting the node once with samsa.lost.log.dirs=${directoryId}`,
     )
   }
 }
@@ -274,8 +274,9 @@ export class LogCorruptBatchError extends BrokerError {
 
   constructor(path: string, position: number, why: string, options?: ErrorOptions) {
     super(
-      `${path}: the batch at byte ${position} is corrupt (${why}). Restore the partition from a replica or ` +
-        'backup, or stop the node and remove the batch with: samsa log repair',
+      `${path}: the batch at byte ${position} is corrupt (${why}). If another broker has an intact replica, ` +
+        'replace this one as docs/looking-into-files.md describes. Otherwise stop the node and discard the batch ' +
+        'with: samsa log repair',
       options,
     )
     this.path = path

@@ -60,7 +60,10 @@ export class RaftFileFormatError extends BrokerError {
   readonly path: string
 
   constructor(path: string, why: string, options?: ErrorOptions) {
-    super(`${path} cannot be read: ${reason(why)}. Restore it from a backup.`, options)
+    super(
+      `${path} cannot be read: ${reason(why)}. Before you restore it from a backup, read "A restored controller" in docs/operations/disaster-recovery.md.`,
+      options,
+    )
     this.path = path
   }
 }

@@ -84,7 +84,7 @@ function logDeclaredLost(
   id: string,
   unavailable: readonly Uuid[],
 ): void {
-  const key = `${LOST_LOG_DIRS_KEY}=${id}`
+  const key = `${LOST_LOG_DIRS_KEY}=${id} for one start`
   const here = logs.directories.find(({ meta }) => meta.directoryId === id)
   if (here !== undefined) {
     logger.log(
@@ -150,7 +150,7 @@ function missingText(id: Uuid, path: string | undefined, onlyCopies: number): st
   if (onlyCopies === 0) return missing
   return (
     `${missing}. Partitions without another replica (${onlyCopies}) stay offline. If the disk is ` +
-    `permanently lost, discard their records by setting ${LOST_LOG_DIRS_KEY}=${id}`
+    `permanently lost, discard their records by setting ${LOST_LOG_DIRS_KEY}=${id} for one start`
   )
 }
 

@@ -107,7 +107,7 @@ export async function checkHealth(admin: Admin): Promise<ClusterHealth> {
   // Send DescribeQuorum last. Without a controller it blocks, and because a broker responds in order, it would
   // delay every request behind it.
   const quorum = await orReport(
-    'no controller responds; the KRaft quorum needs a majority of its voters',
+    'no controller responds (a majority of the KRaft voters must be running)',
     admin.describeQuorum(),
   )
   const voters = quorum === undefined ? [] : describeVoters(quorum)
@@ -161,8 +161,8 @@ export function describeVoters(quorum: QuorumDescription): readonly VoterHealth[
 
 /** Shortens an error for the status screen, which already lists offline nodes: omits addresses and retry details. */
 function shortReason({ code, message }: BrokerError): string {
-  const isNoResponse = code === 'CLIENT_TIMED_OUT' || code === 'CLIENT_DISCONNECTED'
-  return isNoResponse ? 'request timed out' : message.replace(/\.$/, '')
+  if (code === 'CLIENT_DISCONNECTED') return 'connection failed'
+  return code === 'CLIENT_TIMED_OUT' ? 'request timed out' : message.replace(/\.$/, '')
 }
 
 interface NamedPartition extends PartitionDescription {

@@ -98,7 +98,9 @@ directory that this user cannot write to are only warnings, unless --this-machin
     const checked = { ...buildCheckResult(report, errors, path), localProblems }
     await show(terminal, options.output, json, checked, (all) => valuesText(all, options.all))
     for (const { message } of [...report.warnings, ...report.valueWarnings])
-      terminal.printMessage(message.replace('server.properties', path))
+      terminal.printMessage(
+        message.replace('server.properties', path).replace('(-o)', '(--override)'),
+      )
     if (checked.unusedKeys.length > 0) {
       terminal.printMessage(`No effect in Samsa: ${formatKeyList(checked.unusedKeys)}.`)
     }

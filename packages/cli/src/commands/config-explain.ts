@@ -11,7 +11,7 @@ const json = list(
     meaning: string('', 'Age after which segments are deleted, …'),
     type: string("Kafka's config type", 'long'),
     default: nullable(string('the default value; null if there is none', '604800000')),
-    takes: string('description of the valid values', 'a whole number from -1'),
+    takes: string('description of the valid values', 'an integer from -1'),
     update: string(
       'how the key can be updated: read-only (requires a restart), per-broker or cluster-wide',
       'cluster-wide',

@@ -45,10 +45,8 @@ export async function resetCleanerCheckpoints(
   loaded: readonly LoadedDirectory[],
   openLogs: ReadonlySet<Log>,
 ): Promise<void> {
-  for (const { checkpoints, partitions: partitionDirectories, state } of loaded) {
-    for (const { log } of partitionDirectories.filter((directoryName) =>
-      openLogs.has(directoryName.log),
-    )) {
+  for (const { checkpoints, partitions, state } of loaded) {
+    for (const { log } of partitions.filter((partition) => openLogs.has(partition.log))) {
       const { firstDirtyOffset, logEndOffset, logStartOffset } = log
       const isPastEnd = firstDirtyOffset > logEndOffset
       const mayBeBackup =

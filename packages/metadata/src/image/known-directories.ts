@@ -24,8 +24,8 @@ export interface KnownDirectories {
 export function formatKnownDirectories({ metadataLogDir, paths }: KnownDirectories): string {
   const lines = [...paths].map(([id, path]) => `${id}=${propertyText(path)}`)
   return [
-    '# Where this node had its log directories when it last ran, by directory.id. Samsa writes it, to tell',
-    '# of one that is away; nothing is lost without it.',
+    '# The paths of the log directories when this node last ran, by directory.id. Samsa uses this file',
+    '# to name a missing directory in messages. Deleting it loses no data.',
     `${METADATA_KEY}=${propertyText(metadataLogDir)}`,
     ...lines.sort(),
     '',
