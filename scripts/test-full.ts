@@ -1,6 +1,6 @@
 /**
  * `pnpm test:full [--list] [NAME…]`: runs the long suites that this machine can run, and prints one table. The last
- * line is `N passed, N failed, N skipped`, counting suites. Exits with 1 if a suite failed.
+ * line is `N passed, N failed, N skipped`, counting suites. Exits with 1 if a suite failed, or if none could run.
  */
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -17,7 +17,9 @@ const args = process.argv.slice(2).filter((arg) => arg !== '--')
 const names = args.filter((arg) => arg !== '--list')
 const unknown = names.find((name) => !longSuites.some((suite) => isSelectedBy(name, suite)))
 if (unknown !== undefined) {
-  process.stderr.write(`There is no suite named ${unknown}. "pnpm test:full --list" lists them.\n`)
+  process.stderr.write(
+    `There is no suite named ${unknown}. Usage: pnpm test:full [--list] [NAME…]\n`,
+  )
   process.exit(2)
 }
 const suites = longSuites.filter(
@@ -39,5 +41,5 @@ if (args.includes('--list')) {
   const { passed = [], failed = [], skipped = [] } = Object.groupBy(results, ({ status }) => status)
   print(`\n${formatTable(results)}\n`)
   print(`${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`)
-  process.exitCode = failed.length > 0 ? 1 : 0
+  process.exitCode = failed.length > 0 || passed.length === 0 ? 1 : 0
 }

@@ -14,7 +14,7 @@ export interface LongSuite {
 }
 
 function variable(name: string): Requirement {
-  return () => (process.env[name] === undefined ? `${name} is not set` : undefined)
+  return () => (process.env[name] ? undefined : `${name} is not set`)
 }
 
 function succeeds(reason: string, command: string, ...args: readonly string[]): Requirement {
@@ -38,7 +38,16 @@ const namespaces = succeeds(
   '--net',
   'true',
 )
-const gitHistory = succeeds('the clone has no history', 'git', 'cat-file', '-e', 'f1d8d11')
+const gitHistory = succeeds('the clone has no history', 'git', 'cat-file', '-e', 'HEAD~1')
+const registry = succeeds(
+  'no package registry is reachable',
+  'npm',
+  'view',
+  'pnpm',
+  'name',
+  '--fetch-retries=0',
+  '--prefer-online',
+)
 
 /**
  * The randomized suites run fewer seeds or minutes here than they do by default, so that a whole run takes
@@ -68,7 +77,7 @@ export const longSuites: readonly LongSuite[] = [
   { name: 'apache-operations', script: ['compat:operations'], requires: [apacheKafka] },
   { name: 'apache-migration', script: ['compat:migration'], requires: [apacheKafka] },
   { name: 'upgrade', script: ['compat:upgrade'], requires: [gitHistory] },
-  { name: 'install', script: ['install:test'] },
+  { name: 'install', script: ['install:test'], requires: [registry] },
   { name: 'chaos-kill', script: ['chaos:kill'] },
   { name: 'chaos-compaction', script: ['chaos:compact', '2'] },
   { name: 'chaos-failover', script: ['chaos:cluster', '10'] },

@@ -6,6 +6,8 @@ import { delimiter, join } from 'node:path'
 /** The exit code of a command that was killed after `minutesMax`, as with timeout(1). */
 export const TIMED_OUT = 124
 
+const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+
 export interface CommandResult {
   readonly exitCode: number
   /** Standard output and standard error, if they were captured. */
@@ -51,7 +53,7 @@ function openOutput({ output }: CommandOptions): 'inherit' | 'pipe' | number {
 
 /**
  * Runs a command in its own process group, so that the processes it starts are killed with it: when it exits, at
- * its time limit, and when this process gets SIGINT or SIGTERM.
+ * its time limit, and when this process is stopped by a signal.
  */
 export function runCommand(
   [command, ...args]: readonly [string, ...string[]],
@@ -89,12 +91,11 @@ export function runCommand(
       // Commands that run at the same time have their own listeners, which must run before the exit.
       process.nextTick(() => process.exit(130))
     }
-    process.on('SIGINT', stop).on('SIGTERM', stop)
+    for (const signal of STOP_SIGNALS) process.on(signal, stop)
 
     function finish(exitCode: number): void {
       clearTimeout(limit)
-      process.off('SIGINT', stop).off('SIGTERM', stop)
-      killGroup('SIGKILL')
+      for (const signal of STOP_SIGNALS) process.off(signal, stop)
       const seconds = (performance.now() - startedMs) / 1000
       resolve({ exitCode, output: Buffer.concat(output).toString(), seconds })
     }
@@ -102,6 +103,8 @@ export function runCommand(
       output.push(Buffer.from(`${error.message}\n`))
       finish(127)
     })
+    // A leftover process would keep the output pipes open, so `close` would never come.
+    child.on('exit', () => killGroup('SIGKILL'))
     child.on('close', (code) => finish(hasTimedOut ? TIMED_OUT : (code ?? 1)))
   })
 }

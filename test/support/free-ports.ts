@@ -12,30 +12,34 @@ const FIRST_PORT = 20_000
 const BLOCK_SIZE = 200
 const BLOCKS = 50
 
-let reservedBlock: Promise<number> | undefined
-let pairsTaken = 0
+/** The unused ports of this process's block, at even offsets. No port is handed out twice. */
+let unused: number[] = []
 
 /** Returns a free port whose successor is free too, for a client listener and a controller listener. */
 export async function freePortPair(): Promise<number> {
-  const block = await (reservedBlock ??= reserveBlock())
   for (;;) {
-    const port = block + 2 * (1 + (pairsTaken++ % (BLOCK_SIZE / 2 - 1)))
+    if (unused.length === 0) unused = await reserveBlock()
+    const port = unused.shift()!
     if ((await isFree(port)) && (await isFree(port + 1))) return port
   }
 }
 
-export function freePorts(count: number): Promise<number[]> {
-  return Promise.all(Array.from({ length: count }, freePortPair))
+export async function freePorts(count: number): Promise<number[]> {
+  const ports: number[] = []
+  while (ports.length < count) ports.push(await freePortPair())
+  return ports
 }
 
-async function reserveBlock(): Promise<number> {
-  for (;;) {
-    const port = FIRST_PORT + BLOCK_SIZE * randomInt(BLOCKS)
-    const reservation = await tryListen(port)
+async function reserveBlock(): Promise<number[]> {
+  const start = randomInt(BLOCKS)
+  for (let index = 0; index < BLOCKS; index++) {
+    const first = FIRST_PORT + BLOCK_SIZE * ((start + index) % BLOCKS)
+    const reservation = await tryListen(first)
     if (reservation === undefined) continue
     reservation.unref()
-    return port
+    return Array.from({ length: BLOCK_SIZE / 2 - 1 }, (_, pair) => first + 2 * (pair + 1))
   }
+  throw new Error(`all ${BLOCKS} port blocks from ${FIRST_PORT} on are reserved or in use`)
 }
 
 async function isFree(port: number): Promise<boolean> {
@@ -48,6 +52,9 @@ function tryListen(port: number): Promise<Server | undefined> {
   const server = createServer().listen(port, '127.0.0.1')
   return once(server, 'listening').then(
     () => server,
-    () => undefined,
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === 'EADDRINUSE') return undefined
+      throw error
+    },
   )
 }

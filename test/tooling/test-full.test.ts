@@ -25,11 +25,11 @@ function runFull(scripts: Readonly<Record<string, string>>, ...args: readonly st
 test('the table has a row for each suite, and a failure does not stop the later suites', () => {
   const { status, lines, logs } = runFull(
     {
-      'install:test': 'echo "3 passed, 1 failed"; echo "the data is kept"; exit 1; :',
+      'chaos:kill': 'echo "3 passed, 1 failed"; echo "the data is kept"; exit 1; :',
       'chaos:compact': 'echo minutes:',
       'fuzz:codecs': 'echo no failures',
     },
-    'install',
+    'chaos-kill',
     'chaos-compaction',
     'fuzz',
     'apache-tools',
@@ -38,13 +38,18 @@ test('the table has a row for each suite, and a failure does not stop the later 
     ['SUITE', 'RESULT', 'TIME', 'DETAIL'],
     ['fuzz-codecs', 'passed', 'N s', 'no failures'],
     ['apache-tools', 'skipped', '-', 'SAMSA_PEERS_KIT is not set'],
-    ['install', 'failed', 'N s', '3 passed, 1 failed'],
+    ['chaos-kill', 'failed', 'N s', '3 passed, 1 failed'],
     ['chaos-compaction', 'passed', 'N s', 'minutes: 2'],
     [''],
     ['2 passed, 1 failed, 1 skipped'],
   ])
   expect(logs).toContain('3 passed, 1 failed\nthe data is kept\n')
   expect(status).toBe(1)
+})
+
+test('a run in which every suite is skipped fails', () => {
+  const { status, lines } = runFull({}, 'apache')
+  expect([status, lines.at(-1)]).toEqual([1, '0 passed, 0 failed, 4 skipped'])
 })
 
 test('a name that selects no suite is an error, and nothing runs', () => {
