@@ -90,7 +90,10 @@ export async function withCleanUp(use: (clusters: BenchCluster[]) => Promise<voi
   }
 }
 
-/** Sends the signal immediately and resolves when the node's process has exited. All nodes must be running. */
+/**
+ * Sends a signal to a node's process immediately, and resolves when the process has exited. All nodes must be
+ * running.
+ */
 export async function signalNode(
   cluster: BenchCluster,
   id: number,

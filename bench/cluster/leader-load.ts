@@ -15,7 +15,7 @@ export interface LeaderLoadOptions {
   /** Process IDs of all nodes. */
   readonly pids: readonly number[]
   readonly seconds: number
-  /** Target rate. If absent, the load runs as fast as the nodes accept it. */
+  /** Target produce rate. If absent, the load runs as fast as the brokers accept it. */
   readonly megabytesPerSecond?: number
 }
 

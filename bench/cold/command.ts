@@ -81,7 +81,10 @@ export async function cold(args: readonly string[]): Promise<void> {
   if (values.markdown !== undefined) writeSection(values.markdown, 'cold', text)
 }
 
-/** Creates a data directory with the filled topic, using a Samsa broker that is then shut down cleanly. */
+/**
+ * Creates a data directory that contains the benchmark topic and its records, using a Samsa broker that is then
+ * shut down cleanly.
+ */
 async function write(
   folder: string,
   partitions: number,

@@ -19,7 +19,7 @@ const USAGE = `usage: pnpm bench compare-saturation   (needs SAMSA_PEERS_KIT)
 
 const main = fileURLToPath(new URL('../main.ts', import.meta.url))
 
-/** All results of one workload shape: for each broker, one result per round. */
+/** All results of one benchmark workload: for each broker, one result per round. */
 interface ShapeRounds {
   readonly shape: string
   readonly samsa: ShapeResult[]

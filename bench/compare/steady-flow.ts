@@ -40,7 +40,10 @@ export class SteadyFlow {
   readonly #producer: ClientConnection
   readonly #consumer: ClientConnection
   readonly #batch: Uint8Array
-  /** Send times indexed by offset. One producer on one connection preserves the order. */
+  /**
+   * The send time of each record, indexed by offset. There is one producer on one connection, so send order is
+   * offset order.
+   */
   readonly #sentMs: number[]
   #arrivals: Arrival[]
   #offset: number

@@ -30,7 +30,7 @@ interface Subject {
   readonly run: () => unknown
   readonly isAsync: boolean
   batch: number
-  /** Minimum microseconds per run over all samples. */
+  /** The shortest time per call over all samples, in microseconds. */
   best: number
 }
 
@@ -123,8 +123,8 @@ interface Ratio {
 }
 
 /**
- * Whether a third-party client's decoded result contains every string of the message, which shows that it decoded
- * all of it.
+ * Whether a third-party client's decoded result contains every string of the original message, which shows that the
+ * client decoded the whole message.
  */
 function containsAllStrings(decoded: unknown, message: object): boolean {
   const found = collectStrings(decoded)

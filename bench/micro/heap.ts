@@ -14,7 +14,7 @@ export async function measureHeapBytes(run: () => unknown): Promise<number> {
   for (let warm = 0; warm < 20 * RUNS; warm++) run()
   const samples: number[] = []
   while (samples.length < SAMPLES) {
-    // GC performance entries are delivered between event loop turns.
+    // Wait for the next event loop turn, because Node.js reports garbage collections only between turns.
     await new Promise((resolve) => setImmediate(resolve))
     const collectionsBefore = collections
     const before = process.memoryUsage().heapUsed

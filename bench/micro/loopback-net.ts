@@ -58,7 +58,7 @@ export class LoopbackSocket implements Socket {
     this.drain()
   }
 
-  /** Completes the node's pending writes. */
+  /** Calls the completion callbacks of the node's pending socket writes. */
   drain(): void {
     const { length } = this.#done
     for (let index = 0; index < length; index++) this.#done[index]!(null)

@@ -13,7 +13,7 @@ const REQUESTS_PER_TURN_MAX = 16
 const WARM_TURNS = 400
 const TIMED_TURNS = 300
 const HEAP_TURNS = 60
-/** The benchmark fails after this many event loop turns in which a response was delayed. */
+/** The benchmark fails once it has discarded this many event loop turns because a response was delayed. */
 const DISCARDED_TURNS_MAX = 2000
 
 /** Waits for one full event loop turn, including I/O and timers. */
@@ -93,7 +93,7 @@ class RequestTurn {
     do {
       this.#send()
       this.#sentCount++
-      // Responses are written after the current synchronous code has finished.
+      // Yield, because the node writes its responses only after the current synchronous code has finished.
       await Promise.resolve()
     } while (
       this.#sentCount < REQUESTS_PER_TURN_MAX &&

@@ -65,7 +65,8 @@ export async function compareOperations(args: readonly string[]): Promise<void> 
     failOverPartitions: parseNumberOption('--partitions', values.partitions, 1),
   }
   const figures = new Measurements()
-  // Data is removed only at the end, because ext4 creates files slowly for a while after many were deleted.
+  // Remove the clusters' data only at the end, because ext4 creates files slowly for a while after many were
+  // deleted.
   await withCleanUp(async (clusters) => {
     for (const [, start] of starts) {
       await clusters.at(-1)?.kill()

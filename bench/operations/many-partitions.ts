@@ -4,7 +4,10 @@ import { OPERATION_MS_MAX, assignRoundRobin } from '../cluster/clients.ts'
 import { NODE_IDS } from '../cluster/clusters.ts'
 
 const PARTITIONS_PER_TOPIC = 100
-/** Apache Kafka limits the number of metadata records and of elections per request. */
+/**
+ * Topics are sent a few per request, because Apache Kafka limits the metadata records and the elections that one
+ * request may cause.
+ */
 const TOPICS_PER_REQUEST = 10
 const POLL_MS = 250
 

@@ -13,7 +13,7 @@ const BATCH_START_BYTES = 8
 export interface FetchScanHandler {
   /** Called for each partition. `baseOffset` is that of its first batch, or −1 if it has no records. */
   onPartition(partition: number, baseOffset: number, highWatermark: number, bytes: number): void
-  /** Called with the number of record bytes that have arrived. */
+  /** Called each time more record data of a Fetch response arrives, with its size in bytes. */
   onRecordBytes(bytes: number): void
   onResponse(): void
 }

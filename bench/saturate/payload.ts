@@ -31,7 +31,7 @@ function generateLine(bytes: number, next: (below: number) => number): string {
   return `${line.slice(0, bytes - 1)}}`
 }
 
-/** Builds one batch for the shape. It has no producer ID, so a broker accepts it any number of times. */
+/** Builds one batch for a benchmark workload. It has no producer ID, so a broker accepts it any number of times. */
 export function buildShapeBatch(shape: WorkloadShape, partition: number): Uint8Array {
   const next = createRandomInts(0x9e37 + partition)
   const timestamp = Date.now()

@@ -24,11 +24,11 @@ export interface SaturateOptions {
   readonly connections: number
   /** Produce requests in flight per connection. */
   readonly inFlight: number
-  /** Amount of data that a consume shape reads repeatedly. */
+  /** Amount of data that a consume workload reads repeatedly. */
   readonly consumeBytes: number
 }
 
-/** The result of one workload shape. MB and GB are 10^6 and 10^9 bytes of record batches on the wire. */
+/** The result of one benchmark workload. MB and GB are 10^6 and 10^9 bytes of record batches on the wire. */
 export interface ShapeResult extends StallReport {
   readonly shape: string
   readonly seconds: number
@@ -51,7 +51,7 @@ interface Load {
   destroy(): void
 }
 
-/** Runs one workload shape against a temporary topic. Rejects if a request fails. */
+/** Runs one benchmark workload against a temporary topic. Rejects if a request fails. */
 export async function runShape(
   shape: WorkloadShape,
   options: SaturateOptions,

@@ -1,6 +1,6 @@
 import { CODEC_LZ4, CODEC_NONE, CODEC_ZSTD } from '@samsa/protocol'
 
-/** A workload shape: the request that a load generator sends repeatedly. */
+/** A benchmark workload: the request that a load generator sends repeatedly. */
 export interface WorkloadShape {
   readonly name: string
   readonly kind: 'produce' | 'consume'

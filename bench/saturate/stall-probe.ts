@@ -10,7 +10,7 @@ const INTERVAL_MS = 10
 
 /** A probe request that took longer than `STALL_MS_MIN`. */
 export interface Stall {
-  /** Time since the start of the measurement. */
+  /** When the stall occurred, in milliseconds since the start of the measurement. */
   readonly atMs: number
   readonly tookMs: number
   /** Scheduler times of the broker's main thread during the stall; null if the broker's process ID is unknown. */
@@ -18,8 +18,8 @@ export interface Stall {
   /** The kernel function in which the broker's main thread was last seen sleeping. */
   readonly sleptIn: string | undefined
   /**
-   * The longest pause of the measuring process itself during the stall. If it is as long as the stall, the whole
-   * machine was paused.
+   * The longest pause of the benchmark process itself during a broker stall. If it is as long as the stall, the
+   * whole machine was paused.
    */
   readonly ownPauseMs: number
 }

@@ -18,9 +18,15 @@ import { readTarget, type LoadTarget } from '../saturate/target.ts'
 export const HOST = '127.0.0.1'
 export const MECHANISM = 'SCRAM-SHA-512'
 export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
-/** The listeners get consecutive ports. The SAMSA_PEERS_KIT script expects the first two in this order. */
+/**
+ * The broker's listeners, which get consecutive ports. The script in SAMSA_PEERS_KIT, which starts Apache Kafka,
+ * expects the first two in this order.
+ */
 const LISTENERS = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
-/** A range below the ephemeral ports, which stay in use for a minute after a handshake storm. */
+/**
+ * The brokers' listener ports. They are below the ephemeral range, because ephemeral ports stay in use for a minute
+ * after a TLS handshake storm.
+ */
 const PORTS = { first: 21_000, last: 22_000 }
 
 /** A broker with TLS and SASL listeners. `bootstrap` is its PLAINTEXT listener. */

@@ -15,7 +15,7 @@ export interface StormOptions {
   readonly port: number | 'sink'
   readonly perSecond: number
   readonly seconds: number
-  /** A handshake that takes longer than this is abandoned. */
+  /** The client abandons a TLS handshake that takes longer than this. */
   readonly handshakeMsMax: number
 }
 

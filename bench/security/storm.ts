@@ -108,8 +108,8 @@ function underStorm(
 }
 
 /**
- * Connects the normal client and measures the round trip of every request that `use` sends, including late
- * responses.
+ * Connects a well-behaved producer and measures the round trip of every request that `use` sends through it,
+ * including late responses.
  */
 async function roundTrips<Result>(
   side: SecuredBroker,

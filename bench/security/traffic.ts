@@ -19,7 +19,7 @@ export async function compareTraffic(
   for (const kind of KINDS) {
     for (const side of interleaveRounds(plan)) {
       const result = await load(side, kind, roundSeconds, roundSeconds / 4)
-      // A round without responses yields NaN, which arrives as null in JSON.
+      // If a benchmark round got no responses, its result is NaN, which JSON turns into null.
       const add = (figure: string, value: number | null): void =>
         figures.add(side.name, `${kind}: ${figure}`, value ?? Number.NaN)
       add('MB/s', result.megabytesPerSecond)

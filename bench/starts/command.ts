@@ -22,7 +22,7 @@ Samsa and Apache Kafka run alternately on the same data directory.
 const TOPIC = 'starts'
 const BATCH_RECORDS = 16
 const RECORD_BYTES = 1000
-/** Time for background work after startup to finish. */
+/** How long to wait after a broker's startup for its background work to finish. */
 const SETTLE_MS = 10_000
 const SIDES: readonly BrokerName[] = ['apache', 'samsa']
 

@@ -59,7 +59,7 @@ export async function threads(args: readonly string[]): Promise<void> {
   if (values.markdown !== undefined) writeSection(values.markdown, 'threads', text)
 }
 
-/** Runs the load twice and returns the CPU seconds per GB of the second run. */
+/** Runs a produce load twice and returns the CPU seconds per GB of the second run. The first run is a warm-up. */
 async function warmCost(
   { bootstrap, pid }: DevProcess,
   ids: readonly number[],

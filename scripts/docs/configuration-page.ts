@@ -57,7 +57,7 @@ function table(title: string, keys: readonly KeyDescription[]): string {
   return `\n## ${title}\n\n| Key | Default | Update | Description |\n| --- | --- | --- | --- |\n${rows.join('')}`
 }
 
-/** Renders all used keys, grouped by scope. */
+/** Renders the configuration reference page: every config key that Samsa uses, grouped by scope. */
 export function configurationPage(keys: readonly KeyDescription[]): string {
   // Omit Kafka's `internal.*` config keys, which exist only for tests.
   const used = keys.filter(({ isUsed, name }) => isUsed && !name.startsWith('internal.'))

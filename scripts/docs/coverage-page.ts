@@ -75,7 +75,7 @@ function status(api: KnownApi, listener: string, served: ServedApi | undefined):
 /** The APIs that one kind of listener supports, by API key. */
 export type ServedApis = ReadonlyMap<number, ServedApi>
 
-/** Renders the page, with one row per API in key order. */
+/** Renders the API coverage page, with one row per API, ordered by API key. */
 export function coveragePage(
   apis: readonly KnownApi[],
   broker: ServedApis,

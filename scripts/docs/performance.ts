@@ -31,7 +31,7 @@ export interface BenchmarkResults {
   readonly rows: readonly BenchmarkRow[]
 }
 
-/** A ratio this close to 1 counts as a tie. */
+/** A benchmark counts as a tie if the ratio of Samsa's result to Apache Kafka's is this close to 1. */
 const TIE_MARGIN = 0.05
 const COLORS = { Samsa: '#0969da', 'Apache Kafka': '#bc4c00', tie: '#6e7781' }
 

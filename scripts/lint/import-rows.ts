@@ -136,7 +136,8 @@ export const importRows: readonly ImportRow[] = [
     ),
   },
 
-  // These files give simulations access to the real machine, and block real I/O from the simulated code.
+  // These testkit files need Node.js modules: they give simulations access to the real machine, and block real I/O
+  // from the simulated code.
   { files: /^packages\/testkit\/src\/doors\/node-[^/]+$/, may: /^node:/ },
   // The testkit may import only `base`, because the tests of all higher packages depend on the testkit.
   { files: /^packages\/testkit\/src\//, may: only('base', 'vitest fast-check') },

@@ -1,6 +1,6 @@
 import type { TidyProblem, TidyRule, Tree } from './tree.ts'
 
-/** The fields of a package.json that the tidy rules use. */
+/** The fields of a package.json that the `pnpm tidy` rules use. */
 export interface WorkspaceManifest {
   /** The package's directory, such as `packages/log`. */
   readonly directory: string

@@ -7,7 +7,7 @@ export interface TextFile {
   readonly text: string
 }
 
-/** The working tree that the tidy rules check, without dependencies and build output. */
+/** The working tree that the `pnpm tidy` rules check, without dependencies and build output. */
 export interface Tree {
   readonly root: string
   /** The paths of all files and directories. */

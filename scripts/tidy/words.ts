@@ -81,13 +81,13 @@ function check({ files, except, pattern, message }: WordRule, tree: Tree): TidyP
   return problems
 }
 
-/** Patterns that no line may contain. */
+/** The `pnpm tidy` rules that forbid text patterns in the repository's files. */
 export const wordRules: readonly TidyRule[] = words.map((rule) => ({
   name: rule.name,
   check: (tree) => check(rule, tree),
 }))
 
-/** Words that readers of a Kafka broker do not expect, and the terms to use instead. */
+/** Words that Kafka users would not expect in this repository, each with the terms to use instead. */
 const avoidedWords: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [/^(un)?told$/, 'reported, logged or sent'],
   [/^whoever$/, 'the caller or the client'],

@@ -23,7 +23,7 @@ import { type Columns, tableHead, tableRow } from './support/table-row.ts'
 const KILLS = 30
 const PARTITIONS = 6
 const TOPICS = ['kafkajs', 'java'] as const
-/** Time under load between a node's recovery and the next kill. */
+/** How long the load runs between a node's recovery and the next kill. */
 const QUIET_MS = 1500
 const DOWNTIME_MS = 1000
 

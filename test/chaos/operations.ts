@@ -82,7 +82,7 @@ async function main(minutes: number, seed: number): Promise<never> {
     print(`\nInterrupted after ${campaign.faults} faults; the history was not checked.`)
     process.exit(INTERRUPTED)
   }
-  // Stop the nodes, so that operations still running after a failure cannot change the data.
+  // Stop the cluster's nodes, so that test operations still running after a failure cannot change their data.
   await cluster.halt()
   const report = await checkHistories([cluster.history.path], print)
   const failure =

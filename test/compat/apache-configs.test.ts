@@ -9,7 +9,10 @@ const reason = 'requires Apache Kafka and its tools: SAMSA_PEERS_KIT is not set'
 interface ConfigStep extends ToolStep {
   /** Selects the lines to compare. Default: all lines. */
   readonly only?: RegExp
-  /** Omits the keys that either node was started with, such as directories, ports and sizes. */
+  /**
+   * Whether to leave out of the comparison the configs that either broker was started with, such as directories,
+   * ports and sizes.
+   */
   readonly withoutStatic?: true
 }
 

@@ -279,7 +279,8 @@ describe('a Samsa data directory, moved to Apache Kafka and back', () => {
     expectValid(metadata)
     const output = metadata.lines.join('\n')
     expect(output).toContain('"type":"TOPIC_RECORD","version":0,"data":{"name":"orders"')
-    // The start of the log was deleted, so Apache Kafka must have loaded that metadata from a snapshot.
+    // The first segment of the metadata log was deleted, so Apache Kafka must have loaded its contents from a
+    // snapshot.
     expect(metadata.files.some((file) => /\/0{20}\.log$/.test(file))).toBe(false)
     expect(output).toContain('SnapshotFooter')
     expect(output).toContain('"type":"BROKER_REGISTRATION_CHANGE_RECORD"')

@@ -20,7 +20,10 @@ import { FORBIDDEN_TOPIC, GRANTED, SecuredNode } from './support/secured-node.ts
 import { type TlsAccess, headerOf, keyOf, valueOf } from './judges/support/line-protocol.ts'
 
 const RECORDS = 100
-/** Some clients wait 30 seconds before they retry a failed lookup. */
+/**
+ * Timeout for consuming the test records. It is long because some clients wait 30 seconds before they retry a
+ * failed lookup.
+ */
 const READ_MS_MAX = 90_000
 const matrix = new Matrix()
 let cluster: ClusterUnderTest
@@ -137,7 +140,7 @@ async function step(
 const named = testClients.map((testClient) => [testClient.name, testClient] as const)
 const unique = randomUUID().slice(0, 8)
 
-// Clients spend most of their time waiting for heartbeats and fetches, so they run concurrently.
+// Test the clients concurrently, because they spend most of their time waiting for heartbeats and fetches.
 describe.concurrent.each(named)('%s', (_name, testClient) => {
   for (const codec of codecs) {
     if (!testClient.codecs.includes(codec)) matrix.set(testClient.name, codec, 'no codec')
@@ -301,7 +304,8 @@ describe('on a node with TLS, SASL and ACLs', () => {
     test('fails with its authentication error if the password is wrong', ({ skip }) => {
       const { bootstrap, access } = node.connectionFor('SCRAM')
       const work = async (): Promise<void> => {
-        // Some producers retry forever, and `kcat -L` always waits for its full timeout.
+        // Test the wrong password by creating a topic, because some producers retry forever. kcat produces instead,
+        // because `kcat -L` always waits for its full timeout.
         const command =
           name === 'kcat'
             ? testClient.produceCommand(bootstrap, GRANTED.SCRAM, 'none', 0, 1)

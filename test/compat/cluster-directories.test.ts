@@ -47,7 +47,7 @@ const common: readonly string[] = [
   'offsets.topic.replication.factor=3',
   'transaction.state.log.replication.factor=3',
   'transaction.state.log.min.isr=2',
-  // Disable expiry, because the samples' records and offset commits are old.
+  // Disable expiry, because the records and offset commits in the sample data directories are old.
   'log.retention.ms=-1',
   'offsets.retention.minutes=100000000',
   // A killed broker can register again only after its old session expires, by default after 9 seconds.

@@ -21,7 +21,7 @@ const properties: readonly string[] = [
   'offsets.topic.replication.factor=3',
   // Partition leaders move to their preferred replicas only when a test phase requests an election.
   'auto.leader.rebalance.enable=false',
-  // Disable retention, because the sample's records are old.
+  // Disable retention, because the records in the sample data directory are old.
   'log.retention.ms=-1',
   // Fence a killed broker sooner than the default of 9 seconds.
   'broker.session.timeout.ms=3000',

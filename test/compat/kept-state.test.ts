@@ -46,7 +46,7 @@ const securityProperties: readonly string[] = [
   'delegation.token.secret.key=sample-secret',
 ]
 
-/** Apache Kafka's properties: security is enabled, and expiry is disabled because the samples are old. */
+/** Server properties for Apache Kafka. Security is enabled, and expiry is disabled because the sample data is old. */
 function properties(data: string, { port, saslPort }: SampleServer): readonly string[] {
   return [
     ...combinedNode(port, data, `SASL://127.0.0.1:${saslPort}`),

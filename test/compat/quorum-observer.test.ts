@@ -114,7 +114,7 @@ async function expectSameLog({ directory, samsa }: ObservedCluster): Promise<voi
   const [ours, theirs] = [await metadataOf(samsa.data), await metadataOf(join(directory, 'data'))]
   const [[name, snapshot] = []] = theirs.snapshots
   expect(name).toMatch(/^0*[1-9]\d*-\d{10}\.checkpoint$/)
-  // Samsa may already have deleted this snapshot in favor of newer ones.
+  // Samsa may no longer have the same metadata snapshot as Apache Kafka, because it deletes old ones.
   const own = ours.snapshots.get(name ?? '')
   if (own !== undefined) expect(snapshot?.equals(own)).toBe(true)
   // Compare by offset, since the log keeps growing while the two copies are read.

@@ -27,7 +27,10 @@ interface Quorum {
   readonly directory: string
   readonly apache: ApacheServer
   readonly controller: string
-  /** Apache Kafka's responses to competing candidates while it was the only voter. */
+  /**
+   * Apache Kafka's responses to election requests from competing candidates, recorded while it was the only KRaft
+   * voter.
+   */
   readonly apacheResponses: readonly unknown[]
   readonly samsa: SamsaReplica
 }

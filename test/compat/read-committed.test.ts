@@ -13,7 +13,7 @@ const reason = 'requires Apache Kafka data samples: SAMSA_PEERS_KIT is not set'
 /** After the last expected record, this many fetches must return nothing more. */
 const EMPTY_FETCHES = 6
 
-/** `0-2,6` → 0 1 2 6. */
+/** Expands a list of offset ranges: `0-2,6` becomes 0, 1, 2, 6. */
 function offsetsIn(ranges: string): number[] {
   return ranges.split(',').flatMap((range) => {
     const [first, last = first] = range.split('-').map(Number)
@@ -82,7 +82,7 @@ async function copyOf(sample: string): Promise<AsyncDisposable & { data: string 
 const overrides = [
   'samsa.features.tolerate=true',
   'group.initial.rebalance.delay.ms=0',
-  // Disable retention, because the samples' records are old.
+  // Disable retention, because the records in the sample data directories are old.
   'log.retention.ms=-1',
 ]
 

@@ -89,7 +89,7 @@ describe.each([
     const count = Number(await counting)
     await cluster.compose('up', '--detach', '--wait')
     await waitUntilHealthy()
-    // A non-idempotent producer may duplicate unacknowledged records.
+    // Count distinct values, because a non-idempotent producer may write a record twice when it retries.
     const values = new Set((await samsa('consume', 'numbers', '--exit')).split('\n'))
     expect(values.size).toBe(count)
   })

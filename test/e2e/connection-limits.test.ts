@@ -38,7 +38,7 @@ beforeAll(async () => {
     'listeners=PLAINTEXT://127.0.0.1:0,INTERNAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
     'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
     'inter.broker.listener.name=INTERNAL',
-    // Measure the connection rate over one second instead of ten.
+    // Make the broker measure the connection rate over one second instead of ten.
     'quota.window.num=2',
   ])
   internal = samsa.node.addresses.get('INTERNAL')!
@@ -211,7 +211,7 @@ test('a connection flood that would exhaust file descriptors does not affect exi
     await eventually('some connections are rejected', () =>
       flood.some(({ socket }) => socket.destroyed) ? true : undefined,
     )
-    // Creating a topic opens files. Without free descriptors its logs would go offline.
+    // Check that file descriptors remain by creating a topic. Without free descriptors, its logs would go offline.
     const topic = await client.createTopic('after', 4)
     expect((await client.fetch(topic, 3, 0)).errorCode).toBe(ErrorCode.NONE)
     expect(broker.stderr).toContain('ulimit -n')

@@ -60,7 +60,7 @@ beforeAll(async () => {
   topic = await client.createTopic('damaged', damages.length, configs)
   for (const partition of damages.keys()) await fill(partition, 0, BATCHES)
   client.close()
-  // After a clean shutdown, the next start skips log recovery.
+  // Shut down cleanly, so that the next start skips log recovery.
   await broker.stop()
   for (const [partition, [, suffix, sizeBytes]] of damages.entries()) {
     const file = join(broker.data, `damaged-${partition}`, `${'0'.repeat(20)}${suffix}`)

@@ -5,7 +5,10 @@ import { batch } from '../support/inputs/batches.ts'
 import { PlainClient } from '../support/plain-client.ts'
 
 const PARTITIONS = 120
-/** Fewer descriptors than needed to keep all files open: each partition writes to three files. */
+/**
+ * The broker's file descriptor limit. It is too low to keep all files open, because each partition writes to three
+ * files.
+ */
 const DESCRIPTORS = 220
 
 async function connect(broker: BrokerProcess): Promise<PlainClient> {

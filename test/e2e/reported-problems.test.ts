@@ -222,7 +222,8 @@ test('a group too large for the offsets topic gets an error, and no member is le
       })
     }),
   )
-  // Members already waiting for the assignment get the leader's error. Later ones get REBALANCE_IN_PROGRESS.
+  // Members already waiting for their assignment get the same error as the group leader. Later ones get
+  // REBALANCE_IN_PROGRESS.
   const others = outcomes.filter((outcome) => outcome !== 'REBALANCE_IN_PROGRESS')
   expect(new Set(others)).toEqual(new Set(['UNKNOWN_SERVER_ERROR']))
   await samsa.outcome('DeleteGroups', 2, { groupsNames: [groupId] })

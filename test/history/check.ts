@@ -35,7 +35,10 @@ async function check(): Promise<HistoryReport> {
   return checker.finish()
 }
 
-/** Reads the operations that prove the anomalies in a second pass, because a history may not fit in memory. */
+/**
+ * Reads the history a second time to collect the operations that prove the anomalies, because a history may not fit
+ * in memory.
+ */
 async function readEvidence(report: HistoryReport): Promise<ReadonlyMap<number, Operation>> {
   const positions = anomalyIndexes(report)
   const found = new Map<number, Operation>()

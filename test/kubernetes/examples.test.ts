@@ -15,7 +15,7 @@ import {
 import { beforeAll, test } from 'vitest'
 import { useCluster } from './support/use-cluster.ts'
 
-/** A node holds at most 110 pods, and the pods of all examples remain until the end. */
+/** Use six Kubernetes nodes, because each holds at most 110 pods and the pods of all examples remain until the end. */
 const cluster = useCluster({ nodes: 'simulated', count: 6 })
 const reference = process.env['SAMSA_REFERENCE']
 const examples = [

@@ -108,7 +108,7 @@ test('the operator’s RBAC permissions allow it to create every rendered object
   const spec = { kafka, entityOperator: { topicOperator: {}, userOperator: {} } }
   const text = manifestOf('v1beta2', 'Kafka', spec)
   const { objects } = render([{ name: 'one', text }], { namespace: 'default', image })
-  // Remove the owner references, because the owner does not exist.
+  // Remove the owner references, because the `Kafka` resource that would own these objects does not exist.
   const unowned = objects.map((one) => ({
     ...one,
     metadata: { ...one.metadata, ownerReferences: undefined },

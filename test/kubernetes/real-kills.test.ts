@@ -25,8 +25,8 @@ interface OperatorUnderTest {
 
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
 /**
- * For each of the first scenarios, the kinds of Kubernetes API call before which the operator is killed. There are
- * ten kills in total. Most are before writes, which are rare and where a kill leaves work half done.
+ * For each of the first test scenarios, the kinds of Kubernetes API call before which the operator is killed. There
+ * are ten kills in total. Most come before writes, because writes are rare and a kill there leaves work half done.
  */
 const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'read'],

@@ -90,7 +90,8 @@ const securedExample = once(async () => {
     { name: 'tls', port: 9093, type: 'internal', ...mutual },
     { name: 'outside', port: 9094, type: 'nodeport', ...mutual },
   ]
-  // The scenarios read each broker's config anonymously over the `plain` listener.
+  // Make anonymous clients super users, because the tests read each broker's config anonymously over the `plain`
+  // listener.
   const authorization = { type: 'simple', superUsers: ['ANONYMOUS'] }
   // Only a full reconciliation detects changes made directly in Kafka, and by default it runs every two minutes.
   const entityOperator = { topicOperator: { reconciliationIntervalMs: 10_000 } }

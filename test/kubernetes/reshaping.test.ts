@@ -131,7 +131,8 @@ test('the only controller is replaced by three of another pool, and the cluster 
       await api.create(nodePoolKind, poolOf('c', { roles: ['controller'] }))
       await api.delete(nodePoolKind, named(world.stage, 'a'))
       await awaitVoters(world, 4, 5, 6)
-      // The brokers now take the controller role as well, and then become the only controllers.
+      // Give the brokers the controller role as well, then delete the controller pool so that they are the only
+      // controllers.
       const roles = ['controller', 'broker']
       await api.patch(nodePoolKind, named(world.stage, 'b'), { spec: { roles } })
       await api.delete(nodePoolKind, named(world.stage, 'c'))

@@ -35,7 +35,7 @@ const FAILURE_MESSAGE = /FAIL [^\n]*\n\s*([^\n]{1,110})/
 /** Matches the line that test/sim/cluster/main.ts prints for a failed seed. */
 const FAILED_SEED = /FAIL (seed \d+), after [\d.]+ s(: [^\n]{1,110})/
 
-/** Suites for storage mutants, fastest first. */
+/** The test suites that should catch bugs injected into the storage engine, fastest first. */
 const storageSuites: readonly Suite[] = [
   {
     name: 'crash at every disk operation',
@@ -124,7 +124,7 @@ const modelSuites = models.map(([pathPattern, name, file]) => ({
   args: vitest(file),
 }))
 
-/** Returns the general-purpose suites that cover the mutated code, in the order to run them. */
+/** Returns the general-purpose test suites that cover the code with the injected bug, in the order to run them. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
   if (recoveryMutants.includes(mutant)) return recoverySuites
@@ -144,7 +144,7 @@ function suitesFor(mutant: Mutant): readonly Suite[] {
     : [...storageSuites, powerCuts]
 }
 
-/** Runs a suite with the mutant injected. Returns its failure message, or undefined if it passes. */
+/** Runs a test suite with a bug (mutant) injected. Returns the suite's failure message, or undefined if it passes. */
 function runSuite({ args }: Suite, mutant: string): string | undefined {
   const { NODE_OPTIONS: options = '' } = process.env
   const { status, stdout, stderr } = spawnSync(process.execPath, args, {
@@ -152,8 +152,8 @@ function runSuite({ args }: Suite, mutant: string): string | undefined {
     encoding: 'utf8',
     timeout: SUITE_MS_MAX,
     env: {
-      // Each run loads the same hundreds of files. The cache is keyed by source text, so it does not hide the
-      // mutation.
+      // Use Node's compile cache, because each test run loads the same hundreds of files. The cache is keyed by
+      // source text, so it does not hide the injected bug.
       NODE_COMPILE_CACHE: `${root}node_modules/.cache/mutants`,
       ...process.env,
       NODE_OPTIONS: `${options} --import ${hook}`.trim(),
@@ -197,12 +197,12 @@ if (chosen.length < new Set(wanted).size) {
 for (const mutant of chosen) applyMutant(mutant)
 
 /**
- * Whether each suite passes without a mutant; checked only after the suite has failed. A suite that always fails
- * does not count as catching anything.
+ * Whether each test suite passes without an injected bug; checked only after the suite has failed. A suite that
+ * always fails does not count as catching a bug.
  */
 const baselineResults = new Map<string, boolean>()
 
-/** Whether the suite passes without a mutant. If the failure names a seed, only that seed is run. */
+/** Whether a test suite passes without an injected bug. If `failure` names a seed, only that seed is run. */
 function passesWithoutMutant({ name, args }: Suite, failure: string): boolean {
   const seed = /^seed (\d+)/.exec(failure)?.[1]
   const suite = {

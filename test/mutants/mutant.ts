@@ -9,7 +9,7 @@ export interface Mutant {
   /** The text to replace. Must occur exactly once in the file. */
   readonly find: string
   readonly replace: string
-  /** Name of the suite to run first, if the default first suite does not catch this mutant. */
+  /** Name of the test suite to run first, if the default first suite does not catch this injected bug. */
   readonly likeliestSuite?: string
 }
 

@@ -5,7 +5,10 @@ const replica = 'packages/replica/src'
 const log = 'packages/log/src'
 const changeVoters = 'packages/raft/src/core/change-voters.ts'
 
-/** The suite for bugs that only violate a throttle rate, without losing data or blocking progress. */
+/**
+ * The test suite for injected bugs that only violate a replication throttle, without losing data or blocking
+ * progress.
+ */
 export const RATES_SUITE = 'throttle rates'
 
 /** Bugs in reassignments, moves between log directories, throttles and voter changes. */

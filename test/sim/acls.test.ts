@@ -309,7 +309,7 @@ test(
   inCluster(async (world) => {
     await world.start('c1', VOTER)
     await world.start('b4', VOTER)
-    // Each invalid UTF-8 byte becomes three bytes in the response, which repeats the name.
+    // The response repeats the topic name, and each invalid UTF-8 byte of the name becomes three bytes there.
     const name = 'x'.repeat(20_000)
     const encode: typeof createTopicsApi.request.encode = (writer, request, version) => {
       const valid = new Writer()

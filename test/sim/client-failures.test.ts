@@ -47,8 +47,8 @@ test.each([
         /^3 of 3 records were not (written|acknowledged, and may have been written)\. Produce to story-0: timed out after 20000 ms/,
       )
       expect(error.failed.map(({ index }) => index)).toEqual([0, 1, 2])
-      // A killed broker's connection closes before the request is sent. After a power cut it stays open, so the
-      // records may have been written.
+      // If only the broker's process is killed, the connection closes before the produce request is sent. After a
+      // power cut the connection stays open, so the producer must assume that the records may have been written.
       expect(error.failed[0]!.mayBeWritten).toBe(mode !== 'process')
       expect(stalls.length).toBeGreaterThan(15)
       producer.abort()
@@ -153,7 +153,7 @@ test('reconnects to a broker that is down back off to at most one per second', a
     const dialled = net.connects.length
     const sending = producer.send({ topic: TOPIC, value: 'b' }).catch(() => {})
     await consumer.poll(60_000)
-    // There are four connections: one for metadata and one for data, for each client.
+    // The limit covers four connections: the producer and the consumer each have one for metadata and one for data.
     expect(net.connects.length - dialled).toBeLessThan(4 * 75)
     producer.abort()
     consumer.abort()

@@ -6,13 +6,13 @@ import { crashScripts } from './storage/scripts.ts'
 
 beforeAll(keepGuardsInstalled)
 
-/** This test tries about one in 83 crashes. `pnpm crash:log` tries them all. */
+/** This test tries about one in 83 of the possible crashes. `pnpm crash:log` tries them all. */
 const STRIDE = 83
 const OPERATIONS_MIN = 100
 
 const reportsByScript = new Map<CrashScript, ScriptReport>()
 
-/** Runs each script once, although two tests need its report. */
+/** Runs a crash test script and caches its report, because two tests need it. */
 async function reportOf(script: CrashScript): Promise<ScriptReport> {
   const report =
     reportsByScript.get(script) ?? (await crashEverywhere(script, { seed: 1, stride: STRIDE }))

@@ -9,7 +9,7 @@ const RECORDS = 200
 const FAULTS: readonly Tampering[] = ['loseRequest', 'loseResponse', 'delayResponse', 'goSilent']
 const FAULTS_MS = 60_000
 
-/** Runs one member: polls, works for a while and commits. Retries after any error. */
+/** Runs one consumer group member: polls, simulates processing for a while and commits. Retries after any error. */
 async function runMember(
   world: ClientWorld,
   member: Consumer,
@@ -75,7 +75,7 @@ test('every record is consumed, and none twice once the faults have ended', asyn
         }
       }
       await send(0)
-      // By then, members that were removed from the group have rejoined.
+      // Wait until a minute after the faults end. By then, members that were removed from the group have rejoined.
       await sleep(clock, Math.max(0, healsAtMs - clock.monotonicMs()) + 60_000)
       expect(seen.size, `seed ${seed}: records while there were faults`).toBe(RECORDS)
       seen.clear()

@@ -10,7 +10,7 @@ import {
   simulatedTools,
 } from './support/simulated-node.ts'
 
-/** The value that users set to mean "no limit". */
+/** The largest 64-bit integer, which users set in configs to mean "no limit". */
 const LARGEST = String(2n ** 63n - 1n)
 
 const isInternal = ({ name }: KeyDescription): boolean => name.startsWith('internal.')

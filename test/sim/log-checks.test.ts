@@ -12,7 +12,7 @@ const BROKER = 4
 const CORRUPT_MESSAGE = 2
 const VALUE_BYTES = 200_000
 /**
- * Just over the ten-minute interval at which the background corruption check looks for segments to verify. By
+ * Just over ten minutes, the interval at which the background corruption check looks for segments to verify. By
  * default, verifying them takes little time.
  */
 const PASS_MS = 601_000

@@ -44,7 +44,10 @@ function batchesWith(value: string): Buffer[] {
   })
 }
 
-/** The two replicas' batches differ, as they do when one replica has compacted more than the other. */
+/**
+ * Batches for the local replica and for the replica that it copies from. They differ, as they do when one replica
+ * has compacted more than the other.
+ */
 const [own, others] = [batchesWith('own'), batchesWith('other')]
 const copy: ReplicaBatchSource = (from) => Promise.resolve(others[from]!)
 
@@ -133,8 +136,8 @@ test.for([
     const host = simulation.host('node')
     const log = await damagedLog(simulation, host)
     let isFirst = true
-    // The log repair copies the value at offset 0 from the leader. The leader then compacts that value away, and
-    // later its tombstone at offset 1.
+    // In this test, the repair of a corrupt log copies the value at offset 0 from the partition leader. The leader
+    // then compacts that value away, and later its tombstone at offset 1.
     const slowCopy: ReplicaBatchSource = async (from) => {
       if (from === 1 && isFirst) {
         isFirst = false

@@ -61,8 +61,8 @@ test.for([
       expect(await Promise.race([...starts, waited])).toBe('no leader')
       await Promise.all([...starts, cluster.start(leader, settings)])
 
-      // The voter that lost its metadata log votes again, so the quorum survives losing the node that had the only
-      // copy.
+      // The voter that lost its metadata log can now vote again, so the quorum survives killing the node that had
+      // the only copy of that log.
       cluster.kill(leader)
       await cluster.sleep(10_000)
       expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
@@ -157,7 +157,8 @@ test(
     await cluster.join('b8', moved)
     expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
 
-    // By now the metadata log has the new addresses, so the configuration is not needed any more.
+    // By now the metadata log has the controllers' new addresses, so they no longer need to be in the
+    // configuration.
     await cluster.sleep(20_000)
     await Promise.all(startAll(BOOTSTRAP))
   }),

@@ -10,7 +10,8 @@ const SEEDS = 40
 const modes = ['process', ...crashModes] as const
 
 test('a partition that is moving between log directories is complete in one of them after a crash at any time', async () => {
-  // The partition moves once between the first and the last append, so the events include every step of a move.
+  // The partition moves to another log directory once between the first and the last append, so the crash points
+  // include every step of a move.
   const plan = ['append', 'append', 'flush', 'move', 'append'] as const
   const options = { seed: 10, steps: plan.length, plan, moves: true }
   const events = await eventsOf(options)

@@ -23,7 +23,8 @@ function runShortOfFiles({ volume }: SimHost, random: Prng): ReadonlySet<string>
   const hit = new Set<string>()
   const failed = new Set<string>()
   volume.watch((operation, path) => {
-    // Do not fail the reads at startup before the Raft replica opens, because they are not retried.
+    // Do not inject errors into the startup reads that come before the Raft replica opens, because those reads are
+    // not retried.
     if (!operations.includes(operation) || (hit.size === 0 && !path.endsWith('.part'))) return
     if (failed.delete(operation + path)) return
     if (!path.includes('__cluster_metadata') && random.chance(0.7)) return

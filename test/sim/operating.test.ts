@@ -27,7 +27,7 @@ function voters(ids: readonly number[], port = 9093): string {
   return `controller.quorum.voters=${ids.map((id) => `${id}@n${id}:${port}`).join()}`
 }
 
-/** Three simulated hosts, and the means to format, start and query their nodes. */
+/** Three simulated hosts, with methods to format, start and query the Samsa node on each. */
 class Site {
   readonly simulation = new Simulation({ seed: 1 })
   readonly hosts: readonly SimHost[] = places.map(({ host }) => this.simulation.host(host))

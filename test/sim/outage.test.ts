@@ -22,7 +22,7 @@ class Outage extends WrittenTopic {
     return this.world.nodeOf(id)!
   }
 
-  /** Returns a node's disk, powering its host on if it is down. */
+  /** Returns a node's simulated disk. Powers the node's host on first if it is down. */
   disk(id: number): Disk {
     const { host } = this.node(id)
     return host.state === 'running' ? host.doors.disk : host.restart().disk
@@ -37,7 +37,10 @@ class Outage extends WrittenTopic {
     await this.node(id).format()
   }
 
-  /** Stops the nodes with controlled shutdowns, so that the last node is the last leader. */
+  /**
+   * Stops the nodes one after another with controlled shutdowns, so that the last one to stop is the partition's
+   * last leader.
+   */
   async stop(...ids: number[]): Promise<void> {
     for (const id of ids) await this.node(id).stop()
   }
@@ -211,7 +214,7 @@ describe('after all nodes were killed', () => {
         await it.stop(2)
         await it.write(10)
         it.kill(1, 3)
-        // The partitions get a new volume; the metadata log is kept.
+        // Wipe the volume that holds node 3's partitions, but keep its metadata log.
         await removeRecursively(it.disk(3), '/second')
         it.node(3).start(true)
         await it.start(2)
@@ -290,7 +293,10 @@ describe('after a clean stop, the last leader does not lead', () => {
 })
 
 describe('a truncation', () => {
-  /** Only node 1 still has the last ten acknowledged records, and it is down during an unclean election. */
+  /**
+   * Sets up a data loss: only node 1 still has the last ten acknowledged records, and it is down during an unclean
+   * election.
+   */
   async function loseRecordsOfNode1(it: Outage): Promise<void> {
     await it.write(10)
     it.kill(1, 2, 3)

@@ -55,7 +55,7 @@ async function sendThroughFaults(world: ClientWorld, seed: number): Promise<Send
   })
   // Depending on the seed, the delivery timeout expires between two attempts or during one.
   const requestMsMax = seed % 2 === 0 ? 300 : 2000
-  // Batches of one record each are the easiest to confuse with each other.
+  // Most seeds put one record in each batch, because such batches are the easiest to confuse with each other.
   const batchBytesMax = seed % 3 === 0 ? 300 : 110
   const shortTimeouts = { deliveryMsMax: 400, requestMsMax, lingerMs: 1, batchBytesMax }
   const producer = new Producer({ ...world.options(net), ...shortTimeouts })
@@ -107,7 +107,7 @@ test('an acknowledged record is stored exactly once, at the reported offset and 
       }
     })
   }
-  // If no send had failed, the faults would have been ineffective.
+  // Check that many sends failed, which shows that the injected faults had an effect.
   expect(lost).toBeGreaterThan(50)
 })
 

@@ -80,7 +80,7 @@ function produceOf(valueBytes: number, acks: number, name = 't'): ProduceRequest
   })
 }
 
-/** Sends all requests at once, before any response can request throttling. */
+/** Sends all produce requests at once, before a response can ask the client to throttle. */
 function produceAhead(connection: ClientConnection, count: number, valueBytes = RECORD_BYTES) {
   const request = produceOf(valueBytes, 1)
   return Promise.all(Array.from({ length: count }, () => connection.send(produceApi, 9, request)))
@@ -106,7 +106,7 @@ async function metric({ simulation }: ClientWorld, series: string): Promise<numb
   )
 }
 
-/** A client may burst this many seconds' worth of its quota, so a run may end that much early. */
+/** A client may burst this many seconds' worth of its quota, so a throttled test run may end that much earlier. */
 const BURST_SECONDS = 10
 const RUN_SECONDS = 160
 const RUN_RECORDS = (RUN_SECONDS * BYTE_RATE) / RECORD_BYTES
@@ -256,7 +256,7 @@ test('a client is limited to its request_percentage, even for requests rejected 
   withTopic(async ({ admin, clock, host, node, simulation }) => {
     await limit(admin, { 'client-id': 'plain' }, { request_percentage: 1 })
     await node.stop()
-    // Work takes no simulated time, so advance the node's clock for each request.
+    // Processing a request takes no simulated time, so the test advances the node's clock for each request.
     let [workedMs, requestMs] = [0, 2]
     const nodeClock = host.doors.clock
     const monotonicMs = nodeClock.monotonicMs.bind(nodeClock)
@@ -360,7 +360,8 @@ async function mutateUnderQuota(simulation: Simulation, admin: Admin, host: stri
   expect((await sendAs('a', createPartitionsApi, 3, growth)).results).toMatchObject(rejected)
   expect((await sendAs('a', deleteTopicsApi, 5, deletion)).responses).toMatchObject(rejected)
 
-  // An older request version is not rejected over quota: it succeeds, and the client's next request is delayed.
+  // A request in an older version is not rejected when the client is over its quota: it succeeds, and the client's
+  // next request is delayed.
   const old = await connect(simulation, host, 'a')
   const fromMs = clock.monotonicMs()
   const [permissive] = await Promise.all([

@@ -24,7 +24,7 @@ interface FetchOverrides {
   readonly partition?: Partial<FetchRequestTopicPartition>
 }
 
-/** Node N is in rack rN. Node 1 leads a partition with two records. */
+/** A test cluster in which node N is in rack rN, and node 1 leads a partition with two records. */
 class Racks {
   readonly world: ClusterWorld
   readonly #producer: Producer
@@ -90,7 +90,8 @@ test("a leader returns the replica in the consumer's rack as preferred, if it is
     expect(sent).toMatchObject({ preferredReadReplica: 2, bytes: 0, highWatermark: 2 })
     expect(sent.tookMs).toBeLessThan(50)
     for (const rack of ['r1', 'r9', '']) expect(await racks.preferredReplica(rack)).toBe(-1)
-    // Freeze the node: a killed one may leave the ISR at once, because its host refuses connections.
+    // Freeze the node instead of killing it. A killed node may leave the ISR at once, because its host refuses
+    // connections.
     nodes[2]!.host.freeze(60_000)
     const written = racks.write('c')
     await operator.sleep(100)

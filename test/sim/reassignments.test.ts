@@ -20,7 +20,7 @@ const SETTINGS = [
 ].join('\n')
 const T0 = { topic: 't', partition: 0 }
 
-/** Brokers 4 to 6 with the topic `t` on 4 and 5, and an admin client for them. */
+/** Test fixture: brokers 4 to 6, the topic `t` on brokers 4 and 5, and an admin client. */
 class ReassignmentFixture {
   readonly admin: Admin
   readonly brokers: Map<number, RunningNode> = new Map()

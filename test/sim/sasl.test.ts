@@ -193,7 +193,8 @@ describe('before authentication', () => {
         const fromMs = world.simulation.nowMs
         expect(await isServed(loggedIn)).toBe(true)
         expect(world.simulation.nowMs - fromMs).toBeLessThan(1000)
-        // A new login waits until the incomplete frames time out and free their memory.
+        // A new client's login waits until the other connections' incomplete requests time out and free their
+        // memory.
         expect(await isServed(await world.connect(world.login('PLAIN')))).toBe(true)
       },
       ['samsa.small.request.memory.bytes.max=65536'],

@@ -5,7 +5,10 @@ import { expect, test } from 'vitest'
 import { DATA, simulatedTools } from './support/simulated-node.ts'
 
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
-/** Longer than an election, but shorter than the timeouts that a shutdown could wait for. */
+/**
+ * Time limit for a node's shutdown: longer than an election, but shorter than the timeouts that a stuck shutdown
+ * would wait for.
+ */
 const STOP_MS_MAX = 3000
 
 /** Starts a node with a single role on its own host. */

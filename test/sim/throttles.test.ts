@@ -80,7 +80,8 @@ class ThrottledCopy {
 
   async startLagging(): Promise<void> {
     const node = this.world.nodes[LAGGING - 1]!
-    // Set the leader's rate only now. Otherwise it would count the bytes already sent to the in-sync follower.
+    // Set the leader's throttle rate only now. Otherwise the bytes already sent to the in-sync follower would count
+    // against it.
     if (this.#side.broker !== LAGGING) await this.setRate(RATE)
     node.start()
     while (node.running === undefined) await this.world.operator.sleep(5)

@@ -50,7 +50,7 @@ export class BrokerProcess {
   readonly #overrides: readonly string[]
   readonly #entry: string
   readonly #descriptorsMax: number | undefined
-  /** Mount commands to run at the next start. */
+  /** Shell commands that mount file systems for the broker process at its next start. */
   mounts: string | undefined
   #child: ChildProcess | undefined
   #port: number
@@ -127,8 +127,8 @@ export class BrokerProcess {
   async #start(): Promise<void> {
     const readyFile = join(this.#folder, 'ready.json')
     await rm(readyFile, { force: true })
-    // The HTTP endpoint is off unless a test enables it. Auto-created topics behave as with `samsa broker start`,
-    // which the tests compare with Apache Kafka.
+    // Turn the HTTP endpoint off unless a test enables it. Make topic auto-creation behave as with `samsa broker
+    // start`, because the tests compare it with Apache Kafka.
     const defaults = ['samsa.http.address=', 'samsa.auto.create.topics.wait.ms=0']
     const overrides = [...defaults, ...this.#overrides].flatMap((one) => ['-o', one])
     const words = [process.execPath, this.#entry, 'dev', '--port', String(this.#port)]

@@ -9,7 +9,7 @@ export class RawConnection {
   readonly socket: Socket
   #received: Buffer
   #hasEnded: boolean
-  /** Called when data arrives or the connection closes. */
+  /** Wakes the caller that is waiting for data to arrive or the connection to close. */
   #wake: (() => void) | undefined
 
   private constructor(socket: Socket) {
@@ -85,7 +85,10 @@ export class RawConnection {
     }
   }
 
-  /** Waits for data or a close. Uses the constructor's listeners, because adding one per wait would leak listeners. */
+  /**
+   * Waits until data arrives or the connection closes. Reuses the event listeners that the constructor added,
+   * because adding one per wait would leak them.
+   */
   #change(what: string): Promise<void> {
     return new Promise((resolve, reject) => {
       const error = new Error(`timed out after ${RESPONSE_MS_MAX} ms waiting for ${what}`)

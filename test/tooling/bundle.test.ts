@@ -95,7 +95,7 @@ test('the bundle exists at every moment of a rebuild, so concurrent starts alway
   const child = spawn('node', [path('scripts/bundle.ts')], { stdio: 'ignore' })
   const deadlineMs = performance.now() + 120_000
   let seen = before
-  // Poll in a busy loop, because the file would be missing for less than a millisecond.
+  // Poll in a busy loop, because a faulty rebuild would leave the bundle missing for less than a millisecond.
   while (seen === before && performance.now() < deadlineMs) seen = bundledMs()
   expect(seen).toBeGreaterThan(before!)
   return once(child, 'close')
@@ -177,7 +177,7 @@ test('the code cache of a killed run is kept, and is used only for the same bund
   damaged.fill(0, damaged.length / 2)
   writeFileSync(code, damaged)
   expect(start('dev').output).toEqual(['one', 'dev'])
-  // Keep the source length unchanged, because that is all that V8 checks before it accepts cached code.
+  // Keep the source file's length unchanged, because V8 checks only the length before it accepts cached code.
   writeFileSync(path('packages/cli/src/greeting.ts'), "export const greeting: string = 'two'\n")
   touch('packages/cli/src/greeting.ts')
   expect(start('dev')).toEqual({ output: ['two', 'dev'], isBundled: true })

@@ -9,7 +9,7 @@ interface TidyRun {
   readonly lines: readonly string[]
 }
 
-/** Runs the real tidy script on a temporary tree with `files`. */
+/** Runs the real `pnpm tidy` script on a temporary directory that contains `files`. */
 function tidy(files: Files): TidyRun {
   const { root, remove } = plantFiles(files)
   try {

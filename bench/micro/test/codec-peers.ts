@@ -10,7 +10,7 @@ export interface PeerCodec {
   readonly api: AnyApi
   readonly version: number
   readonly side: 'request' | 'response'
-  /** Encodes the request or decodes the response. May return a promise. */
+  /** Runs the third-party client's request encoder or response decoder once. May return a promise. */
   run(): unknown
   /** The bytes of the encoded request; null for responses. */
   bytes(): Uint8Array | null | Promise<Uint8Array>

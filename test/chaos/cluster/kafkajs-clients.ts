@@ -18,7 +18,8 @@ export class RecordedProducer {
   longestPauseMs: number
 
   constructor(kafka: Kafka, recorder: Recorder, name: string, topic: string, partitions: number) {
-    // Retries outlast an outage: once kafkajs gives up on a batch, it reuses its sequence numbers.
+    // Retry for longer than any outage, because kafkajs reuses a batch's sequence numbers once it gives up on that
+    // batch.
     const retry = { retries: 500, maxRetryTime: 200 }
     this.#producer = kafka.producer({ idempotent: true, retry })
     this.#recorder = recorder
@@ -113,8 +114,8 @@ export class RecordedConsumer {
       for (const topicPartition of partitions)
         recorder.record({ kind: 'position', ...topicPartition, offset: -1 })
     })
-    // Record commits from this event, which fires only when the broker responds. A commit call just before a rejoin
-    // resolves without being sent.
+    // Record offset commits from the COMMIT_OFFSETS event, which fires only when the broker responds. A kafkajs
+    // commit call just before a rejoin resolves without being sent.
     this.#consumer.on(this.#consumer.events.COMMIT_OFFSETS, ({ payload }) => {
       for (const { partitions } of payload.topics) {
         for (const { offset, partition } of partitions) {

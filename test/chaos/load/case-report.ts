@@ -34,7 +34,10 @@ function median(values: readonly number[]): number {
   return quantile(ascending(values), 0.5)
 }
 
-/** Takes the median over the windows, so that one window in which the machine stalled does not decide the result. */
+/**
+ * Returns a latency quantile as the median over all measurement windows, so that one window in which the machine
+ * stalled does not decide the result.
+ */
 function latencyMs(
   windows: readonly WindowFigures[],
   fraction: number,

@@ -3,7 +3,10 @@ import type { MisbehaviourName } from './misbehaviours.ts'
 export interface LoadCase {
   readonly name: MisbehaviourName
   readonly description: string
-  /** For cases with idle connections: the memory limit per connection, and the CPU limit for all `count` of them. */
+  /**
+   * For test cases with idle connections: their number, the broker memory allowed per connection, and the broker
+   * CPU allowed for all of them.
+   */
   readonly connections?: {
     readonly count: number
     readonly bytesMax: number

@@ -14,9 +14,9 @@ const RECORD_BYTES = 1_000
 /** The latency of one request. */
 export interface Latency {
   readonly ms: number
-  /** Part of `ms` during which this client was runnable but waiting for a CPU. */
+  /** The part of the latency during which this client was runnable but waiting for a CPU. */
   readonly clientWaitedMs: number
-  /** Part of `ms` during which the broker was runnable but waiting for a CPU. */
+  /** The part of the latency during which the broker was runnable but waiting for a CPU. */
   readonly brokerWaitedMs: number
 }
 

@@ -11,7 +11,7 @@ import type { Latency } from './healthy-client.ts'
 import { cpuMsOf, descriptorsOf, residentBytesOf } from './process-figures.ts'
 import { SHARED_PARTITIONS, type LoadTarget } from './target.ts'
 
-/** The measurements of one time window. */
+/** The client latencies and broker resource usage in one measurement window of a load test. */
 export interface WindowFigures {
   /** Latencies of the healthy client's requests. */
   readonly latencies: readonly Latency[]

@@ -207,7 +207,7 @@ async function waitingConsumers(target: LoadTarget): Promise<void> {
     const epoch = epochs.get(peer) ?? 0
     epochs.set(peer, epoch + 1)
     if (epoch === 0) return peer.send(first)
-    // The session ID follows the correlation ID, tagged fields, throttle time and error code.
+    // In a Fetch response, the session ID follows the correlation ID, tagged fields, throttle time and error code.
     const sessionId = frame.readInt32BE(11)
     // The fetch session cache is limited: consumers without a session send a full fetch every time.
     if (sessionId === 0) return peer.send(first)

@@ -31,7 +31,7 @@ export class RawPeer {
       ...(localAddress === undefined ? {} : { localAddress }),
     })
     this.socket.on('data', (bytes: Buffer) => this.#take(bytes))
-    // A close event always follows an error.
+    // Ignore socket errors, because a close event always follows.
     this.socket.on('error', () => {})
     this.socket.on('end', () => this.socket.end())
     this.socket.on('close', () => onClose?.())
@@ -47,7 +47,7 @@ export class RawPeer {
       const skipped = Math.min(rest.length, this.#missingBytes)
       this.#missingBytes -= skipped
       rest = rest.subarray(skipped)
-      // End of a long response. No caller inspects its content, so it was not buffered.
+      // A long response has now fully arrived. Its body was not buffered, because no caller inspects it.
       if (skipped > 0 && this.#missingBytes === 0) this.#onFrame(this.#partial)
       if (rest.length === 0) return
       const all = this.#partial.length > 0 ? Buffer.concat([this.#partial, rest]) : rest

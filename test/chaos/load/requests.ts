@@ -22,7 +22,7 @@ import {
 } from '@samsa/protocol'
 import type { TopicName } from '../../support/plain-client.ts'
 
-/** These versions identify topics by name, not by ID. */
+/** These Fetch and Produce versions identify topics by name, not by ID. */
 const FETCH_VERSION = 12
 const PRODUCE_VERSION = 9
 const INT32_MAX = 2_147_483_647
@@ -59,7 +59,7 @@ export const metadataFrame = ({ name }: TopicName): Buffer =>
 export interface FetchParams {
   readonly waitMs: number
   readonly minBytes: number
-  /** Size limit of both the response and its only partition. */
+  /** Size limit for both the whole Fetch response and its only partition. */
   readonly bytesMax: number
   readonly sessionId: number
   /**

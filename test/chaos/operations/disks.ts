@@ -6,7 +6,10 @@ import type { NodeFiles } from '../../sim/cluster/operated-node.ts'
 
 const VOLUME_BYTES = 512 * 1024 * 1024
 const SECTOR_BYTES = 512
-/** Free space left when a volume is shrunk, to allow for concurrent writes. A filler file then takes it up. */
+/**
+ * Free space left when a volume is shrunk to simulate a full disk, to allow for concurrent writes. A filler file
+ * then uses up that space.
+ */
 const SLACK_BYTES = 16 * 1024 * 1024
 const FILLER = 'filler'
 
@@ -19,7 +22,7 @@ const mount = (...args: readonly string[]): void => void execFileSync('mount', a
 /** The volumes of a node: tmpfs mounts that are private to the run. */
 export class Disks implements NodeFiles {
   readonly directories: readonly string[]
-  /** Path of the journal that `sync-journal.ts` writes. */
+  /** Path of the file in which `sync-journal.ts` records how much of each of the node's files has been synced. */
   readonly journal: string
   readonly #volumes: readonly string[]
 

@@ -10,7 +10,7 @@ export interface FaultContext {
   readonly cluster: ProcessCluster
   readonly node: NodeProcess
   readonly random: Prng
-  /** Resolves when the fault's duration has elapsed. */
+  /** Resolves when the injected fault has lasted long enough and should end. */
   readonly waitForDuration: () => Promise<void>
 }
 
@@ -37,7 +37,10 @@ async function withLinkDelay(
   cluster.links.set()
 }
 
-/** Only one node at a time loses data, and only while all replicas are in sync. Samsa guarantees no more than that. */
+/**
+ * The faults that the chaos test injects. It makes only one node at a time lose data, and only while all replicas
+ * are in sync, because Samsa guarantees no more than that.
+ */
 export const faults: Readonly<Record<string, Fault>> = {
   SIGKILL: (context) => killAndRestart(context),
   async 'SIGKILL of all'({ cluster: { nodes }, waitForDuration }) {

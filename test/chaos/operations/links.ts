@@ -60,7 +60,10 @@ export class Links {
   readonly #directions: Set<Direction> = new Set()
   #delay: LinkDelay = () => 0
 
-  /** Replaces the current delays. Without an argument, heals all links. */
+  /**
+   * Sets the network delays between nodes, replacing the current ones. Without an argument, removes all delays and
+   * blocked links.
+   */
   set(delay: LinkDelay = () => 0): void {
     this.#delay = delay
     for (const direction of this.#directions) direction.pass()

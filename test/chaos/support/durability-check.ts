@@ -8,7 +8,7 @@ import { isCompacted } from './stream-shape.ts'
 /** Checks that a restarted broker still has what it acknowledged to its producers. */
 export class DurabilityCheck {
   readonly #streams: readonly ProduceStream[]
-  /** How far each non-compacted partition has been checked. */
+  /** The position up to which each non-compacted partition has been checked for lost records. */
   readonly #checked: Map<ProduceStream, CheckedTo>
   /** The records that each compacted partition is expected to contain. */
   readonly #newest: Map<ProduceStream, NewestRecords>
@@ -19,7 +19,10 @@ export class DurabilityCheck {
     this.#newest = new Map()
   }
 
-  /** Throws at the first violated guarantee. Returns the totals of what compaction has removed so far. */
+  /**
+   * Checks all partitions and throws at the first violated durability guarantee. Returns the totals of what
+   * compaction has removed so far.
+   */
   async run(client: PlainClient): Promise<CompactedLog> {
     let [compactedRecords, forgottenKeys] = [0, 0]
     for (const stream of this.#streams) {

@@ -147,7 +147,7 @@ export class GroupWitness {
     }
   }
 
-  /** The last commit may have been stored even though no response arrived. */
+  /** Checks the group's committed offset. The last commit may have been stored even though no response arrived. */
   async #checkCommitted(client: PlainClient): Promise<void> {
     const { name, topicId } = this.#topic
     const version = client.connection.versionOf(offsetFetchApi)

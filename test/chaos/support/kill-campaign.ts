@@ -17,8 +17,8 @@ import { type StorageCounts, type StorageStep, StorageWatch } from './storage-wa
 import { isCompacted, type TopicPlan } from './stream-shape.ts'
 
 /**
- * When to kill the broker: `afterMs` after the load starts or, if `step` is set, at the first such storage event
- * after that time.
+ * When to kill the broker: `afterMs` after the load starts or, if `step` is set, at the first storage event of that
+ * kind (such as a segment roll) after that delay.
  */
 export interface KillMoment {
   readonly afterMs: number
@@ -125,7 +125,7 @@ export class KillCampaign {
     }
   }
 
-  /** Rereads all remaining records from the first offset. Returns the number of acknowledged records. */
+  /** Checks every partition again from its first offset. Returns the number of acknowledged records. */
   async sweep(): Promise<number> {
     const clients = await this.#connect()
     for (const client of clients) client.close()

@@ -13,7 +13,7 @@ export interface NewestRecord {
 export class NewestRecords {
   readonly byKey: Map<number, NewestRecord>
   readonly #stream: ProduceStream
-  /** Number of acknowledged batches that are already reflected in `byKey`. */
+  /** Number of acknowledged batches already applied to the map of each key's latest record. */
   #appliedBatches: number
   #endOffset: number
 

@@ -4,7 +4,10 @@ const VALUE_BYTES = 100
 const NUMBER_AT = 4
 const NUMBER_HEADER = Buffer.from('number')
 
-/** Most records use a small set of hot keys. The latest records of the other keys survive for a long time. */
+/**
+ * In the compacted test topics, most records use a small set of hot keys. The other keys are rarely overwritten, so
+ * their records survive for a long time.
+ */
 const HOT_KEYS = 500
 const COLD_KEYS = 20_000
 const COLD_EVERY = 8

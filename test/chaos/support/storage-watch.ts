@@ -4,7 +4,7 @@ import { basename } from 'node:path'
 /** A storage event in a partition directory, detected from file names. */
 export type StorageStep = 'roll' | 'cleaning' | 'swap' | 'retention'
 
-/** Number of storage events seen so far. */
+/** Counts of the segment rolls, compactions and deletions seen so far. */
 export interface StorageCounts {
   readonly rolls: number
   /** Segments that compaction has swapped in. */
@@ -25,7 +25,7 @@ const DIGITS = 20
 /** Watches partition directories for segment rolls, compaction and retention, across broker restarts. */
 export class StorageWatch {
   readonly #watchers: readonly FSWatcher[]
-  /** Base offset of the newest segment, by directory. */
+  /** Base offset of the newest segment in each partition directory. */
   readonly #newest: Map<string, number>
   readonly #deleted: Set<string>
   #rolls: number

@@ -4,7 +4,7 @@ import type { ProduceStream } from './produce-stream.ts'
 
 /** The work that a broker had not finished when it was killed. */
 export interface UnfinishedWork {
-  /** Records that were sent but not acknowledged when the signal was sent. */
+  /** Number of records that were sent but not yet acknowledged when the broker was killed. */
   readonly unacknowledgedRecords: number
   /** Number of partitions whose newest segment begins with records that were not acknowledged at the kill. */
   readonly straddlingPartitions: number
@@ -14,7 +14,10 @@ export interface UnfinishedWork {
   readonly deletingPartitions: number
 }
 
-/** Determines what a broker stopped with SIGSTOP had left unfinished, from its file names and the producers' state. */
+/**
+ * Determines what work a broker frozen with SIGSTOP has left unfinished, from its file names and the producers'
+ * state.
+ */
 export async function findUnfinishedWork(
   streams: readonly ProduceStream[],
   directory: string,

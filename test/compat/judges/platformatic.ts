@@ -27,7 +27,7 @@ const connection = {
   ...(login && { sasl: { mechanism: 'SCRAM-SHA-512' as const, ...login } }),
 }
 
-// The broker's message is nested deep in the causes of this library's errors.
+// Print errors in depth, because @platformatic/kafka nests the broker's error message deep in their causes.
 inspect.defaultOptions.depth = 20
 
 if (command === 'create') {

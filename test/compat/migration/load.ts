@@ -96,7 +96,10 @@ export class MigrationLoad {
     await this.#recordOffsets()
   }
 
-  /** Records the coordinator's offsets, which the checker compares with earlier acknowledged commits. */
+  /**
+   * Fetches the group's committed offsets and adds them to the history. The history checker compares them with
+   * earlier acknowledged commits.
+   */
   #recordOffsets(): Promise<void> {
     return recordOffsets(this.#recorded.kafka, this.#witness, GROUP, TOPIC, PARTITIONS)
   }

@@ -13,9 +13,9 @@ const directoryIds = ['KUtEX-X2MbzE8QS5XQ-Ubg', 'W1q8-9TZQXKwyqCVbQeHtA', 'cvg9e
 export type Implementation = 'Apache' | 'Samsa'
 
 export interface Layout {
-  /** Use three controllers and three brokers instead of three combined nodes. */
+  /** Whether to use three controllers and three brokers instead of three combined nodes. */
   readonly isSeparate: boolean
-  /** Use a dynamic quorum, whose voters are stored in the metadata log (KIP-853). */
+  /** Whether to use a dynamic quorum, whose voters are stored in the metadata log (KIP-853). */
   readonly isDynamic: boolean
 }
 

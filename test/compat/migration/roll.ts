@@ -17,7 +17,7 @@ import {
  */
 const ELECTIONS_MAX = 30
 
-/** Switches every node to Samsa, one at a time, and then back to Apache Kafka. */
+/** Migration scenario that switches every node from Apache Kafka to Samsa, one at a time, and then back. */
 export const roll: Scenario = (cluster, step) =>
   underLoad(cluster, step, async (load) => {
     await lowerFeatures(cluster, step)

@@ -28,7 +28,7 @@ export function lowerFeatures(cluster: MixedCluster, step: ScenarioStep): Promis
 
 export function raiseFeatures(cluster: MixedCluster, step: ScenarioStep): Promise<void> {
   return step('kafka-features upgrade', async () => {
-    // The upgrade is rejected until the last restarted controller has registered again.
+    // Retry, because the feature upgrade is rejected until the last restarted controller has registered again.
     const upgrade = `upgrade --feature ${defaultLevels.join(' --feature ')}`
     await eventually('the feature upgrade succeeds', () =>
       cluster.tool('kafka-features', upgrade).catch(() => undefined),

@@ -10,8 +10,8 @@ export interface Comparison {
 }
 
 /**
- * Sorts the directories: kafka-log-dirs prints them in hash order, and `normalizeLines` identifies them by
- * position.
+ * Sorts the log directories in the output of kafka-log-dirs. The tool prints them in hash order, but the comparison
+ * identifies them by position.
  */
 function withDirectoriesInOrder(json: string): string {
   const reported = JSON.parse(json) as { brokers: { logDirs: { logDir: string }[] }[] }

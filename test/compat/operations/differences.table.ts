@@ -1,11 +1,11 @@
 export interface Difference {
   readonly command: RegExp
-  /** A short version of the explanation in docs/differences.md. */
+  /** Why Samsa differs from Apache Kafka: a short version of the explanation in docs/differences.md. */
   readonly reason: string
   /** The output expected from Apache Kafka and from Samsa, for a command where they differ on purpose. */
   readonly apache: RegExp
   readonly samsa: RegExp
-  /** The command succeeds on Apache Kafka and fails on Samsa. */
+  /** True if the command succeeds on Apache Kafka but fails on Samsa. */
   readonly isRejectedBySamsa?: true
 }
 

@@ -57,7 +57,7 @@ const setup: readonly OperationStep[] = [
     'kafka-topics BOOT --create --topic __consumer_offsets --replica-assignment 3:1:2,1:2:3',
   ),
   inSync,
-  // Cordoning a log directory also determines which directory broker 4 uses for new replicas.
+  // Besides testing `cordoned.log.dirs`, these steps determine which log directory broker 4 uses for new replicas.
   fails(broker(4, '--alter --add-config cordoned.log.dirs=FOLDER/elsewhere')),
   succeeds(broker(4, `--alter --add-config cordoned.log.dirs=${SECOND}`)),
   prints(broker(4, '--describe'), /cordoned/),
@@ -170,7 +170,7 @@ const draining: readonly OperationStep[] = [
   ),
 ]
 
-/** The reassignment steps. They leave broker 3 without replicas. */
+/** The test steps for partition reassignments. They leave broker 3 without replicas. */
 export const reassignments: readonly OperationStep[] = [
   ...setup,
   ...rejections,

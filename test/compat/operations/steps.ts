@@ -21,7 +21,7 @@ export interface CommandStep {
   readonly until?: RegExp
 }
 
-/** An action on the cluster between two commands. */
+/** A test step that prepares the cluster between two tool commands. */
 export type SetupAction = (harness: OperationsHarness) => Promise<unknown>
 
 export type OperationStep = CommandStep | SetupAction

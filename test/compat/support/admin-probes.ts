@@ -159,8 +159,9 @@ const levels =
     })
 
 /**
- * Named request sequences that are sent to both Samsa and Apache Kafka. They require topic `t` with records in
- * partitions 0 and 1, group `kept` with offsets for both, and group `readers` with a member that reads `t`.
+ * Request sequences that compare the admin API responses of Samsa and Apache Kafka. They require topic `t` with
+ * records in partitions 0 and 1, group `kept` with offsets for both, and group `readers` with a member that reads
+ * `t`.
  */
 export const brokerProbes: readonly (readonly [what: string, question: Probe])[] = [
   [
@@ -306,7 +307,7 @@ export const brokerProbes: readonly (readonly [what: string, question: Probe])[]
 
 const endpoints = (endpointType: number) => () => describeClusterRequest({ endpointType })
 
-/** Named request sequences for the controller listener (KIP-919). */
+/** Request sequences that compare the controller listeners (KIP-919) of Samsa and Apache Kafka. */
 export const controllerProbes: readonly (readonly [what: string, question: Probe])[] = [
   [
     'controllers of the cluster',

@@ -10,8 +10,8 @@ const START_MS_MAX = 90_000
 const STOP_MS_MAX = 60_000
 const logging = fileURLToPath(new URL('apache-server.log4j2.properties', import.meta.url))
 /**
- * The log line that marks a completed start. Until then, partitions may still lose the leaders they had in the
- * previous run.
+ * The log line that Apache Kafka writes when its startup is complete. Until then, partitions may still lose the
+ * leaders they had before the restart.
  */
 const STARTED = 'Kafka Server started'
 

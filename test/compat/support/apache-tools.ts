@@ -10,7 +10,10 @@ const TOOL_MS_MAX = 90_000
 /** One invocation of an Apache Kafka command-line tool, independent of the broker it runs against. */
 export interface ToolStep {
   readonly tool: string
-  /** `BOOTSTRAP` is replaced with the broker's address, and `FOLDER` with the directory for its files. */
+  /**
+   * The tool's arguments. `BOOTSTRAP` is replaced with the broker's address, and `FOLDER` with the directory for
+   * the tool's files.
+   */
   readonly arguments: readonly string[]
   readonly stdin?: string
   /** True if the output order is arbitrary: that of a Java hash map, or of arrival. */
@@ -135,7 +138,10 @@ export class ApacheKafka {
     return new ApacheKafka({ kit, directory, classes }, { bootstrap, controller })
   }
 
-  /** Stops the server and deletes its data. A graceful stop is needed only to write the JVM class archive. */
+  /**
+   * Stops the Apache Kafka server and deletes its data. A graceful stop is needed only to write the JVM's class
+   * data sharing archive.
+   */
   async stop(): Promise<void> {
     const verb = this.#classes.isBeingCreated ? 'stop' : 'kill'
     await run(join(this.#kit, 'kafka'), ['server', verb, '--dir', this.#folder, '--remove'], {

@@ -2,9 +2,9 @@
 export interface ClusterPhase {
   /** Stops, kills or starts a node. The commands run after the cluster has settled. */
   readonly first?: readonly ['stop' | 'kill' | 'start', node: number]
-  /** Elect the preferred leaders before the commands run. */
+  /** Whether to elect the preferred partition leaders before this phase's tool commands run. */
   readonly isBalanced?: true
-  /** Keep a consumer of two topics in group `members` while the commands run. */
+  /** Whether to keep a consumer of two topics in the group `members` while this phase's tool commands run. */
   readonly hasMember?: true
   /**
    * Command lines. `BOOT` is replaced with a broker's bootstrap option, and `CONTROLLER` with a controller's
@@ -28,7 +28,7 @@ const groups: readonly string[] = [
   'kafka-consumer-groups BOOT --describe --group readers --state',
 ]
 
-/** Commands for a group that has a member. */
+/** Tool commands that are tested on a consumer group with an active member. */
 const members: readonly string[] = [
   'kafka-consumer-groups BOOT --describe --group members --offsets --verbose',
   'kafka-consumer-groups BOOT --describe --group members --members --verbose',

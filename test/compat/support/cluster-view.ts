@@ -11,7 +11,7 @@ export interface ClusterView {
   readonly topics: readonly string[]
   /** The dynamic broker configs. */
   readonly configs: readonly string[]
-  /** Node and directory id of each voter of the metadata quorum. */
+  /** The node ID and directory ID of each KRaft voter. */
   readonly voters: readonly string[]
   /** The offset, timestamp, key and value of each committed record, by `<topic>-<partition>`. */
   readonly records: Readonly<Record<string, readonly string[]>>

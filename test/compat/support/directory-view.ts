@@ -48,7 +48,10 @@ export async function viewDirectory(
   }
 }
 
-/** Resends the last batch of the previous run, if any, then writes two new batches. */
+/**
+ * As an idempotent producer, resends the last batch that the previous inspection wrote, if any, then writes two new
+ * batches.
+ */
 async function continueSequence(
   client: PlainClient,
   testData: DirectoryData,

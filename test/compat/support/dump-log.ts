@@ -16,7 +16,7 @@ export const CLEANED_GAP: RegExp = /^ *\d+ is followed by \d+$/
 export interface Dump {
   readonly files: readonly string[]
   readonly exitCode: number
-  /** The lines that report a problem in a file. */
+  /** The lines of kafka-dump-log output that report a problem in a file. */
   readonly problems: readonly string[]
   readonly lines: readonly string[]
 }

@@ -48,7 +48,7 @@ async function compiled(kit: string): Promise<readonly string[]> {
       created,
     ]
     await run(kafka, ['java', ...compiler, ...sources], { timeout: COMPILE_MS_MAX })
-    // Another run may have compiled the same classes first.
+    // The rename fails if another test process compiled the same classes first. In that case, discard this copy.
     await rename(created, classes).catch(() => rm(created, { recursive: true }))
   }
   const { options } = await ServerClasses.of(kit)

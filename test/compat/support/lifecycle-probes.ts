@@ -36,7 +36,10 @@ const SECOND_INCARNATION = uuid('W1q8-9TZQXKwyqCVbQeHtA')
 const feature = (name: string, minSupportedVersion: number, maxSupportedVersion: number) =>
   brokerRegistrationRequestFeature({ name, minSupportedVersion, maxSupportedVersion })
 
-/** All features that Apache Kafka finalizes by default. */
+/**
+ * The supported features that the test's broker registrations list: all those that Apache Kafka finalizes by
+ * default.
+ */
 const features = [
   feature('metadata.version', 7, 30),
   ...['group', 'transaction', 'share', 'streams', 'eligible.leader.replicas', 'kraft'].map((name) =>
@@ -225,8 +228,8 @@ const controllers: Probe = async ({ connection }) => {
 }
 
 /**
- * Named request sequences that brokers and controllers send to the active controller, such as registrations and
- * heartbeats.
+ * Request sequences that compare how Samsa's and Apache Kafka's controllers respond to other nodes' requests, such
+ * as registrations and heartbeats.
  */
 export const lifecycleProbes: readonly (readonly [what: string, question: Probe])[] = [
   ['broker registrations', registrations],

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { metadataApi, metadataRequest } from '@samsa/protocol'
 import type { PlainClient, TopicName } from '../../support/plain-client.ts'
 
-/** One partition as a client reads it. */
+/** A partition's offsets and a hash of its contents, as a client reads them. */
 export interface LogView {
   readonly logStartOffset: number
   readonly highWatermark: number

@@ -4,7 +4,10 @@ import { type ToolOutcome } from './apache-tools.ts'
 const PLANNED = /^Feature: (group|share|streams|transaction)\.version /
 const STACK_FRAME = /^\s*at \S+\(/
 
-/** The size of `__consumer_offsets` depends on when the cleaner last ran. */
+/**
+ * Matches the size of a `__consumer_offsets` partition, which is masked because it depends on when the log cleaner
+ * last ran.
+ */
 const CLEANED = /("__consumer_offsets-\d+","size":)\d+/
 
 interface LogDirsOutput {

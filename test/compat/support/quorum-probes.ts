@@ -48,7 +48,10 @@ function fetch(
   return fetchRequest({ topics: [fetchRequestTopic({ topicId, partitions })], ...rest })
 }
 
-/** Log contents differ between clusters, so only the presence of records is compared. */
+/**
+ * Sends Fetch requests for the metadata log. Its contents differ between clusters, so only the presence of records
+ * is compared.
+ */
 const fetches: Probe = async (client) => {
   const { epoch, highWatermark } = await quorumOf(client)
   const base = { currentLeaderEpoch: epoch, fetchOffset: highWatermark, lastFetchedEpoch: epoch }
@@ -67,7 +70,7 @@ const fetches: Probe = async (client) => {
     fetchRequest(),
   ]
   const results: unknown[] = []
-  // These versions identify topics only by name.
+  // Fetch versions below 13 identify topics only by name.
   for (let version = fetchApi.versionMin; version < 13; version++) {
     const topics = [
       fetchRequestTopic({ topic: CLUSTER_METADATA, partitions: [fetchRequestTopicPartition()] }),
@@ -90,7 +93,10 @@ const fetches: Probe = async (client) => {
   return results
 }
 
-/** Compares only error codes, because the messages differ. */
+/**
+ * Sends requests to remove KRaft voters. Only the error codes are compared, because Samsa's error messages differ
+ * from Apache Kafka's.
+ */
 const removals: Probe = async (client) => {
   const { directoryId } = await quorumOf(client)
   const codes: unknown[] = []
@@ -138,7 +144,10 @@ const updates: Probe = async (client) => {
   return responses
 }
 
-/** Named request sequences that metadata log replicas send to the KRaft leader. None of them changes state. */
+/**
+ * Request sequences that compare how Samsa and Apache Kafka, as KRaft leader, respond to metadata log replicas.
+ * None of them changes state.
+ */
 export const quorumProbes: readonly (readonly [what: string, question: Probe])[] = [
   ['the metadata log', fetches],
   ['voter removals', removals],

@@ -73,7 +73,7 @@ export class SamsaReplica {
       topicId: METADATA_TOPIC_ID,
       config: defaultLogConfig,
     })
-    // The listener is opened first, because the Raft node needs its address.
+    // Open the controller listener first, because the Raft replica needs its address.
     const late: { raft?: RaftNode } = {}
     const listener = await QuorumListener.open({
       ...doors,
@@ -101,7 +101,8 @@ export class SamsaReplica {
         isJoining,
         electionTimeoutMs: 1000,
         electionBackoffMsMax: 1000,
-        // The replica waits three fetch timeouts before it requests to become a voter.
+        // Keep the fetch timeout short, because the replica waits three times as long before it asks to become a
+        // voter.
         fetchTimeoutMs: 1000,
         requestTimeoutMs,
         retryBackoffMs: 20,

@@ -109,7 +109,7 @@ function comparable(output: string): string {
         /(?<=ClusterAuthorizationException: )Request Request\(.*/g,
         'Cluster authorization failed.',
       )
-      // Keep ACL entries together with their resource.
+      // Split the output into blocks for sorting, keeping ACL entries in the same block as their resource.
       .split(/\n(?! \(principal)/)
       .map((block) =>
         block

@@ -33,7 +33,7 @@ export class ServerClasses {
     return new ServerClasses(stdout.trim())
   }
 
-  /** Whether the server must stop gracefully in order to write the class data sharing archive. */
+  /** Whether this Apache Kafka server must stop gracefully, so that its JVM writes the class data sharing archive. */
   get isBeingCreated(): boolean {
     return this.#pendingPath !== undefined
   }

@@ -24,7 +24,7 @@ export interface Tenant {
 /** The outcome of producing to a tenant's allowed topic and its denied topic, for each login method. */
 export type ProduceResults = Readonly<Record<'password' | 'token' | 'wrongPassword', string>>
 
-/** The last version that identifies topics by name. */
+/** The last Produce version that identifies topics by name. */
 const PRODUCE_VERSION = 12
 
 export async function createTenant(

@@ -6,7 +6,7 @@ import { refreshBundle } from './bundled-node.ts'
 
 /** The directories, ports and properties of combined nodes 1, 2 and 3, for either Samsa or Apache Kafka. */
 export interface ClusterLayout {
-  /** Contains a directory `node<id>` for each node, with its data inside. */
+  /** The cluster's root directory. It contains a directory `node<id>` with the data of each node. */
   readonly directory: string
   /** Client ports, starting with node 1. */
   readonly ports: readonly number[]
@@ -87,7 +87,7 @@ export class ThreeServers {
     )
   }
 
-  /** `args` are appended to `samsa broker start`. */
+  /** Starts all three nodes as Samsa. `args` are appended to `samsa broker start`. */
   static async samsa(layout: ClusterLayout, args: readonly string[] = []): Promise<ThreeServers> {
     await refreshBundle()
     return ThreeServers.#startAll(async (id) =>

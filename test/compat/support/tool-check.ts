@@ -1,4 +1,4 @@
-/** The data that the checks write and read back. */
+/** The data that the checks with Apache Kafka's tools write and read back. */
 export const written = {
   records: 1_000_000,
   messages: 10_000,
@@ -23,7 +23,6 @@ export interface ToolCheckContext {
   readonly signal: AbortSignal
 }
 
-/** Throws unless the two values are identical. */
 export function expectSame(what: string, found: unknown, expected: unknown): void {
   if (found !== expected)
     throw new Error(`${what}: expected ${String(expected)}, found ${String(found)}`)

@@ -82,7 +82,7 @@ export class ToolShell {
     return JSON.parse(response.value) as ToolOutcome
   }
 
-  /** Releases the JVM for reuse by the next `start`. */
+  /** Releases the JVM that runs Apache Kafka's tools, so that the next `start` can reuse it. */
   async close(): Promise<void> {
     await this.#last
     const hasEnded =

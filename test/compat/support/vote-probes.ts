@@ -112,7 +112,6 @@ export async function probeElections(client: PlainClient, id: number): Promise<r
     end({ leaderEpoch: epoch, leaderId: NON_VOTER }, { clusterId: OTHER_CLUSTER }),
     end({ leaderEpoch: epoch, leaderId: NON_VOTER, partitionIndex: 1 }),
   )
-  // Also send a pre-vote request.
   const last = voteApi.versionMaxStable
   const preVoteRequest = vote({ ...candidacy, lastOffsetEpoch: epoch, preVote: true })
   responses.push(maskLeader(await client.connection.send(voteApi, last, preVoteRequest), id))

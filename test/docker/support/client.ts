@@ -37,7 +37,7 @@ async function count(): Promise<void> {
 async function read(): Promise<void> {
   const consumer = kafka.consumer({
     groupId: `reader-${process.pid}-${Date.now()}`,
-    // The consumer exits only after its last, empty fetch returns.
+    // Keep fetches short, because the consumer can exit only after its last, empty fetch returns.
     maxWaitTimeInMs: 100,
   })
   await consumer.connect()

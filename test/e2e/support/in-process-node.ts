@@ -27,7 +27,7 @@ export async function startInProcessNode(
   try {
     return await startIn(folder, overrides, doors, memory)
   } catch (error) {
-    // The caller gets no node to dispose of, so remove the directory here.
+    // The node failed to start, so the caller cannot dispose of it. Remove its temporary directory here.
     await rm(folder, { recursive: true, force: true })
     throw error
   }

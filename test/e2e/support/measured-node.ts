@@ -65,7 +65,8 @@ export class MeasuredNode {
     const response = await sendRequest(this.address, 'ApiVersions', 3, request)
     if (response === CLOSED || response['errorCode'] !== 0)
       throw new Error('the node no longer serves ApiVersions requests')
-    // Garbage collection is slow and can only lower the usage, so force it only if the usage is over the limit.
+    // Forcing a garbage collection is slow and can only lower the memory usage, so do it only if the usage is over
+    // the limit.
     let excess = this.#excess(await this.#measure('holdings'))
     if (excess === '') return
     const isSettled = async (): Promise<true | undefined> => {
@@ -79,7 +80,7 @@ export class MeasuredNode {
     }
   }
 
-  /** Causes a leak in the node's process, to test the leak check itself. */
+  /** Causes a resource leak in the broker's process, to verify that the tests detect leaks. */
   async plant(plant: LeakKind): Promise<void> {
     await this.#send({ plant })
   }

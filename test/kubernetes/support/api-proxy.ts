@@ -38,7 +38,7 @@ export async function startApiProxy(
     const sent = request(target, { path: call.url, method: call.method, headers, agent })
     sent.on('error', () => response.destroy())
     sent.on('response', (upstreamResponse) => {
-      // The client that sent this request was killed while it was being forwarded.
+      // The client was killed while the proxy was forwarding its request.
       if (response.destroyed) return void upstreamResponse.destroy()
       response.writeHead(upstreamResponse.statusCode!, upstreamResponse.headers).flushHeaders()
       pipeline(upstreamResponse, response, () => {})

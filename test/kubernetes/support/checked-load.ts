@@ -9,7 +9,7 @@ const POLL_MS_MAX = 200
 const WAIT_MS_MAX = 60_000
 
 export interface LoadReport extends HistoryReport {
-  /** The errors that reached the application. */
+  /** The errors that the producer and consumer returned to the test. */
   readonly errors: readonly string[]
   /** The longest time from a send to its acknowledgement. */
   readonly longestWaitMs: number
@@ -64,7 +64,7 @@ export class CheckedLoad {
     return { ...report, errors: this.#errors, longestWaitMs: this.#longestWaitMs }
   }
 
-  /** A client error also ends the wait, and appears in the report. */
+  /** Waits until the condition holds or a client gets an error. The error then appears in the load's report. */
   async #await(what: string, holds: () => boolean): Promise<void> {
     await eventually(what, () => holds() || this.#errors.length > 0 || undefined, WAIT_MS_MAX)
   }

@@ -14,7 +14,7 @@ export type CallKind = 'read' | 'write'
 
 /** Runs `samsa operator run` locally, behind a proxy that counts its API calls. Restarts it after each kill. */
 export class OperatorProcess {
-  /** API call counts, summed over all restarts. */
+  /** The number of Kubernetes API calls that the operator has made, summed over all its restarts. */
   readonly calls: Record<CallKind, number> = { read: 0, write: 0 }
   /**
    * Time of the operator's last Kubernetes API call, from `performance.now()`. Infinite while the operator is
@@ -23,7 +23,7 @@ export class OperatorProcess {
   lastCallMs: number = Infinity
   /** The Kubernetes API calls before which the operator gets SIGKILL. For example, `write 17` is its 17th write. */
   readonly fatalCalls: Set<`${CallKind} ${number}`> = new Set()
-  /** The method and path of each call at which the operator was killed. */
+  /** The HTTP method and path of each Kubernetes API call at which the operator was killed. */
   readonly deaths: string[] = []
   #child: ChildProcess | undefined
   #isStopping = false

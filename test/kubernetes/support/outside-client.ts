@@ -47,7 +47,8 @@ export async function outsideClient(
           versions: ['TLSv1.3'],
           cipherSuites: [],
           clientAuth: 'none',
-          // As in Strimzi, certificates do not list the Kubernetes nodes that pods may be scheduled on.
+          // Skip host name verification: as in Strimzi, broker certificates do not list the Kubernetes nodes that
+          // pods may be scheduled on.
           checksHostName: false,
         }
       },

@@ -17,7 +17,7 @@ export function openVolumes(parent: string): () => void {
   const watcher = watch(parent, (_, name) => {
     if (name === null || opened.has(name)) return
     opened.add(name)
-    // Ignore errors: the event may have been the directory's removal.
+    // Ignore errors, because the watch event may have been caused by the directory's removal.
     chmod(join(parent, name), 0o777, () => {})
   })
   return () => watcher.close()
@@ -39,7 +39,7 @@ export function renewLeases(
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items })
     await kubectl(['apply', '--server-side', '-f', '-'], list)
   }
-  // Ignore failures: the next renewal retries.
+  // Ignore a failed lease renewal, because the next one retries it.
   const timer = setInterval(() => void renew().catch(() => {}), RENEW_MS)
   return () => clearInterval(timer)
 }

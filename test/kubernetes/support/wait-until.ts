@@ -1,6 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
-/** Each poll costs the API server several list requests. */
+/**
+ * The polling interval. Keep it moderate, because each poll sends several list requests to the Kubernetes API
+ * server.
+ */
 const POLL_MS = 300
 const WAIT_MS_MAX = 400_000
 /** How long the operator must make no API calls to count as idle. Longer than its polling interval. */

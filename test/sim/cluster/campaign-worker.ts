@@ -4,5 +4,5 @@ import { runSeed, type SeedRequest } from './campaign.ts'
 process.on('message', (order: SeedRequest) => {
   void runSeed(order).then((outcome) => process.send!(outcome))
 })
-// The parent has disconnected, so the result of the current run is no longer needed.
+// Exit when the parent process disconnects, because it no longer needs the current simulation's result.
 process.on('disconnect', () => process.exit())

@@ -23,9 +23,12 @@ export interface SeedResult {
 export interface SeedRequest {
   readonly seed: number
   readonly nodes: number
-  /** Reassign partitions and change voters throughout the run. */
+  /** Whether to reassign partitions and change KRaft voters throughout the simulation. */
   readonly hasMoves?: boolean
-  /** Fail several nodes at once and tamper with their disks. `nodes` then counts only the brokers. */
+  /**
+   * Whether the simulation fails several nodes at once and tampers with their disks. `nodes` then counts only the
+   * brokers.
+   */
   readonly hasDisasters?: boolean
 }
 

@@ -7,7 +7,6 @@ import { simulatedTools } from '../support/simulated-node.ts'
 /** What a test client needs from the cluster and from the test run. */
 export interface ClientEnvironment {
   readonly random: Prng
-  /** Bootstrap servers. */
   readonly bootstrap: readonly Address[]
   /** The current time on a clock that all clients and nodes of the run share. */
   readonly nowMs: () => number
@@ -17,7 +16,7 @@ export interface ClientEnvironment {
 /** The environment of a test client in a simulation. */
 export interface SimClientEnvironment extends ClientEnvironment {
   readonly host: SimHost
-  /** Ends the run with an error that no client should ever get. */
+  /** Fails the simulation run. Called when a test client gets an error that no client should ever get. */
   fail(error: Error): void
 }
 
@@ -94,7 +93,10 @@ export class ClusterClient {
     })
   }
 
-  /** Stops the workload and resolves when it has finished. The client must not be crashed after this call. */
+  /**
+   * Stops the test client's workload and resolves when it has finished. Do not simulate a crash of the client after
+   * this call.
+   */
   async finish(): Promise<void> {
     await this.#restarting
     this.#incarnation.isOver = true

@@ -73,12 +73,12 @@ export class ClusterNode implements OperatedNode {
   readonly address: Address
   readonly controllerAddress: Address
   readonly directories: readonly string[] = [DATA, SECOND_DIRECTORY]
-  /** Set while the disk is full: a node is expected to stop if it cannot write metadata. */
+  /** True while the simulated disk is full, because a node is expected to stop if it cannot write metadata. */
   mayFail: boolean
   readonly #configOf: (id: number) => StaticConfig
   readonly #logger: Logger
   readonly #onFailure: (node: ClusterNode, error: Error) => void
-  /** The startup in progress, and a function that aborts it. */
+  /** The node's startup while it is in progress, and a function that aborts it. */
   #starting: { readonly done: Promise<void>; abort(): void } | undefined
   /** The running node; undefined while it is down or starting. */
   running: RunningNode | undefined

@@ -13,9 +13,9 @@ import { OperatedCluster } from './operated-cluster.ts'
 export interface ClusterWorldOptions {
   readonly seed: number
   readonly nodes: number
-  /** Inject no faults, only administrative operations. Clients must not see any failure. */
+  /** Whether to run only administrative operations, without injecting faults. Clients must then see no failure. */
   readonly isCalm?: boolean
-  /** Use a dynamic quorum, and reassign partitions and change voters throughout the run. */
+  /** Whether to use a dynamic quorum, and reassign partitions and change voters throughout the simulation. */
   readonly hasMoves?: boolean
   readonly settings?: Partial<SimulationSettings>
   /** Additional config lines for every node. */

@@ -32,8 +32,8 @@ async function restart(world: ClusterWorld, node: ClusterNode): Promise<void> {
 
 const BROKEN_LINK = 'loses its link to another node'
 /**
- * The failing-disk fault needs other replicas, because data that a failed fsync did not write is lost at the next
- * power loss.
+ * The name of the failing-disk fault. It is injected only if partitions have other replicas, because data that a
+ * failed fsync did not write is lost at the next power loss.
  */
 const BAD_DISK = 'has a failing disk'
 const NEW_DISK = 'gets a new disk'
@@ -268,7 +268,7 @@ export async function injectHarmlessFaults(world: ClusterWorld): Promise<void> {
   const acceptAgain = network.refuse(node.name)
   await ensureNotFenced(world, node, 'refuses connections')
   acceptAgain()
-  // Only existing connections go silent; new ones work.
+  // Make the node's existing connections to the controller go silent. New connections still work.
   network.silence(node.name, controller.name)
   await ensureNotFenced(world, node, 'receives nothing on existing connections')
   network.reset(node.name, controller.name)

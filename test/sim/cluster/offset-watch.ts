@@ -40,7 +40,7 @@ export class OffsetWatch {
   readonly #world: OperatedCluster
   readonly #pauseMsMax: number
   readonly #connections: Map<number, ClientConnection>
-  /** Nodes with a request in flight. */
+  /** IDs of the nodes that have not yet responded to this client's last request. */
   readonly #busy: Set<number>
 
   constructor(world: OperatedCluster, pauseMsMax = 250) {
@@ -102,7 +102,8 @@ export class OffsetWatch {
     const known = await firstOf([...responses.values()], Math.max(1, nodes.length - 1))
     const [latest] = known.toSorted((one, other) => other.leaderEpoch - one.leaderEpoch)
     if (latest === undefined) return undefined
-    // The leader itself must report that epoch. Otherwise it could still serve from an earlier epoch that it led.
+    // Use the partition leader only if it reports the latest leader epoch itself. Otherwise it could still be
+    // serving from an earlier epoch that it led.
     const own = await responses.get(latest.leaderId)
     return own?.leaderEpoch === latest.leaderEpoch ? latest.leaderId : undefined
   }

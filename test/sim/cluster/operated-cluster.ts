@@ -16,7 +16,7 @@ export type ConditionCheck = () => string | undefined | Promise<string | undefin
 /** An administrator's view of a cluster, whether simulated or made of real processes. */
 export abstract class OperatedCluster<Node extends OperatedNode = OperatedNode> {
   abstract readonly nodes: readonly Node[]
-  /** The administrator's client, which no fault affects. */
+  /** The simulated administrator's client, which no injected fault affects. */
   readonly operator: ClientIncarnation
   readonly admin: Admin
   readonly view: ClusterView

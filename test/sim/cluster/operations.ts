@@ -17,10 +17,10 @@ import { TOPIC } from './producing.ts'
 import { VoterChanges } from './voters.ts'
 
 const SETTLED_MS_MAX = 120_000
-/** How long a fault waits for a node to take on the role that it targets. */
+/** How long the fault injector waits for some node to have the role that a fault targets, such as quorum leader. */
 const ROLE_MS_MAX = 4000
 const ROLE_AGAIN_MS = 50
-/** A replacement node with a new ID gets the old ID plus this. */
+/** When a replacement node gets a new ID, that ID is the old node's ID plus this number. */
 const ID_STEP = 10
 
 export const faultTargets = [
@@ -161,8 +161,9 @@ export class ClusterOperations<Node extends OperatedNode> {
   }
 
   /**
-   * Drains the brokers' queues of requests to forward to the controller, which may hold one that the client has
-   * since retried elsewhere. Brokers forward in order, so one request through each broker is enough.
+   * Waits until the brokers have no requests left to forward to the controller, because a queued request may be one
+   * that the client has since retried elsewhere. Brokers forward in order, so sending one request through each
+   * broker is enough.
    */
   async #flushForwardedRequests(): Promise<void> {
     const cluster = this.#cluster

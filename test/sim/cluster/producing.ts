@@ -4,7 +4,7 @@ import type { ClientIncarnation, ClientWorkload } from './cluster-client.ts'
 
 export const TOPIC = 'story'
 export const PARTITIONS = 3
-/** `max.message.bytes` of the topic. */
+/** The test topic's `max.message.bytes`: the size of the largest batch that it accepts. */
 export const BATCH_BYTES_MAX = 3000
 
 const BURST_MAX = 8

@@ -65,7 +65,7 @@ export async function listAssignments({
  * regardless of faults. Some reassignments are immediately cancelled, replaced or reverted.
  */
 export class RandomReassigner {
-  /** The node that is being drained. It gets no new replicas. */
+  /** The node that the test is draining. It gets no new replicas. */
   leaving: OperatedNode | undefined
   readonly #cluster: OperatedCluster
   readonly #random: Prng

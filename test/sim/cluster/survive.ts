@@ -27,7 +27,10 @@ import { VOTERS_MIN } from './voters.ts'
 
 const FAULTS_MS = 30_000
 const MOVING_FAULTS_MS = 24_000
-/** Producer pause for runs with reassignments. Records dominate the run time, so these busier runs produce fewer. */
+/**
+ * The longest pause between a producer's writes in simulations with reassignments. Records dominate the run time,
+ * so these busier simulations produce fewer.
+ */
 const SPARSE_PAUSE_MS_MAX = 900
 const START_MS_MAX = 60_000
 const PROGRESS_MS_MAX = 60_000
@@ -129,7 +132,8 @@ async function runCluster(world: ClusterWorld): Promise<void> {
 
 function operate(world: ClusterWorld, producers: number): ClusterOperations<ClusterNode> {
   return new ClusterOperations(world, (name) => world.simulation.random(name), {
-    // In a run in which no write may fail, a spare replica is needed while a node restarts.
+    // A simulation in which no write may fail needs three replicas, so that one can be down while its node
+    // restarts.
     replicasMin: world.isCalm ? 3 : 2,
     loadBytesPerSecond: producers * bytesPerSecondOf(SPARSE_PAUSE_MS_MAX),
   })

@@ -13,7 +13,7 @@ import { ClusterView } from './cluster-view.ts'
 import type { OperatedCluster } from './operated-cluster.ts'
 import { directoryIdOf, type OperatedNode } from './operated-node.ts'
 
-/** The fewest voters that tolerate the loss of one. */
+/** The smallest number of KRaft voters that can tolerate the loss of one voter. */
 export const VOTERS_MIN = 3
 const PAUSE_MS_MAX = 4000
 const AGAIN_MS = 200
@@ -53,7 +53,7 @@ const has = ({ currentVoters }: Quorum, voter: Voter): boolean =>
 
 /** Keeps adding and removing voters regardless of faults, and replaces voters that lost their disks. */
 export class VoterChanges {
-  /** The node that is being drained. It is removed from the voters and not added again. */
+  /** The node that the test is draining. It is removed from the KRaft voters and not added again. */
   leaving: OperatedNode | undefined
   /** Called when an AddRaftVoter request for a node is sent. */
   onJoining: ((node: OperatedNode) => void) | undefined
@@ -61,7 +61,10 @@ export class VoterChanges {
   readonly #random: Prng
   /** Separate connections, because a voter change blocks its connection until it completes. */
   readonly #view: ClusterView
-  /** IDs of voters with a request that got no response, and may still be executed at any time. */
+  /**
+   * IDs of the voters for which an add or remove request got no response. Such a request may still be executed at
+   * any time.
+   */
   readonly #unresolvedIds: Set<number>
 
   constructor(cluster: OperatedCluster, random: Prng) {
@@ -126,7 +129,10 @@ export class VoterChanges {
     return (random.chance(0.4) ? leader : undefined) ?? random.pick(voters)
   }
 
-  /** Completes one change before the next starts: two removals that both take effect might leave too few voters. */
+  /**
+   * Applies a voter change and waits for it to complete. Changes must not overlap, because two removals that both
+   * take effect might leave too few voters.
+   */
   async #applyChange(change: Change): Promise<void> {
     const cluster = this.#cluster
     const { joining, replicaId } = change
@@ -150,7 +156,7 @@ export class VoterChanges {
     })
   }
 
-  /** Sends the change through a random broker, and returns the name of the error code. */
+  /** Sends a request to add or remove a voter through a random broker, and returns the name of the error code. */
   async #sendChange({ joining, replicaDirectoryId, replicaId }: Change): Promise<string> {
     const { address } = this.#random.pick(this.#cluster.nodes)
     const voter = { clusterId: null, voterId: replicaId, voterDirectoryId: replicaDirectoryId }

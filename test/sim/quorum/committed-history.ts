@@ -1,7 +1,7 @@
 import { type CommittedBatch, type ControlRecord, type SnapshotHead, votersOf } from '@samsa/raft'
 import type { VoterSet } from '@samsa/raft/core'
 
-/** The voter set from an offset on, as text. */
+/** The KRaft voter set, as text, and the offset from which it applies. */
 interface VotersFrom {
   readonly offset: number
   readonly text: string
@@ -44,7 +44,10 @@ export class CommittedHistory {
     return this.#records
   }
 
-  /** Records the offset that a leader returned for an append. Callers rely on that offset to wait for the commit. */
+  /**
+   * Records the offset that a KRaft leader returned for an append, to check it later. Callers rely on that offset
+   * to wait for the commit.
+   */
   promised(epoch: number, offset: number, name: string): void {
     this.#promised.set(`${epoch}/${offset}`, name)
   }

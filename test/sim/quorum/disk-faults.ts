@@ -39,7 +39,7 @@ export class DiskFaults {
     this.#faults.get(node)?.remove()
   }
 
-  /** Forgets the injected error when the node restarts. */
+  /** Forgets the disk error injected into a node. Called when the node restarts. */
   restarted(node: QuorumNode): void {
     this.repair(node)
     this.#faults.delete(node)

@@ -39,7 +39,7 @@ export class EventCoverage {
     for (const [event, count] of other.counts) this.countEvent(event, count)
   }
 
-  /** The expected events that never occurred. */
+  /** The events that the test expected but that never occurred. */
   get missing(): readonly CoverageEvent[] {
     return coverageEvents.filter((event) => this.counts.get(event) === 0)
   }
@@ -49,7 +49,7 @@ export class EventCoverage {
     this.#compareRoles(before, after)
     const [one, other] = [latestVoters(before.voters), latestVoters(after.voters)]
     if (one.voters === other.voters || one.voters.length === other.voters.length) return
-    // A replica that learns the voter set for the first time has not seen a change.
+    // Do not count it as a voter change when a replica learns the voter set for the first time.
     if (one.voters.length === 0 || other.voters.length === 0) return
     this.countEvent(other.offset < one.offset ? 'a voter change is truncated' : 'voters change')
   }

@@ -113,8 +113,8 @@ export class InvariantChecker {
   }
 
   /**
-   * A node must remember an epoch that it led, even across crashes, so that it cannot vote for another candidate in
-   * it.
+   * Checks that a node remembers having been the KRaft leader of an epoch, even across crashes. Otherwise it could
+   * vote for another candidate in that epoch.
    */
   #checkRemembersEpoch(node: QuorumNode, { epoch, leaderId, voted }: RaftState): void {
     if (leaderId === node.id || voted?.id === node.id) return

@@ -19,7 +19,10 @@ import { traceTo } from './trace.ts'
 const SEEDS = 300
 /** With fewer seeds than this, starting worker processes is not worthwhile. */
 const PARALLEL_SEEDS_MIN = 20
-/** With fewer runs than this, or with only one scenario, not every expected event has to occur. */
+/**
+ * The number of simulation runs from which every expected event must occur at least once. This is not required if
+ * only one scenario runs.
+ */
 const RUNS_TO_SEE_ALL = 1000
 
 const { values } = parseArgs({
@@ -64,7 +67,7 @@ if (values.trace) {
   const [scenario] = chosen
   const world = createQuorumWorld(scenario!, seed)
   traceTo(world, print)
-  // A failure is reported below, with the other results.
+  // Ignore a failure of this traced run. It is reported below, with the other results.
   await playScenario(scenario!, seed, world).catch(() => undefined)
 }
 const startMs = performance.now()

@@ -124,7 +124,7 @@ export class QuorumNode {
     return this.isRunning && this.raft!.state.role.name === 'leader'
   }
 
-  /** Whether the node's listeners have been notified of the current leader. */
+  /** Whether this simulated node's leader-change callback has been called for the current KRaft leader and epoch. */
   get hasNotifiedLeader(): boolean {
     const known = this.raft?.leaderAndEpoch()
     return this.#leader?.leaderId === known?.leaderId && this.#leader?.epoch === known?.epoch
@@ -174,7 +174,7 @@ export class QuorumNode {
       log,
       staticVoters: this.options.staticVoters,
       appendLingerMs: 25,
-      // Clock faults shift the wall clock by up to an hour.
+      // The simulation's clock faults shift the wall clock by up to an hour.
       retention: { bytesMax: 8192, msMax: 1_800_000 },
       transport,
       onFailure: (error) => this.options.onFailure(this, error),
@@ -194,7 +194,7 @@ export class QuorumNode {
     void raft.start().catch(() => undefined)
   }
 
-  /** Replaces the disk with an empty one for the next start. */
+  /** Replaces the node's simulated disk with an empty one, which it uses from its next start. */
   wipe(directoryId: Uuid): void {
     this.host.volume.restore(this.#emptyVolume)
     this.#directoryId = directoryId

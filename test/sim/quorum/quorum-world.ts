@@ -18,14 +18,17 @@ export interface QuorumWorldOptions {
   /** 0: static voters from the config; 1: dynamic voters from the log (KIP-853). */
   readonly kraftVersion?: 0 | 1
   readonly snapshotRecords?: number
-  /** Observers add themselves as voters automatically. */
+  /** Whether observers add themselves as KRaft voters automatically. */
   readonly isJoining?: boolean
   readonly settings?: Partial<SimulationSettings>
 }
 
 const BURST_MS = 200
 const BURST_EVERY_MS = 10
-/** Limit that detects busy loops. It is many times what a quorum needs under any fault. */
+/**
+ * Limit on simulation events per millisecond, to detect busy loops. It is many times what a quorum needs under any
+ * fault.
+ */
 const EVENTS_PER_MS_MAX = 5
 
 /** Replicas of a metadata log on simulated hosts, checked after every event. */
@@ -78,7 +81,6 @@ export class QuorumWorld {
     this.checker = new InvariantChecker(this.nodes, this.history, this.coverage)
   }
 
-  /** The initial voters. */
   get firstVoters(): readonly QuorumNode[] {
     return this.nodes.slice(0, this.#options.voters)
   }
@@ -127,7 +129,8 @@ export class QuorumWorld {
       return this.simulation.fail(new Error(`${node.name}: ${error.message}`, { cause: error }))
     }
     this.coverage.countEvent('a disk error stops a node')
-    // Data that a failed sync did not persist may be lost, which only a power loss reveals.
+    // Restart the node with a power loss, because only that reveals the loss of data that a failed sync did not
+    // persist.
     this.after(0, () => this.restartNow(node, 'dropUnsynced', 2000))
   }
 
@@ -154,13 +157,13 @@ export class QuorumWorld {
     const { raft } = node
     if (!node.isRunning || raft === undefined) return
     raft.close().then(
-      // The host goes down too, so connection attempts time out instead of being refused.
+      // Take the node's host down too, so that connection attempts time out instead of being refused.
       () => this.after(0, () => this.restartNow(node, 'keepAll', downMs)),
       (error: unknown) => this.#failed(node, error as Error),
     )
   }
 
-  /** Runs a fault soon, during a burst of appends, so that the affected node has a lot of work in flight. */
+  /** Injects a fault soon, during a burst of appends, so that the affected node has a lot of work in flight. */
   duringBurst(happen: () => void): void {
     const { nowMs } = this.simulation
     if (nowMs >= this.#burstUntilMs) {
@@ -216,7 +219,7 @@ export class QuorumWorld {
         return isDone()
       },
     })
-    // Too many events mean that replicas repeat requests without waiting.
+    // If the simulation hit its event limit, the replicas must be repeating requests without waiting.
     if (reason === 'events') throw new Error(`busy loop: ${events} events in less than ${ms} ms`)
     if (reason === 'idle')
       throw new Error('the simulation has no pending events, but a running quorum always has some')

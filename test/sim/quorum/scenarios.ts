@@ -115,7 +115,8 @@ export const scenarios: readonly Scenario[] = [
         const node = world.random.pick(world.nodes)
         if (world.random.chance(0.6)) addVoter(world, node)
         else removeVoter(world, node)
-        // Some of these snapshots are written before the voter change is committed.
+        // Take a snapshot shortly afterwards, so that some snapshots are written before the voter change is
+        // committed.
         const other = world.random.pick(world.nodes)
         world.after(world.random.fraction() * 20, () => other.takeSnapshot())
       }),
@@ -154,7 +155,8 @@ export const scenarios: readonly Scenario[] = [
     play: (world) => {
       const cuts = world.simulation.network.newCuts()
       world.every(8000, FAULTS_MS, () => {
-        // Keep the node down long enough for the others to delete the log that it needs.
+        // Keep the node down long enough for the other nodes to delete the part of the metadata log that it needs
+        // to catch up.
         const node = world.random.pick(world.nodes)
         if (world.random.chance(0.5)) return world.restart(node, 'process', 7000)
         cuts.isolate(node.name)
@@ -180,7 +182,8 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'addresses-change',
     options: () => ({ voters: 3, observers: 1, kraftVersion: 1 }),
-    // No random faults: a node that misses all address changes could not find any other node.
+    // This scenario has no random faults, because a node that misses all address changes could not find any other
+    // node.
     hasSwarm: false,
     play: (world) => changeAddressesOneByOne(world),
   },

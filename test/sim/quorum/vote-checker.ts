@@ -31,7 +31,7 @@ export class VoteChecker {
       handle: (request, respond) => {
         const sender = senderOf(request)
         if (sender !== undefined) this.#recordEpoch(...sender)
-        // A candidate has voted for itself.
+        // A Vote request shows that the candidate has voted for itself, so record that vote.
         const vote = request.api === 'Vote' && !request.isPreVote ? request : undefined
         if (vote !== undefined) this.#recordVote(vote.candidate, vote)
         raft.handle(request, (response) => {
@@ -45,7 +45,7 @@ export class VoteChecker {
     }
   }
 
-  /** Checks the epoch in which a replica restarts on the same disk. */
+  /** Checks that a replica that restarts on the same disk is not in a lower epoch than one it has already announced. */
   restarted(replica: ReplicaKey, epoch: number): void {
     const announced = this.#epochs.get(nameOf(replica)) ?? 0
     if (epoch >= announced) return

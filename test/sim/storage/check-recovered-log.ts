@@ -88,7 +88,10 @@ function checkCompactedRecords(
   }
 }
 
-/** Transactional records may have been aborted, in which case compaction may remove them. */
+/**
+ * Whether a batch is non-transactional. Transactional records may have been aborted, in which case compaction may
+ * remove them.
+ */
 const isPlain = ({ bytes }: WrittenBatch): boolean => !new BatchView(bytes).isTransactional
 
 function recordsIn({ bytes }: WrittenBatch): BatchRecord[] {

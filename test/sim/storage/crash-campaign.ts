@@ -6,7 +6,10 @@ export interface CampaignOptions {
   readonly seed: number
   /** Sampling rate: about one in this many possible crashes is tried, chosen by the seed. 1 tries all. */
   readonly stride: number
-  /** Crash only before this disk operation (counted from 0), and only with this `kind`. */
+  /**
+   * If set, the test crashes only before this disk operation (counted from 0). `kind` likewise selects one kind of
+   * crash.
+   */
   readonly operation?: number | undefined
   readonly kind?: CrashKind | undefined
 }
@@ -20,12 +23,15 @@ export interface CrashFailure {
 export interface ScriptReport {
   readonly script: string
   readonly operations: number
-  /** Number of possible crashes: operations × kinds of crash. */
+  /** Number of crashes that can be simulated: the number of disk operations times the number of crash kinds. */
   readonly crashes: number
-  /** Number of possible crashes, excluding those that leave the same state as a crash one disk operation earlier. */
+  /**
+   * Number of crashes that can be simulated, excluding those that leave the same state as a crash one disk
+   * operation earlier.
+   */
   readonly distinct: number
   readonly tried: number
-  /** The `Disk` methods that the script called. */
+  /** The methods of the `Disk` interface that the crash test script called. */
   readonly calls: ReadonlySet<string>
   readonly failures: readonly CrashFailure[]
 }
@@ -33,7 +39,7 @@ export interface ScriptReport {
 /** Stop crash-testing a script after this many failures. If every crash fails, more of them add no information. */
 const FAILURES_MAX = 3
 
-/** Crashes a node before the disk operations of a script, and checks each recovery. */
+/** Simulates a crash before the disk operations of a crash test script, and checks each recovery. */
 export async function crashEverywhere(
   script: CrashScript,
   options: CampaignOptions,

@@ -6,13 +6,13 @@ import type { TopicGuarantees } from './guarantees.ts'
 import { configOf, DIRECTORIES, openNode, type StorageNode } from './storage-node.ts'
 import { appendTo, batchAt, nextPosition } from './writer.ts'
 
-/** Longer than the delay before deleted files and directories are removed. */
+/** How long the test waits for deleted files and directories to be removed. Longer than the log's deletion delay. */
 const REMOVAL_MS = 200
 const POLL_MS = 10
 
 /**
- * Crashes a node at one point of a script. The log directories are then opened three times: after the crash, after
- * a second crash right after that start, and after a clean shutdown. Throws on any violation.
+ * Simulates a crash at one point of a crash test script. The log directories are then opened three times: after the
+ * crash, after a second crash right after that start, and after a clean shutdown. Throws on any violation.
  */
 export async function crashAt(point: CrashPoint, kind: CrashKind, seed: number): Promise<void> {
   const simulation = new Simulation({ seed })

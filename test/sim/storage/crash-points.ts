@@ -22,7 +22,7 @@ export interface CrashScript {
 export type CrashKind = 'process' | CrashMode
 export const crashKinds: readonly CrashKind[] = ['process', ...crashModes]
 
-/** The state just before a disk operation takes effect. */
+/** A point at which the test can simulate a crash: the state of the disk just before a disk operation takes effect. */
 export interface CrashPoint {
   readonly operation: string
   readonly image: VolumeImage

@@ -4,7 +4,7 @@ import { kindOf, type Region, regionsOf } from './regions.ts'
 export const damageKinds = ['flip', 'zero', 'cut'] as const
 export type DamageKind = (typeof damageKinds)[number]
 
-/** A corruption of one region of one file. */
+/** A corruption that the test applies to one region of a file. */
 export interface Damage {
   readonly path: string
   readonly region: string

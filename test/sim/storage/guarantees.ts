@@ -15,7 +15,7 @@ export interface WrittenBatch {
 export interface TopicGuarantees {
   readonly name: string
   readonly topicId: Uuid
-  /** Counts how many topics have had this name. */
+  /** How many topics have had this name. It increases when the topic is recreated. */
   readonly generation: number
   /** Every batch passed to the log, including those truncated since. */
   readonly attempted: readonly WrittenBatch[]
@@ -32,7 +32,7 @@ export interface TopicGuarantees {
   readonly highWatermark: number
   /** The current leader epoch. An epoch has only one leader, so batches after a truncation get the next epoch. */
   readonly leaderEpoch: number
-  /** The topic is being deleted or renamed as a stray, so it may be missing after a crash. */
+  /** True while the topic is being deleted or its directory renamed as a stray, so it may be missing after a crash. */
   readonly isBeingRemoved: boolean
   readonly isCompacted: boolean
 }

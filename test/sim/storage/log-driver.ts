@@ -20,7 +20,7 @@ export class LogDriver {
   readonly #host: SimHost
   readonly #limits: Partial<LogLimits>
   readonly #topics: Map<string, TopicGuarantees>
-  /** Topics whose high watermark is held back. */
+  /** Topics whose high watermark the test currently keeps from advancing. */
   readonly #held: Set<string>
   #node: StorageNode | undefined
 

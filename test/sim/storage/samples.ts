@@ -86,7 +86,10 @@ export async function kitSamples(): Promise<readonly Sample[]> {
   return samples
 }
 
-/** Returns the files to remove from a cleanly shut down log directory to simulate this startup condition. */
+/**
+ * Returns the files to remove from a cleanly shut down log directory to simulate a startup condition, such as an
+ * unclean shutdown.
+ */
 export function filesAbsentAt(start: Start): readonly string[] {
   if (start === 'clean') return []
   const markers = [MARKER, MARKER.replace('/data', '/more')]

@@ -68,8 +68,8 @@ async function randomCompactedOperations(driver: LogDriver, steps: number): Prom
 }
 
 /**
- * The crash scripts. Each must cause at least a hundred disk operations. packages/log/README.md explains how to
- * write one.
+ * The sequences of log operations that the crash tests run. Each must cause at least a hundred disk operations.
+ * packages/log/README.md explains how to write one.
  */
 export const crashScripts: readonly CrashScript[] = [
   {

@@ -22,7 +22,10 @@ export const DIRECTORIES: readonly string[] = ['/data', '/more']
 export const tools: BatchTools = { checksum: createChecksum(), compression: createCompression() }
 
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
-/** A file that replaces the cluster metadata: it stores the log directory that each topic was last moved to. */
+/**
+ * A file that stands in for the cluster metadata in these tests: it stores the log directory that each topic was
+ * last moved to.
+ */
 const ASSIGNMENTS = '/assignments'
 
 /** Small segments, so that a few writes cover every code path. */
@@ -54,7 +57,8 @@ export interface StorageNode {
 
 /** Formats the log directories of a host. */
 export async function format(simulation: Simulation, host: SimHost): Promise<void> {
-  // Create the assignments file up front. Creating it mid-test would sync all directory entries as a side effect.
+  // Create the file of log directory assignments up front. Creating it mid-test would sync all directory entries as
+  // a side effect.
   host.volume.placeFile(ASSIGNMENTS, Buffer.from('{}'))
   for (const [index, directory] of DIRECTORIES.entries()) {
     host.volume.makeDirectories(directory)

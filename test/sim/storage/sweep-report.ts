@@ -11,7 +11,7 @@ export interface SweepReport {
   readonly regions: ReadonlyMap<string, Readonly<Record<Classification, number>>>
   readonly total: Readonly<Record<Classification, number>>
   readonly slowestMs: number
-  /** The corruptions that only Samsa accepted. */
+  /** The corruptions that Samsa failed to detect although Apache Kafka would detect them. */
   readonly violations: readonly SweepFinding[]
   /** One example per file region of a corruption that both Samsa and Apache Kafka accept. */
   readonly acceptedByApache: readonly SweepFinding[]

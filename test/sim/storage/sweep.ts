@@ -8,8 +8,8 @@ import { filesAbsentAt, type Sample, type Start, starts } from './samples.ts'
 import { openNode } from './storage-node.ts'
 
 /**
- * The possible results of a corruption test. `apache`: Samsa accepted the corruption, and Apache Kafka would too.
- * `ours`: only Samsa accepts it.
+ * The possible results of a corruption test. `apache`: Samsa did not detect the corruption, and Apache Kafka would
+ * not either. `ours`: only Samsa fails to detect it.
  */
 export const classifications = ['detected', 'harmless', 'apache', 'ours'] as const
 export type Classification = (typeof classifications)[number]
@@ -31,7 +31,7 @@ export interface SweepOutcome {
 
 /** No test file is this large, so a read of this size means that the broker trusted a corrupt length field. */
 const READ_BYTES_MAX = 1_048_576
-/** Limit that detects an endless loop. A start and its reads take a few hundred disk operations. */
+/** Limit on disk operations, to detect an endless loop. Starting a node and reading its logs takes a few hundred. */
 const OPERATIONS_MAX = 50_000
 
 /** The result of starting a node on a log directory. */
@@ -150,7 +150,7 @@ async function startOnSample(
       }
       return { startError: '', warnings: logger.warnings, logs }
     } catch (error) {
-      // Any other error is a bug, and is reported as one.
+      // Only a `BrokerError` is an expected startup failure. Any other error is a bug, so rethrow it.
       if (!(error instanceof BrokerError)) throw error
       return { startError: error.message, warnings: logger.warnings, logs }
     }

@@ -10,7 +10,7 @@ interface TransactionRange {
   readonly lastOffset: number
 }
 
-/** The transactions as derived from the batches of a log. */
+/** The aborted and open transactions of a log, as the test derives them from its batches. */
 export interface DerivedTransactions {
   readonly aborted: readonly TransactionRange[]
   /** First offset of each open transaction, by producer ID. */

@@ -5,9 +5,9 @@ import type { TopicGuarantees, WrittenBatch } from './guarantees.ts'
 import { tools } from './storage-node.ts'
 
 export interface BatchOptions {
-  /** Number of records; 1 by default. */
+  /** Number of records in the batch; 1 by default. */
   readonly count?: number
-  /** Size of each value; 60 by default. */
+  /** Size of each record value in bytes; 60 by default. */
   readonly valueBytes?: number
   /** Producer number; 1 by default, 0 for a non-idempotent producer. */
   readonly producer?: number
@@ -16,7 +16,7 @@ export interface BatchOptions {
   readonly timestamp?: number
   /** Key of the first record; the following records get consecutive keys. No keys by default. */
   readonly key?: number
-  /** Write null values. */
+  /** Whether the batch's records are tombstones, with null values. */
   readonly isTombstone?: boolean
 }
 
@@ -26,7 +26,7 @@ export interface BatchPosition {
   readonly baseSequence: number
 }
 
-/** Returns a producer ID that differs between topics that have had the same name. */
+/** Returns a producer ID that changes when the topic is recreated under the same name. */
 export function producerIdOf(topic: TopicGuarantees, producer: number): number {
   return producer === 0 ? -1 : topic.generation * 100 + producer
 }

@@ -17,7 +17,7 @@ import { BatchView, buildBatch, createChecksum, createCompression, records } fro
 import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
 
 const DIRECTORY = '/data'
-/** Longer than the delay before deleted files are removed. */
+/** How long the test waits for deleted files to be removed. Longer than the log's deletion delay. */
 const REMOVAL_MS = 200
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
 const TOPIC_ID = uuid('EjRWeJCrze9-3LoJh2VDIQ')

@@ -4,11 +4,11 @@ import type { TopicName } from '../../support/plain-client.ts'
 import type { LiveNode, Write } from './live-node.ts'
 
 /**
- * A dynamic config and its observable effect. The same topic is observed before the value is set, while it is set,
- * and after it is removed. The result must be the same before and after, and different in between.
+ * A dynamic config and its observable effect. The test observes the same topic before the config is set, while it
+ * is set, and after it is removed. The result must be the same before and after, and different in between.
  */
 export interface ConfigEffect {
-  /** The topic config's name; absent if there is none. */
+  /** Name of the topic config under test; absent if the setting exists only as a broker config. */
   readonly topic?: string
   /** Name of the equivalent broker config. The test sets it for one broker, then as the cluster-wide default. */
   readonly broker?: string
@@ -17,7 +17,7 @@ export interface ConfigEffect {
   readonly value: string
   /** Configs with which the test topic is created. */
   readonly configs?: Readonly<Record<string, string>>
-  /** The expected result of `observe` before and after the config is set. */
+  /** What the test expects to observe without the config, and with it. */
   readonly shows: readonly [without: unknown, withIt: unknown]
   observe(node: LiveNode, topic: TopicName): Promise<unknown>
 }
@@ -152,7 +152,10 @@ async function indexBytesAfter(node: LiveNode, topic: TopicName): Promise<number
   return node.sizeOf(topic, '.index')
 }
 
-/** Observes whether batches are indexed. The first writes only close the segment that was open before. */
+/**
+ * Observes whether new batches get offset index entries. The first writes serve only to close the segment that was
+ * already open.
+ */
 async function isIndexed(node: LiveNode, topic: TopicName): Promise<boolean> {
   const before = await indexBytesAfter(node, topic)
   return (await indexBytesAfter(node, topic)) > before
@@ -395,7 +398,7 @@ const followers = 'packages/replica/test/follower/followers.test.ts'
 
 /** Dynamic configs that need more than one node and a client to observe, and the test file that covers each. */
 export const testedElsewhere: Readonly<Record<string, string>> = {
-  // This key's test checks that setting it dynamically has no effect.
+  // The test for `config.providers` checks that setting it dynamically has no effect.
   'config.providers': 'packages/config/test/secrets.test.ts',
   'follower.replication.throttled.rate': 'test/sim/throttles.test.ts',
   'follower.replication.throttled.replicas': 'test/sim/throttles.test.ts',

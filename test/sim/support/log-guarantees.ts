@@ -18,7 +18,7 @@ export class LogGuarantees {
   deletedTo: number
   /** The highest log start offset so far. */
   startMax: number
-  /** The topic is being deleted or renamed as a stray, so it may be missing after a crash. */
+  /** True while the topic is being deleted or its directory renamed as a stray, so it may be missing after a crash. */
   isBeingRemoved: boolean
   readonly #holes: Set<string>
 
@@ -46,7 +46,7 @@ export class LogGuarantees {
     this.bases = this.bases.filter((base) => base < at)
   }
 
-  /** Continues the producer's sequence after the last one that the log has. */
+  /** Sets the test producer's next sequence number to follow the last one in the log. */
   continueAfter(lastSequence: number | undefined): void {
     if (lastSequence !== undefined) this.sequence = lastSequence + 1
   }

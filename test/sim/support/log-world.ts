@@ -26,7 +26,7 @@ import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
 import { LogGuarantees } from './log-guarantees.ts'
 
 const DIRECTORIES: readonly string[] = ['/data', '/more']
-/** Longer than the delay before deleted files and directories are removed. */
+/** How long the test waits for deleted files and directories to be removed. Longer than the log's deletion delay. */
 const REMOVAL_MS = 200
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
 const tools = { checksum: createChecksum(), compression: createCompression() }
@@ -40,7 +40,7 @@ const config = {
   fileDeleteDelayMs: 50,
 }
 
-/** The log operations that a test can request by name, mapped to their step numbers. */
+/** The log operations that a test can request by name, each with the number that selects it. */
 const steps = { flush: 0, checkpoint: 1, roll: 2, truncate: 5, move: 7, append: 14 } as const
 type Step = keyof typeof steps
 const STEPS = 15
@@ -49,13 +49,16 @@ export interface LogWorldOptions {
   readonly seed: number
   /** Number of log operations to run. */
   readonly steps: number
-  /** Add a second log directory, and move the partition between the two. */
+  /** Whether to add a second log directory, and move the partition between the two. */
   readonly moves?: boolean
-  /** The steps to run; random by default. */
+  /** The log operations to run, in order. Random by default. */
   readonly plan?: readonly Step[]
   /** Largest write that runs synchronously. Larger ones go to the thread pool. */
   readonly writeNowBytesMax?: number
-  /** File descriptors run out occasionally, so the script retries operations that fail for that reason. */
+  /**
+   * Whether file descriptors run out occasionally. If so, the test retries log operations that fail for that
+   * reason.
+   */
   readonly lacksFiles?: boolean
 }
 
@@ -71,7 +74,7 @@ export class LogWorld {
   readonly #random: Prng
   #guarantees: LogGuarantees
   #topics: number
-  /** Number of directories that were renamed as strays. They must not be deleted. */
+  /** Number of partition directories that were renamed as strays. The broker must not delete them. */
   #strays: number
   /** Whether the last crash was a power loss. */
   #hasLostPower: boolean
@@ -137,7 +140,7 @@ export class LogWorld {
   }
 
   #places(): PartitionAssignments {
-    // A topic is deleted from the metadata before the log manager deletes it.
+    // As in a real cluster, a topic is deleted from the metadata before the log manager deletes its log.
     if (this.#guarantees.isBeingRemoved) this.#guarantees = this.#nextTopic()
     const placed = {
       topic: 't',

@@ -27,7 +27,10 @@ const NAMES = ['a', 'b', 'c', 'd', 'e']
 type TopicState = { readonly id: Uuid | undefined; readonly partitions: number } | null
 
 interface Topic {
-  /** The possible states: one, or two if a request is in flight or was when the node was killed. */
+  /**
+   * The states that the topic may be in: normally one, or two if a request to change it is in flight or was when
+   * the node was killed.
+   */
   possible: readonly TopicState[]
   hasPendingRequest: boolean
   /** The highest leader epoch reported so far, by topic ID and partition. */
@@ -49,7 +52,10 @@ export interface MetadataWorldOptions {
 export class MetadataWorld {
   readonly simulation: Simulation
   readonly host: SimHost
-  /** The client's host is killed with the node, so that no response from before the kill arrives after it. */
+  /**
+   * The test client's simulated host. It is killed with the node, so that no response from before the kill arrives
+   * after it.
+   */
   readonly #client: SimHost
   readonly #random: Prng
   readonly #rounds: number
@@ -79,7 +85,10 @@ export class MetadataWorld {
     return this.simulation.complete(() => formatHost(this.host.doors))
   }
 
-  /** Runs formatting for at most `eventsMax` events. Returns whether it completed. */
+  /**
+   * Formats the node's storage, but stops after at most `eventsMax` simulation events. Returns whether formatting
+   * completed.
+   */
   async formatFor(eventsMax: number): Promise<boolean> {
     let isDone = false
     const work = formatHost(this.host.doors).then(() => (isDone = true))

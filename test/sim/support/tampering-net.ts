@@ -16,11 +16,11 @@ export type Tampering =
   | 'pass'
   /** The connection closes before the request is sent. */
   | 'loseRequest'
-  /** The request arrives, but the connection closes instead of delivering the response. */
+  /** The request reaches the broker, but the connection closes instead of delivering the response. */
   | 'loseResponse'
-  /** The request arrives, but its response and all later ones are delayed. */
+  /** The request reaches the broker, but its response and all later ones are delayed. */
   | 'delayResponse'
-  /** The request arrives, but the client receives nothing more, and the connection stays open. */
+  /** The request reaches the broker, but the client receives nothing more, and the connection stays open. */
   | 'goSilent'
 
 export interface Exchange {
@@ -30,7 +30,7 @@ export interface Exchange {
 }
 
 export interface TamperingRules {
-  /** Called just before the request is sent. */
+  /** Decides how to tamper with a request. Called just before the request is sent. */
   onRequest?(exchange: Exchange): Tampering
   /** Called with each response before the client gets it. May modify the response in place. */
   onResponse?(exchange: Exchange, response: unknown): void
@@ -108,7 +108,7 @@ class TamperedSocket implements Socket {
     })
   }
 
-  /** Relies on the client writing exactly one request per call. */
+  /** Tampers with an outgoing request. Relies on the client writing exactly one request per call. */
   write(pieces: readonly Uint8Array[], done: (error: NetError | null) => void): void {
     const request = parsedRequest(Buffer.concat(pieces))
     const tampering = this.#rules.onRequest?.(request) ?? 'pass'

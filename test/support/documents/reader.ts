@@ -18,7 +18,7 @@ import type { Command, Fence } from './fences.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT'] || undefined
 
-/** Matches commands that run a node until it is stopped. */
+/** Matches the documented commands that start a Samsa node and keep running until it is stopped. */
 const startsNode = /^samsa (dev|broker start)\b/
 /** Matches commands that work on the log directories of a stopped node. */
 const needsStoppedNode = /^samsa (log (verify|repair)|storage)\b/

@@ -9,7 +9,6 @@ declare module 'vitest' {
 
 /** An invalid or unusual request and the broker's expected reaction. */
 export interface Input {
-  /** Name of the test. */
   readonly name: string
   /** Short description of the bytes sent. */
   readonly sent: string

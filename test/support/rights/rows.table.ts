@@ -16,9 +16,12 @@ export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw'
 export interface Row {
   readonly api: string
   readonly label?: string
-  /** The request is sent once per target: an existing name (the default), a missing name, or a newly created topic. */
+  /**
+   * The resources to send the request for, once each: an existing one (the default), a missing one, or a newly
+   * created topic.
+   */
   readonly targets?: readonly ('known' | 'absent' | 'fresh')[]
-  /** Overrides for the fields of `filledRequest`. Fields that a version lacks are dropped. */
+  /** Overrides for the fields of the generated request. Fields that an API version lacks are dropped. */
   readonly fields?: (names: Names) => JsonObject
   /** Sends the request to only this listener type. For APIs that both brokers and controllers serve. */
   readonly only?: 'broker' | 'controller'

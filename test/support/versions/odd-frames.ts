@@ -3,7 +3,7 @@ import { apiOf, frameOf } from '../schema-client.ts'
 import { filledRequest } from './requests.ts'
 
 const TAGS = 20_000
-/** 20,000 as an unsigned varint. */
+/** The number of tagged fields, 20,000, encoded as an unsigned varint. */
 const COUNT = Buffer.from([0xa0, 0x9c, 0x01])
 /** An empty tagged field with the unknown tag 100. */
 const TAG = Buffer.from([0x64, 0x00])

@@ -1,8 +1,8 @@
 import { apis, type AnyApi } from '@samsa/protocol'
 
 /**
- * APIs that need more than one node and a topic: transactions, SASL authentication, telemetry or a newer group
- * protocol. They have separate tests.
+ * APIs that cannot be tested with just a single node and a topic: those for transactions, SASL authentication,
+ * telemetry and the newer group protocols. They have separate tests.
  */
 const testedSeparately = /Txn|Transactions|^SaslAuth|Telemetry|^(Consumer|Share|Streams)Group|Share/
 /**

@@ -16,7 +16,10 @@ export interface Names {
   readonly long?: bigint
 }
 
-/** Overrides for defaults that would make a request time out immediately or get no response. */
+/**
+ * Request field values to use instead of the defaults, with which a request would time out immediately or get no
+ * response.
+ */
 const settings: Readonly<Record<string, Json>> = { timeoutMs: 10_000, acks: 1 }
 
 /** Builds a request with default values, except for `timeoutMs` and `acks` if the version has them. */

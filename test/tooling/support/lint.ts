@@ -5,7 +5,7 @@ import { plant, repository, type Files } from './planted-tree.ts'
 
 export interface LintRun {
   readonly exitCode: number
-  /** The findings as `path rule`, sorted and deduplicated. */
+  /** The linter's findings, each as `path rule`, sorted and deduplicated. */
   readonly findings: readonly string[]
   /** The lint messages, by file path. */
   readonly messages: ReadonlyMap<string, string>

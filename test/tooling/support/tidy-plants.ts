@@ -9,7 +9,7 @@ export interface Violation {
   readonly expectedLines: readonly RegExp[]
 }
 
-/** Joins fragments into forbidden text, which cannot appear literally because tidy also checks this file. */
+/** Joins fragments into forbidden text, which cannot appear literally because `pnpm tidy` also checks this file. */
 function word(...parts: readonly string[]): string {
   return parts.join('')
 }
@@ -24,7 +24,7 @@ const errorsHead = `| code | what it means | what to do |
 | --- | --- | --- |
 `
 
-/** A sample repository that exercises every tidy rule and has no problems. */
+/** A sample repository that exercises every `pnpm tidy` rule and has no problems. */
 export const tidyTree: Files = {
   'README.md': `# A workspace\n\n## Two words\n\nSee [log](packages/log/README.md), [here](#two-words), [there](docs/page.md#deep--down) and [far](https://localhost/x).\n\n\`\`\`text\n[code](nowhere.md)\n\`\`\`\n`,
   'docs/page.md': '# Page\n\n### Deep & down\n\nBack [home](../README.md).\n',

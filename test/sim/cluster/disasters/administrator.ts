@@ -19,7 +19,7 @@ export type Shutdown = 'kill' | 'cutPower' | 'stop'
 const LOST_DIRECTORY_ADVICE = /(?:with|set|setting) samsa\.lost\.log\.dirs=([\w-]{22})/
 const UNCLEAN_ELECTION = 1
 const START_CHECK_MS = 100
-/** A request that got no response may still be executed for this long. */
+/** How long the simulated administrator assumes that a request without a response may still be executed. */
 const LATE_REQUEST_MS = 1000
 
 /** A simulated administrator, who starts and stops nodes and follows the advice in their log messages. */
@@ -54,8 +54,8 @@ export class Administrator {
   }
 
   /**
-   * Starts the node. A container always starts with `--format`; without it, an empty log directory counts as not
-   * mounted.
+   * Starts a node, with or without `--format`. Containers always pass that option. Without it, the node treats an
+   * empty log directory as not mounted.
    */
   start(node: ClusterNode, formats: boolean = this.#world.random.chance(0.5)): void {
     if (this.#wanted.has(node)) return

@@ -65,7 +65,8 @@ function checkLog(
     if (!isCompacted) return log.records.get(offset)?.value === value
     const found = latest.get(key)
     if (value !== null) return ledger.deletedKeys.has(key) || found?.value === value
-    // A produce request that timed out may arrive after the tombstone.
+    // A deleted key may have a newer value, because a produce request that timed out may arrive after the
+    // tombstone.
     return found === undefined || found.value === null || found.offset > offset
   }
   for (const record of ledger.acknowledged.filter((it) => !isKept(it))) {
@@ -86,8 +87,8 @@ function checkLog(
 }
 
 /**
- * Whether the log contains the record. In a compacted log, a gap counts as a tombstone that was cleaned. A value
- * whose key was never deleted cannot be compacted away.
+ * Whether the log contains the record. In a compacted log, a missing tombstone counts as present, because the
+ * cleaner may have removed it. A value whose key was never deleted must still be there.
  */
 function has(log: StoredLog, { key, offset, value }: StoredRecord, isCompacted: boolean): boolean {
   if (isCompacted && value !== null) return latestByKey(log).get(key)?.value === value

@@ -103,7 +103,7 @@ export class DisasterWorld extends ClusterWorld {
     return this.#settings[id - 1]!
   }
 
-  /** Counts an action, and traces it with its details. */
+  /** Counts an action of the simulated administrator, and writes it to the trace with its details. */
   act(action: string, details: string): void {
     this.countEvent(action)
     this.trace(`ADMIN ${action}: ${details}`)

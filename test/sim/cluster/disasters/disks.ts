@@ -103,8 +103,8 @@ export class DiskTamperer {
     if (snapshots === undefined || !this.#mayLose(node, directories)) return
     const index = world.random.integer(snapshots.length)
     world.act(action, `${node.name} ${directories.join()}, snapshot ${index}`)
-    // Stop expecting the broker to detect its losses: it cannot distinguish a restored backup from having merely
-    // missed some writes.
+    // Stop expecting the broker to detect its lost records: it cannot distinguish a restored backup from having
+    // merely missed some writes.
     world.losses = world.losses.filter(({ nodeId }) => nodeId !== node.id)
     for (const directory of directories) this.#empty(node, directory)
     for (const [path, bytes] of snapshots[index]!) {
@@ -153,8 +153,8 @@ export class DiskTamperer {
       diskActions.damageSegment,
       `${node.name} ${path} ${isTruncation ? 'truncated at' : 'zeroed from'} ${from} of ${bytes.length}`,
     )
-    // The loss is detectable only after a clean shutdown: after a crash it may resemble pages that were never
-    // synced.
+    // Expect the broker to detect the lost records only after a clean shutdown. After a crash, the damage may look
+    // like pages that were never synced.
     if (volume.bytesOf(`${chosen.directory}/.kafka_cleanshutdown`) !== undefined) {
       this.#recordLosses(node, [chosen.directory], [chosen.partition])
     }
@@ -195,8 +195,8 @@ export class DiskTamperer {
   }
 
   /**
-   * Notes which partitions lose records with these directories. A partition is skipped if the broker has another
-   * copy of it in its other log directory, because that copy may be the replica.
+   * Notes which partitions lose records when these log directories are lost or damaged. A partition is skipped if
+   * the broker has another copy of it in its other log directory, because the broker may be using that copy.
    */
   #recordLosses(
     node: ClusterNode,
@@ -219,7 +219,10 @@ export class DiskTamperer {
     node.host.volume.makeDirectories(directory)
   }
 
-  /** Only one voter may lose metadata until the cluster is healthy again. */
+  /**
+   * Whether the simulation may destroy data in these directories. It lets only one KRaft voter lose metadata until
+   * the cluster is healthy again.
+   */
   #mayLose(node: ClusterNode, directories: readonly string[]): boolean {
     if (!directories.includes(DATA) || !this.#world.voters.includes(node)) return true
     this.#voterWithLoss ??= { voter: node, had: [] }

@@ -18,7 +18,7 @@ import type { ClusterNode } from '../cluster-node.ts'
 import type { DisasterPartition, DisasterWorld } from './disaster-world.ts'
 import { directoryIdAt, METADATA_DIRECTORY, readBatches, segmentsIn } from './stored-logs.ts'
 
-/** One log directory of a running broker, at the time of an election. */
+/** The state of one log directory of a running broker, at the time of a partition leader election. */
 export interface DirectoryState {
   readonly id: string | undefined
   /** Whether the directory is listed in `log.dirs`. */
@@ -31,8 +31,8 @@ export interface DirectoryState {
 export interface BrokerState {
   readonly startedMs: number
   /**
-   * False if the broker's other disk is new or restored: it may then mistake a log directory that was removed from
-   * `log.dirs` for a replaced one.
+   * Whether the broker still knows which log directories it had. False if its other disk is new or restored: it may
+   * then mistake a log directory that was removed from `log.dirs` for a replaced one.
    */
   readonly remembersDirectories: boolean
   readonly directories: readonly DirectoryState[]
@@ -43,11 +43,11 @@ export interface BrokerState {
 export interface PartitionChange {
   readonly partition: DisasterPartition
   readonly atMs: number
-  /** The metadata right before the change. */
+  /** The cluster metadata right before the partition change. */
   readonly image: MetadataImage
   readonly before: PartitionImage
   readonly after: PartitionImage
-  /** Set if the change elects a leader: the state of each running, registered broker, by node ID. */
+  /** The state of each running, registered broker, by node ID. Set only if the partition change elects a leader. */
   readonly brokers: ReadonlyMap<number, BrokerState> | undefined
 }
 

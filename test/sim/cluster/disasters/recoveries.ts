@@ -94,8 +94,8 @@ function batchesTakingPart(
 }
 
 /**
- * A replica that has lost records is intact again once it has rejoined the ISR or was assigned to the partition
- * again.
+ * Whether a replica has no known loss of records. A loss stops counting once the replica has rejoined the ISR or
+ * was assigned to the partition again.
  */
 function isIntact(
   { losses }: DisasterWorld,
@@ -116,7 +116,7 @@ function isIntact(
   )
 }
 
-/** A replica that has not been in the ISR since a reassignment added it has never acknowledged a record. */
+/** Whether a replica has been in the ISR since a reassignment added it. If not, it has never acknowledged a record. */
 function hasBeenInSync(earlier: readonly PartitionChange[], id: NodeId): boolean {
   const added = earlier.findLastIndex(({ before }) => !before.replicas.includes(id))
   return added < 0 || earlier.slice(added).some(({ after }) => after.isr.includes(id))

@@ -58,7 +58,10 @@ export class DisasterRound {
     await this.#heal()
   }
 
-  /** Stops a broker for longer than `delete.retention.ms`. The broker may stay down until the outage. */
+  /**
+   * Stops a broker for longer than `delete.retention.ms`. The broker may stay down until this round's simulated
+   * outage.
+   */
   async #lag(): Promise<void> {
     const world = this.#world
     const node = world.random.pick(world.brokers)
