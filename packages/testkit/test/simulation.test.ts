@@ -207,19 +207,19 @@ test('globals are untouched before, between and after runs', async () => {
 })
 
 test('guards that are kept installed forbid calls only during a run, and are removed afterwards', async () => {
-  const { random } = Math
+  const realDate = Date
   const release = keepGuardsInstalled()
   try {
     for (const seed of [1, 2]) {
-      const run = new Simulation({ seed }).complete(() => Promise.resolve(Math.random()))
-      await expect(run).rejects.toThrow('Math.random was called')
-      expect(Math.random).not.toBe(random)
-      expect(Math.random()).toBeLessThan(1)
+      const run = new Simulation({ seed }).complete(() => Promise.resolve(Date.now()))
+      await expect(run).rejects.toThrow('Date.now was called')
+      expect(Date).not.toBe(realDate)
+      expect(Date.now()).toBeGreaterThan(0)
     }
   } finally {
     release()
   }
-  expect(Math.random).toBe(random)
+  expect(Date).toBe(realDate)
 })
 
 test('withPoisonedGlobals detects door bypasses without a simulation', () => {
