@@ -50,7 +50,7 @@ export class Completion<Value> {
    */
   whenSettled(onValue: (value: Value) => void, onError: (error: Error) => void): void {
     if (this.#onValue !== undefined)
-      throw new AssertionError('a completion can have only one listener')
+      throw new AssertionError('an asynchronous result (Completion) can have only one listener')
     this.#onValue = onValue
     this.#onError = onError
     if (!this.#isSettled) return
@@ -86,7 +86,10 @@ export class Completion<Value> {
   }
 
   #settle(): void {
-    if (this.#isSettled) throw new AssertionError('the completion is already settled')
+    if (this.#isSettled)
+      throw new AssertionError(
+        'an asynchronous result (Completion) cannot be resolved or rejected twice',
+      )
     this.#isSettled = true
   }
 }

@@ -12,7 +12,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   ASSERTION: {
     meaning: 'An internal invariant was violated. This is a bug in Samsa.',
     remedy:
-      'Report it and attach the log. The affected partition or node has stopped; restart the node.',
+      "Report the bug and attach the node's log output. The affected partition or node has stopped; restart the node.",
   },
 
   CLIENT_AUTHENTICATION_FAILED: {
@@ -32,15 +32,16 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   CLIENT_DISCONNECTED: {
     meaning:
       'The connection closed before the response arrived. The request may have been processed.',
-    remedy: 'Check that the broker is running and listening on that address, then retry.',
+    remedy:
+      'Check that the broker is running and listening on the address that the client connected to, then retry.',
   },
   CLIENT_NOT_DELIVERED: {
-    meaning: 'Some of the records that were sent together were not written. The others were.',
+    meaning: 'Only some of the records that were sent together were written.',
     remedy: 'The error lists each failed record and its cause.',
   },
   CLIENT_NO_OFFSET: {
     meaning: "A partition has no committed offset, and the offset reset policy is 'none'.",
-    remedy: "Seek to a starting offset, or set the policy to 'earliest' or 'latest'.",
+    remedy: "Seek to a starting offset, or set the offset reset policy to 'earliest' or 'latest'.",
   },
   CLIENT_REFUSED: {
     meaning: 'The broker returned a non-retriable error.',
@@ -66,7 +67,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
 
   COMPRESSION_CODEC_UNKNOWN: {
     meaning: 'The data uses an unknown compression codec.',
-    remedy: 'Use gzip, snappy, lz4 or zstd, or send uncompressed.',
+    remedy: 'Use gzip, snappy, lz4 or zstd, or send the data uncompressed.',
   },
   COMPRESSION_CORRUPT: {
     meaning: 'Compressed data is truncated or corrupt.',
@@ -88,7 +89,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   COMPUTE_WORKER_DIED: {
     meaning: 'A worker thread died while running a task.',
-    remedy: 'Check the preceding log lines for the cause. The thread is replaced automatically.',
+    remedy:
+      'Check the preceding log lines for the cause. The failed worker thread is replaced automatically.',
   },
 
   CONFIG_CONFLICT: {
@@ -102,7 +104,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   CONFIG_MISSING: {
     meaning: 'A required setting is missing.',
-    remedy: 'Set the key in the configuration file, with `-o`, or in an environment variable.',
+    remedy:
+      'Set the missing setting in the configuration file, with `-o`, or in an environment variable.',
   },
   CONFIG_SYNTAX: {
     meaning: 'A configuration source has a syntax error.',
@@ -138,7 +141,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   DISK_LOCKED: {
     meaning: 'Another running process has locked the log directory.',
-    remedy: 'Stop the other broker, or give this one its own directory (`log.dirs`).',
+    remedy:
+      'Stop the broker that holds the lock, or give each broker its own log directory (`log.dirs`).',
   },
   DISK_NOT_FOUND: {
     meaning: 'A file or directory does not exist.',
@@ -151,7 +155,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   DISK_TOO_LARGE: {
     meaning: 'A small file, such as a checkpoint or `meta.properties`, is too large to be valid.',
-    remedy: 'Restore it from a backup, or remove it to start without it.',
+    remedy:
+      'Restore the oversized file from a backup, or remove the file to start the node without it.',
   },
   DISK_TOO_MANY_FILES: {
     meaning: 'The process or the system has too many open files.',
@@ -200,7 +205,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   LOG_FILE_FORMAT: {
     meaning: 'A small file in a log directory, such as a checkpoint, is malformed.',
-    remedy: 'Restore it from a backup, or remove it to start without it.',
+    remedy:
+      'Restore the malformed file from a backup, or remove the file to start the node without it.',
   },
   LOG_FOLDER_MISSING: {
     meaning:
@@ -211,7 +217,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   LOG_META_PROPERTIES: {
     meaning: '`meta.properties` is malformed.',
     remedy:
-      'Restore it from a backup, or move it elsewhere and run `samsa storage format`, which prints the correct contents.',
+      'Restore `meta.properties` from a backup, or move the file elsewhere and run `samsa storage format`, which prints what the file should contain.',
   },
   LOG_OFFLINE: {
     meaning: 'The partition is closed or deleted, or its log directory is offline.',
@@ -219,7 +225,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   LOG_OLD_FORMAT: {
     meaning: 'A log segment contains messages in a format older than Kafka 0.11.',
-    remedy: 'Copy the topic using an Apache Kafka broker first.',
+    remedy:
+      'Use an Apache Kafka broker to copy the old-format topic before you open it with Samsa.',
   },
   LOG_PLACE_TAKEN: {
     meaning:
@@ -240,17 +247,18 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   LOG_TOPIC_ID_MISMATCH: {
     meaning: 'A partition directory belongs to an earlier topic with the same name.',
-    remedy: 'Delete the old partition first.',
+    remedy: "Delete the earlier topic's partition first.",
   },
   METADATA_LOG_DAMAGED: {
     meaning: 'The metadata log has a corrupt batch that is followed by committed batches.',
     remedy:
-      'Restore the file from a backup, or truncate it at the byte position in the error message. Truncating loses all later metadata.',
+      'Restore the corrupt metadata log file from a backup, or truncate it at the byte position in the error message. Truncating loses all later metadata.',
   },
 
   METADATA_BATCH: {
     meaning: 'A batch in the metadata log or in a snapshot is malformed.',
-    remedy: 'Restore the file from a backup, or from another node of the quorum.',
+    remedy:
+      'Restore the corrupt metadata file from a backup, or from another node of the metadata quorum.',
   },
   METADATA_PLACE: {
     meaning:
@@ -268,7 +276,8 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   METADATA_VERSION: {
     meaning: "This release does not support the directory's `metadata.version`.",
-    remedy: 'The error message says whether to upgrade the directory or to start a newer release.',
+    remedy:
+      "The error message says whether to upgrade the directory's `metadata.version` or to start a newer release.",
   },
 
   NET_ADDRESS_IN_USE: {
@@ -281,7 +290,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   NET_CLOSED: {
     meaning: 'The connection closed before the data was sent.',
-    remedy: 'No action is needed. If it happens often, check the peer.',
+    remedy: 'No action is needed. If connections often close early, check the peer.',
   },
   NET_IO: {
     meaning: 'The operating system reported a network error that has no more specific code.',
@@ -297,7 +306,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   NET_RESET: {
     meaning: 'The peer reset the connection.',
-    remedy: "No action is needed. If it happens often, check the peer's log.",
+    remedy: "No action is needed. If connections are often reset, check the peer's log.",
   },
   NET_TIMED_OUT: {
     meaning: 'The peer did not respond in time.',
@@ -322,7 +331,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   OPERATOR_KUBERNETES: {
     meaning: 'The Kubernetes API server rejected a request from the operator, or did not respond.',
     remedy:
-      'The request is retried. If it is forbidden, apply the RBAC roles from `samsa operator install`.',
+      'The operator retries the request. If Kubernetes rejects the request as forbidden, apply the RBAC roles from `samsa operator install`.',
   },
   OPERATOR_RESOURCE_REFUSED: {
     meaning: 'A custom resource is invalid or uses a feature that the operator does not support.',
@@ -340,7 +349,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   PROTOCOL_NUMBER_TOO_LARGE: {
     meaning: 'A 64-bit field exceeds 2^53-1, the largest value that Samsa supports for it.',
     remedy:
-      'Identify the client by the address in the error message. A correct client never sends such a value.',
+      'Identify the client by the address in the error message. A correct client never sends a value this large.',
   },
   PROTOCOL_TOO_MANY_ELEMENTS: {
     meaning: 'A protocol message is well formed but has more elements than the limit allows.',
@@ -349,11 +358,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   PROTOCOL_UNENCODABLE: {
     meaning:
       'A protocol message cannot be encoded in the requested API version. This is a bug in the caller.',
-    remedy: 'Report it and attach the log.',
+    remedy: 'Report the bug and attach the log output.',
   },
   PROTOCOL_UNSUPPORTED_VERSION: {
     meaning: 'A protocol message uses an unknown API version.',
-    remedy: 'Upgrade the older side, client or broker.',
+    remedy: 'Upgrade the client or the broker, whichever is older.',
   },
 
   RAFT_BATCH_TOO_LARGE: {
@@ -371,7 +380,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   RAFT_FILE_FORMAT: {
     meaning: 'A KRaft file (`quorum-state` or a checkpoint) is malformed.',
     remedy:
-      'Before you restore it from a backup, read "A restored controller" in docs/operations/disaster-recovery.md.',
+      'Before you restore the malformed file from a backup, read "A restored controller" in docs/operations/disaster-recovery.md.',
   },
   RAFT_LOG_FAILED: {
     meaning: 'The metadata log can no longer be written. The node stops.',
@@ -410,25 +419,27 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   },
   RECORD_BATCH_HEADER_INVALID: {
     meaning: 'There is no valid record batch header at the expected position.',
-    remedy: 'Resend the batch, or let log recovery truncate the log at that position.',
+    remedy: 'Resend the batch, or let log recovery truncate the log at the invalid batch header.',
   },
   RECORD_INVALID: {
     meaning: 'The records in a batch do not match the batch header.',
-    remedy: 'Fix the producer that created the batch. Identify it by its client ID.',
+    remedy:
+      'Fix the producer that created the invalid batch. You can identify the producer by its client ID.',
   },
 
   TESTING_NO_TOPIC: {
     meaning: 'A test reads a topic or partition that does not exist.',
-    remedy: 'Create the topic first, or wait for its records with the `count` option.',
+    remedy:
+      'Create the topic before reading it, or use the `count` option to wait for its records.',
   },
   TESTING_STOPPED: {
     meaning: 'A `samsa/testing` node was used after it was stopped or killed.',
     remedy:
-      'Make the call before stopping the node, or start the node again. Its topics are preserved.',
+      'Make the call before stopping the test node, or start the node again. The node keeps its topics across restarts.',
   },
   TESTING_TIMED_OUT: {
     meaning: 'A test timed out waiting for a condition.',
     remedy:
-      'The error message shows the last observed state. Increase `timeoutMs` if the condition was nearly met.',
+      'The error message shows the last observed state. Increase `timeoutMs` if the awaited condition was nearly met.',
   },
 }

@@ -78,7 +78,7 @@ class Pool implements PooledMemory {
   lease(sizeBytes: number): Lease {
     assert(
       Number.isSafeInteger(sizeBytes) && sizeBytes >= 0,
-      'a lease size must be a non-negative integer',
+      'the size of a buffer leased from the memory pool must be a non-negative integer',
     )
     this.#leasedBytes += sizeBytes
     if (sizeBytes <= SMALL_BYTES_MAX) return this.#leaseSmall(sizeBytes)
@@ -97,7 +97,7 @@ class Pool implements PooledMemory {
 
   #leaseSmall(sizeBytes: number): Lease {
     const slabs = this.#small[smallClass(sizeBytes)]
-    assert(slabs !== undefined, `no slab class for ${sizeBytes} bytes`)
+    assert(slabs !== undefined, `the memory pool has no slab size that fits ${sizeBytes} bytes`)
     const slab = slabs.withRoom()
     const slot = slab.take()
     return new PooledLease(this, slab.bytesAt(slot, sizeBytes), undefined, slab, slot)
@@ -151,12 +151,12 @@ class PooledLease implements Lease {
   }
 
   retain(): void {
-    assert(this.#owners > 0, 'cannot retain a lease that was already released')
+    assert(this.#owners > 0, 'cannot retain a pooled buffer that was already released')
     this.#owners++
   }
 
   release(): void {
-    assert(this.#owners > 0, 'a lease was released more often than it was retained')
+    assert(this.#owners > 0, 'a pooled buffer was released more often than it was retained')
     this.#owners--
     if (this.#owners === 0) this.#pool.onReleased(this)
   }

@@ -34,7 +34,7 @@ export class Slab {
 
   take(): number {
     const slot = this.#free.pop()
-    assert(slot !== undefined, 'the slab has no free slot')
+    assert(slot !== undefined, "the memory pool's slab has no free slot")
     return slot
   }
 

@@ -120,7 +120,7 @@ test('after a burst, memory is freed down to the limit', () => {
 test('a lease of a negative or fractional size is rejected', () => {
   const pool = createMemoryPool()
   for (const sizeBytes of [-1, 0.5, NaN, Infinity]) {
-    expect(() => pool.lease(sizeBytes)).toThrow('a lease size must be')
+    expect(() => pool.lease(sizeBytes)).toThrow('must be a non-negative integer')
   }
   expect(pool.leasedBytes).toBe(0)
 })

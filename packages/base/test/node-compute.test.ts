@@ -114,7 +114,7 @@ test('inputs of any size reach the thread unchanged, batched or alone', async ()
 
 test('a task whose output references its input is rejected, because that memory is reused', async () => {
   const compute = computeOf({ workerUrl })
-  await expect(compute.run(echoTask, Uint8Array.of(1))).rejects.toThrow('bytes of its input')
+  await expect(compute.run(echoTask, Uint8Array.of(1))).rejects.toThrow('must not share memory')
 })
 
 test('threads start on the first task, share the work, and stop when idle', async () => {

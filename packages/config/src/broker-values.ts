@@ -71,8 +71,11 @@ export class BrokerValues {
     types: readonly ConfigType[],
     value: ConfigValue | null,
   ): asserts value is ConfigValue {
-    assert(value !== null, `${name} has no value`)
+    assert(value !== null, `broker config ${name} has no value`)
     const type = findBrokerKey(name)?.type
-    assert(type !== undefined && types.includes(type), `${name} is a ${type}, not a ${types[0]}`)
+    assert(
+      type !== undefined && types.includes(type),
+      `broker config ${name} has type ${type}, not ${types[0]}`,
+    )
   }
 }

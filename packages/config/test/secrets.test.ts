@@ -68,7 +68,10 @@ test.for([
   ['${file:/run/secrets/broken.properties:store}', 'is not a valid properties file'],
   ['${file:/gone:store}', 'cannot read /gone: no such file'],
   ['${file:store}', 'the path is missing'],
-  ['${dir:/run/secrets-other:store}', 'is outside config.providers.dir.param.allowed.paths'],
+  [
+    '${dir:/run/secrets-other:store}',
+    'is outside the paths listed in config.providers.dir.param.allowed.paths',
+  ],
   ['${dir:/run/secrets/../secrets-other:store}', 'is outside'],
   ['${dir:D:/secrets:store}', 'is outside'],
   ['${dir:C:/../run/secrets:store}', 'is outside'],
@@ -76,7 +79,10 @@ test.for([
   ['${dir:/run/secrets:../secrets-other/store}', 'not a path'],
   ['${env:MY_TWO}', 'MY_TWO is not set'],
   ['${env:MY_TWO:-sesame}', 'without a path or a default'],
-  ['${env:NOT_MY_ONE}', 'does not match config.providers.env.param.allowlist.pattern'],
+  [
+    '${env:NOT_MY_ONE}',
+    'does not match the pattern in config.providers.env.param.allowlist.pattern',
+  ],
   ['${env:MY_ONE}', 'invalid pattern', 'config.providers.env.param.allowlist.pattern=('],
   ['${env:MY_ONE}', 'only parameter', 'config.providers.env.param.allowlist=A'],
   [

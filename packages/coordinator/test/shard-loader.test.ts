@@ -134,7 +134,7 @@ test('an unreadable log fails the load with an error that names the offset', asy
   partition.readError = 56
   const { outcome } = await load(partition)
   expect(outcome.kind === 'failed' && outcome.error.message).toBe(
-    'reading __consumer_offsets-0 at 0 failed with error 56',
+    'reading partition __consumer_offsets-0 at offset 0 failed with error code 56',
   )
   expect(partition.openReads).toBe(0)
 })

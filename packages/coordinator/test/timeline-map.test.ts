@@ -96,5 +96,5 @@ test('committed changes cannot be reverted', () => {
   const registry = new SnapshotRegistry(0)
   registry.begin(3)
   registry.commit(3)
-  expect(() => registry.revert(2)).toThrow(/below the committed epoch/)
+  expect(() => registry.revert(2)).toThrow(/a later epoch is already committed/)
 })

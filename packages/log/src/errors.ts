@@ -24,7 +24,7 @@ export class LogFileFormatError extends BrokerError {
 
   constructor(path: string, why: string) {
     super(
-      `${path} cannot be read: ${why}. Restore it from a backup, or remove it to start without it.`,
+      `${path} cannot be read: ${why}. Restore the file from a backup, or remove it to start without it.`,
     )
     this.path = path
     this.why = why
@@ -39,7 +39,7 @@ export class MetaPropertiesError extends BrokerError {
 
   constructor(path: string, why: string) {
     super(
-      `${path} cannot be read: ${why}. Restore it from a backup, or move it elsewhere and run samsa ` +
+      `${path} cannot be read: ${why}. Restore the file from a backup, or move it elsewhere and run samsa ` +
         'storage format: if the directory has data, that command formats nothing and prints what the file ' +
         'should contain.',
     )

@@ -304,7 +304,7 @@ test('a copy appends nothing after a batch that it rejected', async () => {
   // Append two batches so large that each is copied separately. The first overlaps the end of the future log, which
   // rejects it.
   for (const count of [2, 1]) await append(log, batchOf({ count, valueBytes: 40_000 }))
-  await expect(copier.step()).rejects.toThrow('writing failed with error code')
+  await expect(copier.step()).rejects.toThrow('writing to the future log failed')
   expect(copy.logEndOffset).toBe(1)
 })
 

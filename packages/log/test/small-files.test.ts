@@ -135,7 +135,7 @@ describe('meta.properties', () => {
     const key = line.split('=')[0]!
     const content = formatMetaProperties(meta).replace(new RegExp(`${key}=.*`), line)
     expect(() => parseMetaProperties(content, 'f')).toThrow(why)
-    expect(() => parseMetaProperties(content, 'f')).toThrow(/Restore it .* storage format/)
+    expect(() => parseMetaProperties(content, 'f')).toThrow(/Restore the file .* storage format/)
   })
 
   test('never gets a reserved directory id', () => {

@@ -61,7 +61,8 @@ export class RaftFileFormatError extends BrokerError {
 
   constructor(path: string, why: string, options?: ErrorOptions) {
     super(
-      `${path} cannot be read: ${reason(why)}. Before you restore it from a backup, read "A restored controller" in docs/operations/disaster-recovery.md.`,
+      `${path} cannot be read: ${reason(why)}. Before you restore the file from a backup, read "A restored ` +
+        'controller" in docs/operations/disaster-recovery.md.',
       options,
     )
     this.path = path

@@ -46,7 +46,10 @@ function runTask(task: ComputeTask<never, unknown>, input: unknown): ComputeRepl
     const output = task.run(input as never)
     for (const bytes of bytesOf(output)) {
       const isOwn = bytes.buffer instanceof ArrayBuffer
-      assert(isOwn, `the output of ${task.name} references bytes of its input`)
+      assert(
+        isOwn,
+        `the output of compute task ${task.name} must not share memory with the task's input`,
+      )
     }
     return { kind: 'output', output }
   } catch (thrown) {

@@ -98,7 +98,7 @@ export class OpenFiles {
   }
 
   unhold(open: OpenFile): void {
-    assert(open.holdCount > 0, `${open.path} was released more often than it was held`)
+    assert(open.holdCount > 0, `file ${open.path} was released more often than it was held`)
     open.holdCount--
     if (open.holdCount === 0 && open.onUnheld !== undefined) open.onUnheld()
   }

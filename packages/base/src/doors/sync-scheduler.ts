@@ -77,7 +77,7 @@ export class SyncScheduler<File> {
   }
 
   #enqueue(syncs: FileSyncs<File>): void {
-    assert(!syncs.isQueued, 'the file is already queued for a sync')
+    assert(!syncs.isQueued, 'the file is already queued for an fsync')
     syncs.isQueued = true
     syncs.directory[syncs.waitingClass].push(syncs)
   }

@@ -100,7 +100,10 @@ class NodeThread implements RunningNode {
   }
 
   get #info(): ServingNode {
-    assert(this.#node !== undefined, "the node's details are available only once it is serving")
+    assert(
+      this.#node !== undefined,
+      "a node's details are available only after the node has started serving requests",
+    )
     return this.#node
   }
 

@@ -33,7 +33,7 @@ export class AddressQuota {
       const ip = typeof name === 'string' ? canonicalIp(name) : name
       if (ip !== undefined) this.#limits.set(ip, value)
       else {
-        const message = `${this.key} is not enforced for a host name: set it for the IP address`
+        const message = `the ${this.key} quota is not enforced for a host name: set it for the IP address`
         this.#logger.log('warn', message, { host: name ?? '' })
       }
     }

@@ -54,12 +54,13 @@ export const topicAbout: Readonly<Record<string, string>> = {
     'Size limit of a partition, above which its oldest segments are deleted; -1 for no limit.',
   'retention.ms':
     'Age after which a segment is deleted, measured from its newest timestamp; -1 for no limit.',
-  'segment.bytes': 'Size at which a new segment is rolled.',
+  'segment.bytes': 'Segment size at which the log rolls a new segment.',
   'segment.index.bytes':
     'Size limit of one index file. A new segment is rolled when an index is full.',
   'segment.jitter.ms':
     'Maximum random time subtracted from segment.ms, so that partitions do not all roll at once.',
-  'segment.ms': 'Age at which a new segment is rolled even if the current one is not full.',
+  'segment.ms':
+    'Segment age at which the log rolls a new segment, even if the current one is not full.',
   'unclean.leader.election.enable':
     'Whether an out-of-sync replica can become leader when no other is available, which can lose records.',
 }
@@ -80,10 +81,10 @@ export const topicKeysWithoutEffect: readonly string[] = [
  */
 export const brokerAbout: Readonly<Record<string, string>> = {
   'advertised.listeners':
-    'The address advertised to clients for each listener. If unset, a single node advertises the address that the client connected to, and a cluster member its host name.',
+    'The address advertised to clients for each listener. If unset, a single node advertises the address that the client connected to, and a node in a cluster advertises its host name.',
   'allow.everyone.if.no.acl.found': 'Whether all clients may access a resource that has no ACLs.',
   'authorizer.class.name':
-    'Set to org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce ACLs. If empty, everything is allowed.',
+    'Authorizer class. Set to org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce ACLs. If empty, all requests are allowed.',
   'early.start.listeners':
     'Controller listeners that serve super users before the ACLs are loaded. Defaults to all controller listeners.',
   'super.users': 'Semicolon-separated principals that bypass ACLs, such as User:admin;User:broker.',
@@ -114,8 +115,9 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'controller.quorum.bootstrap.servers':
     'Addresses (host:port) used to discover the metadata quorum at startup.',
   'controller.quorum.election.backoff.max.ms':
-    'Longest random backoff before a new quorum election.',
-  'controller.quorum.election.timeout.ms': 'How long a quorum candidate waits for votes.',
+    'Longest random backoff before a new KRaft leader election.',
+  'controller.quorum.election.timeout.ms':
+    'How long a candidate in a KRaft leader election waits for votes.',
   'controller.quorum.fetch.timeout.ms':
     'Time without a successful fetch from the KRaft leader after which a voter starts an election.',
   'controller.quorum.request.timeout.ms': 'Timeout for requests within the metadata quorum.',
@@ -156,7 +158,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Total memory for key deduplication during compaction, across all threads. Each key takes 16 bytes.',
   'log.cleaner.enable': 'Whether the log cleaner compacts topics.',
   'log.cleaner.io.buffer.load.factor':
-    'Maximum load factor of the deduplication buffer. A higher value compacts more per pass, with slower lookups.',
+    "Maximum load factor of the log cleaner's deduplication buffer. A higher value compacts more of the log at once, with slower lookups.",
   'log.cleaner.io.buffer.size':
     'Total memory for log cleaner reads, across all threads. Each thread uses at most three buffers of 1 MiB.',
   'log.cleaner.io.max.bytes.per.second':
@@ -175,7 +177,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'max.connections':
     'Limit on open connections; new connections wait for a free slot. Prefix with listener.name.NAME. to limit one listener. Inter-broker connections are still accepted, and the longest-idle client connection is closed instead.',
   'max.connections.per.ip':
-    'Limit on connections from one IP address; excess connections are closed immediately. 0 is allowed only with overrides.',
+    'Limit on connections from one IP address; excess connections are closed immediately. 0 is allowed only if max.connections.per.ip.overrides is set.',
   'max.connections.per.ip.overrides':
     'Comma-separated per-address overrides of max.connections.per.ip, such as 127.0.0.1:200. Host names are not resolved.',
   'max.incremental.fetch.session.cache.slots':
@@ -184,9 +186,9 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Maximum partitions in one DescribeTopicPartitions response. Clients page through the rest.',
   'metadata.log.dir': 'Directory of the metadata log. Defaults to the first log directory.',
   'metadata.log.max.record.bytes.between.snapshots':
-    'Bytes of metadata records after which a snapshot is written.',
+    'Bytes of new metadata records after which a metadata snapshot is written.',
   'metadata.log.max.snapshot.interval.ms':
-    'Time after which a snapshot is written if the metadata has changed; 0 disables time-based snapshots.',
+    'Time after which a new metadata snapshot is written if the metadata has changed; 0 disables time-based snapshots.',
   'metadata.log.segment.bytes': 'Size at which the metadata log rolls a new segment.',
   'metadata.log.segment.ms': 'Age at which the metadata log rolls a new segment.',
   'metadata.max.idle.interval.ms':
@@ -202,12 +204,12 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'num.replica.alter.log.dirs.threads':
     'Number of replicas moved between log directories concurrently. Defaults to the number of log directories.',
   'num.replica.fetchers':
-    'Number of fetcher connections to each leader broker. Its partitions are divided among them.',
+    'Number of connections that a follower opens to each leader broker. The partitions fetched from that broker are divided among the connections.',
   'offset.metadata.max.bytes': 'Maximum size of the metadata string in an offset commit.',
   'offsets.commit.timeout.ms':
     'How long an offset commit waits for the write to __consumer_offsets before it fails.',
   'offsets.load.buffer.size':
-    'Read size when loading groups from __consumer_offsets. A larger record is still read.',
+    'Bytes read at a time when loading groups from __consumer_offsets. A record larger than this size is still read.',
   'offsets.retention.check.interval.ms': 'How often expired consumer offsets are removed.',
   'offsets.retention.minutes':
     'How long offsets are kept after their group becomes empty or, for standalone consumers, after the commit.',
@@ -227,9 +229,10 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'controller.quota.window.num':
     "Number of samples for the controller mutation quota. A client can use this many samples' worth of `controller_mutation_rate` in one burst.",
   'controller.quota.window.size.seconds':
-    'Length of each sample for the controller mutation quota.',
+    'Length of each sample window over which the controller mutation quota is measured.',
   'quota.window.num': 'Number of samples over which client quotas are measured.',
-  'quota.window.size.seconds': 'Length of each sample for client quotas.',
+  'quota.window.size.seconds':
+    'Length of each sample window over which client quotas are measured.',
   'replica.alter.log.dirs.io.max.bytes.per.second':
     'Limit on the total bytes per second copied between log directories.',
   'follower.replication.throttled.rate':
@@ -239,23 +242,23 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'replica.fetch.backoff.ms':
     'Longest backoff before a follower retries a failed fetch. The first retries come sooner.',
   'replica.fetch.max.bytes':
-    'Bytes that a follower requests per partition. A larger first batch is still returned.',
+    'Maximum bytes that a follower fetches per partition in one request. The first batch is returned even if it is larger.',
   'replica.fetch.min.bytes':
     "Minimum bytes that a leader accumulates before responding to a follower's fetch.",
   'replica.fetch.response.max.bytes':
-    'Maximum size of a fetch response to a follower. A larger first batch is still returned.',
+    'Maximum size of a fetch response to a follower. The first batch is returned even if it is larger.',
   'replica.fetch.wait.max.ms':
     "Longest time that a leader waits for new records before responding to a follower's fetch.",
   'replica.high.watermark.checkpoint.interval.ms': 'How often high watermarks are checkpointed.',
   'replica.lag.time.max.ms':
     'Time after which a follower that has not caught up is removed from the ISR.',
   'replica.selector.class':
-    'Set to org.apache.kafka.common.replica.RackAwareReplicaSelector to direct consumers to a replica in their rack. If unset, they fetch from leaders.',
+    'Class that selects the replica that consumers fetch from. Set to org.apache.kafka.common.replica.RackAwareReplicaSelector to direct consumers to a replica in their rack. If unset, they fetch from partition leaders.',
   'replica.socket.timeout.ms':
     'How long a follower waits for a response before reconnecting to the leader.',
   'samsa.append.group.bytes.max': "Maximum bytes combined into one write to a partition's log.",
   'samsa.append.sync.bytes.max':
-    'Largest log write, in bytes, that runs synchronously instead of on the thread pool when the load is light.',
+    'Size limit, in bytes, for synchronous log writes. Under light load, writes up to this size bypass the thread pool.',
   'samsa.auto.create.topics.wait.ms':
     "How long a Metadata request that auto-creates a topic waits for the topic's partitions to have leaders. With 0, the first response is UNKNOWN_TOPIC_OR_PARTITION, as in Apache Kafka; some clients do not retry that error. samsa dev, startKafka and the container image set 3000.",
   'samsa.connection.in.flight.max':
@@ -267,7 +270,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.features.tolerate':
     'Whether the node starts even if its data uses feature levels that this release does not support. Those levels are kept but not advertised.',
   'samsa.fetch.response.bytes.max':
-    'Maximum record bytes in one fetch response. The effective limit is the smaller of this and fetch.max.bytes.',
+    'Maximum record bytes in one fetch response. If fetch.max.bytes is smaller, that limit applies instead.',
   'samsa.frame.deadline.ms':
     'Time limit for receiving a whole request once its first bytes have arrived.',
   'samsa.http.address':
@@ -290,7 +293,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.partition.append.queue.bytes.max':
     'Maximum bytes queued for appending to one partition. Above the limit, the broker stops reading from the connections that produce to it.',
   'samsa.request.memory.bytes.max':
-    'Memory limit for requests being received or processed. Clients, other brokers and controllers each get this amount. One request at a time may exceed it.',
+    'Memory limit for requests being received or processed. The limit applies separately to requests from clients, from other brokers and from controllers. One request at a time may exceed the limit.',
   'samsa.small.request.memory.bytes.max':
     'Memory reserved for requests of up to 16 KiB, which larger requests cannot use.',
   'samsa.ssl.handshake.time.percent':
@@ -306,7 +309,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.unclean.recovery.timeout.ms':
     'When a partition has no ISR or ELR member to elect as leader, how long the controller waits to hear from all its replicas. It then elects the replica with the most complete log, if enough intact replicas are available.',
   'sasl.enabled.mechanisms':
-    'Mechanisms enabled on SASL listeners: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. The default, GSSAPI (Kerberos), is not supported, so SASL listeners must set this.',
+    'Mechanisms enabled on SASL listeners: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. The default, GSSAPI (Kerberos), is not supported, so a node with a SASL listener must set this config.',
   'sasl.jaas.config':
     "JAAS configuration with the PLAIN users and the node's own credentials. Set it as listener.name.LISTENER.MECHANISM.sasl.jaas.config.",
   'sasl.login.connect.timeout.ms':
@@ -325,7 +328,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Allowed clock difference between the brokers and the OAuth provider.',
   'sasl.oauthbearer.expected.audience':
     'Accepted audiences for OAuth tokens. A token must have at least one of them.',
-  'sasl.oauthbearer.expected.issuer': 'Issuer that OAuth tokens must name.',
+  'sasl.oauthbearer.expected.issuer': 'Required value of the issuer (iss) claim in OAuth tokens.',
   'sasl.oauthbearer.jwks.endpoint.refresh.ms':
     "How often the OAuth provider's keys (JWKS) are refreshed.",
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms':
@@ -333,11 +336,11 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms':
     "Initial backoff between fetches of the OAuth provider's keys. It doubles while fetches fail or return no new key.",
   'sasl.oauthbearer.jwks.endpoint.url': "URL of the OAuth provider's keys (JWKS).",
-  'sasl.oauthbearer.scope': 'Scope to request for OAuth tokens.',
+  'sasl.oauthbearer.scope': 'Scope that the node requests when it gets an OAuth token.',
   'sasl.oauthbearer.sub.claim.name': 'Name of the OAuth token claim that holds the subject.',
   'sasl.oauthbearer.token.endpoint.url': 'URL from which the node gets its OAuth tokens.',
   'sasl.server.callback.handler.class':
-    "Selects signed or unsecured OAuth tokens. Only Kafka's built-in class names are recognized.",
+    "SASL callback handler class, which selects whether signed or unsecured OAuth tokens are accepted. Only Kafka's built-in class names are recognized.",
   'sasl.server.max.receive.size':
     'Largest SASL message accepted before a client has authenticated.',
   'security.inter.broker.protocol':
@@ -354,7 +357,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'ssl.cipher.suites':
     'TLS cipher suites in order of preference. If empty, those with forward secrecy and AES-GCM or ChaCha20 are used.',
   'ssl.client.auth':
-    'Whether client certificates are required, requested or not used. A SASL_SSL listener needs this key with its listener prefix.',
+    'Whether TLS client certificates are required, requested or not used. For a SASL_SSL listener, set it as listener.name.NAME.ssl.client.auth.',
   'ssl.enabled.protocols': 'Enabled TLS versions: TLSv1.2, TLSv1.3 or both.',
   'ssl.endpoint.identification.algorithm':
     "Host name verification for TLS connections to other nodes. With https, the other node's certificate must match its host name; an empty value disables the check.",

@@ -79,7 +79,9 @@ function commentWarnings(text: string, values: ReadonlyMap<string, GivenValue>):
 const noSecrets: SecretSources = {
   environment: {},
   readFile() {
-    throw new Error('this configuration is loaded without access to files')
+    throw new Error(
+      'files cannot be read, because the configuration was loaded without file access',
+    )
   },
 }
 

@@ -28,7 +28,10 @@ function readList<Entry>(
 ): readonly Entry[] {
   return (valueOrDefault(parsed, name)?.list ?? []).map((entry) => {
     const result = parse(entry)
-    assert(result.ok, `${name} must have been validated: ${entry}`)
+    assert(
+      result.ok,
+      `config ${name} has an invalid entry that validation should have rejected: ${entry}`,
+    )
     return result.value
   })
 }

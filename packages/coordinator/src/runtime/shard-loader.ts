@@ -95,7 +95,7 @@ export class ShardLoader {
       this.#options.onSkipped(from, nextOffset)
       return this.#options.clock.afterIo(() => this.#readFrom(nextOffset, done))
     }
-    const text = `reading ${this.#partition.log.name} at ${from} failed with error ${errorCode}`
+    const text = `reading partition ${this.#partition.log.name} at offset ${from} failed with error code ${errorCode}`
     done({ kind: 'failed', error: new Error(text) })
   }
 

@@ -156,7 +156,10 @@ export class Shard<State extends ShardState> {
    * reaches that offset.
    */
   beginLoaded(nextOffset: Offset): void {
-    assert(this.#phase === 'loading', 'records may be loaded only while the shard is loading')
+    assert(
+      this.#phase === 'loading',
+      'a coordinator partition can replay stored records only while it is loading',
+    )
     this.registry.begin(nextOffset)
     this.#writtenEpoch = nextOffset
     this.#commit()

@@ -51,7 +51,7 @@ export class SnapshotRegistry {
   begin(epoch: number): void {
     assert(
       epoch >= this.#writingEpoch,
-      `epoch ${epoch} is below the writing epoch ${this.#writingEpoch}`,
+      `cannot begin snapshot registry epoch ${epoch}: changes are already being recorded in the later epoch ${this.#writingEpoch}`,
     )
     this.#writingEpoch = epoch
   }
@@ -71,11 +71,11 @@ export class SnapshotRegistry {
   commit(epoch: number): void {
     assert(
       epoch >= this.#committedEpoch,
-      `cannot commit epoch ${epoch}: below the committed epoch ${this.#committedEpoch}`,
+      `cannot commit snapshot registry epoch ${epoch}: the later epoch ${this.#committedEpoch} is already committed`,
     )
     assert(
       epoch <= this.#writingEpoch,
-      `cannot commit epoch ${epoch}: above the writing epoch ${this.#writingEpoch}`,
+      `cannot commit snapshot registry epoch ${epoch}: changes are still being recorded in the earlier epoch ${this.#writingEpoch}`,
     )
     this.#committedEpoch = epoch
     let count = 0
@@ -91,7 +91,7 @@ export class SnapshotRegistry {
   revert(epoch: number): void {
     assert(
       epoch >= this.#committedEpoch,
-      `cannot revert to epoch ${epoch}: below the committed epoch`,
+      `cannot revert to snapshot registry epoch ${epoch}: a later epoch is already committed`,
     )
     for (;;) {
       const step = this.#steps.at(-1)

@@ -67,7 +67,7 @@ export class CleanedSegment {
     const { lastOffset, maxTimestamp, sizeBytes } = batch
     assert(
       segment.offsetIndex.canHold(lastOffset),
-      "segment grouping must keep offsets within the index's range",
+      'the segments that compaction merges must have offsets that fit in one offset index',
     )
     if (segment.sizeBytes === 0) segment.firstTimestamp = Math.max(-1, maxTimestamp)
     segment.noteTimestamp(maxTimestamp, lastOffset)

@@ -22,10 +22,7 @@ export class ExclusiveCleaning {
   }
 
   run<Result>(clock: Clock, work: (signal: CleanerStopSignal) => Promise<Result>): Promise<Result> {
-    assert(
-      this.mayBegin,
-      'a cleaning must not start while another is running or cleaning is paused',
-    )
+    assert(this.mayBegin, 'log cleaning must not start while it is already running or is paused')
     const signal = new CleanerStopSignal(clock)
     this.#signal = signal
     const result = work(signal).finally(() => {

@@ -51,7 +51,7 @@ export class LogCopier {
       // If the source log was truncated during the read, these batches may not follow the ones already copied.
       if (source.core.truncations !== this.#truncations) return 0
       if (read.errorCode !== ErrorCode.NONE)
-        throw this.#failed(`reading failed with error code ${read.errorCode}`)
+        throw this.#failed(`reading the source log failed with error code ${read.errorCode}`)
       await this.#append(read.pieces)
     } finally {
       read.release()
@@ -124,7 +124,7 @@ export class LogCopier {
     for (const bytes of pieces.flatMap((piece) => [...runsOf(piece)])) {
       const { errorCode } = await this.#appendRun(bytes)
       if (errorCode !== ErrorCode.NONE)
-        throw this.#failed(`writing failed with error code ${errorCode}`)
+        throw this.#failed(`writing to the future log failed with error code ${errorCode}`)
     }
   }
 

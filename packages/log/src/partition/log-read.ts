@@ -43,7 +43,7 @@ export class LogReadResult implements LogRead {
   }
 
   release(): void {
-    assert(!this.#isReleased, 'a read was released twice')
+    assert(!this.#isReleased, 'the result of a log read was released twice')
     this.#isReleased = true
     this.#memory?.release()
     for (const block of this.#blocks) block.release()

@@ -101,7 +101,7 @@ export class LogRepair {
       if (bytes === undefined) continue
       const reached = await take(bytes)
       if (reached <= next)
-        throw this.#failed(`the other replica returned no records at offset ${next}`)
+        throw this.#failed(`the replica being copied returned no records at offset ${next}`)
       next = offset(Math.max(reached, core.logStartOffset))
     }
   }
@@ -123,7 +123,7 @@ export class LogRepair {
     })
     if (recordCount === this.#recordCount) return
     throw this.#failed(
-      'the other replica was compacted during the copy, so the copy may lack a tombstone',
+      'the source replica was compacted while it was being copied, so the copy may lack a tombstone',
     )
   }
 
@@ -173,7 +173,9 @@ export class LogRepair {
     const last = this.#new.at(-1)!
     await last.written()
     if (last.segment.sizeBytes + bytes.length > SEGMENT_BYTES_MAX) {
-      throw this.#failed('the other replica must compact its log first')
+      throw this.#failed(
+        'the copied records do not fit in a segment until the source replica compacts its log',
+      )
     }
     await last.append(bytes)
   }

@@ -82,7 +82,7 @@ export class SegmentList {
   replace(index: number, count: number, segments: readonly Segment[]): void {
     assert(
       this.#segments[index]?.baseOffset === segments[0]!.baseOffset,
-      'a replacement must start at the base offset of the first replaced segment',
+      'replacement segments must start at the base offset of the first segment that they replace',
     )
     this.#segments = this.#segments.toSpliced(index, count, ...segments)
   }

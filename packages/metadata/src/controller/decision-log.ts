@@ -149,7 +149,10 @@ export class DecisionLog {
       next = offset(next + 1)
     }
     replay.steps()
-    assert(!replay.isInTransaction, 'a decision must not leave a metadata transaction open')
+    assert(
+      !replay.isInTransaction,
+      'the records of one controller operation must not leave a metadata transaction open',
+    )
     return replay.image
   }
 }

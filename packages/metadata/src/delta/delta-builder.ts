@@ -35,10 +35,13 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
 
   constructor(before: MetadataImage, interner: ListInterner) {
     const { topics, configs } = before
-    assert(topics instanceof SortedTopicsImage, 'the base image must be built on SortedTopicsImage')
+    assert(
+      topics instanceof SortedTopicsImage,
+      "the topics in a metadata delta's base image must be a SortedTopicsImage",
+    )
     assert(
       configs instanceof SortedConfigsImage,
-      'the base image must be built on SortedConfigsImage',
+      "the configs in a metadata delta's base image must be a SortedConfigsImage",
     )
     this.before = before
     this.topics = new TopicsDeltaBuilder(topics, interner)

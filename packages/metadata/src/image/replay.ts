@@ -144,7 +144,7 @@ export class MetadataReplay {
     if (this.#isInTransaction) return
     throw new MetadataReplayError(
       recordOffset,
-      `transaction ${what} record without an open transaction`,
+      `found a metadata transaction ${what} record, but no transaction is open`,
     )
   }
 

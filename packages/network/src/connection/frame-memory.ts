@@ -63,7 +63,7 @@ export class BudgetedFrameMemory implements FrameMemory {
   grow(lease: Lease, sizeBytes: number): boolean {
     assert(
       lease instanceof BudgetedLease,
-      'a request frame must be grown by the allocator that created it',
+      'a request buffer must be grown by the allocator that created it',
     )
     const filledBytes = lease.bytes.length
     const wantedBytes = Math.min(sizeBytes, filledBytes * 2)
@@ -136,12 +136,12 @@ class BudgetedLease implements Lease {
   }
 
   retain(): void {
-    assert(this.#owners > 0, 'a released frame cannot be retained')
+    assert(this.#owners > 0, 'a request buffer cannot be retained after it was released')
     this.#owners++
   }
 
   release(): void {
-    assert(this.#owners > 0, 'a frame must be released only once per owner')
+    assert(this.#owners > 0, 'each owner must release a request buffer only once')
     if (--this.#owners > 0) return
     const lane = this.#lane
     lane.usedBytes -= this.#bytes.length

@@ -20,7 +20,7 @@ const IN_ORDER_MS_MAX = 4000
 const LOG_INTERVAL_MS = 60_000
 const tooMany: HandshakeFailure = {
   kind: 'failed',
-  reason: 'too many handshakes are queued (samsa.ssl.handshake.time.percent)',
+  reason: 'too many TLS handshakes are queued (see samsa.ssl.handshake.time.percent)',
 }
 const late: HandshakeFailure = {
   kind: 'failed',
@@ -28,7 +28,7 @@ const late: HandshakeFailure = {
 }
 const stalled: HandshakeFailure = {
   kind: 'failed',
-  reason: `dropped because more than ${AWAITED_MAX} handshakes were pending and this one had been idle the longest`,
+  reason: `dropped because more than ${AWAITED_MAX} TLS handshakes were pending and this connection had been idle the longest`,
 }
 const unmapped: HandshakeFailure = {
   kind: 'failed',

@@ -52,7 +52,7 @@ export class ActiveRequest<Services> {
   /** The request's header and body. Valid until the frame is released. */
   get frameBytes(): Uint8Array {
     const frame = this.#frame
-    assert(frame !== undefined, 'the frame has already been released')
+    assert(frame !== undefined, "the request's buffer has already been released")
     return frame.bytes
   }
 

@@ -89,7 +89,7 @@ export class Dispatcher<Services extends DispatcherServices> {
     }
     const { header } = negotiated
     const served = this.#table.get(header.requestApiKey)
-    assert(served !== undefined, 'a negotiated API must have a handler')
+    assert(served !== undefined, 'an API that the listener supports must have a request handler')
     if (negotiated.kind === 'answer') {
       // Respond in v0 format, which every client can parse.
       const oldest = { ...header, requestApiVersion: 0 }
@@ -250,7 +250,7 @@ export class Dispatcher<Services extends DispatcherServices> {
   #respond(active: ActiveRequest<Services>, result: RequestOutcome<unknown>): void {
     if (result === NO_RESPONSE) return active.skip()
     if (result === CLOSE_CONNECTION)
-      return active.close('the handler closed the connection instead of responding')
+      return active.close('the request handler closed the connection instead of responding')
     const writer = this.#writer
     const { api } = active.served.handler
     const { charge, version, correlationId } = active.context

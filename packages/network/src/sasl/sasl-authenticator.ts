@@ -225,11 +225,11 @@ class SaslAuthenticator implements Authenticator {
       Math.floor(expiresAtMs - clock.wallMs()),
       sessionMsMax > 0 ? sessionMsMax : Infinity,
     )
-    if (lifetimeMs <= 0) return this.#reject(round, `the credential of ${name} has expired`)
+    if (lifetimeMs <= 0) return this.#reject(round, `the credential of user ${name} has expired`)
     if (this.#session !== undefined && name !== connection.principal.name) {
       return this.#reject(
         round,
-        `${name} cannot re-authenticate a session of ${connection.principal.name}`,
+        `user ${name} cannot re-authenticate a session that belongs to user ${connection.principal.name}`,
       )
     }
     const { observer } = this.#listener

@@ -33,7 +33,7 @@ export function toUnattached(
   leaderId: NodeId = NO_NODE_ID,
 ): void {
   const { role, voted } = context.state
-  assert(epoch >= context.state.epoch, 'the epoch must not decrease')
+  assert(epoch >= context.state.epoch, 'the KRaft leader epoch must not decrease')
   // Keep a running election timer, so that candidates that cannot win do not postpone this replica's election
   // forever.
   const isWaiting = role.name === 'unattached' || role.name === 'candidate'
@@ -58,7 +58,7 @@ export function toFollower(
   leaderEndpoints: readonly VoterEndpoint[],
 ): void {
   const { state, config, nowMs } = context
-  assert(epoch >= state.epoch, 'the epoch must not decrease')
+  assert(epoch >= state.epoch, 'the KRaft leader epoch must not decrease')
   assert(leaderId !== config.self.id, 'a replica cannot follow itself')
   const isNew =
     epoch > state.epoch ||

@@ -108,7 +108,12 @@ export class QuorumAppendQueue {
   /** A failed append fails the whole queue, because later batches have fixed offsets that depend on it. */
   #isWritten({ errorCode }: AppendOutcome): boolean {
     if (errorCode === 0) return true
-    this.#fail(new RaftLogFailedError(this.#options.log.path, `append error ${errorCode}`))
+    this.#fail(
+      new RaftLogFailedError(
+        this.#options.log.path,
+        `an append failed with error code ${errorCode}`,
+      ),
+    )
     return false
   }
 
@@ -122,7 +127,10 @@ export class QuorumAppendQueue {
     flushed.then(
       (recoveryPoint) => {
         this.#guarded(() => {
-          assert(recoveryPoint >= end, 'a sync must cover all earlier appends')
+          assert(
+            recoveryPoint >= end,
+            'an fsync of the metadata log must cover all earlier appends',
+          )
           this.#options.onFlushed(recoveryPoint)
         })
         this.#ended()

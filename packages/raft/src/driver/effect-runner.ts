@@ -346,7 +346,7 @@ export class EffectRunner {
       const { message } = error as Error
       logger.log(
         'warn',
-        'failed to remove the new-log marker file after the metadata log caught up',
+        'failed to remove the marker file "new-log" after the metadata log caught up with the KRaft leader',
         {
           path,
           error: message,

@@ -63,7 +63,10 @@ export class ListenerFeed {
   }
 
   register(listener: RaftListener): void {
-    assert(this.#next < 0, 'listeners must be registered before delivery starts')
+    assert(
+      this.#next < 0,
+      'Raft listeners must be registered before committed records are delivered',
+    )
     this.#listeners.push(listener)
   }
 

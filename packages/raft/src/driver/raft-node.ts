@@ -165,7 +165,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   /** The Raft core's state, for tests and tools. */
   get state(): RaftState {
-    assert(this.#state !== undefined, 'the Raft state is available only after load')
+    assert(this.#state !== undefined, 'the Raft state is available only after RaftNode.load()')
     return this.#state
   }
 
@@ -309,7 +309,10 @@ export class RaftNode implements RaftClient, RaftService {
 
   /** Joins the quorum. Resolves once the listeners know a leader, and rejects if the node fails. */
   start(): Promise<void> {
-    assert(this.#runner !== undefined && !this.#isStarted, 'start must be called once, after load')
+    assert(
+      this.#runner !== undefined && !this.#isStarted,
+      'RaftNode.start() must be called only once, and after load()',
+    )
     this.#isStarted = true
     const leader = this.leaderAndEpoch()
     // Announce the leader restored from `quorum-state`, because the core emits no leader change for it.
@@ -338,7 +341,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   append(epoch: LeaderEpoch, records: readonly MetadataRecord[]): Offset {
     const runner = this.#leading(epoch)
-    assert(records.length > 0, 'a batch must not be empty')
+    assert(records.length > 0, 'a batch of metadata records must not be empty')
     const { clock, tools } = this.#options
     const position = { baseOffset: runner.nextOffset, leaderEpoch: epoch, nowMs: clock.wallMs() }
     const bytes = buildRecordBatch(tools, position, records)
@@ -354,11 +357,17 @@ export class RaftNode implements RaftClient, RaftService {
 
   finalizeVoters(epoch: LeaderEpoch, endpoints: readonly VoterEndpoint[]): Offset {
     const runner = this.#leading(epoch)
-    assert(this.kraftVersion() === 0, 'the voters are already finalized')
+    assert(
+      this.kraftVersion() === 0,
+      'the voter set is already stored in the metadata log (kraft.version is above 0)',
+    )
     this.#config = { ...this.#config, endpoints }
     const before = runner.nextOffset
     this.#handle({ kind: 'finalizeVoters' })
-    assert(runner.nextOffset > before, 'all voters must be known before they are finalized')
+    assert(
+      runner.nextOffset > before,
+      'all KRaft voters must be known before the voter set is written to the metadata log',
+    )
     return offset(runner.nextOffset - 1)
   }
 
@@ -452,7 +461,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   #leading(epoch: LeaderEpoch): EffectRunner {
     const { epoch: own, isStopping, role } = this.state
-    assert(!isStopping, 'cannot append after close')
+    assert(!isStopping, 'cannot append to the metadata log after the Raft node is closed')
     const runner = this.#runner
     if (this.#isOver)
       throw new RaftLogFailedError(this.#options.log.path, 'an earlier write failed')

@@ -82,7 +82,10 @@ export class SnapshotStore {
   /** Writes a snapshot of committed records, one batch at a time, and syncs it. Rejects with `DiskError`. */
   async write(draft: SnapshotStream): Promise<void> {
     const { clock, disk, log, logger, tools } = this.#options
-    assert(draft.id.offset <= log.recoveryPoint, 'a snapshot must cover only synced records')
+    assert(
+      draft.id.offset <= log.recoveryPoint,
+      'a metadata snapshot must cover only records that are flushed to disk',
+    )
     const name = snapshotFileName(draft.id)
     const batches = snapshotBatches(tools, draft, clock.wallMs())
     await writeSnapshotFile(disk, log.path, name, batches, 'flush')

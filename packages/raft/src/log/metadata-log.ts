@@ -153,7 +153,9 @@ function appended(
   return new Promise((resolve, reject) => {
     log.append(entry, (outcome) => {
       if (outcome.errorCode === 0) return resolve(outcome)
-      reject(new RaftLogFailedError(log.path, `append error ${outcome.errorCode}`))
+      reject(
+        new RaftLogFailedError(log.path, `an append failed with error code ${outcome.errorCode}`),
+      )
     })
   })
 }

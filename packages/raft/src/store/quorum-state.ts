@@ -53,7 +53,10 @@ export function formatQuorumState(
   voters: readonly NodeId[],
 ): string {
   // Fail now instead of writing a file that the next start could not read.
-  assert(state.leaderId >= -1 && state.votedId >= -1, 'leader and voted ids must be node ids or -1')
+  assert(
+    state.leaderId >= -1 && state.votedId >= -1,
+    'the leaderId and votedId in quorum-state must each be a node id or -1',
+  )
   if (kraftVersion > 0) return quorumStateText(quorumStateData(state), 1)
   const { leaderId, leaderEpoch: epoch, votedId } = state
   const currentVoters = voters.map((voterId) => quorumStateDataCurrentVoter({ voterId }))
@@ -69,7 +72,7 @@ export function parseQuorumState(text: string, path: string): QuorumState {
   const checked = (name: 'leaderEpoch' | 'leaderId' | 'votedId'): number => {
     const value = data[name]
     if (!Number.isInteger(value) || value < -1 || value > 0x7fffffff) {
-      throw new RaftFileFormatError(path, `${name} has the invalid value ${value}`)
+      throw new RaftFileFormatError(path, `field ${name} has the invalid value ${value}`)
     }
     return value
   }

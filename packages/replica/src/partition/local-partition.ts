@@ -192,7 +192,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   get log(): PartitionLog {
     // Throw directly instead of using `assert`, which would build the message on every call.
     if (this.#log === undefined) {
-      throw new AssertionError(`${this.name} is used before its log is open`)
+      throw new AssertionError(`partition ${this.name} is used before its log is open`)
     }
     return this.#log
   }
@@ -253,7 +253,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
    * It must still be opening.
    */
   awaitOpening(waiter: OpeningWaiter): void {
-    assert(this.isOpening, `${this.name} is not being opened`)
+    assert(
+      this.isOpening,
+      `cannot wait for partition ${this.name} to open: its log is not being opened`,
+    )
     this.#openingWaiters.add(waiter)
   }
 
@@ -487,7 +490,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   #beginEpoch(): void {
     const { log } = this
     const { leading } = this.#replicas
-    assert(leading !== undefined, `a leader epoch of ${this.name} can only start on its leader`)
+    assert(
+      leading !== undefined,
+      `only the leader of partition ${this.name} can start a leader epoch`,
+    )
     this.#replicas.begin(leading, log.logEndOffset)
     this.#assignEpoch(log)
     // The log may have been truncated since this replica, as a follower, received the high watermark.

@@ -409,7 +409,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       if (!(error instanceof LogTopicIdMismatchError)) throw error
       logger.log(
         'warn',
-        'partition directory belongs to an earlier topic with the same name; renaming it to a stray',
+        'partition directory belongs to an earlier topic with the same name; renaming it to a stray directory',
         {
           partition: partition.name,
           error,

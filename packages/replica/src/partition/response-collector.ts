@@ -16,7 +16,7 @@ export class ResponseCollector<Response> {
   wait(work: Promise<void>): void {
     assert(
       this.#completion === undefined,
-      'all parts must be added before the response is requested',
+      'cannot add pending work to a response after ResponseCollector.finish() was called',
     )
     this.#pending++
     void work.then(() => this.#arrived())

@@ -48,7 +48,7 @@ export class WatchList {
   /** Adds a watcher, unless it is already in this list. It must not be in another one. */
   add(watcher: Watcher): void {
     if (watcher.list === this) return
-    assert(watcher.list === undefined, 'a watcher can watch only one partition')
+    assert(watcher.list === undefined, 'a partition watcher cannot be on two watch lists at once')
     watcher.list = this
     watcher.previous = this.#tail
     watcher.next = undefined
@@ -59,7 +59,10 @@ export class WatchList {
   }
 
   remove(watcher: Watcher): void {
-    assert(watcher.list === this, 'a watcher can be removed only from its own list')
+    assert(
+      watcher.list === this,
+      'a partition watcher can be removed only from the watch list that it is on',
+    )
     const { previous, next } = watcher
     if (previous === undefined) this.#head = next
     else previous.next = next

@@ -51,7 +51,8 @@ export function providedValue(
   const key = `${prefix}param.${found.parameter}`
   // Reject unknown parameters, because a misspelled allow-list key would allow everything.
   const stray = given.keys().find((each) => each.startsWith(`${prefix}param.`) && each !== key)
-  if (stray !== undefined) reject(stray, `this provider's only parameter is ${found.parameter}`)
+  if (stray !== undefined)
+    reject(stray, `this config provider's only parameter is ${found.parameter}`)
   return found.read(placeholder, { key, value: given.get(key)?.trim() }, sources)
 }
 
@@ -87,7 +88,8 @@ function readVariable(
   { environment }: SecretSources,
 ): string {
   if (path !== '') reject(key, `write \${${provider}:VARIABLE}, without a path or a default`)
-  if (!patternOf(allowed).test(name)) reject(key, `${name} does not match ${allowed.key}`)
+  if (!patternOf(allowed).test(name))
+    reject(key, `environment variable ${name} does not match the pattern in ${allowed.key}`)
   const value = Object.hasOwn(environment, name) ? environment[name] : undefined
   return value ?? reject(key, `the environment variable ${name} is not set`)
 }
@@ -113,7 +115,7 @@ function allowedPath({ key, path, provider }: Placeholder, allowed: AllowList): 
   const normal = normalized(path)
   const isWithin = (root: string): boolean => `${normal}/`.startsWith(`${normalized(root)}/`)
   if (!ABSOLUTE_PATH.test(path) || !roots.some(isWithin))
-    reject(key, `${path} is outside ${allowed.key}`)
+    reject(key, `${path} is outside the paths listed in ${allowed.key}`)
   return normal
 }
 

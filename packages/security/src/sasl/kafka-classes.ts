@@ -76,7 +76,7 @@ export function checkClasses(properties: SecurityProperties): void {
   for (const [key, known] of Object.entries(classes)) {
     const name = properties.get(key)?.trim()
     if (!name || known.some((own) => PACKAGE + own === name)) continue
-    const problem = `${name} is not built in, and Samsa cannot load Java classes; remove the key.`
+    const problem = `class ${name} is not built in, and Samsa cannot load Java classes; remove the key.`
     throw new SecurityConfigError(properties.nameOf(key), problem)
   }
 }

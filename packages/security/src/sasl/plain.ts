@@ -21,7 +21,7 @@ export function plainServer(passwords: ReadonlyMap<string, string>): SaslServer 
       if (expected === undefined) return failed('unknown user')
       if (!isSame) return failed(`wrong password for ${name}`)
       if (authorizationId !== '' && authorizationId !== name) {
-        return failed(`${name} tried to act as another user`)
+        return failed(`user ${name} tried to act as another user`)
       }
       return { kind: 'complete', message: new Uint8Array(), identity: { name } }
     },

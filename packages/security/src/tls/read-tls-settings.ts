@@ -56,7 +56,7 @@ export async function readTlsSettings(
     throw invalid(
       properties,
       'ssl.keystore.location',
-      'a TLS listener needs a key and a certificate: set this, or ssl.keystore.key and ssl.keystore.certificate.chain',
+      'a TLS listener needs a key and a certificate: set this config, or both ssl.keystore.key and ssl.keystore.certificate.chain',
     )
   }
   const checksPeers = role === 'client' || (clientAuth ?? 'none') !== 'none'

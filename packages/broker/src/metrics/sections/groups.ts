@@ -15,21 +15,29 @@ export const groupsSection: MetricsSection = unlabeledSection(
   ({ node }) => node.serving?.groups.counts(),
   [
     gauge('numgroups', 'Consumer groups on this coordinator.', ({ groups }) => groups),
-    gauge('numgroupsempty', 'Groups in state Empty.', ({ byState }) => byState.Empty),
+    gauge(
+      'numgroupsempty',
+      'Number of consumer groups in state Empty.',
+      ({ byState }) => byState.Empty,
+    ),
     gauge(
       'numgroupspreparingrebalance',
-      'Groups in state PreparingRebalance.',
+      'Number of consumer groups in state PreparingRebalance.',
       ({ byState }) => byState.PreparingRebalance,
     ),
     gauge(
       'numgroupscompletingrebalance',
-      'Groups in state CompletingRebalance.',
+      'Number of consumer groups in state CompletingRebalance.',
       ({ byState }) => byState.CompletingRebalance,
     ),
-    gauge('numgroupsstable', 'Groups in state Stable.', ({ byState }) => byState.Stable),
+    gauge(
+      'numgroupsstable',
+      'Number of consumer groups in state Stable.',
+      ({ byState }) => byState.Stable,
+    ),
     gauge(
       'numgroupsdead',
-      'Normally 0: counts groups in state Dead, which are removed immediately.',
+      'Number of consumer groups in state Dead. Normally 0, because dead groups are removed immediately.',
       ({ byState }) => byState.Dead,
     ),
     gauge('numoffsets', 'Committed offsets stored by this coordinator.', ({ offsets }) => offsets),

@@ -51,7 +51,10 @@ const exposed: readonly ExposedInstrument[] = [
     'Writes to log files. One write can contain several queued batches.',
   ),
   counter('samsa_log_read_bytes', 'Bytes read from logs.'),
-  counter('samsa_log_tail_cache_read_bytes', 'Log bytes read from the in-memory tail cache.'),
+  counter(
+    'samsa_log_tail_cache_read_bytes',
+    "Log bytes read from the in-memory cache of each partition's newest records.",
+  ),
   counter('samsa_log_cleaner_read_bytes', 'Bytes read by log compaction.'),
   counter('samsa_log_cleaner_written_bytes', 'Bytes written by log compaction.'),
   gauge(
@@ -95,7 +98,7 @@ const byDirectory: readonly ExposedInstrument[] = [
   gauge(
     'samsa_log_cleaner_uncleanable_bytes',
     `${MANAGER}uncleanable_bytes`,
-    'Uncompacted bytes in partitions that cannot be compacted.',
+    'Uncompacted bytes in partitions that the log cleaner has marked uncleanable.',
   ),
 ]
 

@@ -20,16 +20,24 @@ export const logsSection: MetricsSection = section<PartitionLog>({
   families: [
     gauge(
       'size',
-      "Size of the log's segments in bytes, excluding indexes.",
+      "Size of the partition's log segments in bytes, excluding indexes.",
       ({ sizeBytes }) => sizeBytes,
     ),
-    gauge('logstartoffset', 'Log start offset.', ({ logStartOffset }) => logStartOffset),
+    gauge(
+      'logstartoffset',
+      "Start offset of the partition's log.",
+      ({ logStartOffset }) => logStartOffset,
+    ),
     gauge(
       'logendoffset',
-      'Log end offset: the offset of the next record.',
+      "End offset of the partition's log: the offset that the next record will get.",
       ({ logEndOffset }) => logEndOffset,
     ),
-    gauge('numlogsegments', 'Segments in the log.', ({ segmentCount }) => segmentCount),
+    gauge(
+      'numlogsegments',
+      "Number of segments in the partition's log.",
+      ({ segmentCount }) => segmentCount,
+    ),
   ],
 })
 
@@ -71,13 +79,13 @@ export const logManagerSection: MetricsSection = unlabeledSection<LogManager>(
     {
       name: 'kafka_log_logmanager_offlinelogdirectorycount',
       type: 'gauge',
-      help: 'Offline log directories.',
+      help: 'Number of offline log directories.',
       read: ({ directories }) => directories.filter(({ isOffline }) => isOffline).length,
     },
     {
       name: 'kafka_log_logmanager_cordonedlogdirectorycount',
       type: 'gauge',
-      help: 'Cordoned log directories, which get no new partitions.',
+      help: 'Number of cordoned log directories, which get no new partitions.',
       read: ({ cordoned }) => cordoned.size,
     },
   ],

@@ -36,19 +36,23 @@ export const partitionsSection: MetricsSection = section<LocalPartition>({
   labelsOf: ({ partition, topic }) => [topic, String(partition)],
   rows: ({ node }) => node.serving?.replicas.all() ?? [],
   families: [
-    gauge('replicascount', 'Number of replicas of the partition; 0 on a follower.', ({ role }) =>
-      role.name === 'leading' ? role.replicationFactor : 0,
+    gauge(
+      'replicascount',
+      'Number of replicas of the partition; 0 if this broker is a follower.',
+      ({ role }) => (role.name === 'leading' ? role.replicationFactor : 0),
     ),
-    gauge('insyncreplicascount', 'Size of the ISR; 0 on a follower.', ({ role }) =>
-      role.name === 'leading' ? role.inSync.length : 0,
+    gauge(
+      'insyncreplicascount',
+      "Size of the partition's ISR; 0 if this broker is a follower.",
+      ({ role }) => (role.name === 'leading' ? role.inSync.length : 0),
     ),
     gauge('underreplicated', '1 if the partition is under-replicated.', isUnderReplicated),
     gauge(
       'underminisr',
-      '1 if the ISR is smaller than min.insync.replicas.',
+      "1 if the partition's ISR is smaller than min.insync.replicas.",
       ({ isUnderMinInSync }) => isUnderMinInSync,
     ),
-    gauge('atminisr', '1 if the ISR size equals min.insync.replicas.', isAtMinInSync),
+    gauge('atminisr', "1 if the partition's ISR size equals min.insync.replicas.", isAtMinInSync),
     gauge(
       'laststableoffsetlag',
       'Records between the last stable offset and the high watermark. Above 0 while a transaction is open.',

@@ -17,19 +17,19 @@ export const processSection: MetricsSection = unlabeledSection<ProcessFacts>(
     fact(
       'process_cpu_user_seconds_total',
       'counter',
-      'User CPU time, in seconds.',
+      'User CPU time used by the process, in seconds.',
       ({ cpuUserSeconds }) => cpuUserSeconds,
     ),
     fact(
       'process_cpu_system_seconds_total',
       'counter',
-      'System CPU time, in seconds.',
+      'System CPU time used by the process, in seconds.',
       ({ cpuSystemSeconds }) => cpuSystemSeconds,
     ),
     fact(
       'process_cpu_seconds_total',
       'counter',
-      'User and system CPU time, in seconds.',
+      'User and system CPU time used by the process, in seconds.',
       ({ cpuSystemSeconds, cpuUserSeconds }) => cpuSystemSeconds + cpuUserSeconds,
     ),
     fact(
@@ -41,13 +41,13 @@ export const processSection: MetricsSection = unlabeledSection<ProcessFacts>(
     fact(
       'process_resident_memory_bytes',
       'gauge',
-      'Resident memory, in bytes.',
+      'Resident memory of the process, in bytes.',
       ({ residentBytes }) => residentBytes,
     ),
     fact(
       'process_virtual_memory_bytes',
       'gauge',
-      'Virtual memory, in bytes.',
+      'Virtual memory of the process, in bytes.',
       ({ virtualBytes }) => virtualBytes,
     ),
     fact('process_open_fds', 'gauge', 'Open file descriptors.', ({ openFiles }) => openFiles),
@@ -91,7 +91,7 @@ export const processSection: MetricsSection = unlabeledSection<ProcessFacts>(
     fact(
       'nodejs_eventloop_lag_seconds',
       'gauge',
-      'Event loop delay at this scrape, in seconds.',
+      'Event loop delay measured when the metrics were scraped, in seconds.',
       ({ loopLagSeconds }) => loopLagSeconds,
     ),
     ...(['min', 'max', 'mean', 'p50', 'p90', 'p99'] as const).map((name) =>

@@ -28,7 +28,11 @@ export const quorumSection: MetricsSection = unlabeledSection(
       'Node ID of the KRaft leader, or -1 if unknown.',
       ({ raft }) => raft.leaderAndEpoch().leaderId,
     ),
-    gauge('current_epoch', 'Current quorum epoch.', ({ raft }) => raft.leaderAndEpoch().epoch),
+    gauge(
+      'current_epoch',
+      'Current leader epoch of the metadata quorum.',
+      ({ raft }) => raft.leaderAndEpoch().epoch,
+    ),
     gauge(
       'current_vote',
       'ID of the node that this node voted for in the current quorum epoch, or -1.',
@@ -42,10 +46,14 @@ export const quorumSection: MetricsSection = unlabeledSection(
       'End offset of the metadata log.',
       (_, { node }) => node.metadataLog?.logEndOffset,
     ),
-    gauge('number_of_voters', 'Voters in the quorum.', ({ raft }) => raft.voters().length),
+    gauge(
+      'number_of_voters',
+      'Number of voters in the metadata quorum.',
+      ({ raft }) => raft.voters().length,
+    ),
     gauge(
       'number_of_observers',
-      'Observers of the metadata log. Reported only by the KRaft leader.',
+      'Number of nodes that replicate the metadata log without voting. Reported only by the KRaft leader.',
       ({ raft }) =>
         raft.electionStatus().role === 'leader' ? raft.observerStates().length : undefined,
     ),
@@ -56,7 +64,7 @@ export const quorumSection: MetricsSection = unlabeledSection(
     ),
     gauge(
       'fetch_records_rate',
-      'Always 0 with one voter and absent with several: Samsa does not measure metadata records fetched per second.',
+      'Samsa does not measure metadata records fetched per second. This metric is 0 if the quorum has one voter, and absent otherwise.',
       ({ raft }) => (raft.voters().length === 1 ? 0 : undefined),
     ),
     gauge(
@@ -66,19 +74,19 @@ export const quorumSection: MetricsSection = unlabeledSection(
     ),
     singleVoterCounter(
       'incoming_byte',
-      'Always 0 with one voter and absent with several: Samsa does not count Raft bytes received.',
+      'Samsa does not count Raft bytes received. This metric is 0 if the quorum has one voter, and absent otherwise.',
     ),
     singleVoterCounter(
       'outgoing_byte',
-      'Always 0 with one voter and absent with several: Samsa does not count Raft bytes sent.',
+      'Samsa does not count Raft bytes sent. This metric is 0 if the quorum has one voter, and absent otherwise.',
     ),
     singleVoterCounter(
       'request',
-      'Always 0 with one voter and absent with several: Samsa does not count Raft requests sent.',
+      'Samsa does not count Raft requests sent. This metric is 0 if the quorum has one voter, and absent otherwise.',
     ),
     singleVoterCounter(
       'response',
-      'Always 0 with one voter and absent with several: Samsa does not count Raft responses received.',
+      'Samsa does not count Raft responses received. This metric is 0 if the quorum has one voter, and absent otherwise.',
     ),
   ],
 )

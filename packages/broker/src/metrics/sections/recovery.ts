@@ -12,7 +12,7 @@ export const recoverySection: MetricsSection = unlabeledSection(
     {
       name: 'samsa_truncated_files',
       type: 'gauge',
-      help: 'Files in the log directories that keep a copy of truncated records that may have been acknowledged.',
+      help: 'Number of files that hold records saved from a log truncation that may have removed acknowledged records.',
       read: ({ truncated }) => truncated.count,
     },
     {

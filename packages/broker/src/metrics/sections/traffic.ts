@@ -33,7 +33,7 @@ export const trafficSection: MetricsSection = section<Row>({
   },
   families: [
     counter('messagesin', 'Records appended.', ({ messagesIn }) => messagesIn),
-    counter('bytesin', 'Bytes of record batches appended.', ({ bytesIn }) => bytesIn),
+    counter('bytesin', 'Bytes of record batches appended to topics.', ({ bytesIn }) => bytesIn),
     counter('bytesout', 'Bytes of record batches sent to consumers.', ({ bytesOut }) => bytesOut),
     counter(
       'bytesrejected',

@@ -18,7 +18,7 @@ export const waitingSection: MetricsSection = section<Waiting>({
   families: ['purgatorysize', 'numdelayedoperations'].map((name) => ({
     name: `kafka_server_delayedoperationpurgatory_${name}`,
     type: 'gauge',
-    help: 'Delayed requests: Fetch waiting for records, Produce waiting for replicas.',
+    help: 'Number of delayed requests: Fetch requests waiting for records, or Produce requests waiting for replication.',
     read: ({ count }) => count,
   })),
 })
@@ -29,7 +29,7 @@ export const fetchSessionsSection: MetricsSection = unlabeledSection<ServedParts
     {
       name: 'kafka_server_fetchsessioncache_numincrementalfetchsessions',
       type: 'gauge',
-      help: 'Incremental fetch sessions.',
+      help: 'Number of cached incremental fetch sessions.',
       read: ({ size }) => size,
     },
     {

@@ -15,8 +15,8 @@ import {
 
 export type StoredCredentials = Pick<MetadataImage, 'scramCredentials' | 'delegationTokens'> & {
   /**
-   * Wall-clock time at which sessions authenticated with these credentials expire. Set only if the credentials may
-   * be stale.
+   * Wall-clock time at which sessions authenticated with these credentials expire. Set only until the node has joined
+   * the metadata quorum: it uses SCRAM credentials read at startup, which may have been changed or deleted since.
    */
   readonly trustedUntilMs?: number
 }

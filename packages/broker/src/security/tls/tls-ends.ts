@@ -29,7 +29,7 @@ export async function readTlsEnds(
     const settings = await readTlsSettings(inputs, role, { readFile, nowMs })
     const reason = await checkWithOpenSsl(door, settings)
     if (reason === undefined) return settings
-    const problem = `OpenSSL cannot use it with these settings (${reason})`
+    const problem = `OpenSSL cannot use the keystore with the configured TLS settings (${reason})`
     throw new SecurityConfigError(storeKey(inputs, 'keystore'), problem)
   }
   const server = use.isServed ? await read('server') : undefined

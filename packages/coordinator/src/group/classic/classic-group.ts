@@ -189,7 +189,7 @@ export class ClassicGroup {
   /** Gives a static member a new member id. The caller must first respond to requests parked under the old id. */
   replaceStaticMemberId(old: Member, memberId: string): Member {
     const { groupInstanceId, clientId, clientHost } = old
-    assert(groupInstanceId !== null, `${old.memberId} is not a static member`)
+    assert(groupInstanceId !== null, `group member ${old.memberId} is not a static member`)
     const member = new Member(
       { memberId, groupInstanceId, clientId, clientHost },
       old,

@@ -171,7 +171,7 @@ export function onError(
 }
 
 const STILL_ELECTABLE =
-  'The log must be copied again, but this broker must first leave the ISR and the ELR.'
+  "The follower must copy the partition's log again, but this broker must first leave the ISR and the ELR."
 
 /**
  * Backs off when the log must be discarded and copied again but this broker is still in the ISR or ELR. No warning

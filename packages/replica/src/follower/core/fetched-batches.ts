@@ -17,8 +17,8 @@ export interface FetchedBatches {
   /** Whether compaction has removed records before or inside one of the batches. */
   readonly hasGap: boolean
   /**
-   * Why the first fetched batch that was not accepted is invalid; '' if all were accepted or that batch is merely
-   * incomplete.
+   * Error message for the invalid batch at which validation of the fetch response stopped. Empty if no invalid
+   * batch was found. An incomplete batch at the end of the response does not count as invalid.
    */
   readonly fault: string
 }

@@ -29,14 +29,14 @@ export function readValidator(config: MechanismConfig): CreateValidator {
     if (handler?.includes('Unsecured') !== true) return signedTokens(config)
     throw new SecurityConfigError(
       properties.nameOf(HANDLER_KEY),
-      `this handler accepts unsigned tokens, but ${JWKS_URL_KEY} is set; remove one of the two.`,
+      `this callback handler class accepts unsigned tokens, but ${JWKS_URL_KEY} is set; remove one of the two settings.`,
     )
   }
   if (handler ? handler.includes('Unsecured') : optionsBelow(jaas, 'unsecured').size > 0)
     return unsecuredTokens(config)
   throw new SecurityConfigError(
     properties.nameOf(JWKS_URL_KEY),
-    'OAUTHBEARER is enabled but has no keys to verify tokens with; set this URL, or for tests add the login module option unsecuredLoginStringClaim_sub="NAME".',
+    'OAUTHBEARER is enabled but has no keys to verify tokens with; set this config to the provider\'s JWKS URL, or for tests add the login module option unsecuredLoginStringClaim_sub="NAME".',
   )
 }
 

@@ -42,7 +42,7 @@ function unsecured({ jaas, properties }: MechanismConfig, clock: Clock): TokenSo
   if (claims.size === 0) {
     throw new SecurityConfigError(
       properties.nameOf(TOKEN_URL_KEY),
-      "an OAUTHBEARER login needs a token; set this to the provider's https:// URL.",
+      "an OAUTHBEARER login needs a token; set this config to the OAuth provider's https:// token URL.",
     )
   }
   for (const [name, value] of optionsBelow(jaas, 'unsecuredLoginNumberClaim_'))
@@ -69,7 +69,7 @@ function clientCredentials(config: MechanismConfig, environment: SaslEnvironment
     if (value) return isEncoded ? encodeURIComponent(value) : value
     throw new SecurityConfigError(
       properties.nameOf(key),
-      `token requests need a client id and secret; set this key, or ${option} in ${jaas.key}.`,
+      `OAuth token requests need a client id and secret; set this config, or the option ${option} in ${jaas.key}.`,
     )
   }
   const id = required('sasl.oauthbearer.client.credentials.client.id', 'clientId')

@@ -92,7 +92,7 @@ export class ScramServer implements SaslServer {
     if (identity === undefined)
       return failed(
         first.isToken
-          ? 'unknown token, or this node has no delegation.token.secret.key'
+          ? 'unknown delegation token, or this node has no delegation.token.secret.key'
           : 'unknown user',
       )
     if (!isProved && first.isToken) {
@@ -102,7 +102,9 @@ export class ScramServer implements SaslServer {
     }
     if (!isProved) return failed(`wrong password for ${first.name}`)
     if (account.iterations < SCRAM_ITERATIONS_MIN) {
-      return failed(`the credential of ${first.name} has too few iterations: set it again`)
+      return failed(
+        `the SCRAM credential of user ${first.name} has too few iterations: set the credential again`,
+      )
     }
     const signature = textOf(hmac(mechanism, serverKey, signed), 'base64')
     return { kind: 'complete', message: Buffer.from(`v=${signature}`), identity }

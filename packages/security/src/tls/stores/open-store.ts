@@ -92,7 +92,7 @@ function checkCombination(properties: SecurityProperties, kind: StoreKind): bool
     const missing = inlineKeys[kind].find((key) => !has(key))
     if (missing !== undefined) reject(missing, `required when ${given} is set`)
     if (!isPem) reject(type, `must be PEM when ${given} is set`)
-    if (has(location)) reject(location, `set either this or ${given}, not both`)
+    if (has(location)) reject(location, `set either this config or ${given}, not both`)
     const incomplete = inlineKeys[kind].find((key) => !textOf(properties, key)?.includes('--END'))
     if (incomplete !== undefined) {
       reject(
