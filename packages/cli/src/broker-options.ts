@@ -54,7 +54,7 @@ export const brokerOptions: {
   }),
   timeout: duration({
     value: 'TIME',
-    about: 'how long to wait and retry, such as 10s or 500ms',
+    about: 'how long to wait for the cluster, including retries, such as 10s or 500ms',
     fallback: '30s',
     section: 'Connection',
   }),

@@ -11,11 +11,14 @@ const remedies: Readonly<Record<Remedy, string>> = {
 
 /** The JSON output for one problem found in log files. */
 export const findingShape: JsonShape<Finding> = object('', {
-  path: string('the file or directory', '/var/lib/samsa/orders-0/00000000000000000000.log'),
+  path: string(
+    'the file or directory that has the problem',
+    '/var/lib/samsa/orders-0/00000000000000000000.log',
+  ),
   position: nullable(number('byte position in the file; null if the whole file is affected', 71)),
   what: string('description of the problem', '71 bytes of a batch with a wrong CRC'),
   remedy: string(
-    'the fix: start (the node), repair (samsa log repair), restore (from a backup) or fetch (from another replica)',
+    'how to fix the problem: "start" the node, "repair" with samsa log repair, "restore" from a backup, or "fetch" from another replica',
     'repair',
   ),
 }) as JsonShape<Finding>

@@ -18,27 +18,31 @@ export type FormatOptions = {
 }
 
 export const formatOptions: FormatOptions = {
-  standalone: flag({ short: 's', about: 'make this controller the only voter of a new quorum' }),
+  standalone: flag({
+    short: 's',
+    about: 'make this controller the only voter of a new KRaft quorum',
+  }),
   'initial-controllers': text({
     short: 'I',
     value: 'LIST',
     about:
-      'the voters of a new quorum, each as id@host:port:directory; must be the same on all nodes',
+      'the voters of a new KRaft quorum, each as id@host:port:directory; must be the same on all nodes',
   }),
   'no-initial-controllers': flag({
     short: 'N',
-    about: 'discover the quorum through controller.quorum.bootstrap.servers',
+    about:
+      'specify no voters; the node finds the KRaft quorum through controller.quorum.bootstrap.servers',
   }),
   'release-version': text({
     short: 'r',
     value: 'VERSION',
-    about: 'start a new cluster at the metadata.version of this Kafka release',
+    about: 'the Kafka release whose metadata.version a new cluster starts with',
     without: 'the latest',
   }),
   feature: texts({
     short: 'f',
     value: 'NAME=LEVEL',
-    about: 'start a new cluster at this level of another feature',
+    about: 'initial level of a feature in a new cluster, such as kraft.version=1',
   }),
   'add-scram': texts({
     short: 'S',

@@ -20,5 +20,9 @@ export const nodeOptions: {
 }
 
 export function logLevelOption(fallback: LogLevel): Option<LogLevel> {
-  return oneOf(logLevels, { value: 'LEVEL', about: 'minimum level logged to stderr', fallback })
+  return oneOf(logLevels, {
+    value: 'LEVEL',
+    about: 'minimum level of the log messages written to stderr',
+    fallback,
+  })
 }

@@ -38,7 +38,7 @@ export function operatorProcessOptions(httpPort: number): ProcessOptionMap {
     'log-level': valued(
       {
         value: 'LEVEL',
-        about: 'minimum level logged to stderr',
+        about: 'minimum level of the log messages written to stderr',
         fallback: 'info',
         environment: ['STRIMZI_LOG_LEVEL'],
       },

@@ -229,7 +229,7 @@ test('configs are set, described with their source, and deleted', async () => {
     'topic kept: retention.ms=1000.\n',
   )
   expect((await samsa('config describe --topic kept')).stdout).toMatch(
-    /^topic kept\nKEY +VALUE +SOURCE\n(min.+\n)?retention\.ms +1000 +set for the topic\n\d+ other keys at the default value/,
+    /^topic kept\nKEY +VALUE +SOURCE\n(min.+\n)?retention\.ms +1000 +dynamic topic config\n\d+ other keys at the default value/,
   )
   expect((await samsa('config describe --topic kept retention.ms segment.ms')).stdout).toContain(
     'segment.ms    604800000  default\n',
@@ -253,7 +253,7 @@ test('configs are set, described with their source, and deleted', async () => {
   }
   // With eligible leader replicas enabled, the cluster-wide min.insync.replicas is always set.
   expect((await samsa('config describe --broker-defaults')).stdout).toMatch(
-    /^all brokers\nKEY +VALUE +SOURCE\nmin\.insync\.replicas +1 +set for all brokers\n$/,
+    /^all brokers\nKEY +VALUE +SOURCE\nmin\.insync\.replicas +1 +dynamic cluster-wide config\n$/,
   )
   expect((await samsa('config describe')).code).toBe(2)
   await samsa('topic delete kept')

@@ -139,7 +139,9 @@ test.for(['partition elect', 'partition elect a --all', 'partition elect a --unc
 test('broker empty fails without reassigning anything if too few brokers would remain', async () => {
   await admin.createTopic({ name: 'wide', assignment: [[1, 2, 3]] })
   const { code, stderr } = await samsa('broker empty 1')
-  expect(stderr).toContain('too few brokers would be left for the 3 replicas of wide-0.')
+  expect(stderr).toContain(
+    'too few brokers would remain for partition wide-0 (replication factor 3).',
+  )
   expect([code, await admin.listPartitionReassignments()]).toEqual([1, []])
 })
 

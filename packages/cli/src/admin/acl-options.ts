@@ -18,14 +18,23 @@ export const aclOptions: AclOptions = {
   topic: texts({
     short: 't',
     value: 'NAME',
-    about: "apply to this topic, or to all topics with '*'",
+    about: "the topic that the ACLs apply to, or '*' for all topics",
   }),
-  group: texts({ short: 'g', value: 'NAME', about: 'apply to this consumer group' }),
-  'transactional-id': texts({ value: 'NAME', about: 'apply to this transactional ID' }),
-  cluster: flag({ about: 'apply to the cluster' }),
-  prefixed: flag({ about: 'treat the resource names as prefixes' }),
-  host: text({ value: 'IP', about: 'apply only to clients at this IP address', without: 'any' }),
-  deny: flag({ about: 'deny instead of allow; a deny ACL overrides any allow ACL' }),
+  group: texts({ short: 'g', value: 'NAME', about: 'the consumer group that the ACLs apply to' }),
+  'transactional-id': texts({
+    value: 'NAME',
+    about: 'the transactional ID that the ACLs apply to',
+  }),
+  cluster: flag({ about: 'apply the ACLs to the cluster resource' }),
+  prefixed: flag({ about: 'match all resources whose names start with the given names' }),
+  host: text({
+    value: 'IP',
+    about: 'the client IP address that the ACLs apply to',
+    without: 'any',
+  }),
+  deny: flag({
+    about: 'deny the operations instead of allowing them; a deny ACL overrides any allow ACL',
+  }),
 }
 
 type Operation = Acl['operation']

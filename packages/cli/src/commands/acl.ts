@@ -14,7 +14,7 @@ const json = list(
   '',
   object('', {
     principal: string('', 'User:alice'),
-    permission: string('allow or deny', 'allow'),
+    permission: string("the ACL's permission type: allow or deny", 'allow'),
     operation: string('', 'read'),
     resourceType: string('', 'topic'),
     resourceName: string('', 'orders'),

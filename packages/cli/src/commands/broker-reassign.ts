@@ -23,7 +23,7 @@ const json = list(
     partition: number('', 0),
     from: list('replicas before the reassignment', number('', 3)),
     replicas: list('replicas after the reassignment', number('', 4)),
-    sizeBytes: number('size of one replica', 1_048_576),
+    sizeBytes: number('size of one replica of the partition, in bytes', 1_048_576),
   }),
 )
 

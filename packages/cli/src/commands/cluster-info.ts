@@ -19,7 +19,7 @@ const replicaShape = object('', {
 const featureShape = object('', {
   name: string('', 'metadata.version'),
   level: number('the finalized feature level; 0 means disabled', 29),
-  levelMax: number('the highest level that the responding broker supports', 29),
+  levelMax: number('the highest feature level that the responding broker supports', 29),
 })
 
 const json = object('', {

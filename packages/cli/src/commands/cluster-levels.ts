@@ -24,9 +24,13 @@ const levelOptions = {
   'release-version': text({
     short: 'r',
     value: 'VERSION',
-    about: 'set metadata.version to the level of this Kafka release',
+    about: 'set metadata.version to the level of the given Kafka release',
   }),
-  feature: texts({ short: 'f', value: 'NAME=LEVEL', about: 'set the level of another feature' }),
+  feature: texts({
+    short: 'f',
+    value: 'NAME=LEVEL',
+    about: 'set the level of a feature, such as eligible.leader.replicas.version',
+  }),
   ...confirmationOptions,
   ...outputOption,
   ...brokerOptions,

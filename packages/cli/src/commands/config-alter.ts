@@ -11,7 +11,7 @@ import { list, map, object, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'resources that were changed, or would be with --dry-run',
+  'topics, brokers and other resources whose configs were changed, or would be with --dry-run',
   object('', {
     type: string(
       'the resource type: topic, broker, broker-logger, group or client-metrics',
@@ -33,7 +33,7 @@ export const configAlterCommand: Command = command({
       value: 'KEY',
       about: 'delete a config, which reverts it to its default',
     }),
-    'dry-run': flag({ about: 'validate on the broker without changing anything' }),
+    'dry-run': flag({ about: 'have the broker validate the changes without applying them' }),
     ...outputOption,
     ...brokerOptions,
   },

@@ -12,7 +12,7 @@ import { readPropertiesFile } from '../properties-file.ts'
 const json = object('', {
   isValid: boolean('whether a node can start with this configuration', true),
   values: list(
-    'keys that are set, and the defaults of other supported keys, sorted by name',
+    'config keys that are set, and the defaults of the other supported keys, sorted by name',
     object('', {
       key: string('', 'num.partitions'),
       value: nullable(string('the config value; null for secrets', '3')),
@@ -30,13 +30,13 @@ const json = object('', {
     }),
   ),
   localProblems: list(
-    'problems specific to this machine or user; with --this-machine they are also in errors',
+    'problems specific to this machine or user; with --this-machine they are also listed in the errors field',
     object('', {
       key: string('', 'listeners'),
       message: string('', '192.0.2.7 is not an address of this machine: …'),
     }),
   ),
-  unknownKeys: list('unknown keys, which are ignored', string('', 'num.partitons')),
+  unknownKeys: list('unknown config keys, which are ignored', string('', 'num.partitons')),
   unusedKeys: list(
     'Kafka keys that are set but have no effect in Samsa',
     string('', 'num.io.threads'),
@@ -53,10 +53,13 @@ export const configCheckCommand: Command = command({
     }),
   },
   options: {
-    override: texts({ value: 'K=V', about: 'override a key, like -o of samsa broker start' }),
+    override: texts({
+      value: 'K=V',
+      about: 'override a config key in the file, as "samsa broker start -o" does',
+    }),
     all: flag({
       short: 'a',
-      about: 'also show the defaults of unset keys (JSON output always has them)',
+      about: 'also show the defaults of unset config keys (JSON output always includes them)',
     }),
     'this-machine': flag({
       about: 'also fail if the node cannot start on this machine as this user',

@@ -13,18 +13,18 @@ import { formatCount } from '../frame/text.ts'
 /** Readable labels for Kafka's config sources. */
 const sources: Readonly<Record<ConfigSource, string>> = {
   UNKNOWN: 'unknown',
-  DYNAMIC_TOPIC_CONFIG: 'set for the topic',
-  DYNAMIC_BROKER_CONFIG: 'set for the broker',
-  DYNAMIC_DEFAULT_BROKER_CONFIG: 'set for all brokers',
+  DYNAMIC_TOPIC_CONFIG: 'dynamic topic config',
+  DYNAMIC_BROKER_CONFIG: 'dynamic broker config',
+  DYNAMIC_DEFAULT_BROKER_CONFIG: 'dynamic cluster-wide config',
   STATIC_BROKER_CONFIG: 'static broker config',
   DEFAULT_CONFIG: 'default',
-  DYNAMIC_BROKER_LOGGER_CONFIG: 'set for the logger',
-  DYNAMIC_CLIENT_METRICS_CONFIG: 'set for the subscription',
-  DYNAMIC_GROUP_CONFIG: 'set for the group',
+  DYNAMIC_BROKER_LOGGER_CONFIG: 'dynamic broker logger config',
+  DYNAMIC_CLIENT_METRICS_CONFIG: 'dynamic client metrics config',
+  DYNAMIC_GROUP_CONFIG: 'dynamic group config',
 }
 
 const json = list(
-  'the resources, in the order of the options',
+  'the described topics, brokers and other resources, in command-line order',
   object('', {
     type: string(
       'the resource type: topic, broker, broker-logger, group or client-metrics',
@@ -38,7 +38,10 @@ const json = list(
         value: nullable(
           string('the config value; null for secrets and for keys without a value', '604800000'),
         ),
-        source: string("Kafka's name for the source of the value", 'DEFAULT_CONFIG'),
+        source: string(
+          'where the value comes from, as a Kafka ConfigSource name',
+          'DEFAULT_CONFIG',
+        ),
         isReadOnly: boolean('whether changing this config requires a restart', false),
       }),
     ),
@@ -48,10 +51,13 @@ const json = list(
 type Described = (typeof json)['example'][number]
 
 export const configDescribeCommand: Command = command({
-  words: { keys: optionalWords('KEY', 'show only these keys') },
+  words: { keys: optionalWords('KEY', 'show only these config keys') },
   options: {
     ...resourceOptions,
-    all: flag({ short: 'a', about: 'also show defaults (JSON output always has them)' }),
+    all: flag({
+      short: 'a',
+      about: 'also show configs that have their default value (JSON output always includes them)',
+    }),
     ...outputOption,
     ...brokerOptions,
   },

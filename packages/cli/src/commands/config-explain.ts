@@ -4,20 +4,23 @@ import { outputOption, show } from '../frame/output.ts'
 import { boolean, list, nullable, object, string } from '../frame/shape.ts'
 
 const json = list(
-  'the key, once per scope in which it exists; without an exact match, all keys that contain KEY',
+  'the config keys named KEY (a topic key and a broker key can share a name), or else all keys that contain KEY',
   object('', {
     name: string('', 'retention.ms'),
-    scope: string('what the key configures: topic, broker, group or client metrics', 'topic'),
+    scope: string(
+      'what the config key applies to: topic, broker, group or client metrics',
+      'topic',
+    ),
     meaning: string('', 'Age after which segments are deleted, …'),
-    type: string("Kafka's config type", 'long'),
-    default: nullable(string('the default value; null if there is none', '604800000')),
-    takes: string('description of the valid values', 'an integer from -1'),
+    type: string("the config key's data type, as Kafka names it", 'long'),
+    default: nullable(string("the config key's default value; null if there is none", '604800000')),
+    takes: string('the values that the config key accepts', 'an integer from -1'),
     update: string(
       'how the key can be updated: read-only (requires a restart), per-broker or cluster-wide',
       'cluster-wide',
     ),
     fallbacks: list(
-      'broker keys that apply if this key is not set',
+      'broker config keys whose values apply if this config key is not set',
       string('', 'log.retention.ms'),
     ),
     isUsed: boolean('false if the key is accepted but has no effect in Samsa', true),

@@ -33,15 +33,18 @@ const printingSection = 'Output format'
 const readingOptions = {
   from: positionOption({
     value: 'POSITION',
-    about: `where to start: ${POSITIONS_HELP}`,
+    about: `where to start reading: ${POSITIONS_HELP}`,
     without: 'beginning',
     section: readingSection,
     elsewhere: ['offset'],
   }),
-  'from-beginning': flag({ about: 'same as --from beginning', section: readingSection }),
+  'from-beginning': flag({
+    about: 'read from the start of each partition; same as --from beginning',
+    section: readingSection,
+  }),
   until: positionOption({
     value: 'POSITION',
-    about: 'where to stop (exclusive), in the same form as --from',
+    about: 'where to stop reading (exclusive), in the same form as --from',
     section: readingSection,
   }),
   exit: flag({
@@ -76,7 +79,7 @@ const readingOptions = {
   }),
   'isolation-level': oneOf(['read_uncommitted', 'read_committed'], {
     value: 'LEVEL',
-    about: 'read_committed skips records of open and aborted transactions',
+    about: 'the isolation level; read_committed skips records of open and aborted transactions',
     fallback: 'read_uncommitted',
     section: readingSection,
   }),
@@ -107,10 +110,14 @@ const printingOptions = {
   'null-marker': text({
     value: 'TEXT',
     about: 'text printed for a null key or value',
-    without: '"null" for a value; empty for a key and with -f',
+    without: '"null" for a value, but empty for a key; with -f, empty for both',
     section: printingSection,
   }),
-  'print-null': flag({ short: 'Z', about: 'same as --null-marker NULL', section: printingSection }),
+  'print-null': flag({
+    short: 'Z',
+    about: 'print null keys and values as NULL; same as --null-marker NULL',
+    section: printingSection,
+  }),
 }
 
 type Values<Options> = {

@@ -69,11 +69,11 @@ export const devCommand: Command = command({
       section: 'Security',
       value: 'NAME[:PASSWORD]',
       about:
-        'create this user instead of admin; implies --sasl, except for a name without a password with --mtls',
+        'create the given user instead of the default user admin; implies --sasl, unless --mtls is set and no password is given',
     }),
     acls: flag({
       section: 'Security',
-      about: 'enable ACLs, with the first user as super user',
+      about: 'enable ACLs, and make the first user a super user',
     }),
   },
   notes: `With any security option, client settings are written to the data directory: client.properties for

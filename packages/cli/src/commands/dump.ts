@@ -10,13 +10,16 @@ import { object, type JsonShape, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const jsonLines: JsonShape<unknown> = {
-  ...object('each line also has the fields for its kind, named as in kafka-dump-log', {
-    file: string("the file's path as given on the command line", '00000000000000000000.log'),
-    kind: string(
-      'what the line describes: batch, record (of the preceding batch) or entry',
-      'batch',
-    ),
-  }),
+  ...object(
+    'each line also has the fields of its batch, record or entry, named as in kafka-dump-log',
+    {
+      file: string("the file's path as given on the command line", '00000000000000000000.log'),
+      kind: string(
+        'what the line describes: batch, record (of the preceding batch) or entry',
+        'batch',
+      ),
+    },
+  ),
   isOpen: true,
 }
 
@@ -24,7 +27,7 @@ export const dumpCommand: Command = command({
   words: {
     files: words(
       '[KIND] FILE',
-      'files to read; give KIND first if the file names do not identify their type',
+      'files to read; put the file type (KIND) first if it cannot be detected from the file names',
       { completes: 'file' },
     ),
   },

@@ -15,7 +15,10 @@ const json = list(
   'groups that were changed, or would be with --dry-run',
   object('', {
     groupId: string('', 'billing'),
-    isDeleted: boolean('true if the group was deleted; false if only offsets were', true),
+    isDeleted: boolean(
+      'true if the group was deleted; false if only its offsets were deleted',
+      true,
+    ),
     offsets: number('number of deleted offsets', 3),
   }),
 )

@@ -15,12 +15,20 @@ const partitionShape = object('', {
   committedOffset: nullable(
     number('the committed offset, which is the next to read; null if there is none', 1183),
   ),
-  endOffset: nullable(number('offset of the next record to be written; null if unknown', 1200)),
+  endOffset: nullable(number("the partition's end offset; null if unknown", 1200)),
   lag: nullable(
-    number('records not consumed yet; null if the committed offset or the end offset is null', 17),
+    number(
+      'number of records that the group has not consumed yet; null if the committed offset or the end offset is null',
+      17,
+    ),
   ),
   metadata: string('metadata that the client committed with the offset', ''),
-  memberId: nullable(string('the assigned member; null if unassigned', 'kafkajs-3f2a')),
+  memberId: nullable(
+    string(
+      'ID of the group member that the partition is assigned to; null if unassigned',
+      'kafkajs-3f2a',
+    ),
+  ),
 })
 
 const memberShape = object('', {
@@ -30,20 +38,23 @@ const memberShape = object('', {
   ),
   clientId: string('', 'billing'),
   host: string('', '/10.0.0.7'),
-  partitions: number('number of assigned partitions', 3),
+  partitions: number('number of partitions assigned to the group member', 3),
 })
 
 const json = list(
-  'the groups, in the order of the arguments',
+  'the consumer groups, in command-line order',
   object('', {
     groupId: string('', 'billing'),
     type: string('the group type: classic or consumer', 'classic'),
     state: string('the group state: Stable, Empty, PreparingRebalance, …', 'Stable'),
     protocolType: string('', 'consumer'),
-    assignor: string('the selected assignor; empty if the group has no members', 'range'),
+    assignor: string("the group's partition assignor; empty if the group has no members", 'range'),
     lag: number('total lag of all partitions with a committed offset', 17),
     members: list('', memberShape),
-    partitions: list('partitions that have a committed offset or are assigned', partitionShape),
+    partitions: list(
+      'partitions that have a committed offset or are assigned to a group member',
+      partitionShape,
+    ),
   }),
 )
 

@@ -18,12 +18,12 @@ import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'the planned offsets; this output can be passed to --from-file',
+  "the group's old and new offsets; this output can be passed to --from-file",
   object('', {
     topic: string('', 'orders'),
     partition: number('', 0),
-    before: nullable(number('the previous offset; null if none was committed', 1183)),
-    offset: number('the new offset', 0),
+    before: nullable(number('the committed offset before the reset; null if there was none', 1183)),
+    offset: number('the committed offset after the reset', 0),
   }),
 )
 
@@ -31,13 +31,16 @@ type PlannedReset = (typeof json)['example'][number]
 
 const section = 'Reset target (choose one)'
 const targets = {
-  'to-earliest': flag({ section, about: 'reset to the log start offset' }),
-  'to-latest': flag({ section, about: 'reset to the end of the log' }),
+  'to-earliest': flag({ section, about: 'reset the offsets to the start of each partition' }),
+  'to-latest': flag({ section, about: 'reset the offsets to the end of each partition' }),
   'to-current': flag({
     section,
-    about: 'keep the committed offset, or reset to the end if there is none',
+    about: 'keep the committed offsets; a partition without one is reset to its end offset',
   }),
-  'to-offset': integer({ section, value: 'N', about: 'reset to this offset' }, 0),
+  'to-offset': integer(
+    { section, value: 'N', about: 'reset each partition to the given offset' },
+    0,
+  ),
   'to-datetime': time({
     section,
     value: 'TIME',
@@ -47,7 +50,8 @@ const targets = {
   'by-duration': duration({
     section,
     value: 'TIME',
-    about: 'reset to the first record written since this long ago, such as 30m, 12h or 7d',
+    about:
+      'reset to the first record written within the given duration before now, such as 30m, 12h or 7d',
   }),
   'shift-by': integer(
     { section, value: 'N', about: 'shift the offsets by N; negative values move back' },
@@ -73,7 +77,10 @@ export const groupResetCommand: Command = command({
       completes: 'topic',
     }),
     execute: flag({ about: 'apply the reset without asking for confirmation' }),
-    yes: flag({ short: 'y', about: 'same as --execute' }),
+    yes: flag({
+      short: 'y',
+      about: 'apply the reset without asking for confirmation; same as --execute',
+    }),
     'dry-run': flag({ about: 'show what would happen without changing anything' }),
     ...outputOption,
     ...brokerOptions,

@@ -18,7 +18,7 @@ import { directoryWord, partitionOption } from '../partition-options.ts'
 import { selectPartitions, lockStoppedDirectory } from '../stopped-directory.ts'
 
 const json = object('', {
-  findings: list('problems that startup recovery does not fix', findingShape),
+  findings: list('problems in the log files that startup recovery does not fix', findingShape),
   repaired: list(
     'partitions that were repaired (with --yes)',
     object('', {

@@ -10,7 +10,7 @@ export const operatorInitNodeCommand: Command = command({
   options: {
     'output-dir': text({
       value: 'DIR',
-      about: "directory for the results, which the node's container reads",
+      about: 'directory to write the rack and addresses to, for the Kafka container to read',
       without: mountPaths.init,
     }),
   },

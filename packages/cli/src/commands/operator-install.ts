@@ -23,11 +23,13 @@ export const operatorInstallCommand: Command = command({
       parseWatchedNamespaces,
     ),
     ...imageOption,
-    apply: flag({ about: 'apply the objects instead of printing them' }),
+    apply: flag({
+      about: 'apply the manifests to the Kubernetes cluster instead of printing them',
+    }),
     kubeconfig: text({
       value: 'FILE',
       about: 'with --apply: the kubeconfig file to use',
-      without: 'the same as kubectl',
+      without: 'the file that kubectl uses',
       completes: 'file',
     }),
     context: text({

@@ -19,7 +19,7 @@ export const operatorRenderCommand: Command = command({
       {
         short: 'n',
         value: 'NS',
-        about: 'namespace for resources that specify none',
+        about: 'the namespace for Kubernetes resources whose manifests specify none',
         fallback: 'default',
       },
       parseNamespace,

@@ -39,7 +39,10 @@ const json = list(
       number('broker ID of the previous leader; null if the partition had none', 3),
     ),
     leader: nullable(
-      number('the new leader, or the expected one with --dry-run; null if there is none', 1),
+      number(
+        'broker ID of the new leader (with --dry-run, the expected leader); null if there is none',
+        1,
+      ),
     ),
     replicas: list(
       'replica states before the election',
@@ -51,7 +54,7 @@ const json = list(
           number("the replica's log end offset; null if the replica is offline", 200),
         ),
         hasLostRecords: boolean(
-          'true if the broker detected missing records or has a new disk',
+          "true if the replica's broker detected missing records or has a new disk",
           false,
         ),
       }),
@@ -70,16 +73,20 @@ export const partitionElectCommand: Command = command({
     }),
   },
   options: {
-    all: flag({ about: 'select all topics, including internal ones' }),
+    all: flag({ about: 'elect leaders in all topics, including internal ones' }),
     regex: regexOption,
     partition: partitionList({
       short: 'p',
       value: 'N',
-      about: 'select only these partitions, such as 0 or 0,2',
+      about: 'elect leaders only for these partitions, such as 0 or 0,2',
     }),
-    preferred: flag({ about: 'make the first replica the leader if it is in the ISR (default)' }),
+    preferred: flag({
+      about:
+        "make each partition's first replica its leader, if that replica is in the ISR (default)",
+    }),
     unclean: flag({
-      about: 'elect leaders for offline partitions without waiting; can lose records',
+      about:
+        'elect leaders for offline partitions without waiting for their offline replicas; can lose records',
     }),
     ...confirmationOptions,
     ...outputOption,
@@ -210,7 +217,7 @@ async function elect(
       ? admin.electUncleanLeaders(batch)
       : admin.electPreferredLeaders(batch))
     for (const [index, election] of batch.entries()) {
-      const what = `cannot elect a leader for ${partitionNameOf(election)}`
+      const what = `cannot elect a leader for partition ${partitionNameOf(election)}`
       if (failures.take(what, outcomes[index]!) !== undefined) elected.push(election)
     }
   }
@@ -222,7 +229,7 @@ async function elect(
     const late = elected.map(partitionNameOf).find((name) => !leaders.has(name))
     return (
       late &&
-      `the controller elected a leader for ${late}, but the metadata does not show it: see "samsa status".`
+      `the controller elected a leader for partition ${late}, but the broker's metadata does not show the new leader yet: see "samsa status".`
     )
   })
   return leaders

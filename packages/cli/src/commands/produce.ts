@@ -57,7 +57,7 @@ const inputOptions = {
     short: 'f',
     value: 'TEXT',
     about:
-      'json for the output of samsa consume -o json, or a format string (see the tokens below)',
+      'input format: json for the output of samsa consume -o json, or a format string (see the tokens below)',
     section: input,
   }),
   'empty-as-null': flag({
@@ -77,7 +77,7 @@ const inputOptions = {
     section: input,
   }),
   count: integer(
-    { short: 'c', value: 'N', about: 'exit after this many records', section: input },
+    { short: 'c', value: 'N', about: 'exit after sending this many records', section: input },
     1,
   ),
 }
@@ -89,7 +89,12 @@ const recordOptions = {
     about: 'key for records that have none in the input',
     section: records,
   }),
-  header: texts({ short: 'H', value: 'NAME=VALUE', about: 'add a header', section: records }),
+  header: texts({
+    short: 'H',
+    value: 'NAME=VALUE',
+    about: 'add a header to every record',
+    section: records,
+  }),
   partition: valued(
     {
       short: 'p',
@@ -127,7 +132,7 @@ export const produceCommand: Command = command({
   words: {
     topic: optionalWord(
       'TOPIC',
-      'the topic; auto-created if it does not exist and the broker allows it',
+      'the topic to write to; auto-created if it does not exist and the broker allows it',
       {
         option: { name: 'topic', short: 't' },
         completes: 'topic',

@@ -15,8 +15,8 @@ const GROUPS_SHOWN_MAX = 5
 
 const json = object('', {
   clusterId: string('', 'J8dvM2RcQ1y0xGqEgY2a3A'),
-  isWell: boolean('true if there are no problems', true),
-  problems: list('one sentence per problem', string('', 'broker 2 is offline')),
+  isWell: boolean('true if the cluster has no problems', true),
+  problems: list("the cluster's problems, one sentence each", string('', 'broker 2 is offline')),
   controller: nullable(number('node ID of the active controller; null if none responds', 1)),
   controllerEpoch: nullable(number('', 4)),
   voters: list(
@@ -39,22 +39,29 @@ const json = object('', {
     object('', {
       nodeId: number('', 1),
       path: string('', '/var/lib/samsa'),
-      usedBytes: number('total size of the partitions', 83_021),
-      freeBytes: nullable(number('free space of the file system; null if not reported', 51e9)),
-      totalBytes: nullable(number('size of the file system; null if not reported', 62e9)),
+      usedBytes: number('total size of the partitions in the log directory, in bytes', 83_021),
+      freeBytes: nullable(
+        number(
+          "free space on the log directory's file system, in bytes; null if not reported",
+          51e9,
+        ),
+      ),
+      totalBytes: nullable(
+        number("size of the log directory's file system, in bytes; null if not reported", 62e9),
+      ),
       isFailed: boolean('', false),
     }),
   ),
   truncations: list(
-    'log truncations that may have removed acknowledged records; listed while the broker keeps a copy of them',
+    'log truncations that may have removed acknowledged records; listed while the broker keeps a copy of the removed records',
     object('', {
       nodeId: number('', 3),
       partition: string('', 'orders-0'),
-      firstOffset: number('the first offset that was removed', 100),
+      firstOffset: number('the first offset that the truncation removed', 100),
       endOffset: number('the log end offset before the truncation', 200),
       timeMs: number('time of the truncation, in milliseconds since 1970', 1_777_627_800_000),
       path: string(
-        'file in which the broker saved the removed records; empty if saving failed',
+        'file in which the broker saved the truncated records; empty if saving failed',
         '/var/lib/samsa/orders-0.100-200.1777627800000.truncated',
       ),
     }),
@@ -64,7 +71,7 @@ const json = object('', {
     object('', {
       groupId: string('', 'billing'),
       state: string('', 'Stable'),
-      lag: number('records not consumed yet', 17),
+      lag: number('number of records that the group has not consumed yet', 17),
     }),
   ),
 })

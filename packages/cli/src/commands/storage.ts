@@ -19,9 +19,9 @@ const config = text({
 const formattedShape = object('', {
   clusterId: string('', 'J8dvM2RcQ1y0xGqEgY2a3A'),
   formatted: list('log directories that were formatted', string('', '/var/lib/samsa')),
-  alreadyFormatted: list('directories that were already formatted', string('', '/mnt/second')),
+  alreadyFormatted: list('log directories that were already formatted', string('', '/mnt/second')),
   away: list(
-    'directories that had data when the node last ran, but have no readable data now',
+    'log directories that had data when the node last ran, but have no readable data now',
     string('', '/mnt/third'),
   ),
 })
@@ -37,7 +37,7 @@ export const storageFormatCommand: Command = command({
     }),
     'ignore-formatted': flag({
       short: 'g',
-      about: 'skip directories that are already formatted',
+      about: 'skip log directories that are already formatted',
     }),
     ...formatOptions,
     ...outputOption,
@@ -84,8 +84,8 @@ const storageShape = object('', {
   ),
   metadataLog: nullable(
     object("this node's metadata log; null if it has none", {
-      lastEpoch: number('leader epoch of the last record', 3),
-      endOffset: number('log end offset', 1042),
+      lastEpoch: number('leader epoch of the last record in the metadata log', 3),
+      endOffset: number('end offset of the metadata log', 1042),
       voters: nullable(
         string(
           'the KRaft voters, in the format of --initial-controllers; null for a static quorum',

@@ -37,7 +37,11 @@ export const topicAlterCommand: Command = command({
   words: { topics: topicWords },
   options: {
     partitions: integer(
-      { short: 'p', value: 'N', about: 'new total number of partitions; cannot be decreased' },
+      {
+        short: 'p',
+        value: 'N',
+        about: 'new total number of partitions; the partition count cannot be decreased',
+      },
       1,
       2 ** 31 - 1,
     ),
@@ -55,7 +59,7 @@ export const topicAlterCommand: Command = command({
       about: "delete a topic config, which reverts it to the broker's default",
     }),
     regex: regexOption,
-    'dry-run': flag({ about: 'validate on the broker without changing anything' }),
+    'dry-run': flag({ about: 'have the broker validate the changes without applying them' }),
     ...outputOption,
     ...brokerOptions,
   },
@@ -127,9 +131,9 @@ async function alter(
     const config = configured?.[index]
     const isGrown =
       growth !== undefined &&
-      failures.take(`cannot add partitions to ${name}`, growth) !== undefined
+      failures.take(`cannot add partitions to topic ${name}`, growth) !== undefined
     const isSet =
-      config !== undefined && failures.take(`cannot configure ${name}`, config) !== undefined
+      config !== undefined && failures.take(`cannot configure topic ${name}`, config) !== undefined
     if (!isGrown && !isSet) return []
     return [
       {

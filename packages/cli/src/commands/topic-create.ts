@@ -48,7 +48,7 @@ export const topicCreateCommand: Command = command({
       {
         value: 'BROKERS',
         about:
-          'brokers for each partition, instead of -p and -r, such as 1:2,2:3 for two partitions with two replicas each',
+          'the broker IDs for each partition, such as 1:2,2:3 for two partitions with two replicas each; replaces -p and -r',
       },
       parseReplicaAssignment,
     ),
@@ -59,7 +59,7 @@ export const topicCreateCommand: Command = command({
       elsewhere: ['topic-config'],
     }),
     'if-not-exists': flag({ about: 'skip topics that already exist' }),
-    'dry-run': flag({ about: 'validate on the broker without creating anything' }),
+    'dry-run': flag({ about: 'have the broker validate the topics without creating them' }),
     ...outputOption,
     ...brokerOptions,
   },

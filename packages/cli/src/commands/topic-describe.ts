@@ -15,12 +15,21 @@ const partitionShape = object('', {
   partition: number('', 0),
   leader: nullable(number("the leader's broker ID; null if there is no leader", 1)),
   leaderEpoch: number('', 0),
-  replicas: list('broker IDs, with the preferred leader first', number('', 1)),
+  replicas: list(
+    "broker IDs of the partition's replicas, with the preferred leader first",
+    number('', 1),
+  ),
   inSyncReplicas: list('the ISR', number('', 1)),
   offlineReplicas: list('replicas whose broker or log directory is offline', number('', 2)),
-  startOffset: nullable(number('log start offset; null if there is no leader', 0)),
-  endOffset: nullable(number('offset of the next record; null if there is no leader', 1200)),
-  sizeBytes: nullable(number("size of the leader's replica; null if not reported", 83_021)),
+  startOffset: nullable(
+    number("the partition's log start offset; null if the partition has no leader", 0),
+  ),
+  endOffset: nullable(
+    number("the partition's end offset; null if the partition has no leader", 1200),
+  ),
+  sizeBytes: nullable(
+    number('size of the partition on its leader, in bytes; null if not reported', 83_021),
+  ),
 })
 
 const json = list(
@@ -34,7 +43,7 @@ const json = list(
       'retention.ms',
       nullable(string('', '604800000')),
     ),
-    setConfigs: list('keys that are set on this topic', string('', 'retention.ms')),
+    setConfigs: list('config keys that are set on the topic itself', string('', 'retention.ms')),
     partitions: list('', partitionShape),
   }),
 )

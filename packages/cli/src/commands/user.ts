@@ -14,7 +14,7 @@ import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'one credential per user and mechanism',
+  'the SCRAM credentials, one per user and mechanism',
   object('', {
     user: string('', 'alice'),
     mechanism: string('', 'SCRAM-SHA-512'),
@@ -47,7 +47,7 @@ export const userSetCommand: Command = command({
   options: {
     mechanism: oneOf(mechanisms, {
       value: 'NAME',
-      about: 'set the password only for this mechanism',
+      about: 'set the password only for the given SCRAM mechanism',
       without: 'both',
     }),
     iterations: integer(
@@ -70,7 +70,7 @@ export const userSetCommand: Command = command({
     await withAdmin(terminal, options, (admin) =>
       alterEach(
         admin,
-        `cannot set the password of ${user}`,
+        `cannot set the password of user ${user}`,
         credentials.map((it) => ({ ...it, password })),
       ),
     )
@@ -130,7 +130,7 @@ async function alterEach(
   const failures = new Failures()
   for (const change of changes) {
     const outcomes = await admin.alterScramCredentials([change])
-    failures.take(`${what} for ${change.mechanism}`, outcomes.get(change.user)!)
+    failures.take(`${what} for mechanism ${change.mechanism}`, outcomes.get(change.user)!)
     failures.throwAny()
   }
 }

@@ -123,7 +123,7 @@ export class LocalSecurity {
       overrides.findLast((each) => each.split('=')[0]?.trim() === key)
     const fixed = ['listeners', 'listener.security.protocol.map'].find(valueOf)
     if (fixed !== undefined)
-      return `${fixed} cannot be set together with generated certificates or users`
+      return `${fixed} cannot be overridden when TLS, SASL or ACL options are used`
     if (
       'super.users' in this.#properties &&
       valueOf('super.users')?.includes('User:ANONYMOUS') === false

@@ -49,7 +49,7 @@ export async function planRound(
   const [stranded, ...more] = plan.stranded.filter((it) => !moved.has(partitionNameOf(it)))
   if (stranded !== undefined) {
     throw new CommandError(
-      `too few brokers would be left for the ${formatCount(stranded.replicas.length, 'replica')} of ${partitionNameOf(stranded)}` +
+      `too few brokers would remain for partition ${partitionNameOf(stranded)} (replication factor ${stranded.replicas.length})` +
         (more.length === 0 ? '' : `, and for ${formatCount(more.length, 'other partition')}`) +
         '. Start another broker first.',
     )
@@ -62,7 +62,9 @@ export async function planRound(
     ([name, move]) => {
       if (moved.has(name)) return []
       if (!placement.leaderless.has(name)) return [move]
-      failures.add(`cannot reassign ${name}: it has no leader to copy from; see "samsa status".`)
+      failures.add(
+        `cannot reassign partition ${name}: it has no leader to copy from; see "samsa status".`,
+      )
       return []
     },
   )

@@ -97,7 +97,7 @@ export class Reassigner {
       const outcome = outcomes[index]!
       return (
         !isOfUnknownTopic(outcome) &&
-        failures.take(`cannot reassign ${partitionNameOf(move)}`, outcome)
+        failures.take(`cannot reassign partition ${partitionNameOf(move)}`, outcome)
       )
     })
     const unfinished = await this.#waitFor(begun)

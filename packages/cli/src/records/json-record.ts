@@ -16,13 +16,13 @@ export const recordShape: JsonShape<unknown> = object('one line per record', {
     "the record's timestamp in milliseconds since 1970; -1 if it has none",
     1_780_000_000_000,
   ),
-  key: nullable(string(`the key ${bytesAbout}; null if there is none`, 'customer-7')),
-  value: nullable(string(`the value ${bytesAbout}; null for a tombstone`, '{"total":12}')),
+  key: nullable(string(`the record's key ${bytesAbout}; null if there is none`, 'customer-7')),
+  value: nullable(string(`the record's value ${bytesAbout}; null for a tombstone`, '{"total":12}')),
   headers: list(
-    'the headers, in the order they have in the record',
+    "the record's headers, in their original order",
     object('', {
-      key: string(`the name ${bytesAbout}`, 'trace'),
-      value: nullable(string(`the value ${bytesAbout}`, '8f3a')),
+      key: string(`the header's name ${bytesAbout}`, 'trace'),
+      value: nullable(string(`the header's value ${bytesAbout}`, '8f3a')),
     }),
   ),
 })

@@ -18,7 +18,7 @@ export const outputChoice: Option<OutputChoice> = {
   short: 'o',
   value: 'FORMAT',
   about:
-    'text (default), or json for one object per line; also accepts a start position, as in kcat',
+    'output format: text (default), or json for one object per line; also accepts a start position, like kcat -o',
   completes: ['text', 'json'],
   elsewhere: ['json', 'J', 'output-format'],
   read(texts, label) {

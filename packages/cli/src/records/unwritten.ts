@@ -35,7 +35,9 @@ export async function throwUnwritten(
   if (unwritten.count > 0) totals.push(`${unwritten.count} ${were(unwritten.count)} not`)
   lines.push(`${totals.join(', ')}.`)
   if (unconfirmed.count > 0)
-    lines.push('Check the topic before you resend them, or they could be duplicated.')
+    lines.push(
+      'Before you resend the records that may have been written, check the topic to avoid duplicates.',
+    )
   throw new CommandError(lines.join('\n'))
 }
 

@@ -161,7 +161,10 @@ export class ClientConnection {
     const [min, max] = this.#ranges.get(api.key) ?? [0, -1]
     const version = Math.min(max, versionMax, api.versionMaxStable)
     if (version < Math.max(min, api.versionMin)) {
-      const served = max < 0 ? 'does not support this API' : `supports only v${min} to v${max}`
+      const served =
+        max < 0
+          ? 'does not support this API; the address may be a controller listener'
+          : `supports only v${min} to v${max}`
       throw new ClientError('CLIENT_UNSUPPORTED', `${api.name}: ${this.#name} ${served}.`)
     }
     return version

@@ -367,7 +367,7 @@ export class Consumer {
     const { groupId } = this.#settings
     const what =
       groupId === undefined
-        ? `no start offset for ${name}`
+        ? `no start offset for partition ${name}`
         : `group ${groupId} has no committed offset for ${name}`
     const remedy = "and offsetReset is 'none': call seek, or use 'earliest' or 'latest'."
     return new ClientError('CLIENT_NO_OFFSET', `${what}, ${remedy}`)
@@ -442,7 +442,10 @@ export class Consumer {
     const state = this.#find(partition)
     if (state !== undefined) return state
     const { topic, partition: index } = partition
-    throw new ClientError('CLIENT_REFUSED', `${topic}-${index} is not assigned to this consumer.`)
+    throw new ClientError(
+      'CLIENT_REFUSED',
+      `partition ${topic}-${index} is not assigned to this consumer.`,
+    )
   }
 
   #groupOrThrow(): Group {

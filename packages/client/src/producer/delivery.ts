@@ -62,7 +62,10 @@ export class Delivery {
     const part = this.#parts.find(
       ({ firstIndex, recordsCount }) => index >= firstIndex && index < firstIndex + recordsCount,
     )
-    assert(part !== undefined, 'offsetOf was called before the delivery was settled')
+    assert(
+      part !== undefined,
+      'offsetOf() was called before the record was acknowledged or had failed',
+    )
     if (part.error !== undefined) throw part.error
     return part.baseOffset < 0 ? -1 : part.baseOffset + index - part.firstIndex
   }

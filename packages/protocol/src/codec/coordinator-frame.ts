@@ -85,7 +85,7 @@ function schemaOf(table: Table, type: number): AnyRecordSchema {
   const schema = table[type]
   if (schema !== undefined) return schema
   throw new DecodeError(
-    `unknown coordinator record type ${type}: a newer release wrote it.`,
+    `unknown coordinator record type ${type}: the record was written by a newer release.`,
     'PROTOCOL_UNSUPPORTED_VERSION',
   )
 }

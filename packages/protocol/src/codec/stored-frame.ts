@@ -65,7 +65,7 @@ export function encodeFramed(
 ): Uint8Array {
   assert(
     schema?.type !== undefined && schema.type !== null,
-    'a framed record must have a record type id',
+    'a record stored with a type and version prefix must have a schema with a record type ID',
   )
   writer.uvarint(FRAME_VERSION)
   writer.uvarint(schema.type)
@@ -83,8 +83,8 @@ export function decodeFramed(
   const frameVersion = reader.uvarint()
   if (frameVersion !== FRAME_VERSION) {
     throw new DecodeError(
-      `unknown record frame version ${frameVersion} (supported: ${FRAME_VERSION}): a newer release wrote ` +
-        'it.',
+      `unknown record frame version ${frameVersion} (supported: ${FRAME_VERSION}): the record was written ` +
+        'by a newer release.',
       'PROTOCOL_UNSUPPORTED_VERSION',
     )
   }
@@ -93,7 +93,7 @@ export function decodeFramed(
   const schema = schemas[type]
   if (schema === undefined) {
     throw new DecodeError(
-      `unknown record type ${type}: a newer release wrote it.`,
+      `unknown record type ${type}: the record was written by a newer release.`,
       'PROTOCOL_UNSUPPORTED_VERSION',
     )
   }

@@ -81,7 +81,10 @@ export class Writer {
    * range.
    */
   finish(): Uint8Array[] {
-    assert(!this.#hasSpan, 'a message with a file span must be finished with finishPieces')
+    assert(
+      !this.#hasSpan,
+      'a message that includes a file range must be ended with finishPieces(), not finish()',
+    )
     return this.finishPieces() as Uint8Array[]
   }
 
@@ -334,7 +337,7 @@ export class Writer {
       if (field.tag > nextTag) break
       if (field.tag === nextTag) {
         throw new EncodeError(
-          `tag ${nextTag} is defined by the schema but also appears among the unknown tagged fields.`,
+          `tagged field ${nextTag} is defined by the schema but also appears among the unknown tagged fields.`,
         )
       }
       this.uvarint(field.tag)
@@ -461,7 +464,9 @@ export function exactWriter(): Writer {
 }
 
 function throwRange(type: string, value: unknown): never {
-  throw new EncodeError(`${String(value)} is not an ${type}: the message was built incorrectly.`)
+  throw new EncodeError(
+    `${String(value)} does not fit in a field of type ${type}: the protocol message was built incorrectly.`,
+  )
 }
 
 function textBytes(value: string): number {

@@ -18,7 +18,7 @@ export async function createTopicsAndWait(
   // With a single node there is no need to wait: CreateTopics returns only after that node knows the topics.
   if (nodes.length === 1) return
   const ids = new Map([...created].map(([name, { topicId }]) => [name, topicId]))
-  const what = `all nodes to know ${[...ids.keys()].join(', ')}`
+  const what = `all nodes to have metadata for the new topics (${[...ids.keys()].join(', ')})`
   await waitFor(
     settings.clock,
     what,
@@ -46,7 +46,9 @@ async function findUnknownTopic(
     // Compare topic IDs, because a deleted topic may have had the same name.
     return outcome?.ok !== true || outcome.value.topicId !== topicId || !isLed(outcome.value)
   })
-  return unknown === undefined ? [] : [`node ${id} knows no leader for ${unknown[0]}`]
+  return unknown === undefined
+    ? []
+    : [`node ${id} knows no leader for a partition of topic ${unknown[0]}`]
 }
 
 function isLed({ partitions }: TopicDescription): boolean {

@@ -47,7 +47,7 @@ export async function readTopic(
       return { seen: `${few}${end ?? ''}` }
     }
     await consumer.assign(wanted)
-    const what = count === undefined ? `the end of ${topic}` : `${count} records in ${topic}`
+    const what = count === undefined ? `the end of topic ${topic}` : `${count} records in ${topic}`
     return waitFor(clock, what, timeoutMs, probe)
   })
 }

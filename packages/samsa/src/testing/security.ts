@@ -40,7 +40,7 @@ export function createSecurity(options: api.KafkaOptions): LocalSecurity | undef
   })
   const conflict =
     options.sasl === false && security.protocol.startsWith('SASL')
-      ? "with sasl: false, users and acls require tls: 'mutual', and users cannot have passwords"
+      ? "with sasl: false, the users and acls options require tls: 'mutual', and users cannot have passwords"
       : security.conflictWith(toOverrides(configs))
   if (conflict !== undefined) throw new TypeError(`startKafka: ${conflict}.`)
   return security

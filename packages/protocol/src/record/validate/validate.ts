@@ -250,7 +250,10 @@ function validateWithoutLimits(
     const outputBytesMax = rules.decompressedBytesMax
     const limits = { outputBytesMax, oneByOneMax: Infinity, isWalked: false }
     const result = validateRecords(view, rules, nowMs, tools, walk, limits)
-    assert(result !== undefined, 'validation without a record limit must return a result')
+    assert(
+      result !== undefined,
+      'batch validation must return a result when the number of records is not limited',
+    )
     return result
   } catch (error) {
     if (!(error instanceof DecompressedTooLargeError)) throw error
