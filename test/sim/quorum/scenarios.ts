@@ -139,6 +139,11 @@ export const scenarios: readonly Scenario[] = [
       world.after(9000, () => {
         const node = world.random.pick(world.nodes)
         if (node.host.state !== 'running') return
+        // A voter that has never caught up cannot vote yet, so replacing another voter's disk would cost the KRaft
+        // quorum its majority. See "New disks" in docs/internals/quorum.md.
+        const hasNeverCaughtUp = ({ host }: typeof node): boolean =>
+          host.volume.filePaths().some((path) => path.endsWith('/new-log'))
+        if (world.nodes.some((other) => other !== node && hasNeverCaughtUp(other))) return
         world.kill(node, 'process')
         world.wipe(node, 1)
         world.after(1000, () => world.start(node))
